@@ -32,6 +32,8 @@ from tests.integration.support.playbooks.upgrade_runs import (
 
 PROFILE, IMAGE, _GROUPS = GENERATIONS[2]
 QUICK_ELECTIONS = {"REFERENCE_ELECTION_MIN_MS": "3000", "REFERENCE_ELECTION_MAX_MS": "5000"}
+# The copies must be at most 800 raft entries apart, which a busy machine cannot ensure at the default rate.
+WRITE_PAUSE_SECONDS = 0.05
 
 
 def deploy_with_messages(cluster: Cluster, **variables) -> Messages:
@@ -93,7 +95,7 @@ def restore_and_check(cluster: Cluster, backup_id: str, **variables):
 def test_every_message_survives_a_backup_under_writes_with_the_leader_on_the_last_member(cluster: Cluster):
     messages = deploy_with_messages(cluster, pc_env=QUICK_ELECTIONS)
     move_leadership_to_last_member(cluster)
-    with Writer(cluster) as writer:
+    with Writer(cluster, WRITE_PAUSE_SECONDS) as writer:
         wait_for_writes(writer)
         before_backup = list(writer.acknowledged)
         result = create_backup(cluster)
@@ -116,7 +118,7 @@ def test_every_message_survives_a_backup_under_writes_with_the_leader_on_the_las
 def test_a_drill_and_a_killed_restore_start_the_member_with_the_longest_log_first(cluster: Cluster):
     messages = deploy_with_messages(cluster, pc_env=QUICK_ELECTIONS)
     move_leadership_to_last_member(cluster)
-    with Writer(cluster) as writer:
+    with Writer(cluster, WRITE_PAUSE_SECONDS) as writer:
         wait_for_writes(writer)
         result = create_backup(cluster, **UNFROZEN_SNAPSHOTS)
     assert read_verified_manifest(cluster, result["id"])["layout"]["start_first"] == [2, 3]

@@ -97,7 +97,7 @@ def test_a_member_that_was_filled_by_an_empty_snapshot_is_told_and_healed(
 
     lost = find_member_pvc(cluster, incomplete)["spec"]["volumeName"]
     cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
-    with Writer(cluster) as writer:
+    with Writer(cluster, pause=0.1) as writer:  # at the default rate, the copy would need a write pause
         healed = run_replace(cluster, incomplete, **UNFROZEN_SNAPSHOTS)
     cluster.env.clear()
     assert healed.exit_code == 0, healed.output

@@ -78,6 +78,7 @@ def write_under_load(members):
     writers = [RealWriter(members) for _number in range(WRITER_COUNT)]
     with contextlib.ExitStack() as stack:
         for writer in writers:
+            writer.pause = 0.02
             stack.enter_context(writer)
         yield writers
 

@@ -68,6 +68,14 @@ def list_pod_restarts(cluster: RealCluster) -> list[tuple[str, int]]:
     ]
 
 
+def choose_write_pause(cluster: RealCluster) -> float | None:
+    """Return the writer's pause for an operation during which a member is away for 20 seconds or more.
+
+    RobustMQ's raft log does not last that long at the default rate, so the playbooks would stop writes.
+    """
+    return None if cluster.profile == "contract" else 0.1
+
+
 @contextlib.contextmanager
 def expect_no_lost_writes(cluster: RealCluster, pause: float | None = None) -> t.Iterator[RealWriter]:
     """Write continuously during the block, then assert that every member has all acknowledged writes."""

@@ -35,6 +35,7 @@ from .support import (
     KILLED_RUN_OPTIONS,
     assert_member_count,
     cause_split_brain,
+    choose_write_pause,
     delete_member_volumes,
     deploy_generation,
     expect_no_lost_writes,
@@ -71,7 +72,7 @@ def test_a_member_keeps_the_volume_of_its_deleted_pvc(cluster, is_guarded, tmp_p
     three = deploy_generation(cluster, "v0_4", pc_guard_claims=is_guarded)
     volumes, runbook = list_pv_names(three), open_runbook(three, tmp_path)
     kubectl("patch", "pv", *volumes, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
-    with expect_no_lost_writes(three):
+    with expect_no_lost_writes(three, choose_write_pause(three)):
         kubectl("delete", "pvc", f"data-{NAME}-2", "--wait=false", "-n", three.namespace)
         others = list_pod_restarts(three)[::2]
         assert run_successfully(three, "recover").changed == 0
@@ -111,7 +112,7 @@ def test_all_members_run_out_of_memory(cluster: Cluster, tmp_path: pathlib.Path)
 
 def test_the_first_volume_is_lost_while_all_are_down(three: RealCluster, tmp_path: pathlib.Path) -> None:
     old, runbook = write_past_log_retention(three), open_runbook(three, tmp_path)
-    with expect_no_lost_writes(three):
+    with expect_no_lost_writes(three, choose_write_pause(three)):
         stop_all_members(three)
         delete_member_volumes(three, three.ordinals[0])
         before = three.read_resource_versions()

@@ -19,6 +19,7 @@ from tests.real.support.missing_records import count_missing_values
 from .support import (
     KILLED_RUN_OPTIONS,
     assert_member_count,
+    choose_write_pause,
     deploy_generation,
     expect_no_lost_writes,
     list_pod_restarts,
@@ -54,7 +55,7 @@ def test_one_that_has_left_never_votes_from_its_volume(cluster: Cluster) -> None
 
 def test_three_become_five_and_three_and_nobody_restarts(three: RealCluster) -> None:
     old, before = write_past_log_retention(three), list_pod_restarts(three)
-    with expect_no_lost_writes(three):
+    with expect_no_lost_writes(three, choose_write_pause(three)):
         plan = run_successfully(three, "scale", "--check", pc_replicas=5).last_result("pc_scale")["plan"]
         run = run_successfully(three, "scale", pc_replicas=5, pc_gather=True)
         print(run.output)
@@ -73,7 +74,7 @@ def test_three_become_five_and_three_and_nobody_restarts(three: RealCluster) -> 
 @pytest.mark.parametrize("profile", ["contract", "v0_4"])
 def test_one_becomes_five_and_three_killed_at_every_action(cluster: Cluster, profile: str) -> None:
     one = deploy_generation(cluster, profile, pc_replicas=1, pc_guard_claims=True)
-    with expect_no_lost_writes(one):
+    with expect_no_lost_writes(one, choose_write_pause(one)):
         died = rerun_until_complete(one, "pc_scale", replicas=5, gather=True, **KILLED_RUN_OPTIONS)
         assert_member_count(one, 5)
         died += rerun_until_complete(one, "pc_scale", replicas=3, gather=True, **KILLED_RUN_OPTIONS)
