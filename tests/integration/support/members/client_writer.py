@@ -14,6 +14,7 @@ WRITE_TIMEOUT_SECONDS = 0.5  # short, because a connection to a deleted pod's IP
 STALL_THRESHOLD_SECONDS = 0.25
 WRITES_PER_SECOND = 50
 MAX_CATCH_UP_SECONDS = 0.5  # a longer delay is not made up for, because that would be a burst of writes
+BACK_OFF_FRACTION, MAX_BACK_OFF_SECONDS = 0.02, 0.2  # retries slow down as a gap in the writes grows
 
 
 class Writer(Background):
@@ -49,7 +50,8 @@ class Writer(Background):
                 )
             else:
                 hosts = self.list_member_ips()
-                due = time.monotonic() + min((time.monotonic() - last_ack_time) / 50, 0.2)  # back off
+                gap = time.monotonic() - last_ack_time
+                due = time.monotonic() + min(BACK_OFF_FRACTION * gap, MAX_BACK_OFF_SECONDS)
             due = max(due + 1 / WRITES_PER_SECOND, time.monotonic() - MAX_CATCH_UP_SECONDS)
         for connection in self.connections.values():
             connection.close()
