@@ -139,6 +139,19 @@ ORDER: list[tuple[str, str]] = [
     ("destroy -e pc_confirm=placement-center", ""),
     ("destroy -e @cluster.yml -e pc_confirm=placement-center -e pc_destroy_claims=true", ""),
 ]
+# These commands are run too, although the manual does not show them.
+UNDOCUMENTED_COMMANDS = {
+    "backup --check",
+    "drill -e pc_drill_namespace=robustmq-drill",
+    "evidence -e pc_evidence_dest=/var/tmp/evidence",
+    "history -e pc_history_format=json",
+    "monitoring --check --diff",
+    "monitoring -e pc_monitoring_dest=monitoring/robustmq",
+    "replace_member -e pc_ordinal=1 -e pc_discard=placement-center-1",
+    "report -e pc_receipts=update-1a2b3c",
+    "report -e pc_report_dest=/var/tmp/reports",
+    "status -e pc_status_probe=true",
+}
 # These commands need a running cluster but change no member, so they have their own test. Each succeeds.
 MONITORING_COMMANDS = [
     "status -e pc_status_format=openmetrics -e pc_metrics_dest=/var/lib/prometheus/node-exporter",
@@ -156,9 +169,10 @@ MONITORING_COMMANDS = [
 def test_every_command_of_the_documentation_is_in_the_order() -> None:
     # A command in a sample summary is output, not an instruction of the page.
     texts = [re.sub(r"(?m)^ +Summary of .*\n(?: +.*\n)+", "", page.read_text()) for page in PAGES]
-    told = {" ".join(words[1:]) for text in texts for words in find_playbook_commands(text)}
+    documented = {" ".join(words[1:]) for text in texts for words in find_playbook_commands(text)}
     lines = [*(line for line, _code in ORDER), *MONITORING_COMMANDS]
-    assert told and told <= {f"robustmq.placement_center.{line}" for line in lines}
+    assert set(lines) >= UNDOCUMENTED_COMMANDS
+    assert {f"robustmq.placement_center.{line}" for line in set(lines) - UNDOCUMENTED_COMMANDS} == documented
 
 
 @pytest.fixture
