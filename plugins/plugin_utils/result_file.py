@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tells the script of a scheduled Job why its playbook failed."""
+"""Writes a failed playbook's reason code and summary to the file that a scheduled Job's script reads."""
 
 from __future__ import annotations
 

@@ -35,10 +35,10 @@ def generation(server: Server) -> None:
 
 
 class Stop(t.NamedTuple):
-    """Seconds without writes: as a writer saw them, and as the plan told them."""
+    """Seconds without writes, as a writer measured them and as the plan forecast them."""
 
-    seen: float
-    told: float
+    measured: float
+    forecast: float
 
 
 def healed(cluster: RealCluster, ordinal: int, code: str, **variables: t.Any) -> Stop:
@@ -55,10 +55,10 @@ def healed(cluster: RealCluster, ordinal: int, code: str, **variables: t.Any) ->
         wait_for_writes(writer)
     assert writer.count_lost_by_member() == {}
 
-    told = sum(
+    forecast = sum(
         step["seconds"] for step in run.last_result("pc_replace_member")["plan"] if step["step"] == "pause"
     )
-    return Stop(writer.longest_gap_seconds, told)
+    return Stop(writer.longest_gap_seconds, forecast)
 
 
 def test_each_frozen_follower_is_found_and_healed_under_fast_writers(
@@ -79,14 +79,17 @@ def test_each_frozen_follower_is_found_and_healed_under_fast_writers(
         floods += [incomplete.flood, flood]
         row(
             f"member {incomplete.ordinal} lacked {incomplete.missing}",
-            f"writes stood still for {stops[-1].seen:.1f} s, {stops[-1].told:.1f} s were told",
+            f"writes stood still for {stops[-1].measured:.1f} s, {stops[-1].forecast:.1f} s were forecast",
         )
 
     assert [count_missing_values(fresh, each) for each in floods] == [{}] * len(floods)
-    off = statistics.median(abs(stop.told - stop.seen) / stop.seen for stop in stops if stop.told)
+    off = statistics.median(
+        abs(stop.forecast - stop.measured) / stop.measured for stop in stops if stop.forecast
+    )
     row("missing at the end", f"0 of {sum(len(each.acknowledged) for each in floods)}")
     row(
-        "in the median", f"{statistics.median(stop.seen for stop in stops):.1f} s, told {100 * off:.0f} % off"
+        "in the median",
+        f"{statistics.median(stop.measured for stop in stops):.1f} s, forecast {100 * off:.0f} % off",
     )
 
 
@@ -94,5 +97,5 @@ def test_one_is_healed_where_the_storage_makes_no_snapshots(fresh: RealCluster, 
     fresh.play_successfully("deploy", **NO_SNAPSHOTS)
     incomplete = make_follower_miss_records(fresh, list_followers(fresh)[0], "frozen")
     stop = healed(fresh, incomplete.ordinal, "no_snapshot_class")
-    row("writes stood still", f"for {stop.seen:.1f} s, {stop.told:.1f} s were told")
+    row("writes stood still", f"for {stop.measured:.1f} s, {stop.forecast:.1f} s were forecast")
     assert count_missing_values(fresh, incomplete.flood) == {}

@@ -20,7 +20,7 @@ RESUMED = set(inputs.TEST_FILES_BY_PART)
 
 @pytest.fixture
 def edit(monkeypatch):
-    """Return a function that tells which parts and integration tests an edit of a file repeats."""
+    """Return a function that lists the parts and integration tests that run again after a file is edited."""
     monkeypatch.setattr(inputs, "list_checkout_files", functools.cache(list_checkout_files))
 
     def find_repeated(name):

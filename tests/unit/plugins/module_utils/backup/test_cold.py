@@ -24,7 +24,7 @@ from tests.messages import mentions
 
 from ..cluster.test_evaluation import LIMITS
 from ..cluster.test_pace import at
-from .test_witness import WISH
+from .test_witness import BACKUP_OPTIONS
 
 
 class Written:
@@ -46,7 +46,7 @@ def away(
     written = Written(profile, rate)
     observer = t.cast(Observer, written)
     return StoppedMemberLagMonitor(
-        RaftMonitor(observer, LIMITS, WISH, lambda line: None, Waiter(patience))
+        RaftMonitor(observer, LIMITS, BACKUP_OPTIONS, lambda line: None, Waiter(patience))
     ), written
 
 

@@ -20,7 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from ..cluster.test_evaluation import three
-from .test_witness import WISH
+from .test_witness import BACKUP_OPTIONS
 
 
 def run(settling: int, **parts: t.Any) -> BackupRun:
@@ -34,7 +34,7 @@ def run(settling: int, **parts: t.Any) -> BackupRun:
     }
     return BackupRun(
         **given,
-        options=WISH,
+        options=BACKUP_OPTIONS,
         log=lambda _line: None,
         waiter=Waiter(1.0),
         id="b",
@@ -48,7 +48,7 @@ def run(settling: int, **parts: t.Any) -> BackupRun:
     [("v0_4", "snapshot", True), ("contract", "snapshot", False), ("v0_4", "cold", False)],
 )
 def test_only_a_snapshot_may_lack_what_a_server_does_not_sync(profile: str, source: str, waits: bool) -> None:
-    wish = replace(WISH, source=source)
+    wish = replace(BACKUP_OPTIONS, source=source)
     assert bool(wish.max_unsynced_seconds(PROFILES[profile])) is waits
 
 

@@ -40,7 +40,7 @@ from tests.messages import mentions
 from ..cluster.test_evaluation import LIMITS, three, view
 from ..copies.test_commit_index import look
 
-WISH = BackupOptions("snapshot", "snapshot", ordinal=None, allow_small=False)
+BACKUP_OPTIONS = BackupOptions("snapshot", "snapshot", ordinal=None, allow_small=False)
 
 
 def lists(**records: str) -> RecordLists:
@@ -67,7 +67,7 @@ def witness(monkeypatch: pytest.MonkeyPatch, *readings: RecordLists | str) -> Mi
     monkeypatch.setattr(source_member, "read_member_records", contents)
     monkeypatch.setattr(source_member, "POLL_SECONDS", 0)
     observer = t.cast(Observer, Observed())
-    return MissingRecordChecker(RaftMonitor(observer, LIMITS, WISH, lambda line: None, Waiter(1.0)))
+    return MissingRecordChecker(RaftMonitor(observer, LIMITS, BACKUP_OPTIONS, lambda line: None, Waiter(1.0)))
 
 
 # readings of the members, the first before the copy; what the copy has; how many records it lacks
@@ -126,7 +126,7 @@ def run(asked: MissingRecordChecker) -> tuple[BackupRun, list[str]]:
         **parts,
         raft_monitor=asked.raft_monitor,
         record_checker=asked,
-        options=WISH,
+        options=BACKUP_OPTIONS,
         log=said.append,
         waiter=Waiter(1.0),
         id="b",
