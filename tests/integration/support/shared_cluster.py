@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One default deployment for all tests that disturb its members but change none of its objects."""
+"""Default deployments for all tests that disturb the members but change none of the objects."""
 
 from __future__ import annotations
 
@@ -13,18 +13,19 @@ from tests.integration.support.cluster import NAME, Cluster, Object
 from tests.integration.support.playbooks.health_cases import poll_until_healthy
 from tools.environment import lock_folder
 
-# Contains the namespace while the cluster exists and is idle. All pytest workers use the same file.
-IDLE_CLUSTER_FILE = pathlib.Path(__file__).parents[3] / "tests/output/shared-cluster"
+# Has an empty file for the namespace of each idle cluster. All pytest workers use the same folder.
+IDLE_FOLDER = pathlib.Path(__file__).parents[3] / "tests/output/idle-clusters"
+MAX_IDLE_CLUSTERS = 2  # an idle cluster also uses processor time
 
 
 @contextlib.contextmanager
 def borrow(has_failed: t.Callable[[Cluster], bool]) -> t.Iterator[Cluster]:
-    """Wait until no other test uses the cluster, and deploy it if necessary.
+    """Yield a cluster that no other test is using. Deploy one if none is idle.
 
-    The next test gets a new cluster if this one failed or was killed. A test that changes the StatefulSet
+    A cluster is not used again after its test failed or was killed. A test that changes the StatefulSet
     fails, because it needs a cluster of its own.
     """
-    with lock_folder(IDLE_CLUSTER_FILE), contextlib.ExitStack() as cleanup:
+    with contextlib.ExitStack() as cleanup:
         cluster = _take_idle() or Cluster(f"shared-{uuid.uuid4().hex[:6]}")
         cleanup.callback(cluster.remove)
         if not cluster.find("statefulset", NAME):
@@ -35,23 +36,32 @@ def borrow(has_failed: t.Callable[[Cluster], bool]) -> t.Iterator[Cluster]:
         yield cluster
         if not has_failed(cluster):
             assert _read_statefulset(cluster) == before
-            IDLE_CLUSTER_FILE.write_text(cluster.namespace)
-            cleanup.pop_all()
+            if _try_to_keep_idle(cluster):
+                cleanup.pop_all()
 
 
 def remove() -> None:
-    """Delete the cluster if there is one."""
-    with lock_folder(IDLE_CLUSTER_FILE):
-        if cluster := _take_idle():
-            cluster.remove()
+    """Delete the idle clusters."""
+    while cluster := _take_idle():
+        cluster.remove()
 
 
 def _take_idle() -> Cluster | None:
-    if not IDLE_CLUSTER_FILE.exists():
-        return None
-    cluster = Cluster(IDLE_CLUSTER_FILE.read_text())
-    IDLE_CLUSTER_FILE.unlink()
-    return cluster
+    with lock_folder(IDLE_FOLDER):
+        path = next(IDLE_FOLDER.glob("*"), None)
+        if path is None:
+            return None
+        path.unlink()
+        return Cluster(path.name)
+
+
+def _try_to_keep_idle(cluster: Cluster) -> bool:
+    with lock_folder(IDLE_FOLDER):
+        IDLE_FOLDER.mkdir(exist_ok=True)
+        has_room = len(list(IDLE_FOLDER.iterdir())) < MAX_IDLE_CLUSTERS
+        if has_room:
+            (IDLE_FOLDER / cluster.namespace).touch()
+        return has_room
 
 
 def _read_statefulset(cluster: Cluster) -> Object:
