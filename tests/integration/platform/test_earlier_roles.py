@@ -73,24 +73,6 @@ def succeeded(run):
 
 
 @each_release
-def test_replace_member_and_destroy(cluster, use_only, release):
-    use_only("deploy", "api-server")
-    succeeded(cluster.play("deploy"))
-
-    use_only("replace_member")
-    old_volume = restore_runs.read_bound_pv_names(cluster)[2]
-    run = succeeded(replace_runs.run_replace(cluster, 2, pc_discard=f"{NAME}-2"))
-    assert restore_runs.read_bound_pv_names(cluster)[2] != old_volume
-    assert run.last_result("set_fact")["ansible_facts"]["replace_member_replaced"]["state"] == "done"
-    wait_healthy(cluster)
-
-    use_only("deploy")
-    run = succeeded(cluster.play("destroy", pc_confirm=NAME))
-    assert cluster.find("statefulset", NAME) == {}
-    assert ("docs/permissions/deploy.yml" in run.output) is (release == releases.FIRST)
-
-
-@each_release
 def test_backup_drill_and_restore(cluster, use_only, release):
     use_only("deploy", "api-server")
     succeeded(cluster.play("deploy"))
@@ -112,7 +94,7 @@ def test_backup_drill_and_restore(cluster, use_only, release):
 
 
 @each_release
-def test_upgrade_and_expand(cluster, use_only, release):
+def test_upgrade_expand_replace_member_and_destroy(cluster, use_only, release):
     use_only("deploy", "api-server")
     succeeded(cluster.play("deploy", **XFS))
 
@@ -125,6 +107,18 @@ def test_upgrade_and_expand(cluster, use_only, release):
     use_only("expand", "node-statistics")
     succeeded(run_expand(cluster, "2Gi"))
     assert {pvc["status"]["capacity"]["storage"] for pvc in cluster.get("pvc")["items"]} == {"2Gi"}
+
+    use_only("replace_member")
+    old_volume = restore_runs.read_bound_pv_names(cluster)[2]
+    run = succeeded(replace_runs.run_replace(cluster, 2, pc_discard=f"{NAME}-2"))
+    assert restore_runs.read_bound_pv_names(cluster)[2] != old_volume
+    assert run.last_result("set_fact")["ansible_facts"]["replace_member_replaced"]["state"] == "done"
+    wait_healthy(cluster)
+
+    use_only("deploy")
+    run = succeeded(cluster.play("destroy", pc_confirm=NAME))
+    assert cluster.find("statefulset", NAME) == {}
+    assert ("docs/permissions/deploy.yml" in run.output) is (release == releases.FIRST)
 
 
 @pytest.mark.parametrize("release", [releases.THIRD])

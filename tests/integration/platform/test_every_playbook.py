@@ -11,6 +11,7 @@ from __future__ import annotations
 import base64
 import contextlib
 import functools
+import itertools
 import json
 import pathlib
 import typing as t
@@ -74,12 +75,13 @@ def use_windows_file(server: str, path: pathlib.Path) -> Case:
     path.write_text(
         yaml.safe_dump(build_kubeconfig(server, f"{TOKEN}\n")) + "---\n", "utf-16", newline="\r\n"
     )
-    return Case(variables={"pc_kubeconfig": str(path), "pc_annotations": {"note": "on call \N{PAGER}"}})
+    return Case(variables={"pc_kubeconfig": str(path)})
 
 
 def use_inline_json_and_api_key(server: str, _path: pathlib.Path) -> Case:
     content = json.dumps(build_kubeconfig(server, UNUSED_TOKEN), indent="\t")
-    return Case({"K8S_AUTH_API_KEY": TOKEN}, {"pc_kubeconfig": content})
+    variables = {"pc_kubeconfig": content, "pc_annotations": {"note": "on call \N{PAGER}"}}
+    return Case({"K8S_AUTH_API_KEY": TOKEN}, variables)
 
 
 def use_windows_environment_file(server: str, _path: pathlib.Path) -> Case:
@@ -105,12 +107,14 @@ def use_base64_environment_and_password_in_url(server: str, _path: pathlib.Path)
 
 
 CASES = (
-    use_windows_file,
     use_inline_json_and_api_key,
     use_windows_environment_file,
-    use_base64_variable,
     use_base64_environment_and_password_in_url,
 )
+# These cases only give pc_kubeconfig another form, and all modules share the code that reads the variable.
+KUBECONFIG_FORMS = (use_windows_file, use_base64_variable)
+# An ordinary playbook, and the playbooks that collect a support bundle, check many hosts or write a CronJob.
+PLAYBOOKS_FOR_KUBECONFIG_FORMS = ("deploy", "evidence", "fleet", "schedule")
 
 
 @pytest.fixture(scope="module")
@@ -144,8 +148,13 @@ def build_variables(playbook: str, cluster: Cluster, folder: pathlib.Path) -> Ob
     return variables
 
 
-@pytest.mark.parametrize("build_case", CASES)
-@pytest.mark.parametrize("playbook", PLAYBOOKS)
+@pytest.mark.parametrize(
+    "playbook, build_case",
+    [
+        *itertools.product(PLAYBOOKS, CASES),
+        *itertools.product(PLAYBOOKS_FOR_KUBECONFIG_FORMS, KUBECONFIG_FORMS),
+    ],
+)
 def test_one_identity_and_no_secret(
     playbook: str,
     build_case: t.Callable[[str, pathlib.Path], Case],

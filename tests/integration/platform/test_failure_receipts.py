@@ -62,13 +62,7 @@ OPERATIONS = {
 }
 
 
-@pytest.mark.parametrize(
-    "operation",
-    [pytest.param(name, marks=[pytest.mark.core] if name == "replace_member" else []) for name in OPERATIONS],
-)
-def test_a_failure_after_the_first_write_leaves_a_receipt(cluster, operation, tmp_path):
-    deployed = cluster.play("deploy", **XFS)
-    assert deployed.exit_code == 0, deployed.output
+def check_failure_leaves_receipt(cluster, operation, tmp_path):
     module, prepare = OPERATIONS[operation]
     options = {**prepare(cluster), "stable_seconds": 1, "step_timeout": 90, "receipt_dest": str(tmp_path)}
 
@@ -83,3 +77,40 @@ def test_a_failure_after_the_first_write_leaves_a_receipt(cluster, operation, tm
     assert json.loads(cluster.get("configmap", f"{NAME}-receipts")["data"][path.name]) == receipt
     assert not cluster.get("lease", f"{NAME}-operation")["spec"].get("holderIdentity")
     assert cluster.get("poddisruptionbudget", NAME)["spec"]["maxUnavailable"] == 1
+
+
+@pytest.mark.parametrize(
+    "operation", [pytest.param("replace_member", marks=pytest.mark.core), "expand", "scale"]
+)
+def test_a_failure_after_the_first_write_leaves_a_receipt(cluster, operation, tmp_path):
+    deployed = cluster.play("deploy", **XFS)
+    assert deployed.exit_code == 0, deployed.output
+    check_failure_leaves_receipt(cluster, operation, tmp_path)
+
+
+def finish_operation(cluster, module, **options):
+    """Run a module that ends a failed operation, so that the next operation finds a healthy cluster."""
+    result = cluster.run_module(module, stable_seconds=1, step_timeout=90, **options)
+    assert result.get("state") == "done", result
+
+
+def test_a_failed_rollback_and_a_failed_update_leave_receipts(cluster, tmp_path):
+    cluster.play_successfully("deploy", **XFS)
+    check_failure_leaves_receipt(cluster, "rollback", tmp_path)
+    finish_operation(cluster, "pc_rollback", unfinished_only=True)
+    check_failure_leaves_receipt(cluster, "update", tmp_path)
+
+
+def test_a_failed_fence_hibernate_and_wake_leave_receipts(cluster, tmp_path):
+    cluster.play_successfully("deploy", **XFS)
+    check_failure_leaves_receipt(cluster, "fence", tmp_path)
+    finish_operation(cluster, "pc_fence", ordinal=2, fenced=False)
+    check_failure_leaves_receipt(cluster, "hibernate", tmp_path)
+    check_failure_leaves_receipt(cluster, "wake", tmp_path)  # prepare_wake finishes the hibernation
+
+
+def test_a_failed_restart_and_a_failed_restore_leave_receipts(cluster, tmp_path):
+    cluster.play_successfully("deploy", **XFS)
+    check_failure_leaves_receipt(cluster, "restart", tmp_path)
+    finish_operation(cluster, "pc_restart", ordinal=2)
+    check_failure_leaves_receipt(cluster, "restore", tmp_path)

@@ -124,8 +124,7 @@ def test_the_ignore_rules_cover_what_operations_change(cluster: Cluster, tmp_pat
     assert changed_kinds == {kind for _group, kind, _name in rules}, "every rule is needed"
 
 
-def test_a_manifest_with_min_available_stays_valid_while_evictions_are_blocked(cluster: Cluster) -> None:
-    cluster.play_successfully("deploy")
+def check_min_available_manifest_stays_valid_while_evictions_are_blocked(cluster: Cluster) -> None:
     manifest = gitops.to_manifest(cluster.get("pdb", NAME))
     manifest["spec"] = {"minAvailable": 2, "selector": manifest["spec"]["selector"]}
     apply = ("apply", "--server-side", "--force-conflicts", "--field-manager=kustomize-controller", "-f", "-")
@@ -236,6 +235,8 @@ def test_the_velero_procedure_ends_with_a_healthy_cluster_and_its_data(cluster: 
     assert writer.find_lost_writes() == []
     backup = cluster.play("backup")
     assert backup.exit_code == 0, backup.output
+
+    check_min_available_manifest_stays_valid_while_evictions_are_blocked(cluster)
 
 
 @pytest.mark.long

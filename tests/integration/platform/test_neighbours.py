@@ -35,7 +35,18 @@ def test_a_sidecar_in_every_pod_hides_neither_the_end_of_a_copy_nor_a_missing_im
         assert run.exit_code == 0 and read_member_versions(cluster) == ["0.4.0"] * 3, run.output
 
 
-def test_a_quota_for_other_pods_refuses_nobody(cluster: Cluster, space: str) -> None:
+@pytest.mark.long
+def test_quotas_foreign_objects_and_a_limit_range_block_no_operation(cluster: Cluster, space: str) -> None:
+    check_deploy_ignores_quotas_for_other_pods(cluster, space)
+    kubectl("delete", "resourcequota", "no-best-effort", "no-gold", "-n", space)
+
+    check_health_ignores_a_volume_reader_and_a_partial_service(cluster)
+    kubectl("delete", "pod/others", "service/others", "-n", space)
+
+    check_helper_pods_fit_the_members_limit_range(cluster)
+
+
+def check_deploy_ignores_quotas_for_other_pods(cluster: Cluster, space: str) -> None:
     gold = {"scopeName": "PriorityClass", "operator": "In", "values": ["gold"]}
     scopes: dict[str, Object] = {
         "no-best-effort": {"scopes": ["BestEffort"]},
@@ -53,8 +64,7 @@ def test_a_quota_for_other_pods_refuses_nobody(cluster: Cluster, space: str) -> 
     assert run.exit_code == 0, run.output
 
 
-def test_what_runs_beside_the_members_fits_the_limits_that_they_fit(cluster: Cluster) -> None:
-    assert cluster.play("deploy").exit_code == 0
+def check_helper_pods_fit_the_members_limit_range(cluster: Cluster) -> None:
     template = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]
     own = template["containers"][0]["resources"]
     item = {"type": "Container", "min": own["requests"], "max": own["limits"]}
@@ -65,8 +75,7 @@ def test_what_runs_beside_the_members_fits_the_limits_that_they_fit(cluster: Clu
     assert run.exit_code == 0 and read_member_versions(cluster) == ["0.4.0"] * 3, run.output
 
 
-def test_a_pod_that_reads_a_volume_and_a_service_for_some_members_harm_nobody(cluster: Cluster) -> None:
-    assert cluster.play("deploy").exit_code == 0
+def check_health_ignores_a_volume_reader_and_a_partial_service(cluster: Cluster) -> None:
     wait_healthy(cluster)
     mount = {"name": "v", "mountPath": "/v", "readOnly": True}
     container = {

@@ -13,7 +13,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.perm
     Permission,
 )
 
-from tests.integration.support.access.operator_account import Operator, remove_permission
+from tests.integration.support.access.operator_account import (
+    Operator,
+    load_documented_roles,
+    remove_permission,
+)
 from tests.integration.support.cluster import NAME, XFS, Cluster, kubectl, wait_healthy
 from tests.integration.support.playbooks.backup_runs import (
     RESTIC,
@@ -65,11 +69,35 @@ def test_the_documented_roles_are_enough_for_every_playbook(
     assert gone.exit_code == 0, gone.output
 
 
-def test_without_node_statistics_free_space_is_a_concern_unless_it_is_demanded(
+@pytest.mark.long
+def test_the_documented_roles_are_enough_to_observe_upgrade_and_expand(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    kubeconfig = operator("observe").kubeconfig
-    assert cluster.play("deploy").exit_code == 0
+    account = operator("observe")
+    cluster.play_successfully("deploy", **XFS)
+    check_free_space_without_node_statistics(cluster, account.kubeconfig)
+    for right in HEALTH_PERMISSIONS:
+        admin_takes_away_and_gives_back(cluster, account.kubeconfig, right)
+
+    cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
+    replace_roles(account, "observe", "upgrade")
+    check_upgrade_rollback_and_restart(cluster)
+
+    replace_roles(account, "observe", "expand", "node-statistics")
+    check_expand(cluster)
+
+
+def replace_roles(account: Operator, *files: str) -> None:
+    """Give the account the Roles from these files of docs/permissions, and no other Role."""
+    account.remove()
+    account.created_objects.clear()
+    for file in files:
+        for role in load_documented_roles(file):
+            account.grant(role)
+
+
+def check_free_space_without_node_statistics(cluster: Cluster, kubeconfig: str) -> None:
+    """Assert that unknown free space is only a warning, unless a minimum is set."""
     found = probe_health(cluster.namespace, kubeconfig=kubeconfig)
     assert found["healthy"], found["reasons"]
     assert [c["code"] for c in found["concerns"]].count("space_unread") == 3
@@ -78,8 +106,6 @@ def test_without_node_statistics_free_space_is_a_concern_unless_it_is_demanded(
         "nodes/proxy" in r["message"] for r in found["reasons"]
     )
     assert probe_health(cluster.namespace, kubeconfig=kubeconfig, **SPACE_OFF)["healthy"]
-    for right in HEALTH_PERMISSIONS:
-        admin_takes_away_and_gives_back(cluster, kubeconfig, right)
 
 
 def admin_takes_away_and_gives_back(cluster: Cluster, kubeconfig: str, right: Permission) -> None:
@@ -101,6 +127,25 @@ def admin_takes_away_and_gives_back(cluster: Cluster, kubeconfig: str, right: Pe
     assert right.verb in said and right.resource.split("/")[0] in said, (right, said)
 
 
+def check_upgrade_rollback_and_restart(cluster: Cluster) -> None:
+    given: dict[str, t.Any] = {"pc_stable_seconds": 0, "quick": False}
+    run = cluster.play("upgrade", pc_image="robustmq/placement-center:0.4.0", **given)
+    assert run.exit_code == 0 and run.last_result("pc_partition_step")["receipt"]["concerns"] == [], (
+        run.output
+    )
+    back = cluster.play("rollback", **given)
+    assert back.exit_code == 0 and back.last_result("pc_rollback")["receipt"]["concerns"] == [], back.output
+    again = cluster.play("restart", pc_ordinal=1, **given)
+    assert again.exit_code == 0 and again.last_result("pc_restart")["receipt"]["concerns"] == [], again.output
+    assert Phrase.EVICTIONS_NOT_BLOCKED not in again.output, "the budget could be closed"
+
+
+def check_expand(cluster: Cluster) -> None:
+    run = run_expand(cluster, "2Gi")
+    assert run.exit_code == 0 and run.changed, run.output
+    assert [e for e in cluster.get("events")["items"] if e["reason"] == "Expand"], "the Event was written"
+
+
 def test_a_deployment_asks_for_what_its_proof_will_need(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
@@ -112,17 +157,6 @@ def test_a_deployment_asks_for_what_its_proof_will_need(
     assert cluster.get("configmap")["items"] == [
         c for c in cluster.get("configmap")["items"] if c["metadata"]["name"] == "kube-root-ca.crt"
     ]
-
-
-def test_the_documented_roles_are_enough_for_a_growth(
-    cluster: Cluster, operator: t.Callable[..., Operator]
-) -> None:
-    kubeconfig = operator("observe", "expand", "node-statistics").kubeconfig
-    assert cluster.play("deploy", **XFS).exit_code == 0
-    cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
-    run = run_expand(cluster, "2Gi")
-    assert run.exit_code == 0 and run.changed, run.output
-    assert [e for e in cluster.get("events")["items"] if e["reason"] == "Expand"], "the Event was written"
 
 
 @pytest.mark.long
@@ -173,21 +207,3 @@ def test_the_documented_roles_are_enough_for_a_restore_and_the_way_back(
     assert back.exit_code == 0 and back.last_result("pc_restore")["state"] == "rolled_back", back.output
     assert cluster.run_module("pc_health", wait_timeout=90, min_free_percent=0)["healthy"]
     assert list_restore_leftovers(cluster) == [f"configmap/{NAME}-restore"]
-
-
-def test_the_documented_roles_are_enough_for_an_update_and_the_way_back(
-    cluster: Cluster, operator: t.Callable[..., Operator]
-) -> None:
-    kubeconfig = operator("observe", "upgrade").kubeconfig
-    assert cluster.play("deploy").exit_code == 0
-    cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
-    given: dict[str, t.Any] = {"pc_stable_seconds": 0, "quick": False}
-    run = cluster.play("upgrade", pc_image="robustmq/placement-center:0.4.0", **given)
-    assert run.exit_code == 0 and run.last_result("pc_partition_step")["receipt"]["concerns"] == [], (
-        run.output
-    )
-    back = cluster.play("rollback", **given)
-    assert back.exit_code == 0 and back.last_result("pc_rollback")["receipt"]["concerns"] == [], back.output
-    again = cluster.play("restart", pc_ordinal=1, **given)
-    assert again.exit_code == 0 and again.last_result("pc_restart")["receipt"]["concerns"] == [], again.output
-    assert Phrase.EVICTIONS_NOT_BLOCKED not in again.output, "the budget could be closed"

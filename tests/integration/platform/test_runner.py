@@ -39,8 +39,24 @@ def awx(cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib
     return made
 
 
+def check_scheduled_status_of_two_clusters_keeps_both_results(awx: Awx, cluster: Cluster) -> None:
+    awx.hosts["eu-1.example.com"] = {"pc_namespace": cluster.namespace}
+    awx.hosts["missing"] = {"pc_namespace": cluster.namespace, "pc_name": "no-such-cluster"}
+    job = awx.run_template("status", "failed", pc_hosts="all:!localhost", **SCHEDULED_ANSWERS["status"])
+    del awx.hosts["eu-1.example.com"], awx.hosts["missing"]
+
+    by_host = job.artifacts["placement_center_clusters"]
+    assert {host: (each["status"]["state"], each["status"]["reason"]) for host, each in by_host.items()} == {
+        "eu-1.example.com": ("done", ""),
+        "missing": ("failed", "set_missing"),
+    }
+    last = job.artifacts["placement_center_status"]
+    assert last == by_host[last["host"]]["status"]
+
+
 @pytest.mark.long
 def test_the_workflow_goes_through(awx: Awx, cluster: Cluster) -> None:
+    check_scheduled_status_of_two_clusters_keeps_both_results(awx, cluster)
     with Writer(cluster) as writer:
         looked = awx.run_job("status")
         assert (looked["state"], looked["healthy"], looked["changed"]) == ("done", True, False)
@@ -70,20 +86,6 @@ def test_the_workflow_goes_through(awx: Awx, cluster: Cluster) -> None:
         for name in ("status", "backup", "upgrade", "drill", "rollback", "clusters")
     }
     assert writer.find_lost_writes() == []
-
-
-def test_a_scheduled_status_of_two_clusters_fails_and_keeps_both_results(awx: Awx, cluster: Cluster) -> None:
-    awx.hosts["eu-1.example.com"] = {"pc_namespace": cluster.namespace}
-    awx.hosts["missing"] = {"pc_namespace": cluster.namespace, "pc_name": "no-such-cluster"}
-    job = awx.run_template("status", "failed", pc_hosts="all:!localhost", **SCHEDULED_ANSWERS["status"])
-
-    by_host = job.artifacts["placement_center_clusters"]
-    assert {host: (each["status"]["state"], each["status"]["reason"]) for host, each in by_host.items()} == {
-        "eu-1.example.com": ("done", ""),
-        "missing": ("failed", "set_missing"),
-    }
-    last = job.artifacts["placement_center_status"]
-    assert last == by_host[last["host"]]["status"]
 
 
 @pytest.mark.core

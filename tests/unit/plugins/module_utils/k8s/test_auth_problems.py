@@ -397,3 +397,11 @@ def test_a_host_and_nothing_to_log_in_with(tmp_path: pathlib.Path) -> None:
 
 def test_every_way_out_is_one_line() -> None:
     assert not [way for way in rest.HINT_BY_CONNECTION_ERROR.values() if "\n" in way or len(way) > 160]
+
+
+def test_a_kubeconfig_in_base64_is_rejected_and_not_shown() -> None:
+    encoded = base64.b64encode(yaml.safe_dump(GOOD).encode()).decode()
+    with pytest.raises(PcError) as raised:
+        kubeconfig.read_documents(encoded, "the option kubeconfig")
+    message = raised.value.full_message
+    assert "base64" in message and encoded[:24] not in message and encoded[-24:] not in message
