@@ -155,12 +155,12 @@ def test_what_cannot_work_is_refused_and_nothing_changes(cluster: Cluster) -> No
         assert failure["reason"] == "quota_exceeded" and mentions(failure["msg"], "small"), failure
         kubectl("delete", "quota", "small", "-n", cluster.namespace)
         assert left(cluster) == written
+        check_expansion_is_rejected_during_an_update(cluster)
     finally:
         kubectl("delete", "storageclass", rigid)
 
 
-def test_an_update_that_is_under_way_is_not_disturbed(cluster: Cluster) -> None:
-    deployed(cluster)
+def check_expansion_is_rejected_during_an_update(cluster: Cluster) -> None:
     canary = cluster.play(
         "upgrade",
         quick=False,

@@ -7,6 +7,7 @@ killed on the way, and run again.
 from __future__ import annotations
 
 import json
+import os
 import typing as t
 
 import pytest
@@ -126,18 +127,46 @@ def test_a_destroyed_volume_is_replaced_while_the_others_serve_and_after_a_kill_
 
 
 @pytest.mark.long
-def test_it_is_refused_while_leaders_are_apart_or_the_quorum_is_gone(cluster: Cluster) -> None:
+def test_replacements_in_a_cluster_with_three_raft_groups(cluster: Cluster) -> None:
     assert cluster.play("deploy", **THREE).exit_code == 0
+    check_partly_joined_member_is_repaired(cluster)
+    check_replacement_needs_one_leader_and_a_quorum(cluster)
+
+
+def check_partly_joined_member_is_repaired(cluster: Cluster) -> None:
+    """Remove member 1 from some raft groups, before a replacement and during one. Member 0 must lead."""
+    wait_healthy(cluster)
+    leader = cluster.get("pod", f"{NAME}-0")["status"]["podIP"]
+    with Writer(cluster) as writer:
+        set_voters(leader, {1, 3})
+        old = uid(cluster, 1)
+        run = start_replace(cluster, 1, pc_stable_seconds=30)
+        run.wait_until(
+            lambda: read_replace_phase(cluster) == "released" and not list_unready_members(cluster),
+            "it serves",
+        )
+        run.kill()
+        assert uid(cluster, 1) != old, "whom only some groups know is replaced"
+        set_voters(leader, {1, 3})
+        old = uid(cluster, 1)
+        ended = run_replace(cluster, 1)
+        assert ended.exit_code == 0 and Phrase.JOIN_RESUMED in ended.output, ended.output
+        wait_healthy(cluster)
+        assert uid(cluster, 1) == old, "half a join is finished on the volume that it has"
+    assert writer.find_lost_writes() == []
+
+
+def check_replacement_needs_one_leader_and_a_quorum(cluster: Cluster) -> None:
     wait_healthy(cluster)
     led = split_leaders(cluster)
     (lost,) = set(cluster.ordinals) - set(led.values())
     faults.corrupt_member(cluster, lost)
-    written = claims(cluster)
+    written, record = claims(cluster), read_annotation(cluster, "replacing")
     assert run_replace(cluster, lost).failure()["reason"] == "join_blocked"
     with faults.suspend_members(cluster, led["metadata_0"]):
         gone = run_replace(cluster, lost).failure()
     assert {r["reason"] for r in gone["refusals"]} & {"no_leader", "would_break_quorum"}, gone
-    assert claims(cluster) == written and not read_annotation(cluster, "replacing"), (
+    assert claims(cluster) == written and read_annotation(cluster, "replacing") == record, (
         "a refusal changes nothing"
     )
     gathering = cluster.play("gather", quick=False, pc_confirm=NAME, pc_stable_seconds=1)
@@ -160,15 +189,21 @@ STEPS: list[tuple[str, t.Callable[[Cluster, str], t.Any]]] = [
     ("it serves", lambda c, old: read_replace_phase(c) == "released" and not list_unready_members(c)),
     ("it is done", lambda c, old: read_replace_phase(c) == "done" and uid(c, 1) not in ("", old)),
 ]
+# After these steps, Kubernetes is deleting or creating the PVC. The simulation covers a kill after every
+# step, and so does this test if KILLS is set.
+PVC_STEPS = ("its claim is deleted", "it has left", "its claim is new")
+KILLS_AFTER_EVERY_STEP = int(os.environ.get("KILLS", "0")) > 0
 
 
 @pytest.mark.long
-def test_killed_after_every_step_it_is_run_again_and_ends_right(cluster: Cluster) -> None:
+def test_a_replacement_that_is_killed_after_a_step_is_finished_by_the_next_run(cluster: Cluster) -> None:
     assert cluster.play("deploy").exit_code == 0
     wait_healthy(cluster)
     others = [read_pod_uid(cluster, o) for o in (0, 2)]
     with Writer(cluster) as writer:
         for what, seen in STEPS:
+            if what not in PVC_STEPS and not KILLS_AFTER_EVERY_STEP:
+                continue
             old, meant = uid(cluster, 1), {"pc_discard": f"{NAME}-1"}
             run = start_replace(cluster, 1, **meant)
             run.wait_until(lambda seen=seen, old=old: seen(cluster, old), what)  # type: ignore[misc]
@@ -177,29 +212,4 @@ def test_killed_after_every_step_it_is_run_again_and_ends_right(cluster: Cluster
             ended = run_replace(cluster, 1, **(meant if uid(cluster, 1) == old else {}))
             assert ended.exit_code == 0, ended.output
             ends_right(cluster, 1, old, others)
-    assert writer.find_lost_writes() == []
-
-
-@pytest.mark.long
-def test_a_member_that_only_some_groups_know_is_finished(cluster: Cluster) -> None:
-    """Half left, without a note; and half joined, when the replacement had come so far."""
-    assert cluster.play("deploy", **THREE).exit_code == 0
-    wait_healthy(cluster)
-    leader = cluster.get("pod", f"{NAME}-0")["status"]["podIP"]
-    with Writer(cluster) as writer:
-        set_voters(leader, {1, 3})
-        old = uid(cluster, 1)
-        run = start_replace(cluster, 1, pc_stable_seconds=30)
-        run.wait_until(
-            lambda: read_replace_phase(cluster) == "released" and not list_unready_members(cluster),
-            "it serves",
-        )
-        run.kill()
-        assert uid(cluster, 1) != old, "whom only some groups know is replaced"
-        set_voters(leader, {1, 3})
-        old = uid(cluster, 1)
-        ended = run_replace(cluster, 1)
-        assert ended.exit_code == 0 and Phrase.JOIN_RESUMED in ended.output, ended.output
-        wait_healthy(cluster)
-        assert uid(cluster, 1) == old, "half a join is finished on the volume that it has"
     assert writer.find_lost_writes() == []

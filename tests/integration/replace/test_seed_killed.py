@@ -20,6 +20,7 @@ from tests.integration.support.playbooks.health_cases import find_roles, poll_un
 from tests.integration.support.playbooks.killed_runs import run_replace_until_killed
 from tests.integration.support.playbooks.replace_runs import find_member_pvc, read_replace_phase, run_replace
 from tests.integration.support.playbooks.upgrade_runs import list_unready_members, read_pod_uid
+from tests.integration.upgrade.support import create_step_writer
 from tests.phrases import Phrase
 
 HOLD = "placement-center.robustmq.io/replacing"
@@ -48,20 +49,33 @@ def meta(cluster: Cluster, ordinal: int) -> Object:
 
 
 @pytest.mark.long
-def test_killed_after_every_write_the_next_run_goes_on_and_nothing_is_missing(cluster: Cluster) -> None:
-    """The member leads. Its own vote must not be in the copy, or it would lead on in a term in which others
-    have written since.
-    """
+def test_an_isolated_member_and_a_leader_get_volume_copies_without_lost_writes(cluster: Cluster) -> None:
     cluster.profile, image, _groups = GENERATIONS[-1]  # whose snapshots bring nothing
     cluster.ordinals = (1, 2, 3)
     run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image)
     assert run.exit_code == 0, run.output
+    check_isolated_member_stops_before_the_copy(cluster)
+    check_leader_replacement_resumes_after_every_write(cluster)
 
+
+def check_isolated_member_stops_before_the_copy(cluster: Cluster) -> None:
+    """Its process runs, and would acknowledge writes again with the vote that the copy has too."""
+    with Writer(cluster, PAUSE) as writer, isolate_members(cluster, 3):
+        run = run_replace(cluster, 3, pc_fill="seed", pc_discard=f"{NAME}-3", **UNFROZEN_SNAPSHOTS)
+    assert run.exit_code == 0, run.output
+    assert run.output.index(Phrase.POD_STOPPED) < run.output.index(Phrase.GETS_COPY)
+    assert writer.acknowledged and writer.find_lost_writes() == []
+
+
+def check_leader_replacement_resumes_after_every_write(cluster: Cluster) -> None:
+    """The member leads. Its own vote must not be in the copy, or it would lead on in a term in which others
+    have written since.
+    """
     member = find_roles(poll_until_healthy(cluster, request_timeout=5)).leader
     name, old = f"{NAME}-{member}", meta(cluster, member)["uid"]
     others = [read_pod_uid(cluster, o) for o in cluster.ordinals if o != member]
     died: list[str] = []
-    with Writer(cluster, PAUSE) as writer:
+    with create_step_writer(cluster, PAUSE) as writer:
         while True:
             given_up = meta(cluster, member).get("uid") not in (None, old)
             write = run_replace_until_killed(cluster, member, died, discard="" if given_up else name, **COPY)
@@ -84,19 +98,4 @@ def test_killed_after_every_write_the_next_run_goes_on_and_nothing_is_missing(cl
     assert mine["uid"] != old and "deletionTimestamp" not in mine and HOLD not in mine.get("finalizers", [])
     left = kubectl("get", "pvc,pod,volumesnapshot", "-n", cluster.namespace, "-l", LABEL, "-o", "name")
     assert (read_replace_phase(cluster), left) == ("done", ""), "nothing is left of the copy's making"
-    assert writer.acknowledged and writer.find_lost_writes() == []
-
-
-@pytest.mark.long
-def test_one_that_was_only_cut_off_is_stopped_before_its_copy_is_made(cluster: Cluster) -> None:
-    """Its process runs, and would acknowledge writes again with the vote that the copy has too."""
-    cluster.profile, image, _groups = GENERATIONS[-1]
-    cluster.ordinals = (1, 2, 3)
-    run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image)
-    assert run.exit_code == 0, run.output
-
-    with Writer(cluster, PAUSE) as writer, isolate_members(cluster, 3):
-        run = run_replace(cluster, 3, pc_fill="seed", pc_discard=f"{NAME}-3", **UNFROZEN_SNAPSHOTS)
-    assert run.exit_code == 0, run.output
-    assert run.output.index(Phrase.POD_STOPPED) < run.output.index(Phrase.GETS_COPY)
     assert writer.acknowledged and writer.find_lost_writes() == []

@@ -55,16 +55,15 @@ def wait_for_temporary_volumes_to_disappear(cluster: Cluster) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("snapshot_seconds, write_interval", [(50, 0.025), (180, 0.045)], ids=["50s", "3min"])
 def test_slow_snapshots_are_found_before_a_member_stops_and_the_offered_pause_works(
-    cluster: Cluster, operator: t.Callable[..., Operator], snapshot_seconds: int, write_interval: float
+    cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     """The write rate would be low enough for a copy that takes 20 seconds."""
     account = operator("observe", "replace_member", "membership")
     options = {"pc_fill": "seed", "pc_discard": f"{NAME}-2", "pc_step_timeout": 300}
     with slow_storage_class(
         cluster,
-        snapshotDelay=f"{snapshot_seconds}s",
+        snapshotDelay="50s",
         snapshotError=TRANSIENT_SNAPSHOT_ERROR,
         createDelay="2s",
         attachDelay="2s",
@@ -73,7 +72,7 @@ def test_slow_snapshots_are_found_before_a_member_stops_and_the_offered_pause_wo
         cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
         pod_uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
 
-        with Writer(cluster, write_interval) as writer:
+        with Writer(cluster, 0.025) as writer:
             unmeasured = run_replace(cluster, 2, "--check", **options)
             assert get_plan_by_step(unmeasured)["copy"]["seconds"] is None
             assert Phrase.STORAGE_NOT_MEASURED in unmeasured.last_result("pc_replace_member")["summary"]

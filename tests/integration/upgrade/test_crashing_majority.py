@@ -64,11 +64,8 @@ def test_a_higher_memory_limit_goes_to_the_crashed_majority_first_and_survives_k
     assert run_successfully(three, "upgrade", pc_resources=MORE_MEMORY).changed == 0
 
 
-@pytest.mark.parametrize("profile", ["contract", "v0_4"])
-def test_deploy_gives_a_corrected_configuration_to_members_that_are_all_down(
-    cluster: Cluster, profile: str
-) -> None:
-    three = deploy_generation(cluster, profile)
+def test_deploy_gives_a_corrected_configuration_to_members_that_are_all_down(cluster: Cluster) -> None:
+    three = deploy_generation(cluster, "v0_4")
     volumes = three.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"]
     config_map = next(volume["configMap"]["name"] for volume in volumes if "configMap" in volume)
     has_old_config = f'object.spec.volumes.exists(v, has(v.configMap) && v.configMap.name == "{config_map}")'

@@ -13,6 +13,7 @@ from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.faults import try_to_evict
 from tests.integration.support.playbooks.upgrade_runs import (
     STEP_TIMEOUTS,
+    PlaybookProcess,
     deploy_cluster,
     list_unready_members,
     read_annotation,
@@ -32,7 +33,7 @@ def allowed(cluster: Cluster) -> int:
     return found
 
 
-def test_every_member_restarts_once_also_where_the_first_run_is_killed(cluster: Cluster) -> None:
+def test_a_killed_restart_blocks_evictions_and_restarts_each_member_once(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
     before, there = pods(cluster), cluster.read_resource_versions()
@@ -44,6 +45,7 @@ def test_every_member_restarts_once_also_where_the_first_run_is_killed(cluster: 
 
     with Writer(cluster) as writer:
         run = start_upgrade(cluster, playbook="restart")
+        check_restart_blocks_evictions(cluster, run)
         run.wait_until(
             lambda: read_pod_uid(cluster, 1) not in ("", before[1]), "the second member is another"
         )
@@ -77,6 +79,7 @@ def test_every_member_restarts_once_also_where_the_first_run_is_killed(cluster: 
         pod["metadata"]["labels"]["controller-revision-hash"] for pod in cluster.get("pods")["items"]
     }
     assert len(revisions) == 1, "nothing of the template has changed"
+    check_only_one_of_two_evictions_succeeds(cluster)
 
 
 def test_the_last_node_is_not_drained_and_not_cordoned(running: Cluster) -> None:
@@ -95,11 +98,7 @@ def test_the_last_node_is_not_drained_and_not_cordoned(running: Cluster) -> None
     assert "unschedulable" not in json.loads(kubectl("get", "node", node, "-o", "json"))["spec"]
 
 
-def test_two_evictions_at_once_take_one_member(cluster: Cluster) -> None:
-    """While a restart is under way they take nobody."""
-    deploy_cluster(cluster)
-    wait_healthy(cluster)
-    run = start_upgrade(cluster, playbook="restart")
+def check_restart_blocks_evictions(cluster: Cluster, run: PlaybookProcess) -> None:
     run.wait_until(lambda: allowed(cluster) == 0, "the budget is closed")
     wait_for_condition(
         lambda: cluster.get("pdb", NAME)["status"]["disruptionsAllowed"] == 0, "the controller has seen it"
@@ -110,7 +109,9 @@ def test_two_evictions_at_once_take_one_member(cluster: Cluster) -> None:
         if f"{NAME}-{ordinal}" not in list_unready_members(cluster)
     ]
     assert refused and not any(refused), run.output
-    assert run.wait_for_exit() == 0, run.output
+
+
+def check_only_one_of_two_evictions_succeeds(cluster: Cluster) -> None:
     wait_for_condition(
         lambda: cluster.get("pdb", NAME)["status"]["disruptionsAllowed"] == 1, "it is open again"
     )

@@ -7,18 +7,14 @@ acknowledged write lost.
 from __future__ import annotations
 
 import json
-import os
-import random
-import time
 
 import pytest
 
-from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
+from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.faults import suspend_members
 from tests.integration.support.playbooks.upgrade_runs import (
     deploy_cluster,
-    list_unready_members,
     read_annotation,
     read_member_versions,
     run_rollback,
@@ -82,36 +78,16 @@ def test_an_update_moves_one_member_at_a_time_and_comes_back_with_its_config(clu
     assert writer.acknowledged and writer.find_lost_writes() == []
 
 
-BROKEN = [
-    ("0.4.2-exit-at-start", "pod_crashing", {}),
-    pytest.param("0.4.2-never-ready", "step_timeout", {"pc_step_timeout": 12}, marks=pytest.mark.long),
-]
-
-
-@pytest.mark.parametrize("version, reason, variables", BROKEN, ids=["exits", "is_never_ready"])
-def test_a_broken_version_stops_at_the_first_member_and_comes_back(
-    cluster: Cluster, version: str, reason: str, variables: Object
-) -> None:
+@pytest.mark.long
+def test_rejected_broken_canary_and_leader_last_upgrades(cluster: Cluster) -> None:
     deploy_cluster(cluster)
-    with Writer(cluster) as writer:
-        held = run_upgrade(cluster, version, **variables)
-        assert held.last_result("pc_partition_step")["reason"] == reason, held.output
-        assert (
-            read_member_versions(cluster) == ["0.3.0", "0.3.0", version]
-            and read_annotation(cluster, "state") == "held"
-            and read_annotation(cluster, "reason") == reason
-        )
-        back = run_rollback(cluster)
-        assert back.exit_code == 0, back.output
-        assert read_member_versions(cluster) == ["0.3.0"] * 3 and read_annotation(cluster, "state") == "done"
-        by_itself = run_upgrade(cluster, version, pc_on_failure="rollback", **variables)
-        assert by_itself.exit_code != 0 and read_member_versions(cluster) == ["0.3.0"] * 3, by_itself.output
-    wait_healthy(cluster)
-    assert writer.find_lost_writes() == []
+    check_impossible_upgrades_change_nothing(cluster)
+    check_crashing_version_stops_at_first_member_and_rolls_back(cluster)
+    check_canary_and_pause_stop_after_one_member(cluster)
+    check_leader_is_upgraded_last(cluster)
 
 
-def test_what_cannot_work_is_refused_and_nothing_changes(cluster: Cluster) -> None:
-    deploy_cluster(cluster)
+def check_impossible_upgrades_change_nothing(cluster: Cluster) -> None:
     wait_healthy(cluster)
     before = cluster.read_resource_versions()
     for version, reason, variables in (
@@ -133,8 +109,26 @@ def test_what_cannot_work_is_refused_and_nothing_changes(cluster: Cluster) -> No
     assert read_member_versions(cluster) == ["0.3.0"] * 3 and read_annotation(cluster, "state") == ""
 
 
-def test_the_canary_stops_after_one_and_a_pause_holds_between_steps(cluster: Cluster) -> None:
-    deploy_cluster(cluster)
+def check_crashing_version_stops_at_first_member_and_rolls_back(cluster: Cluster) -> None:
+    version, reason = "0.4.2-exit-at-start", "pod_crashing"
+    with Writer(cluster) as writer:
+        held = run_upgrade(cluster, version)
+        assert held.last_result("pc_partition_step")["reason"] == reason, held.output
+        assert (
+            read_member_versions(cluster) == ["0.3.0", "0.3.0", version]
+            and read_annotation(cluster, "state") == "held"
+            and read_annotation(cluster, "reason") == reason
+        )
+        back = run_rollback(cluster)
+        assert back.exit_code == 0, back.output
+        assert read_member_versions(cluster) == ["0.3.0"] * 3 and read_annotation(cluster, "state") == "done"
+        by_itself = run_upgrade(cluster, version, pc_on_failure="rollback")
+        assert by_itself.exit_code != 0 and read_member_versions(cluster) == ["0.3.0"] * 3, by_itself.output
+    wait_healthy(cluster)
+    assert writer.find_lost_writes() == []
+
+
+def check_canary_and_pause_stop_after_one_member(cluster: Cluster) -> None:
     canary = run_upgrade(cluster, "0.4.0", pc_canary=True)
     assert canary.exit_code == 0 and canary.last_result("pc_partition_step")["state"] == "canary", (
         canary.output
@@ -153,10 +147,9 @@ def test_the_canary_stops_after_one_and_a_pause_holds_between_steps(cluster: Clu
     assert run_upgrade(cluster, "0.4.0").exit_code == 0 and read_member_versions(cluster) == ["0.4.0"] * 3
 
 
-def test_leaders_go_last_where_that_was_asked_for(cluster: Cluster) -> None:
-    deploy_cluster(cluster)
+def check_leader_is_upgraded_last(cluster: Cluster) -> None:
     lead = wait_healthy(cluster)["groups"][0]["leader"]
-    run = run_upgrade(cluster, "0.4.0", pc_order="leader_last")
+    run = run_upgrade(cluster, "0.4.1", pc_order="leader_last")
     assert (
         run.exit_code == 0
         and [s["ordinal"] for s in run.last_result("pc_partition_step")["receipt"]["steps"]][-1] == lead
@@ -165,22 +158,8 @@ def test_leaders_go_last_where_that_was_asked_for(cluster: Cluster) -> None:
     assert (
         strategy["type"] == "RollingUpdate"
         and strategy["rollingUpdate"]["partition"] == 0
-        and read_member_versions(cluster) == ["0.4.0"] * 3
+        and read_member_versions(cluster) == ["0.4.1"] * 3
     )
-
-
-@pytest.mark.long
-def test_killed_at_any_moment_it_is_run_again_and_ends_right(cluster: Cluster) -> None:
-    deploy_cluster(cluster)
-    with Writer(cluster) as writer:
-        for _kill in range(int(os.environ.get("KILLS", "2"))):
-            run = start_upgrade(cluster, "0.4.0")
-            time.sleep(random.uniform(2, 14))
-            run.kill()
-            assert len(list_unready_members(cluster)) <= 1
-        last = run_upgrade(cluster, "0.4.0")
-        assert last.exit_code == 0 and read_member_versions(cluster) == ["0.4.0"] * 3, last.output
-    assert writer.find_lost_writes() == []
 
 
 @pytest.mark.core

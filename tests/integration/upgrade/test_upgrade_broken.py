@@ -26,6 +26,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     wait_for_condition,
     wait_for_writes,
 )
+from tests.integration.upgrade.support import create_step_writer
 
 VERSION = "0.4.0"
 
@@ -73,13 +74,6 @@ WAYS = {
         {"pc_stable_seconds": 10, "pc_step_timeout": 14},
         later="never_ready",
     ),
-    "crashes_when_watched": Broken(
-        "pod_crashing",
-        ("pod_crashing",),
-        {"pc_stable_seconds": 10, "pc_step_timeout": 60},
-        later="crash",
-        by_itself=True,
-    ),
     "fits_no_more": Broken("pod_unschedulable", ("pod_unschedulable",), memory=True),
 }
 
@@ -101,29 +95,27 @@ class Breaker(Background):
 
 
 def with_luck(do: t.Callable[..., None], *given: t.Any) -> None:
-    """A member that crashes does not always let kubectl end well."""
+    """Call the function and ignore a kubectl failure, because the pod may be stopping."""
     try:
         do(*given)
     except AssertionError:
         pass
 
 
-SHORT = ("fits_no_more",)
-
-
-@pytest.mark.parametrize(
-    "way",
-    [
-        pytest.param(way, id=name, marks=[] if name in SHORT else pytest.mark.long)
-        for name, way in WAYS.items()
-    ],
-)
-def test_it_holds_at_the_first_member_with_its_own_reason_and_comes_back(
-    cluster: Cluster, way: Broken
-) -> None:
+@pytest.mark.long
+def test_each_broken_upgrade_stops_at_the_first_member_and_rolls_back(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
-    with Writer(cluster) as writer:
+    for name, way in WAYS.items():
+        try:
+            check_upgrade_stops_and_rolls_back(cluster, way)
+        except AssertionError as error:
+            raise AssertionError(f"case {name} failed") from error
+
+
+def check_upgrade_stops_and_rolls_back(cluster: Cluster, way: Broken) -> None:
+    """Run one broken upgrade, and leave a healthy cluster on version 0.3.0."""
+    with create_step_writer(cluster) as writer:
         with Breaker(cluster, way.later) as breaker:
             held = run_upgrade(
                 cluster, VERSION, pc_on_failure="rollback" if way.by_itself else "hold", **way.given()

@@ -7,6 +7,8 @@ right.
 from __future__ import annotations
 
 import os
+import random
+import time
 import typing as t
 
 import pytest
@@ -26,6 +28,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     start_upgrade,
     wait_for_condition,
 )
+from tests.integration.upgrade.support import create_step_writer
 from tests.phrases import Phrase
 
 ALL = int(os.environ.get("KILLS", "0")) > 0  # else a few, as many as every test run can bear
@@ -204,10 +207,14 @@ def parked(cluster: Cluster) -> None:
 
 
 @pytest.mark.long
-def test_killed_after_each_deletion_with_the_leader_last_and_before_the_strategy_rests(
-    cluster: Cluster,
-) -> None:
+def test_killed_upgrades_resume_with_the_leader_last_and_after_random_kills(cluster: Cluster) -> None:
     deploy_cluster(cluster)
+    check_leader_last_upgrade_resumes_after_kills(cluster)
+    check_upgrade_resumes_after_random_kills(cluster)
+
+
+def check_leader_last_upgrade_resumes_after_kills(cluster: Cluster) -> None:
+    """Kill the upgrade after a pod deletion, and when it restores the update strategy."""
     wait_healthy(cluster)
     last: Object = {"version": "0.4.0", "pc_order": "leader_last"}
     with Writer(cluster) as writer:
@@ -227,4 +234,16 @@ def test_killed_after_each_deletion_with_the_leader_last_and_before_the_strategy
             and read_partition(cluster) == 0
         ), ended.output
         wait_healthy(cluster)
+    assert writer.find_lost_writes() == []
+
+
+def check_upgrade_resumes_after_random_kills(cluster: Cluster) -> None:
+    with create_step_writer(cluster) as writer:
+        for _kill in range(int(os.environ.get("KILLS", "2"))):
+            run = start_upgrade(cluster, "0.4.1")
+            time.sleep(random.uniform(2, 14))
+            run.kill()
+            assert len(list_unready_members(cluster)) <= 1
+        last = run_upgrade(cluster, "0.4.1")
+        assert last.exit_code == 0 and read_member_versions(cluster) == ["0.4.1"] * 3, last.output
     assert writer.find_lost_writes() == []
