@@ -10,25 +10,45 @@ import re
 import pytest
 
 from tests.integration.support.cluster import NAME, kubectl
-from tests.integration.support.playbooks.backup_runs import (
-    PASSWORD,
-    RESTIC,
-    apply_restic_secret,
-    create_pvc,
-    create_repository,
-)
+from tests.integration.support.playbooks.backup_runs import PASSWORD, RESTIC, apply_restic_secret, create_pvc
 from tests.integration.support.playbooks.replace_runs import NO_SNAPSHOTS
 
 BACKUP_ID = re.compile(r"\d{8}-\d{6}-[0-9a-f]{4}")
 
 
 @pytest.mark.long
-def test_backup_too_old_and_proof_too_old(new_user):
+def test_backup_too_old_proof_too_old_backup_missing_and_signature_unknown(new_user):
     new_user.succeed("deploy")
+    backup_id = check_backup_too_old_and_proof_too_old(new_user)
+    check_backup_missing(new_user)
+    check_signature_unknown(new_user, backup_id)
+
+
+def check_backup_too_old_and_proof_too_old(user):
+    """Follow both hints, and return the ID of the new backup."""
     limits = {"pc_env": {"A": "b"}, "pc_backup_max_age": 24, "pc_proof_max_age": 7}
-    new_user.paste(new_user.fail("backup_too_old", "upgrade", "--check", **limits), ".backup")
-    new_user.paste(new_user.fail("proof_too_old", "upgrade", "--check", **limits), ".drill")
-    assert new_user.succeed("upgrade", "--check", **limits).changed
+    backup = user.paste(user.fail("backup_too_old", "upgrade", "--check", **limits), ".backup")
+    user.paste(user.fail("proof_too_old", "upgrade", "--check", **limits), ".drill")
+    assert user.succeed("upgrade", "--check", **limits).changed
+    return backup.last_result("pc_backup")["id"]
+
+
+def check_backup_missing(user):
+    mistyped = "20200101-000000-abcd"
+    advice = user.fail("backup_missing", "restore", pc_backup_id=mistyped)
+    listed = max(set(BACKUP_ID.findall(advice.message)) - {mistyped})
+    assert user.succeed("restore", pc_backup_id=listed).last_result("pc_restore")["state"] == "planned"
+
+
+def check_signature_unknown(user, backup_id):
+    key_file = user.folder / "key"
+    key_file.write_bytes(base64.b64decode(user.cluster.get("secret", f"{NAME}-backup-key")["data"]["key"]))
+    kubectl("delete", "secret", f"{NAME}-backup-key", "-n", user.cluster.namespace)
+
+    advice = user.fail("signature_unknown", "restore", pc_backup_id=backup_id)
+    assert "pc_backup_signing_key_file" in advice.hint
+    plan = user.succeed("restore", pc_backup_id=backup_id, pc_backup_signing_key_file=str(key_file))
+    assert plan.last_result("pc_restore")["state"] == "planned"
 
 
 @pytest.mark.long
@@ -45,32 +65,7 @@ def test_no_snapshot_class_and_a_missing_or_wrong_repository_password(new_user):
     apply_restic_secret(new_user.cluster, RESTIC_PASSWORD=PASSWORD)
     assert new_user.succeed("backup", **cold).last_result("pc_backup")["level"] == 2
 
-
-def test_repository_password(user):
-    create_repository(user.cluster)
-    user.succeed("backup", **RESTIC, pc_backup_verify=False)
-    apply_restic_secret(user.cluster, RESTIC_PASSWORD="another password")
-    assert "Secret" in user.fail("repository_password", "backup", **RESTIC).hint
-    apply_restic_secret(user.cluster, RESTIC_PASSWORD=PASSWORD)
-    user.succeed("backup", **RESTIC, pc_backup_verify=False)
-
-
-def test_backup_missing(user):
-    user.succeed("backup")
-    mistyped = "20200101-000000-abcd"
-    advice = user.fail("backup_missing", "restore", pc_backup_id=mistyped)
-    listed = max(set(BACKUP_ID.findall(advice.message)) - {mistyped})
-    assert user.succeed("restore", pc_backup_id=listed).last_result("pc_restore")["state"] == "planned"
-
-
-def test_signature_unknown(new_user, tmp_path):
-    new_user.succeed("deploy")
-    backup_id = new_user.succeed("backup").last_result("pc_backup")["id"]
-    key = new_user.cluster.get("secret", f"{NAME}-backup-key")["data"]["key"]
-    (tmp_path / "key").write_bytes(base64.b64decode(key))
-    kubectl("delete", "secret", f"{NAME}-backup-key", "-n", new_user.cluster.namespace)
-
-    advice = new_user.fail("signature_unknown", "restore", pc_backup_id=backup_id)
-    assert "pc_backup_signing_key_file" in advice.hint
-    plan = new_user.succeed("restore", pc_backup_id=backup_id, pc_backup_signing_key_file=f"{tmp_path}/key")
-    assert plan.last_result("pc_restore")["state"] == "planned"
+    apply_restic_secret(new_user.cluster, RESTIC_PASSWORD="another password")
+    assert "Secret" in new_user.fail("repository_password", "backup", **cold).hint
+    apply_restic_secret(new_user.cluster, RESTIC_PASSWORD=PASSWORD)
+    new_user.succeed("backup", **cold, pc_backup_verify=False)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Hints of the playbooks that change members: upgrade, restart, scale, expand and replace_member."""
+"""Hints of the playbooks that change members: upgrade, restart, scale and replace_member."""
 
 from __future__ import annotations
 
@@ -8,13 +8,14 @@ import json
 import re
 import uuid
 
-from tests.integration.support.cluster import NAME, XFS, kubectl
+from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.playbooks.restore_runs import read_bound_pv_names
 from tests.integration.support.playbooks.upgrade_runs import (
     IMAGE_PREFIX,
     read_member_versions,
     read_pod_uid,
     start_upgrade,
+    wait_for_condition,
     wait_for_pod_deletion,
 )
 from tests.integration.support.playbooks.user import Advice, list_commands
@@ -42,11 +43,24 @@ def test_version_unknown(user):
     assert user.paste(advice, "pc_allow_unknown_version=true").changed
 
 
-def test_image_unavailable(user):
+def test_image_unavailable_revisions_differ_and_paused_in_one_upgrade(user, tmp_path):
     advice = user.fail("image_unavailable", "upgrade", pc_image=f"{IMAGE_PREFIX}0.4.10")
     assert "0.4.10" in advice.message and "image name" in advice.hint
     user.variables["pc_image"] = f"{IMAGE_PREFIX}0.4.1"
+    change_environment(user)
+
+    evidence = {"pc_evidence": True, "pc_evidence_dest": str(tmp_path)}
+    user.succeed("upgrade", pc_canary=True, **evidence)
+    assert "robustmq.placement_center.upgrade" in user.diagnose("revisions_differ").hint
+
+    user.succeed("pause")
+    paused = user.succeed("upgrade", **evidence)
+    assert paused.last_result("pc_partition_step")["state"] == "paused"
+    assert not list(tmp_path.glob("*.tar.gz")), "a canary or a pause must not create a support bundle"
+    user.paste(Advice("", "", list_commands(paused)), "pc_paused=false")
+
     user.succeed("upgrade")
+    assert_rolled_out(user)
     assert read_member_versions(user.cluster) == ["0.4.1"] * 3
 
 
@@ -58,25 +72,13 @@ def test_pod_crashing_after_an_upgrade_to_a_broken_image(user):
     assert read_member_versions(user.cluster) == versions
 
 
-def test_paused(user):
-    user.succeed("pause")
+def test_foreign_change_operation_running_and_budget_closed_in_one_upgrade(user):
     change_environment(user)
-    user.paste(Advice("", "", list_commands(user.succeed("upgrade"))), "pc_paused=false")
-    user.succeed("upgrade")
-    assert_rolled_out(user)
+    check_foreign_change(user)
+    check_operation_running_and_budget_closed(user)
 
 
-def test_revisions_differ_after_a_canary(user):
-    change_environment(user)
-    user.succeed("upgrade", pc_canary=True)
-    advice = user.diagnose("revisions_differ")
-    assert "robustmq.placement_center.upgrade" in advice.hint
-    user.succeed("upgrade")
-    assert_rolled_out(user)
-
-
-def test_operation_running_and_budget_closed(user):
-    change_environment(user)
+def check_operation_running_and_budget_closed(user):
     other = start_upgrade(user.cluster, pc_env=user.variables["pc_env"], pc_stable_seconds=60)
     try:
         wait_for_pod_deletion(user.cluster, other, 2)
@@ -90,7 +92,7 @@ def test_operation_running_and_budget_closed(user):
     user.assert_no_problem("budget_closed")
 
 
-def test_foreign_change(user):
+def check_foreign_change(user):
     namespace = ("-n", user.cluster.namespace)
     before = read_pod_uid(user.cluster, 2)
     template = {"metadata": {"annotations": {"changed-by": "hand"}}}
@@ -99,11 +101,10 @@ def test_foreign_change(user):
     user.diagnose("revisions_differ")
     user.assert_no_problem()
     assert read_pod_uid(user.cluster, 2) != before
-    change_environment(user)
+    changed = read_pod_uid(user.cluster, 2)
     user.paste(user.fail("foreign_change", "upgrade"), "rollout undo")
+    wait_for_condition(lambda: read_pod_uid(user.cluster, 2) not in ("", changed), "member 2 is reverted")
     user.assert_no_problem()
-    user.succeed("upgrade")
-    assert_rolled_out(user)
 
 
 def test_ordinal_unknown(user):
@@ -125,23 +126,3 @@ def test_nothing_to_replace(user):
 def test_replicas_too_few(user):
     advice = user.fail("replicas_too_few", "scale", pc_replicas=1)
     assert user.paste(advice, "pc_replicas=3").changed == 0
-
-
-def test_not_expandable(new_user):
-    name = new_user.cluster.namespace
-    storage_class = {
-        "apiVersion": "storage.k8s.io/v1",
-        "kind": "StorageClass",
-        "metadata": {"name": name},
-        "provisioner": "ebs.csi.aws.com",
-        "parameters": XFS["pc_storage_parameters"],
-    }
-    kubectl("create", "-f", "-", text=json.dumps(storage_class))
-    try:
-        new_user.succeed("deploy", pc_storage_class=name, pc_storage_class_managed=False)
-        new_user.paste(new_user.fail("not_expandable", "expand", pc_storage_size="2Gi"), "kubectl")
-        new_user.succeed("expand", pc_storage_size="2Gi")
-        pvcs = new_user.cluster.get("pvc")["items"]
-        assert {pvc["status"]["capacity"]["storage"] for pvc in pvcs} == {"2Gi"}
-    finally:
-        kubectl("delete", "storageclass", name)

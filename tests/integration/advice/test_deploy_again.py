@@ -8,7 +8,6 @@ import json
 
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.playbooks.restore_runs import read_bound_pv_names
 
 
 def test_class_differs(user):
@@ -65,15 +64,6 @@ def test_image_unnamed(user):
     user.succeed("destroy", pc_confirm=NAME)
     user.paste(user.fail("image_unnamed", "deploy", pc_image=""), f"pc_image={user.variables['pc_image']}")
     user.assert_no_problem()
-
-
-def test_volumes_left(new_user):
-    new_user.succeed("deploy")
-    volumes = read_bound_pv_names(new_user.cluster)
-    kubectl("delete", "namespace", new_user.cluster.namespace)
-    new_user.paste(new_user.fail("volumes_left", "deploy"), "kubectl")
-    new_user.succeed("deploy")
-    assert read_bound_pv_names(new_user.cluster) == volumes
 
 
 def list_member_pods(user):

@@ -11,6 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.perm
 
 from tests.integration.support.access.operator_account import write_kubeconfig
 from tests.integration.support.cluster import kubectl
+from tests.integration.support.playbooks.restore_runs import read_bound_pv_names
 from tests.integration.support.playbooks.user import IMAGE
 
 
@@ -48,9 +49,30 @@ def test_forbidden(new_user, operator):
     new_user.succeed("status", pc_kubeconfig=account.kubeconfig)
 
 
-def test_set_missing(new_user):
-    new_user.paste(new_user.diagnose("set_missing"), "deploy")
+def test_set_missing_quota_exceeded_and_volumes_left(new_user):
+    advice = new_user.diagnose("set_missing")
+    check_quota_exceeded(new_user)
+    new_user.paste(advice, "deploy")
     new_user.assert_no_problem()
+    check_volumes_left(new_user)
+
+
+def check_quota_exceeded(user):
+    """Create the namespace with too small a quota, then raise the quota to the size in the message."""
+    namespace = user.cluster.namespace
+    kubectl("create", "namespace", namespace)
+    kubectl("create", "quota", "team", "--hard=requests.storage=2Gi", "-n", namespace)
+    advice = user.fail("quota_exceeded", "deploy", "--check")
+    assert "team" in advice.message and "3Gi" in advice.message, advice
+    kubectl("patch", "quota", "team", "-n", namespace, "-p", '{"spec":{"hard":{"requests.storage":"3Gi"}}}')
+
+
+def check_volumes_left(user):
+    volumes = read_bound_pv_names(user.cluster)
+    kubectl("delete", "namespace", user.cluster.namespace)
+    user.paste(user.fail("volumes_left", "deploy"), "kubectl")
+    user.succeed("deploy")
+    assert read_bound_pv_names(user.cluster) == volumes
 
 
 def test_domain_differs(new_user):
@@ -72,15 +94,6 @@ def test_node_too_small(new_user):
     assert "pc_resources" in advice.hint and "500" in advice.message
     resources["requests"]["cpu"] = "50m"
     new_user.succeed("deploy", "--check", pc_resources=resources)
-
-
-def test_quota_exceeded(new_user, space):
-    kubectl("create", "quota", "team", "--hard=requests.storage=2Gi", "-n", space)
-    advice = new_user.fail("quota_exceeded", "deploy", "--check")
-    assert "team" in advice.message and "3Gi" in advice.message, advice
-    kubectl("patch", "quota", "team", "-n", space, "-p", '{"spec":{"hard":{"requests.storage":"3Gi"}}}')
-    new_user.succeed("deploy")
-    new_user.assert_no_problem()
 
 
 def test_pod_image_in_a_first_deployment(new_user):

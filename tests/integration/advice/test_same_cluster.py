@@ -87,9 +87,7 @@ def shell(request, tmp_path):
 
 
 RUNS = {
-    "KUBECONFIG": f"KUBECONFIG=$PWD/right.yml {FAILING}",
     "two_files": f"KUBECONFIG=right.yml:wrong.yml {FAILING}",
-    "K8S_AUTH_KUBECONFIG": f"K8S_AUTH_KUBECONFIG=$PWD/right.yml {FAILING}",
     "K8S_AUTH_HOST": f"K8S_AUTH_HOST=$(cat url) K8S_AUTH_PASSWORD={SECRET} {FAILING}",
     "own_variable": f"{FAILING} -e pc_kubeconfig=right.yml -e ticket={SECRET}",
     "host": f"{FAILING} -i hosts.yml -e pc_hosts=all --limit prod",
@@ -110,8 +108,9 @@ def test_the_offered_playbook_reaches_the_same_server(shell, line):
 
 def test_a_playbook_that_is_started_by_path_offers_a_path(shell):
     folder = playbook_runs.ROOT / "playbooks"
-    output = shell.run(RUNS["KUBECONFIG"].replace(f"{COLLECTION}.restart", f"{folder}/restart.yml"))
-    assert "healthy: 3 members" in shell.paste(output, f"{folder}/status.yml")
+    by_path = FAILING.replace(f"{COLLECTION}.restart", f"{folder}/restart.yml")
+    output = shell.paste(shell.run(f"KUBECONFIG=$PWD/right.yml {by_path}"), f"{folder}/status.yml")
+    assert "healthy: 3 members" in output and "extra variable" not in output
 
 
 def test_fleet_offers_the_status_of_its_worst_host(shell):
@@ -127,13 +126,16 @@ def test_a_run_with_an_ambiguous_target_offers_no_command(shell):
     assert "pc_hosts=staging" in summary and "deploy playbook" in summary and not COMMAND.findall(summary)
 
 
-@pytest.mark.parametrize("paths", ["$PWD/right.yml", "right.yml:wrong.yml"])
-def test_the_offered_kubectl_command_reaches_the_same_server(shell, user, paths):
+def test_the_offered_kubectl_command_reaches_the_same_server(shell, user):
     (shell.folder / "deploy-vars.yml").write_text(json.dumps({**user.variables, "pc_env": {"A": "b"}}))
     user.cluster.scale(0)
     wait_until(lambda: not user.cluster.find("pod", f"{NAME}-0"))
-    output = shell.run(f"KUBECONFIG={paths} {PLAY}.deploy -e @deploy-vars.yml -e @settings.yml")
-    assert "scaled" in shell.paste(output, "kubectl")
+    outputs = [
+        shell.run(f"KUBECONFIG={paths} {PLAY}.deploy -e @deploy-vars.yml -e @settings.yml")
+        for paths in ("$PWD/right.yml", "right.yml:wrong.yml")
+    ]
+    for output in outputs:
+        assert "scaled" in shell.paste(output, "kubectl"), output
 
 
 @pytest.mark.long

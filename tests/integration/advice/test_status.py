@@ -82,11 +82,27 @@ def test_claim_terminating(user):
     user.assert_no_problem()
 
 
-def test_volume_full(new_user):
-    new_user.variables |= {**XFS, "pc_storage_size": "300Mi"}
-    new_user.succeed("deploy")
-    with (find_data_dir(new_user.cluster, 1) / "ballast").open("wb") as ballast:
-        ballast.write(bytes(120 << 20))
-    advice = new_user.diagnose("volume_full", pc_min_free_percent=50)
-    new_user.paste(advice, "expand", SIZE="1Gi")
-    new_user.assert_no_problem(min_free_percent=50)
+def test_not_expandable_and_volume_full(new_user):
+    name = new_user.cluster.namespace
+    storage_class = {
+        "apiVersion": "storage.k8s.io/v1",
+        "kind": "StorageClass",
+        "metadata": {"name": name},
+        "provisioner": "ebs.csi.aws.com",
+        "parameters": XFS["pc_storage_parameters"],
+    }
+    kubectl("create", "-f", "-", text=json.dumps(storage_class))
+    try:
+        new_user.succeed(
+            "deploy", pc_storage_class=name, pc_storage_class_managed=False, pc_storage_size="300Mi"
+        )
+        new_user.paste(new_user.fail("not_expandable", "expand", pc_storage_size="2Gi"), "kubectl")
+
+        with (find_data_dir(new_user.cluster, 1) / "ballast").open("wb") as ballast:
+            ballast.write(bytes(120 << 20))
+        new_user.paste(new_user.diagnose("volume_full", pc_min_free_percent=50), "expand", SIZE="2Gi")
+        new_user.assert_no_problem(min_free_percent=50)
+        pvcs = new_user.cluster.get("pvc")["items"]
+        assert {pvc["status"]["capacity"]["storage"] for pvc in pvcs} == {"2Gi"}
+    finally:
+        kubectl("delete", "storageclass", name)

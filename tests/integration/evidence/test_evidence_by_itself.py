@@ -36,15 +36,27 @@ def archives(folder: pathlib.Path) -> list[pathlib.Path]:
     return sorted(folder.glob("*.tar.gz"))
 
 
-def test_the_archive_is_made_before_the_members_are_brought_back(
+@pytest.mark.long
+def test_a_failed_deploy_upgrade_or_rollback_collects_a_support_bundle(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
+    check_failed_first_deployment(cluster, tmp_path)
+    assert cluster.play("deploy", pc_image=IMAGE + "0.3.0").exit_code == 0
+    check_bundle_is_collected_before_rollback(cluster, tmp_path)
+    check_unwritable_and_disabled_bundle(cluster, tmp_path)
+    check_failed_update_by_deploy(cluster, tmp_path)
+    check_failed_rollback(cluster, tmp_path)
+
+
+def check_failed_first_deployment(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     first = cluster.play("deploy", pc_image=BROKEN, pc_evidence_dest=str(tmp_path / "first"), **SOON)
     (archive,) = archives(tmp_path / "first")
     assert ended(first).startswith(first.failure()["msg"]) and ended(first).endswith(str(archive)), (
         first.output
     )
-    assert cluster.play("deploy", pc_image=IMAGE + "0.3.0").exit_code == 0
+
+
+def check_bundle_is_collected_before_rollback(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     run = cluster.play(
         "upgrade",
         quick=False,
@@ -67,11 +79,8 @@ def test_the_archive_is_made_before_the_members_are_brought_back(
     assert BROKEN in files["objects/pods.json"].decode()
 
 
-@pytest.mark.long
-def test_what_cannot_be_collected_changes_neither_reason_nor_result(
-    cluster: Cluster, tmp_path: pathlib.Path
-) -> None:
-    assert cluster.play("deploy").exit_code == 0
+def check_unwritable_and_disabled_bundle(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+    """Check that a missing support bundle changes neither the error nor the rollback."""
     (tmp_path / "file").write_text("")
     nowhere = str(tmp_path / "file" / "below")
     run = cluster.play(
@@ -94,9 +103,7 @@ def test_what_cannot_be_collected_changes_neither_reason_nor_result(
     assert cluster.play("rollback", quick=False, **SOON).exit_code == 0
 
 
-@pytest.mark.long
-def test_a_deploy_and_a_way_back_collect_as_well(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    assert cluster.play("deploy").exit_code == 0
+def check_failed_update_by_deploy(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     cluster.env["XDG_STATE_HOME"] = str(tmp_path / "state")
     broken = cluster.play("deploy", pc_image=BROKEN, pc_wait_patience=5)
     (archive,) = archives(tmp_path / "state/robustmq-placement-center/evidence")
@@ -104,6 +111,9 @@ def test_a_deploy_and_a_way_back_collect_as_well(cluster: Cluster, tmp_path: pat
         broken
     ).endswith(str(archive)), broken.output
     assert cluster.play("rollback", quick=False, **SOON).exit_code == 0
+
+
+def check_failed_rollback(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     hold_at_nothing(cluster)
     given: Object = {**SOON, "pc_step_timeout": 15, "pc_evidence_dest": str(tmp_path / "both")}
     both = cluster.play(
@@ -129,16 +139,3 @@ def hold_at_nothing(cluster: Cluster) -> None:
     spec = {"hard": {"pods": "0"}}
     quota = {"apiVersion": "v1", "kind": "ResourceQuota", "metadata": {"name": "none"}, "spec": spec}
     kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(quota))
-
-
-def test_a_canary_and_a_pause_are_no_failure(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    assert cluster.play("deploy").exit_code == 0
-    given: Object = {"pc_image": IMAGE + "0.4.0", "pc_evidence_dest": str(tmp_path), **SOON}
-    assert cluster.play("upgrade", quick=False, pc_canary=True, **given).exit_code == 0
-    assert cluster.play("pause").exit_code == 0
-    paused = cluster.play("upgrade", quick=False, **given)
-    assert (
-        paused.exit_code == 0
-        and paused.last_result("pc_partition_step")["state"] == "paused"
-        and not archives(tmp_path)
-    )

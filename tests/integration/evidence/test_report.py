@@ -12,7 +12,7 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
 
-from tests.integration.support.access.operator_account import Operator
+from tests.integration.support.access.operator_account import Operator, load_documented_roles
 from tests.integration.support.cluster import NAME, Cluster, Object, wait_healthy
 from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, run_upgrade
@@ -29,18 +29,25 @@ def report(cluster: Cluster, folder: pathlib.Path, *flags: str, **variables: t.A
     return run.last_result("pc_report")
 
 
+@pytest.mark.long
 def test_an_update_can_be_looked_at(
     cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
-    kubeconfig = operator("report").kubeconfig
+    list_backups = Permission("list", "volumesnapshotcontents", "snapshot.storage.k8s.io", True)
+    account = operator("report", without=list_backups)
     deploy_cluster(cluster)
     empty = report(cluster, tmp_path / "empty")
     assert empty["operations"] == [] and Phrase.NO_RECEIPTS in pathlib.Path(empty["path"]).read_text()
     done = run_upgrade(cluster, "0.4.0").last_result("pc_partition_step")["receipt"]
+    restricted = Cluster(cluster.namespace, {"K8S_AUTH_KUBECONFIG": account.kubeconfig})
+    check_report_without_permission_to_list_backups(restricted, tmp_path / "incomplete")
+
+    for role in load_documented_roles("report"):
+        account.grant(role)
     wait_healthy(cluster)
     backup = create_backup(cluster)["id"]
     before = cluster.read_resource_versions()
-    cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
+    cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
     planned = report(cluster, tmp_path / "out", "--check")
     assert (
         planned["changed"]
@@ -98,19 +105,10 @@ def check_receipt(receipt: Object) -> None:
         )
 
 
-@pytest.mark.long
-def test_without_the_right_to_backups_the_receipts_are_drawn_all_the_same(
-    cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
-) -> None:
-    kubeconfig = operator(
-        "report", without=Permission("list", "volumesnapshotcontents", "snapshot.storage.k8s.io", True)
-    ).kubeconfig
-    deploy_cluster(cluster)
-    run_upgrade(cluster, "0.4.0")
-    cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
-    told = report(cluster, tmp_path)
-    assert len(told["operations"]) == 1 and Phrase.REPORT_INCOMPLETE in pathlib.Path(told["path"]).read_text()
-    run = cluster.play("report", quick=False, pc_report_dest=str(tmp_path), pc_receipts="update-none")
-    assert run.failure()["reason"] == "receipt_missing" and told["operations"][0] in run.failure()["msg"], (
-        run.output
-    )
+def check_report_without_permission_to_list_backups(cluster: Cluster, folder: pathlib.Path) -> None:
+    result = report(cluster, folder)
+    assert len(result["operations"]) == 1
+    assert Phrase.REPORT_INCOMPLETE in pathlib.Path(result["path"]).read_text()
+    run = cluster.play("report", quick=False, pc_report_dest=str(folder), pc_receipts="update-none")
+    failure = run.failure()
+    assert failure["reason"] == "receipt_missing" and result["operations"][0] in failure["msg"], run.output

@@ -177,6 +177,16 @@ def test_recover_gets_the_typed_image_of_a_deployment_but_not_of_an_upgrade():
     assert derive(hint, target, "upgrade") == ["recover -e @vars.yml"]
 
 
+@pytest.mark.parametrize(
+    "env",
+    [{"KUBECONFIG": "/right.yml"}, {"K8S_AUTH_KUBECONFIG": "/right.yml", "KUBECONFIG": "/wrong.yml"}],
+)
+def test_an_offered_playbook_gets_the_kubeconfig_from_the_environment_of_the_run(env):
+    target = dataclasses.replace(TARGET, connection=run_arguments.describe_connection({}, env))
+    offered = derive("Run the status playbook.", target)
+    assert offered == ["status -e @vars.yml -e pc_namespace=ns -e pc_kubeconfig=/right.yml"]
+
+
 SECRET = "s3cr3t-value"
 
 
