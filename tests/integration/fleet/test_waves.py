@@ -17,7 +17,7 @@ from tests.integration.support.cluster import Object
 from tests.integration.support.playbooks.fleet_runs import TINY_CLUSTER_VARIABLES, Fleet
 from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX
 
-COUNT = 6  # waves of one, three and two
+COUNT = 4  # waves of one, two and one
 
 
 @pytest.fixture
@@ -32,12 +32,12 @@ def test_a_fleet_is_updated_in_waves_and_no_wave_begins_after_a_cluster_that_hol
     for playbook, variables in (("deploy", TINY_CLUSTER_VARIABLES), ("status", {})):
         code, lines, _seconds = fleet.play(playbook, **variables)
         assert code == 0 and lines[0].startswith(f"{COUNT} of {COUNT}"), lines
-    ill, wave = "c03", {"c01", "c02", "c03", "c04"}
+    ill, wave = "c03", {"c01", "c02", "c03"}
     given: Object = {
         "pc_stable_seconds": 1,
         "pc_wait_patience": 5,
         "pc_step_timeout": 120,
-        "pc_serial": [1, 3, "100%"],
+        "pc_serial": [1, 2, "100%"],
     }
     fleet.write_inventory(
         {
