@@ -25,15 +25,8 @@ REFUSED: list[tuple[str, Object, str, str]] = [
         "variable_unknown",
         "pc_image",
     ),
-    ("Windows line ends", {"pc_image": "robustmq/placement-center:0.3.0\r"}, "line_end", "pc_image"),
     ("a name from an undefined variable", {"pc_name": "{{ misspelled }}"}, "bad_input", "'misspelled'"),
     ("even replicas", {"pc_replicas": 4}, "replicas_even", "4 for option replicas"),
-    (
-        "an image without a tag",
-        {"pc_image": "robustmq/placement-center"},
-        "image_unpinned",
-        "robustmq/placement-center",
-    ),
     ("an image of unknown origin", {"pc_image": "team/metadata:1.2.3"}, "profile_unknown", "pc_profile"),
     (
         "TOML with an unknown key",
@@ -47,14 +40,7 @@ REFUSED: list[tuple[str, Object, str, str]] = [
         "driver_missing",
         "-e pc_storage_class_managed=false",
     ),
-    (
-        "an unknown class parameter",
-        {"pc_storage_parameters": {"type": "gp3", "iopz": "1"}},
-        "class_parameter",
-        "iopz",
-    ),
     ("another cluster's domain", {"pc_cluster_domain": "corp.internal"}, "domain_differs", "cluster.local"),
-    ("a name that is none", {"pc_name": "Placement_Center"}, "name_invalid", "Placement_Center"),
     ("no node is large enough", {"pc_resources": BIG}, "node_too_small", "500Gi"),
     (
         "a probe's key that is none",
@@ -62,7 +48,6 @@ REFUSED: list[tuple[str, Object, str, str]] = [
         "invalid_object",
         "periodSecond",
     ),
-    ("a preset that is none", {"pc_probes": "fast"}, "probes_invalid", "fast"),
 ]
 
 

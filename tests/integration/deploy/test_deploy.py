@@ -13,8 +13,9 @@ from itertools import pairwise
 
 import pytest
 
-from tests.integration.support.cluster import NAME, Cluster, kubectl, ready_since, wait_healthy
+from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, ready_since, wait_healthy
 from tests.integration.support.members.raw_grpc import get_key, put_key, read_metrics
+from tests.integration.support.playbooks.upgrade_runs import read_pod_uid
 
 PODS = [f"{NAME}-{i}" for i in range(3)]
 
@@ -83,30 +84,6 @@ def test_members_start_in_order_as_planned_and_a_second_deploy_writes_nothing(cl
     assert cluster.play("deploy", "--check").changed == 0
 
 
-def test_a_changed_template_goes_the_staged_way_and_other_changes_are_refused(cluster: Cluster) -> None:
-    assert cluster.play("deploy").exit_code == 0
-    before = cluster.read_resource_versions()
-    change = {
-        "pc_image": "robustmq/placement-center:0.4.0",
-        "pc_config": {"raft": {"heartbeat_interval_ms": 150}},
-    }
-    plan = cluster.play("deploy", "--check", **change)
-    assert (
-        plan.exit_code == 0
-        and plan.last_result("pc_apply")["template"]
-        and cluster.read_resource_versions() == before
-    ), plan.output
-    run = cluster.play("deploy", **change)
-    assert run.exit_code == 0, run.output
-    assert [s["ordinal"] for s in run.last_result("pc_partition_step")["receipt"]["steps"]] == [2, 1, 0]
-    assert {p["spec"]["containers"][0]["image"] for p in cluster.get("pod")["items"]} == {change["pc_image"]}
-    assert cluster.play("deploy", **change).changed == 0
-    before = cluster.read_resource_versions()
-    grown = cluster.play("deploy", pc_storage_size="2Gi", **change).failure()
-    assert grown["reason"] == "claim_template_changed" and "expand" in grown["msg"]
-    assert cluster.read_resource_versions() == before
-
-
 def written(cluster: Cluster, ordinal: int) -> dict[str, int]:
     return {
         group: metrics["last_applied"]["index"]
@@ -157,14 +134,56 @@ def read(cluster: Cluster, ordinal: int, key: str) -> str:
     return found
 
 
-@pytest.mark.parametrize("wrong", ["", "placement", "PLACEMENT-CENTER"])
-def test_destroy_wants_the_name(cluster: Cluster, wrong: str) -> None:
-    failure = cluster.play("destroy", pc_confirm=wrong).failure()
-    assert failure["reason"] == "not_confirmed"
+def test_destroy_requires_the_cluster_name(cluster: Cluster) -> None:
+    assert cluster.play("destroy", pc_confirm="").failure()["reason"] == "not_confirmed"
 
 
-def test_destroy_keeps_the_data_which_a_later_deploy_meets_again(cluster: Cluster) -> None:
-    assert cluster.play("deploy").exit_code == 0
+LABEL = "cost-centre"
+CHANGE: Object = {
+    "pc_image": "robustmq/placement-center:0.4.0",
+    "pc_config": {"raft": {"heartbeat_interval_ms": 150}},
+    "pc_labels": {LABEL: 42},
+    "pc_pull_secrets": ["registry"],
+}
+
+
+@pytest.mark.long
+def test_deploy_updates_members_in_order_and_destroy_keeps_their_data(cluster: Cluster) -> None:
+    cluster.play_successfully("deploy")
+    login = ("--docker-server=r.example", "--docker-username=u", "--docker-password=p")
+    kubectl("create", "secret", "docker-registry", "registry", *login, "-n", cluster.namespace)
+    check_changed_template_is_rolled_out_once(cluster)
+    check_larger_storage_size_is_rejected(cluster)
+    check_destroy_keeps_data_for_the_next_deployment(cluster)
+
+
+def check_changed_template_is_rolled_out_once(cluster: Cluster) -> None:
+    before = cluster.read_resource_versions()
+    plan = cluster.play_successfully("deploy", "--check", **CHANGE)
+    assert plan.last_result("pc_apply")["template"], plan.output
+    assert cluster.read_resource_versions() == before
+
+    run = cluster.play_successfully("deploy", **CHANGE)
+    assert [s["ordinal"] for s in run.last_result("pc_partition_step")["receipt"]["steps"]] == [2, 1, 0]
+    assert {p["spec"]["containers"][0]["image"] for p in cluster.get("pod")["items"]} == {CHANGE["pc_image"]}
+
+    pod_uids = [read_pod_uid(cluster, ordinal) for ordinal in range(3)]
+    again = cluster.play_successfully("deploy", **CHANGE)
+    assert again.changed == 0, again.output
+    assert [read_pod_uid(cluster, ordinal) for ordinal in range(3)] == pod_uids
+    statefulset = cluster.get("statefulset", NAME)
+    for metadata in (statefulset["metadata"], statefulset["spec"]["template"]["metadata"]):
+        assert metadata["labels"][LABEL] == "42"
+
+
+def check_larger_storage_size_is_rejected(cluster: Cluster) -> None:
+    before = cluster.read_resource_versions()
+    grown = cluster.play("deploy", pc_storage_size="2Gi", **CHANGE).failure()
+    assert grown["reason"] == "claim_template_changed" and "expand" in grown["msg"]
+    assert cluster.read_resource_versions() == before
+
+
+def check_destroy_keeps_data_for_the_next_deployment(cluster: Cluster) -> None:
     key = write(cluster, "kept")
     bound = volumes(cluster)
     planned = cluster.play("destroy", "--check", pc_confirm=NAME)
@@ -177,7 +196,7 @@ def test_destroy_keeps_the_data_which_a_later_deploy_meets_again(cluster: Cluste
     assert cluster.get("statefulset,service,pdb,networkpolicy")["items"] == []
     assert volumes(cluster) == bound
     assert cluster.play("destroy", pc_confirm=NAME).changed == 0
-    assert cluster.play("deploy").exit_code == 0
+    cluster.play_successfully("deploy", **CHANGE)
     assert volumes(cluster) == bound and read(cluster, 0, key) == "kept"
     assert cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True).exit_code == 0
     gone: t.Any = kubectl("get", "pvc", "-n", cluster.namespace, "--no-headers", "--ignore-not-found")

@@ -8,12 +8,10 @@ import contextlib
 import json
 import typing as t
 
-import pytest
-
-from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
+from tests.integration.support.cluster import Cluster, kubectl, wait_healthy
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks.backup_runs import create_backup
-from tests.integration.support.playbooks.upgrade_runs import read_pod_uid, run_upgrade
+from tests.integration.support.playbooks.upgrade_runs import run_upgrade
 
 LABEL = "cost-centre"
 GIVEN = {"pc_labels": {LABEL: 42}, "pc_pull_secrets": ["registry"]}
@@ -85,18 +83,3 @@ def test_everything_that_is_made_has_the_labels_that_are_told(cluster):
         drill = cluster.play("drill")
         assert drill.exit_code == 0, drill.output
         assert run_upgrade(cluster, "0.4.0").exit_code == 0
-
-
-@pytest.mark.long
-def test_a_set_that_is_there_gets_labels_member_by_member_and_is_left_alone_then(cluster):
-    assert cluster.play("deploy").exit_code == 0
-    wait_healthy(cluster)
-    first = cluster.play("deploy", **GIVEN)
-    assert first.exit_code == 0, first.output
-    before = [read_pod_uid(cluster, ordinal) for ordinal in range(3)]
-    again = cluster.play("deploy", **GIVEN)
-    assert again.exit_code == 0 and again.changed == 0, again.output
-    assert [read_pod_uid(cluster, ordinal) for ordinal in range(3)] == before
-    found: Object = cluster.get("statefulset", NAME)
-    for meta in (found["metadata"], found["spec"]["template"]["metadata"]):
-        assert meta["labels"][LABEL] == "42"

@@ -23,9 +23,7 @@ def owned_claims(cluster: Cluster) -> int:
     return sum("ownerReferences" in claim["metadata"] for claim in cluster.get("pvc")["items"])
 
 
-@pytest.mark.long
-def test_destroy_keeps_claims_that_would_go_with_the_set(cluster: Cluster) -> None:
-    assert cluster.play("deploy").exit_code == 0
+def check_destroy_keeps_pvcs_despite_retention_policy_delete(cluster: Cluster) -> None:
     policy = {"whenDeleted": "Delete", "whenScaled": "Retain"}
     patch_set(cluster, {"persistentVolumeClaimRetentionPolicy": policy})
     wait_for_condition(lambda: owned_claims(cluster) == 3, "the set owns its claims")
@@ -43,10 +41,17 @@ def test_destroy_keeps_claims_that_would_go_with_the_set(cluster: Cluster) -> No
 NEWER = "robustmq/placement-center:0.4.0"
 
 
-def test_claims_that_destroy_leaves_refuse_an_older_server(cluster: Cluster) -> None:
+@pytest.mark.long
+def test_leftover_pvcs_and_orphaned_pods_are_reused_only_with_their_image(cluster: Cluster) -> None:
     assert cluster.play("deploy", pc_image=NEWER).exit_code == 0
     again = cluster.play("deploy", pc_image=NEWER)
     assert again.exit_code == 0 and again.changed == 0, again.output
+    check_kept_pvcs_reject_an_older_server(cluster)
+    check_orphaned_pods_are_adopted_without_a_restart(cluster)
+    check_destroy_deletes_orphaned_pods(cluster)
+
+
+def check_kept_pvcs_reject_an_older_server(cluster: Cluster) -> None:
     assert cluster.play("destroy", pc_confirm=NAME).exit_code == 0
 
     unnamed = cluster.play("deploy").failure()
@@ -57,13 +62,6 @@ def test_claims_that_destroy_leaves_refuse_an_older_server(cluster: Cluster) -> 
 
     back = cluster.play("deploy", pc_image=NEWER)
     assert back.exit_code == 0, back.output
-
-
-def test_an_update_is_noted_on_the_claims(cluster: Cluster) -> None:
-    assert cluster.play("deploy").exit_code == 0
-    assert cluster.play("upgrade", quick=False, pc_image=NEWER, pc_stable_seconds=1).exit_code == 0
-    assert cluster.play("destroy", pc_confirm=NAME).exit_code == 0
-    assert cluster.play("deploy").failure()["reason"] == "image_unnamed"
 
 
 def orphaned(cluster: Cluster) -> dict[str, str]:
@@ -77,8 +75,7 @@ def uids(cluster: Cluster) -> dict[str, str]:
     return {pod["metadata"]["name"]: pod["metadata"]["uid"] for pod in cluster.get("pods")["items"]}
 
 
-def test_members_without_a_set_are_taken_over_as_they_run_or_left_alone(cluster: Cluster) -> None:
-    assert cluster.play("deploy", pc_image=NEWER).exit_code == 0
+def check_orphaned_pods_are_adopted_without_a_restart(cluster: Cluster) -> None:
     running = orphaned(cluster)
     assert len(running) == 3
 
@@ -92,8 +89,7 @@ def test_members_without_a_set_are_taken_over_as_they_run_or_left_alone(cluster:
     assert uids(cluster) == running
 
 
-def test_destroy_takes_members_without_a_set_down(cluster: Cluster) -> None:
-    assert cluster.play("deploy", pc_image=NEWER).exit_code == 0
+def check_destroy_deletes_orphaned_pods(cluster: Cluster) -> None:
     orphaned(cluster)
     seen = probe_health(cluster.namespace)
     assert f"{NAME}-0" in seen["reasons"][0]["message"]
@@ -104,9 +100,15 @@ def test_destroy_takes_members_without_a_set_down(cluster: Cluster) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("left", [0, 2])
-def test_members_that_somebody_has_scaled_away_come_back(cluster: Cluster, left: int) -> None:
+def test_manual_changes_to_replicas_config_maps_and_pvc_retention_are_handled(cluster: Cluster) -> None:
     assert cluster.play("deploy").exit_code == 0
+    check_deploy_undoes_a_manual_scale_in(cluster, left=2)
+    check_deploy_undoes_a_manual_scale_in(cluster, left=0)
+    check_config_copy_is_recreated_only_if_its_content_is_known(cluster)
+    check_destroy_keeps_pvcs_despite_retention_policy_delete(cluster)
+
+
+def check_deploy_undoes_a_manual_scale_in(cluster: Cluster, left: int) -> None:
     kubectl("scale", "statefulset", NAME, "-n", cluster.namespace, f"--replicas={left}")
     wait_for_condition(lambda: len(cluster.get("pods")["items"]) == left, "they are away")
 
@@ -129,7 +131,7 @@ def prune(cluster: Cluster, name: str) -> None:
 
 
 @pytest.mark.long
-def test_nobody_goes_while_what_members_mount_is_gone(cluster: Cluster) -> None:
+def test_upgrade_requires_the_mounted_config_map_and_records_its_image_on_the_pvcs(cluster: Cluster) -> None:
     assert cluster.play("deploy", pc_config_versioned=False).exit_code == 0
     running = uids(cluster)
     prune(cluster, mounted(cluster))
@@ -141,10 +143,12 @@ def test_nobody_goes_while_what_members_mount_is_gone(cluster: Cluster) -> None:
     assert again.exit_code == 0 and uids(cluster) == running, again.output
     assert cluster.play("upgrade", quick=False, pc_image=NEWER, pc_stable_seconds=1).exit_code == 0
 
+    # The PVCs record the new image, so the default image cannot reuse them.
+    assert cluster.play("destroy", pc_confirm=NAME).exit_code == 0
+    assert cluster.play("deploy").failure()["reason"] == "image_unnamed"
 
-@pytest.mark.long
-def test_a_copy_is_made_again_where_its_content_is_known(cluster: Cluster) -> None:
-    assert cluster.play("deploy").exit_code == 0
+
+def check_config_copy_is_recreated_only_if_its_content_is_known(cluster: Cluster) -> None:
     first = mounted(cluster)
     prune(cluster, first)
     changed = {"pc_config": {"raft": {"heartbeat_interval_ms": 300}}, "pc_stable_seconds": 1}

@@ -23,6 +23,11 @@ IMAGE = "robustmq/placement-center:0.4.0"
 def serving(cluster: Cluster) -> Writer:
     """Three members that hold what was written."""
     assert cluster.play("deploy", pc_image=IMAGE).exit_code == 0
+    return write_records(cluster)
+
+
+def write_records(cluster: Cluster) -> Writer:
+    """Write more than 20 records, and return the stopped writer."""
     with Writer(cluster) as writer:
         wait_for_condition(lambda: len(writer.acknowledged) > 20, "writes")
     return writer
@@ -37,8 +42,13 @@ def codes(cluster: Cluster) -> set[str]:
     return {each["code"] for each in probe_health(cluster.namespace)["reasons"]}
 
 
-def test_claims_that_are_gone_find_their_volumes_by_what_is_said(cluster: Cluster) -> None:
-    writer = serving(cluster)
+def test_deploy_starts_no_empty_member_after_pvcs_were_deleted(cluster: Cluster) -> None:
+    check_hint_reuses_or_discards_released_volumes(cluster, serving(cluster))
+    write_records(cluster)
+    check_missing_first_volume_is_rejected(cluster)
+
+
+def check_hint_reuses_or_discards_released_volumes(cluster: Cluster, writer: Writer) -> None:
     before = read_bound_pv_names(cluster)
     without_set(cluster)
     kubectl("delete", "pvc", "--all", "-n", cluster.namespace)
@@ -56,8 +66,7 @@ def test_claims_that_are_gone_find_their_volumes_by_what_is_said(cluster: Cluste
     assert not set(read_bound_pv_names(cluster).values()) & set(before.values())
 
 
-def test_the_first_member_does_not_start_empty_beside_the_others(cluster: Cluster) -> None:
-    serving(cluster)
+def check_missing_first_volume_is_rejected(cluster: Cluster) -> None:
     lost = read_bound_pv_names(cluster)[0]
     without_set(cluster)
     kubectl("patch", "pv", lost, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
@@ -67,8 +76,14 @@ def test_the_first_member_does_not_start_empty_beside_the_others(cluster: Cluste
     assert cluster.get("statefulset")["items"] == []
 
 
-def test_a_set_that_is_being_deleted_is_not_well_and_is_not_deployed_to(cluster: Cluster) -> None:
-    writer = serving(cluster)
+def test_deleted_statefulset_and_services_are_recreated_and_owned_pvcs_are_kept(cluster: Cluster) -> None:
+    check_terminating_statefulset_blocks_deploy(cluster, serving(cluster))
+    check_missing_service_blocks_upgrade(cluster, NAME)
+    check_missing_service_blocks_upgrade(cluster, f"{NAME}-headless")
+    check_destroy_keeps_pvcs_that_the_statefulset_still_owns(cluster)
+
+
+def check_terminating_statefulset_blocks_deploy(cluster: Cluster, writer: Writer) -> None:
     keep = json.dumps({"metadata": {"finalizers": ["example.com/slow"]}})
     kubectl("patch", "statefulset", NAME, "-n", cluster.namespace, "--type=merge", "-p", keep)
     kubectl("delete", "statefulset", NAME, "-n", cluster.namespace, "--cascade=orphan", "--wait=false")
@@ -81,9 +96,7 @@ def test_a_set_that_is_being_deleted_is_not_well_and_is_not_deployed_to(cluster:
     assert cluster.play("deploy", pc_image=IMAGE).exit_code == 0 and writer.find_lost_writes() == []
 
 
-@pytest.mark.parametrize("service", [NAME, f"{NAME}-headless"])
-def test_a_service_that_is_gone_is_missed_before_a_member_restarts(cluster: Cluster, service: str) -> None:
-    serving(cluster)
+def check_missing_service_blocks_upgrade(cluster: Cluster, service: str) -> None:
     kubectl("delete", "service", service, "-n", cluster.namespace)
     wait_for_condition(lambda: "service_missing" in codes(cluster), "it is told")
     held = cluster.play("upgrade", quick=False, pc_env={"A": "b"}, pc_stable_seconds=1).failure()
@@ -92,7 +105,7 @@ def test_a_service_that_is_gone_is_missed_before_a_member_restarts(cluster: Clus
     wait_healthy(cluster)
 
 
-def test_claims_that_the_set_still_owns_outlive_it(cluster: Cluster) -> None:
+def check_destroy_keeps_pvcs_that_the_statefulset_still_owns(cluster: Cluster) -> None:
     """The policy was put right while a member had no pod: the controller leaves the owner on its claim."""
 
     def policy(when: str) -> None:
@@ -103,7 +116,6 @@ def test_claims_that_the_set_still_owns_outlive_it(cluster: Cluster) -> None:
     def owned() -> int:
         return sum("ownerReferences" in claim["metadata"] for claim in cluster.get("pvc")["items"])
 
-    serving(cluster)
     policy("Delete")
     wait_for_condition(lambda: owned() == 3, "the set owns its claims")
     kubectl("scale", "statefulset", NAME, "-n", cluster.namespace, "--replicas=0")
