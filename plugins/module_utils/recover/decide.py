@@ -24,6 +24,7 @@ from .diagnosis import (
     find_last_known_good_volume,
     is_pvc_in_the_way,
     list_members_to_block,
+    list_recreated_pvcs,
     needs_all_members_stopped,
     read_pvc_phase,
 )
@@ -180,14 +181,7 @@ def _decide_how_to_rebind_volume(
 
 def _decide_how_to_record_pvcs(state: StepState, damage: VolumeLossAssessment) -> Patch | None:
     """Return the patch that records the PVCs that were recreated for the members' own volumes."""
-    recreated = [
-        member.pvc
-        for member in state.observation.members
-        if member.pvc
-        and member.ordinal in damage.surviving_ordinals
-        and any(pvc_findings.check_pvc_not_recreated(member.pvc, state.sts.annotations))
-    ]
-    bindings = pvc_findings.collect_pvc_bindings(recreated)
+    bindings = pvc_findings.collect_pvc_bindings(list_recreated_pvcs(state, damage))
     record = pvc_findings.build_pvc_bindings_annotation(state.sts.annotations, bindings)
     return steps.build_statefulset_patch(state, "recording the new PVCs", record) if bindings else None
 

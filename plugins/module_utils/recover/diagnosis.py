@@ -14,7 +14,7 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster import content, members, names, pvc_findings
-from ..cluster.model import Member, Reason
+from ..cluster.model import Member, Pvc, Reason
 from ..cluster.names import WHEN_SCALED_IN
 from ..membership import peers, sleep
 from ..operation import steps
@@ -428,6 +428,17 @@ def list_members_to_block(state: StepState, damage: VolumeLossAssessment) -> lis
     return [each for each in damage.lost_members if not (replacement and replacement.ordinal == each)]
 
 
+def list_recreated_pvcs(state: StepState, damage: VolumeLossAssessment) -> list[Pvc]:
+    """Return the survivors' PVCs that have their own volume again, but are not recorded yet."""
+    return [
+        member.pvc
+        for member in state.observation.members
+        if member.pvc
+        and member.ordinal in damage.surviving_ordinals
+        and any(pvc_findings.check_pvc_not_recreated(member.pvc, state.sts.annotations))
+    ]
+
+
 def format_plan_lines(state: StepState, damage: VolumeLossAssessment) -> list[str]:
     """Return plan lines for the first phase of the recovery, which rebinds volumes and starts members.
 
@@ -464,6 +475,10 @@ def format_plan_lines(state: StepState, damage: VolumeLossAssessment) -> list[st
         f"{state.get_pod_name(ordinal)}  starts with its existing volume"
         for ordinal in damage.surviving_ordinals
         if state.find_pod(ordinal) is None
+    ]
+    lines += [
+        f"the recreated PVC {pvc.name} is recorded on the StatefulSet once the members are healthy"
+        for pvc in list_recreated_pvcs(state, damage)
     ]
     volume_count_text = f"{len(damage.surviving_ordinals)} of {len(damage.ordinals)} volumes remain"
     return (

@@ -126,3 +126,17 @@ def test_a_plan_that_only_binds_volumes_tells_of_the_loss_that_follows() -> None
     seen = down(gone=["data-pc-3"])
     binding, loss = diagnosis.format_plan_lines(seen, diagnosis.assess_volume_loss(seen, EVERY, [1, 2]))
     assert mentions(binding, "pc-3", "pv-3") and mentions(loss, [3])
+
+
+def test_a_run_that_was_killed_after_it_rebound_the_last_pvc_is_finished():
+    def look_after_rebinding(*instead):
+        pvcs = [member.pvc for member in look().observation.members]
+        bindings = {pvc.name: pvc_findings.PvcBinding("deleted", pvc.volume) for pvc in pvcs}
+        state = look(instead=instead, noted=pvc_findings.build_pvc_bindings_annotation({}, bindings))
+        return state, diagnosis.assess_volume_loss(state, EVERY, [])
+
+    starting, healthy = look_after_rebinding(silent(3)), look_after_rebinding()
+    assert mentions(diagnosis.format_plan_lines(*starting)[-1], "data-pc-3")
+    assert "Wait" in describe(decide_next_recovery_action(*starting, []))
+    assert mentions(diagnosis.format_plan_lines(*healthy)[-1], "data-pc-3")
+    assert describe(decide_next_recovery_action(*healthy, [])) >= {"Patch", "StatefulSet"}
