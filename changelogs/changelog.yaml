@@ -179,6 +179,9 @@ releases:
         firing.
       - schedule - the Jobs opt out of a service mesh's sidecar, which kept them running
         until their deadline.
+      - status - a member that misses records because it started on a new volume is
+        first referred to ``deploy``, which offers the earlier volume. ``replace_member``
+        does not bring back that volume's messages.
       - status - a passed restore test still counts after its backup has expired.
       - status, fleet - ``pc_metrics_dest`` rejects ``HOST:PORT`` and a URL with a
         query, and treats a path with a final slash as a folder.

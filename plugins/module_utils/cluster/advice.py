@@ -6,9 +6,16 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from . import names, pvc_findings
+from . import content, names, pvc_findings
 from .members import read_fenced_ordinal
 from .model import Health, Observation, Reason
+
+# Replacing the member would lose the messages that its earlier volume may still have.
+EMPTY_VOLUME_HINT = (
+    "The member has started on a new volume. First run the ``deploy`` playbook, which offers the earlier"
+    " volume if that had MQTT messages. If it offers none, run the ``replace_member`` playbook with"
+    " ``pc_ordinal={ordinal}``."
+)
 
 
 def adapt_hints_to_cluster(observation: Observation, health: Health, namespace: str) -> Health:
@@ -16,13 +23,15 @@ def adapt_hints_to_cluster(observation: Observation, health: Health, namespace: 
     if observation.sts is None:
         return health
 
-    unrecorded_count = sum(reason.code == "claim_unknown" for reason in health.reasons)
+    unrecorded = [reason.member for reason in health.reasons if reason.code == "claim_unknown"]
     fenced_ordinal = read_fenced_ordinal(observation.sts.annotations)
     reasons = []
     for reason in health.reasons:
         hint = ""
-        if reason.code == "claim_unknown" and 2 * unrecorded_count >= len(observation.members):
+        if reason.code == "claim_unknown" and 2 * len(unrecorded) >= len(observation.members):
             hint = pvc_findings.format_hint_to_accept_volumes(observation.sts.name, namespace)
+        elif reason.code in content.MISSING_RECORDS_CODES and reason.member in unrecorded:
+            hint = EMPTY_VOLUME_HINT.format(ordinal=reason.member)
         elif reason.code == "asleep" and observation.members:
             reason = _describe_start_during_hibernation(observation.sts.name, len(observation.members))
         elif fenced_ordinal is not None and reason.code in ("pod_missing", "pod_unschedulable"):

@@ -32,6 +32,7 @@ from .raft import compute_lag, get_leader_status_by_group, is_following_leader
 
 # On the StatefulSet: the raft groups in which a member installed an empty snapshot, by the UID of its PVC.
 SNAPSHOT_INSTALLS_ANNOTATION = f"{KEY_PREFIX}snapshot-installs"
+MISSING_RECORDS_CODES = ("content_missing", "filled_by_snapshot")  # what an empty volume leads to
 _GROUP_NAME_PATTERN = re.compile(r"[a-z]{1,20}_[0-9]{1,5}")
 
 # Message fragments: the defect of a snapshot, and its effect on the member that installs the snapshot.

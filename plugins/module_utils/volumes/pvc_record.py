@@ -94,8 +94,9 @@ def are_explained_by_empty_volumes(reasons: t.Iterable[Reason], emptied: t.Colle
 
     A member's earlier volume is then the better repair: a copy of another member's volume has no messages.
     """
-    codes = ("content_missing", "filled_by_snapshot")
-    return all(reason.code in codes and reason.member in emptied for reason in reasons)
+    return all(
+        reason.code in content.MISSING_RECORDS_CODES and reason.member in emptied for reason in reasons
+    )
 
 
 def check_empty_volumes_accepted(

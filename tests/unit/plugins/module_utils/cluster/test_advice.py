@@ -58,3 +58,16 @@ def test_only_a_majority_of_unrecorded_volumes_needs_the_user_to_remove_the_reco
 
     assert find_hint(1) == ""
     assert f"kubectl annotate statefulset pc -n mq {names.PVC_RECORD_ANNOTATION}-" in find_hint(1, 2)
+
+
+def test_a_member_on_a_new_volume_is_offered_its_earlier_volume_before_a_replacement() -> None:
+    earlier = {"data-pc-1": pvc_findings.PvcBinding("a", "b")}
+    state = look(noted=pvc_findings.build_pvc_bindings_annotation({}, earlier))
+    missing = [Reason("content_missing", "", ordinal) for ordinal in (1, 2)]
+    health = replace(state.health, reasons=(*missing, *state.health.reasons))
+    on_new_volume, on_own_volume, *_rest = advice.adapt_hints_to_cluster(
+        state.observation, health, "mq"
+    ).reasons
+    hint = on_new_volume.format_hint()
+    assert hint.index("``deploy``") < hint.index("``replace_member``") < hint.index("pc_ordinal=1")
+    assert "deploy" not in on_own_volume.format_hint()
