@@ -68,6 +68,11 @@ def list_pod_restarts(cluster: RealCluster) -> list[tuple[str, int]]:
     ]
 
 
+def build_resources(cpu: str) -> Object:
+    """Return ``pc_resources`` with this CPU request, and with higher limits than the deployment has."""
+    return {"requests": {"cpu": cpu, "memory": "64Mi"}, "limits": {"cpu": "1000", "memory": "1100Mi"}}
+
+
 def choose_write_pause(cluster: RealCluster) -> float | None:
     """Return the writer's pause for an operation during which a member is away for 20 seconds or more.
 

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A cluster that another tool has created, scaled, restored or deleted: the advice leads to a healthy one."""
+"""A cluster that another tool has created, scaled or restored: the advice leads to a healthy one."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import re
 
 import pytest
 
-from tests.integration.membership.support import recreate_pvcs_from_snapshots, run_expecting_refusal
+from tests.integration.membership.support import recreate_pvcs_from_snapshots
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks.call_health import reason_codes
@@ -74,8 +74,7 @@ def expect_the_same_way_back(cluster: RealCluster, *runs: tuple[str, Object]) ->
     return failure
 
 
-def test_a_statefulset_that_was_scaled_by_hand_has_a_way_back(cluster: Cluster) -> None:
-    three = deploy_generation(cluster, "contract")
+def check_manual_scaling_is_undone(three: RealCluster) -> None:
     status = ("status", {"pc_must_pass": True, "pc_min_free_percent": 0})
     with expect_no_lost_writes(three):
         three.scale(5)
@@ -136,8 +135,7 @@ def test_pods_that_joined_raft_after_a_manual_scale_up_are_removed_from_raft(clu
     assert_member_count(three, 3)
 
 
-def test_volumes_that_another_tool_restored_are_not_called_lost(cluster: Cluster) -> None:
-    three = deploy_generation(cluster, "contract")
+def check_restored_volumes_are_accepted(three: RealCluster) -> None:
     three.write_key("before", "kept")
     stop_all_members(three)
     recreate_pvcs_from_snapshots(three)
@@ -164,25 +162,7 @@ def test_volumes_that_another_tool_restored_are_not_called_lost(cluster: Cluster
     assert three.list_values(2, "before") == ["kept"]
 
 
-def test_a_deleted_namespace_with_guarded_pvcs_and_given_up_volumes_are_recovered(cluster: Cluster) -> None:
-    three = deploy_generation(cluster, "contract", pc_guard_claims=True)
-    three.write_key("before", "kept")
-    volumes = [read_pv_name(three, ordinal) for ordinal in three.ordinals]
-    kubectl("patch", "pv", volumes[0], "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
-    kubectl("delete", "namespace", three.namespace, "--wait=false")
-    wait_until(lambda: not three.find("statefulset", NAME) and not three.get("pods")["items"], seconds=120)
-
-    cause = three.probe_health()["reasons"][0]
-    assert cause["code"] == "namespace_terminating" and mentions(cause["next"], "recover")
-    plan = run_successfully(three, "recover").last_result("pc_recover")["plan"]
-    assert mentions(" ".join(plan), three.namespace, three.server.image, *volumes)
-    assert len(three.get("pvc")["items"]) == 3
-
-    three.play_successfully("recover", pc_confirm=NAME, pc_image=three.server.image, pc_guard_claims=True)
-    assert [read_pv_name(three, ordinal) for ordinal in three.ordinals] == volumes
-
-    run_successfully(three, "destroy", pc_confirm=NAME, pc_destroy_claims=True)
-    assert run_expecting_refusal(three, "recover", pc_confirm=NAME, pc_storage_size="2Gi") == "claim_taken"
-    three.play_successfully("recover", pc_confirm=NAME, pc_image=three.server.image, pc_storage_size="")
-    assert [read_pv_name(three, ordinal) for ordinal in three.ordinals] == volumes
-    assert three.wait_until_healthy() and three.list_values(2, "before") == ["kept"]
+def test_manual_scaling_is_undone_and_restored_volumes_are_accepted(cluster: Cluster) -> None:
+    three = deploy_generation(cluster, "contract")
+    check_manual_scaling_is_undone(three)
+    check_restored_volumes_are_accepted(three)

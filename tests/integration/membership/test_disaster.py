@@ -27,6 +27,7 @@ from tests.integration.support.playbooks.call_health import reason_codes, reason
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete, run_until_killed
 from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX, read_member_versions
 from tests.integration.support.services.s3 import ACCESS_KEY, S3, SECRET_KEY
+from tests.messages import mentions
 from tests.phrases import Phrase
 from tests.real.support.members import RealCluster
 from tests.real.support.missing_records import count_missing_values, list_followers
@@ -55,9 +56,11 @@ EXAMPLE_BACKUP_ID = "20261125-080910-405c"
 EXAMPLE_REPOSITORY = "s3:https://s3.example.com/bucket/folder"
 
 
-def test_one_member_is_lost(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_one_member_is_replaced_and_a_backup_restores_all(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     three = deploy_generation(cluster, "contract")
-    runbook = open_runbook(three, tmp_path)
+    old, runbook = write_past_log_retention(three), open_runbook(three, tmp_path)
+
+    # One member is lost.
     with expect_no_lost_writes(three):
         faults.corrupt_member(three, 1)
         assert runbook.run("member-log").strip()
@@ -65,6 +68,16 @@ def test_one_member_is_lost(cluster: Cluster, tmp_path: pathlib.Path) -> None:
         runbook.run("replace-member")
     runbook.run("verify")
     runbook.run("afterwards")
+    _history_run, backup_run, _drill_run = runbook.playbook_runs[-3:]
+    backup = backup_run.last_result("pc_backup")["id"]
+
+    # All members are lost, and only that backup is left.
+    stop_all_members(three)
+    delete_member_volumes(three, *three.ordinals)
+    assert run_expecting_refusal(three, "recover", pc_confirm=NAME) == "no_survivor"
+    assert backup in runbook.run("restore-plan")
+    assert "allowing clients to connect again" in runbook.run("restore", {EXAMPLE_BACKUP_ID: backup})
+    assert count_missing_values(three, old) == {}
 
 
 @pytest.mark.parametrize("is_guarded", [False, True], ids=["unguarded", "guarded"])
@@ -100,14 +113,29 @@ def test_a_recovery_continues_after_the_blocking_pvc_was_bound_to_the_copy(clust
     assert read_pv_name(three, 1) == copy and count_missing_values(three, old) == {}
 
 
-def test_all_members_run_out_of_memory(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    three = deploy_generation(cluster, "contract")
+def test_all_members_run_out_of_memory_and_then_of_space(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+    three = deploy_generation(cluster, "contract", **XFS)
     runbook = open_runbook(three, tmp_path)
+    runbook.edit_variables_file(**XFS)
+
+    # All members run out of memory.
     with expect_no_lost_writes(three), break_new_pods(three, HAS_OLD_LIMIT, TOO_LITTLE_MEMORY):
         crash_members(three, *three.ordinals)
         runbook.edit_variables_file(pc_resources=MORE_MEMORY)
         runbook.run("crashing")
     assert list_memory_limits(three) == ["2Gi"] * 3
+
+    # All volumes are full.
+    with contextlib.ExitStack() as full:
+        for ordinal in three.ordinals:
+            full.enter_context(faults.fill_volume(member_processes.find_data_dir(three, ordinal)))
+        wanted = {("volume_full", ordinal) for ordinal in three.ordinals}
+        wait_until(
+            lambda: wanted <= reason_codes_with_members(three.probe_health(min_free_percent=10)), seconds=180
+        )
+        runbook.run("disk")
+        three.write_key("room", "again")
+    assert {claim["status"]["capacity"]["storage"] for claim in three.get("pvc")["items"]} == {"40Gi"}
 
 
 def test_the_first_volume_is_lost_while_all_are_down(three: RealCluster, tmp_path: pathlib.Path) -> None:
@@ -144,7 +172,7 @@ def test_two_volumes_are_lost_and_the_survivor_has_more_than_the_backup(cluster,
     assert_member_count(three, 3)
 
 
-def test_two_volumes_are_damaged(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_a_killed_recovery_of_two_damaged_volumes_resumes(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     three = deploy_generation(cluster, "contract")
     old, runbook = write_past_log_retention(three), open_runbook(three, tmp_path)
     assert count_missing_values(three, old) == {}
@@ -154,24 +182,16 @@ def test_two_volumes_are_damaged(cluster: Cluster, tmp_path: pathlib.Path) -> No
 
     runbook.run("minority-plan")
     assert list_pv_names(three) == volumes
+
+    variables = {"pc_confirm": NAME, "pc_lost": "1,2"}
+    for phrase in (Phrase.FILES_HASHED, Phrase.DRILL_STARTS_MEMBERS, Phrase.RESTORE_STOPS_MEMBERS):
+        run = three.start_playbook("recover", **variables)
+        run.wait_for_output(phrase)
+        run.kill()
     assert "allowing clients to connect again" in runbook.run("minority")
     assert count_missing_values(three, old) == {}
     assert {three.get("pv", volume)["status"]["phase"] for volume in volumes} == {"Released"}
-
-
-def test_two_crash_on_their_volumes_and_a_recovery_that_is_killed_goes_on(cluster: Cluster) -> None:
-    three = deploy_generation(cluster, "contract")
-    old = write_past_log_retention(three)
-    for ordinal in (1, 2):
-        faults.corrupt_member(three, ordinal)
-
-    asked = {"pc_confirm": NAME, "pc_lost": "1,2"}
-    for words in (Phrase.FILES_HASHED, Phrase.DRILL_STARTS_MEMBERS, Phrase.RESTORE_STOPS_MEMBERS):
-        run = three.start_playbook("recover", **asked)
-        run.wait_for_output(words)
-        run.kill()
-    run_successfully(three, "recover", **asked)
-    assert count_missing_values(three, old) == {} and run_successfully(three, "recover", **asked).changed == 0
+    assert run_successfully(three, "recover", **variables).changed == 0
 
 
 def test_two_of_five_are_lost_and_it_is_killed_at_every_action(cluster: Cluster) -> None:
@@ -184,55 +204,69 @@ def test_two_of_five_are_lost_and_it_is_killed_at_every_action(cluster: Cluster)
         assert_member_count(five, 5)
 
 
-@pytest.mark.parametrize("gone", ["pvc", "pvc,statefulset"])
-def test_the_volumes_are_released(cluster: Cluster, gone: str, tmp_path: pathlib.Path) -> None:
+def delete_pvcs_and_pods(cluster: Cluster) -> None:
+    kubectl("delete", "pvc", "--all", "--wait=false", "-n", cluster.namespace)
+    kubectl("delete", "pods", "--all", "-n", cluster.namespace)
+
+
+def test_the_volumes_of_deleted_pvcs_are_bound_again(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     three = deploy_generation(cluster, "contract")
-    before = list_pv_names(three)
-    with expect_no_lost_writes(three):
-        stop_all_members(three)
-        kubectl("delete", gone, "--all", "-n", three.namespace)
-        runbook = open_runbook(three, tmp_path)
-        runbook.run("volumes")
-    assert list_pv_names(three) == before
-
-
-@pytest.mark.parametrize("guarded", [False, True], ids=["made again", "kept by their guard"])
-def test_claims_and_pods_are_deleted_under_a_set_that_lives(
-    cluster: Cluster, guarded: bool, tmp_path: pathlib.Path
-) -> None:
-    three = deploy_generation(cluster, "contract", pc_guard_claims=guarded)
-    old, before = (
-        write_past_log_retention(three),
-        list_pv_names(three),
-    )
-    kubectl("delete", "pvc", "--all", "--wait=false", "-n", three.namespace)
-    kubectl("delete", "pods", "--all", "-n", three.namespace)
-    wait_until(lambda: guarded or "claim_unknown" in reason_codes(three.probe_health()), seconds=120)
+    old, volumes = write_past_log_retention(three), list_pv_names(three)
     runbook = open_runbook(three, tmp_path)
+
+    # The objects are deleted while the members are stopped.
+    for kinds in ("pvc", "pvc,statefulset"):
+        print(f"Deleting: {kinds}")
+        with expect_no_lost_writes(three):
+            stop_all_members(three)
+            kubectl("delete", kinds, "--all", "-n", three.namespace)
+            runbook.run("volumes")
+        assert list_pv_names(three) == volumes, kinds
+
+    # The PVCs and pods are deleted, and the StatefulSet starts the members on empty volumes.
+    delete_pvcs_and_pods(three)
+    wait_until(lambda: "claim_unknown" in reason_codes(three.probe_health()), seconds=120)
     runbook.run("volumes")
-    assert list_pv_names(three) == before and count_missing_values(three, old) == {}
+    assert list_pv_names(three) == volumes and count_missing_values(three, old) == {}
 
 
-def test_the_namespace_is_deleted_and_later_the_cluster_is_destroyed(
-    cluster: Cluster, tmp_path: pathlib.Path
-) -> None:
+def test_guarded_volumes_are_recovered_after_each_deletion(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     three = deploy_generation(cluster, "contract", pc_guard_claims=True)
+    three.write_key("before", "kept")
     old, volumes = write_past_log_retention(three), list_pv_names(three)
     runbook, placeholders = open_runbook(three, tmp_path), {"VOLUMES": " ".join(volumes)}
-    kubectl("patch", "pv", *volumes, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
+    runbook.edit_variables_file(pc_guard_claims=True)
+
+    # The namespace is deleted.
+    delete_policy = '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}'
+    kubectl("patch", "pv", *volumes, "-p", delete_policy)
     kubectl("delete", "namespace", three.namespace, "--wait=false")
     wait_until(lambda: not three.find("statefulset", NAME) and not three.get("pods")["items"], seconds=120)
-    assert "namespace_terminating" in reason_codes(three.probe_health())
+    cause = three.probe_health()["reasons"][0]
+    assert cause["code"] == "namespace_terminating" and mentions(cause["next"], "recover")
 
     runbook.run("namespace-manual", placeholders)
     assert {three.get("pv", volume)["spec"]["persistentVolumeReclaimPolicy"] for volume in volumes} == {
         "Retain"
     }
+    kubectl("patch", "pv", volumes[0], "-p", delete_policy)  # the playbook must retain this volume itself
     assert three.server.image in runbook.run("namespace-plan")
+    plan = runbook.playbook_runs[-1].last_result("pc_recover")["plan"]
+    assert mentions(" ".join(plan), three.namespace, three.server.image, *volumes)
+    assert len(three.get("pvc")["items"]) == 3
     runbook.run("namespace")
     assert list_pv_names(three) == volumes
 
+    # The cluster is destroyed. Without a size, the recovery uses the size of the volumes.
     run_successfully(three, "destroy", pc_confirm=NAME, pc_destroy_claims=True)
+    assert run_expecting_refusal(three, "recover", pc_confirm=NAME, pc_storage_size="2Gi") == "claim_taken"
+    runbook.edit_variables_file(pc_storage_size="")
+    runbook.run("volumes")
+    assert list_pv_names(three) == volumes and count_missing_values(three, old) == {}
+    assert three.wait_until_healthy() and three.list_values(2, "before") == ["kept"]
+
+    # The PVCs and pods are deleted while the StatefulSet exists. The guard keeps the PVCs in Terminating.
+    delete_pvcs_and_pods(three)
     runbook.run("volumes")
     assert list_pv_names(three) == volumes and count_missing_values(three, old) == {}
 
@@ -247,19 +281,6 @@ def test_a_quorum_that_comes_back_meanwhile_is_not_restored_over(cluster: Cluste
     assert [
         read_pv_name(three, ordinal) for ordinal in three.ordinals
     ] == before and three.wait_until_healthy()
-
-
-def test_everything_is_lost(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    three = deploy_generation(cluster, "contract")
-    old = write_past_log_retention(three)
-    backup = three.play_successfully("backup").last_result("pc_backup")["id"]
-    stop_all_members(three)
-    delete_member_volumes(three, *three.ordinals)
-    assert run_expecting_refusal(three, "recover", pc_confirm=NAME) == "no_survivor"
-    runbook = open_runbook(three, tmp_path)
-    assert backup in runbook.run("restore-plan")
-    assert "allowing clients to connect again" in runbook.run("restore", {EXAMPLE_BACKUP_ID: backup})
-    assert count_missing_values(three, old) == {}
 
 
 @pytest.fixture
@@ -309,31 +330,6 @@ def test_a_version_is_rolled_out_past_the_collection(cluster: Cluster, tmp_path:
         runbook = open_runbook(three, tmp_path)
         runbook.run("version")
     assert read_member_versions(three) == ["0.4.0"] * 3
-
-
-def test_a_wrong_version_has_reached_all_members(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    three = deploy_generation(cluster, "contract", pc_image=f"{IMAGE_PREFIX}0.4.0")
-    runbook, target = open_runbook(three, tmp_path), (f"statefulset/{NAME}", "-n", three.namespace)
-    with expect_no_lost_writes(three):
-        kubectl("set", "image", *target, f"{NAME}={IMAGE_PREFIX}0.4.1")
-        kubectl("rollout", "status", *target)
-        runbook.run("rollback")
-    assert read_member_versions(three) == ["0.4.0"] * 3
-
-
-def test_all_volumes_are_full(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    three = deploy_generation(cluster, "contract", **XFS)
-    with contextlib.ExitStack() as full:
-        for ordinal in three.ordinals:
-            full.enter_context(faults.fill_volume(member_processes.find_data_dir(three, ordinal)))
-        wanted = {("volume_full", ordinal) for ordinal in three.ordinals}
-        wait_until(
-            lambda: wanted <= reason_codes_with_members(three.probe_health(min_free_percent=10)), seconds=180
-        )
-        runbook = open_runbook(three, tmp_path)
-        runbook.run("disk")
-        three.write_key("room", "again")
-    assert {claim["status"]["capacity"]["storage"] for claim in three.get("pvc")["items"]} == {"40Gi"}
 
 
 @pytest.mark.parametrize("profile", ["contract", "v0_4"])  # on v0_1, one empty member bootstraps nothing

@@ -62,10 +62,13 @@ def wait_for_writable_members(cluster: RealCluster, *ordinals: int) -> None:
     wait_until(cluster.probe_health, lambda health: health["writes_possible"], 120)
 
 
-def test_the_memory_limit_of_crashing_members_is_raised(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    three = deploy_generation(cluster, "v0_4")
+def test_the_memory_limit_and_the_volume_size_are_raised(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+    three = deploy_generation(cluster, "v0_4", **XFS)
     runbook = open_runbook(three, tmp_path)
+    runbook.edit_variables_file(**XFS)
     write_marker(three)
+
+    # All members run out of memory.
     with break_new_pods(three, HAS_OLD_LIMIT, TOO_LITTLE_MEMORY):
         crash_members(three, *three.ordinals)
         runbook.run("crashing-edit")
@@ -80,6 +83,23 @@ def test_the_memory_limit_of_crashing_members_is_raised(cluster: Cluster, tmp_pa
     runbook.run("crashing")
     runbook.run("crashing-strategy")
     assert three.get("statefulset", NAME)["spec"]["updateStrategy"]["type"] == "RollingUpdate"
+    three.wait_until_healthy()
+
+    # All volumes are full.
+    with contextlib.ExitStack() as full:
+        for ordinal in three.ordinals:
+            full.enter_context(faults.fill_volume(member_processes.find_data_dir(three, ordinal)))
+        runbook.run("disk-manual")
+        wait_until(
+            lambda: {pvc["status"]["capacity"]["storage"] for pvc in three.get("pvc")["items"]},
+            lambda sizes: sizes == {"40Gi"},
+            240,
+        )
+        three.write_key("afterwards")
+
+    runbook.run("disk-template")
+    (template,) = three.get("statefulset", NAME)["spec"]["volumeClaimTemplates"]
+    assert template["spec"]["resources"]["requests"]["storage"] == "40Gi"
 
 
 @pytest.mark.parametrize("lost", [1, 3], ids=["first", "last"])
@@ -128,9 +148,11 @@ def test_the_last_volume_is_copied_to_all_members_and_accepted(
     assert three.wait_until_healthy() and list_pod_restarts(three) == pods
 
 
-def test_a_rollout_of_a_crashing_image_is_undone(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_a_partial_and_a_complete_rollout_are_undone(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     three = deploy_generation(cluster, "contract")
     runbook, image = open_runbook(three, tmp_path), f"{IMAGE_PREFIX}0.4.2-exit-at-start"
+
+    # A crashing image has reached one member, and is rolled back by hand.
     with expect_no_lost_writes(three):
         kubectl("set", "image", f"statefulset/{NAME}", f"{NAME}={image}", "-n", three.namespace)
         wait_until(three.probe_health, lambda health: "pod_crashing" in reason_codes(health), 90)
@@ -141,24 +163,13 @@ def test_a_rollout_of_a_crashing_image_is_undone(cluster: Cluster, tmp_path: pat
         three.wait_until_healthy()
     assert read_member_versions(three) == ["0.4.0"] * 3
 
-
-def test_full_volumes_are_expanded(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    three = deploy_generation(cluster, "v0_4", **XFS)
-    runbook = open_runbook(three, tmp_path)
-    with contextlib.ExitStack() as full:
-        for ordinal in three.ordinals:
-            full.enter_context(faults.fill_volume(member_processes.find_data_dir(three, ordinal)))
-        runbook.run("disk-manual")
-        wait_until(
-            lambda: {pvc["status"]["capacity"]["storage"] for pvc in three.get("pvc")["items"]},
-            lambda sizes: sizes == {"40Gi"},
-            240,
-        )
-        three.write_key("afterwards")
-
-    runbook.run("disk-template")
-    (template,) = three.get("statefulset", NAME)["spec"]["volumeClaimTemplates"]
-    assert template["spec"]["resources"]["requests"]["storage"] == "40Gi"
+    # A wrong version has reached all members, and the playbook rolls it back.
+    target = (f"statefulset/{NAME}", "-n", three.namespace)
+    with expect_no_lost_writes(three):
+        kubectl("set", "image", *target, f"{NAME}={IMAGE_PREFIX}0.4.1")
+        kubectl("rollout", "status", *target)
+        runbook.run("rollback")
+    assert read_member_versions(three) == ["0.4.0"] * 3
 
 
 def create_idle_broker(cluster: RealCluster) -> None:

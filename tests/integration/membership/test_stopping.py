@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""All members stop and wake, and one is fenced and comes back."""
+"""One member is fenced and comes back, all members stop and wake, and a resize stops no member."""
 
 from __future__ import annotations
 
@@ -12,15 +12,18 @@ from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.playbooks.call_health import reason_codes
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
+from tests.integration.support.playbooks.upgrade_runs import read_annotation, read_partition
 from tests.real.support.members import RealCluster
 from tests.real.support.missing_records import count_missing_values, list_followers
 
 from .support import (
     KILLED_RUN_OPTIONS,
     assert_member_count,
+    build_resources,
     delete_member_volumes,
     deploy_generation,
     expect_no_lost_writes,
+    list_pod_restarts,
     read_pv_name,
     run_expecting_refusal,
     run_successfully,
@@ -28,7 +31,7 @@ from .support import (
 )
 
 
-def test_a_cluster_hibernates_and_wakes_under_a_writer(three: RealCluster) -> None:
+def check_hibernate_and_wake_lose_no_writes(three: RealCluster) -> None:
     policy = three.get("networkpolicy", NAME)["spec"]
     with expect_no_lost_writes(three):
         run = run_successfully(three, "hibernate")
@@ -44,7 +47,7 @@ def test_a_cluster_hibernates_and_wakes_under_a_writer(three: RealCluster) -> No
     )
 
 
-def test_a_fenced_members_disk_is_read_and_it_comes_back_whole(three: RealCluster) -> None:
+def check_fenced_member_is_readable_and_returns_intact(three: RealCluster) -> None:
     ordinal = list_followers(three)[-1]
     own = read_pv_name(three, ordinal)
     print(run_successfully(three, "fence", pc_ordinal=ordinal).output)
@@ -66,6 +69,28 @@ def test_a_fenced_members_disk_is_read_and_it_comes_back_whole(three: RealCluste
     assert (read_pv_name(three, ordinal) != own) == (three.profile == "v0_4"), (
         "a copy where the log has passed"
     )
+
+
+def check_resize_restarts_no_member(three: RealCluster) -> None:
+    before = list_pod_restarts(three)
+    with expect_no_lost_writes(three):
+        run = run_successfully(three, "upgrade", pc_resources=build_resources("30m"))
+    print(run.output)
+    has = [pod["status"]["containerStatuses"][0]["resources"] for pod in three.list_member_pods()]
+    assert {(each["requests"]["cpu"], each["limits"]["memory"]) for each in has} == {("30m", "1100Mi")}
+    assert list_pod_restarts(three) == before and (
+        read_partition(three),
+        read_annotation(three, "state"),
+    ) == (0, "done")
+    assert three.play_successfully("deploy", pc_resources=build_resources("30m")).changed == 0
+
+
+@pytest.mark.long
+def test_a_cluster_is_fenced_hibernated_and_resized(three: RealCluster) -> None:
+    # The fence comes first, because after a wake every member may lead a raft group.
+    check_fenced_member_is_readable_and_returns_intact(three)
+    check_hibernate_and_wake_lose_no_writes(three)
+    check_resize_restarts_no_member(three)
 
 
 @pytest.mark.core
