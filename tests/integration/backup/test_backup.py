@@ -1,14 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Backups of a cluster that is written to: what is in them, what proves them, what they refuse, and what they
-leave behind.
-"""
+"""Backups of a cluster under writes: their content, their verification, and what they leave behind."""
 
 from __future__ import annotations
 
 import pytest
 
-from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, wait_healthy
+from tests.integration.support.cluster import NAME, Cluster, wait_healthy
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks.backup_runs import (
     RESTIC,
@@ -95,46 +93,3 @@ def test_restic_stores_a_snapshot_or_a_stopped_member_and_gives_every_file_back(
         "the volumes that were made for a moment are gone",
     )
     assert writer.find_lost_writes() == []
-
-
-def test_what_cannot_be_a_good_copy_is_refused_and_nothing_is_left(cluster: Cluster) -> None:
-    deploy_cluster(cluster)
-    wait_healthy(cluster)
-    before = cluster.read_resource_versions()
-    assert expect_backup_failure(cluster, pc_backup_method="restic")["reason"] == "repository_missing"
-    assert expect_backup_failure(cluster, **RESTIC, pc_backup_source="live")["reason"] == "live_copy_refused"
-    assert (
-        expect_backup_failure(
-            cluster, pc_backup_method="restic", pc_backup_repository="rest:https://me:word@host/"
-        )["reason"]
-        == "bad_input"
-    )
-    assert (
-        expect_backup_failure(cluster, pc_snapshot_class="foreign-snapshots")["reason"] == "no_snapshot_class"
-    )
-    assert (
-        cluster.read_resource_versions() == before
-        and list_backup_leftovers(cluster) == []
-        and list_snapshot_contents(cluster) == []
-    )
-
-
-@pytest.mark.parametrize(
-    "generation",
-    [
-        pytest.param(GENERATIONS[1], marks=pytest.mark.long, id="v0_1"),
-        pytest.param(GENERATIONS[2], id="v0_4"),
-    ],
-)
-def test_every_generation_is_copied_and_opened_with_all_its_groups(
-    cluster: Cluster, generation: tuple[str, str, int]
-) -> None:
-    profile, image, groups = generation
-    deploy_cluster(cluster, pc_profile=profile, pc_image=image)
-    for blocks in ({}, UNFROZEN_SNAPSHOTS):
-        found = read_verified_manifest(cluster, create_backup(cluster, pc_profile=profile, **blocks)["id"])
-        assert (
-            found["level"] == 2
-            and len(found["fence"]) == groups
-            and found["opened"].keys() == found["fence"].keys()
-        )

@@ -20,10 +20,8 @@ from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
 VOLUME = "pc-volume-of-team-b"
 
 
-def test_changed_configmaps_cost_no_backup_its_snapshot(cluster: Cluster) -> None:
-    deploy_cluster(cluster)
-    wait_healthy(cluster)
-    labelled, emptied = create_backup(cluster)["id"], create_backup(cluster)["id"]
+def check_edited_configmaps_delete_no_snapshot(cluster: Cluster, labelled: str) -> None:
+    emptied = create_backup(cluster)["id"]
     before = {o["metadata"]["uid"] for o in list_snapshot_contents(cluster)}
     assert len(before) == 2
 
@@ -55,16 +53,24 @@ def planted(cluster: Cluster, name: str) -> None:
     kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(found))
 
 
-@pytest.mark.long
-def test_a_claim_with_a_backups_labels_gives_no_power_over_the_volume_that_it_names(cluster: Cluster) -> None:
-    deploy_cluster(cluster)
-    wait_healthy(cluster)
+def check_forged_pvc_deletes_no_foreign_volume(cluster: Cluster) -> str:
+    """Return the ID of the backup that deleted the forged PVC."""
     like_ours = f"{NAME}-b-{attacks.FAKE_BACKUP_ID}-source"
     with another_team.temporary_released_pv(VOLUME):
         planted(cluster, like_ours)
         planted(cluster, "x")
-        assert create_backup(cluster)["cleaned"] == [f"PersistentVolumeClaim/{like_ours}"]
+        backup = create_backup(cluster)
+        assert backup["cleaned"] == [f"PersistentVolumeClaim/{like_ours}"]
         assert another_team.read_pv_spec(VOLUME)["persistentVolumeReclaimPolicy"] == "Retain"
         claims = [o["metadata"]["name"] for o in cluster.get("pvc")["items"]]
         assert "x" in claims and like_ours not in claims
     kubectl("delete", "pvc", "x", "-n", cluster.namespace)
+    return str(backup["id"])
+
+
+@pytest.mark.long
+def test_forged_objects_make_a_backup_delete_no_volume_or_snapshot(cluster: Cluster) -> None:
+    deploy_cluster(cluster)
+    wait_healthy(cluster)
+    backup_id = check_forged_pvc_deletes_no_foreign_volume(cluster)
+    check_edited_configmaps_delete_no_snapshot(cluster, backup_id)

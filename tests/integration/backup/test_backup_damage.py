@@ -26,6 +26,7 @@ from tests.integration.support.members.faults import (
 )
 from tests.integration.support.members.member_processes import find_data_dir, find_volume_mount
 from tests.integration.support.playbooks.backup_runs import (
+    RESTIC,
     SLOW_MOVER,
     add_random_data,
     create_backup,
@@ -52,11 +53,7 @@ DATA = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
 
 @contextlib.contextmanager
 def written_to(cluster: Cluster) -> t.Iterator[None]:
-    """Three members and a writer; afterwards nothing that was acknowledged is missing, and no pod has been
-    replaced.
-    """
-    deploy_cluster(cluster)
-    wait_healthy(cluster)
+    """Write during the block. Then assert that no write is lost and that no member has restarted."""
     before = identities(cluster)
     with Writer(cluster) as writer:
         yield
@@ -89,68 +86,122 @@ def nothing_left(cluster: Cluster, *claims: str, kept: int = 0) -> None:
     assert not cluster.get("lease", f"{NAME}-operation")["spec"].get("holderIdentity")
 
 
-def test_storage_that_fails_or_is_full_is_told_before_anything_is_copied(cluster: Cluster) -> None:
-    with written_to(cluster):
-        s3 = S3(cluster)
-        given = {**s3.backup_variables, "pc_step_timeout": 12}
-        with s3.fail_requests():
-            failed = expect_backup_failure(cluster, **given)
-            assert failed["reason"] == "repository_unreachable" and "a disk is on fire" in failed["msg"], (
-                failed
-            )
-        with fill_volume(find_volume_mount(cluster, "s3")):
-            full = expect_backup_failure(
-                cluster, pc_backup_method="restic", pc_backup_repository="pvc:s3/other"
-            )
-            assert full["reason"] == "repository_full", full
-        # Told long before the step's time is over.
-        unknown = expect_backup_failure(
-            cluster, **s3.backup_variables, pc_backup_secret="nobodys", pc_step_timeout=300
-        )
-        assert unknown["reason"] == "mover_stuck" and 'secret "nobodys" not found' in unknown["msg"], unknown
-        nothing_left(cluster, "s3")
+def check_failing_or_full_storage_is_reported_before_copying(cluster: Cluster, s3: S3) -> None:
+    given = {**s3.backup_variables, "pc_step_timeout": 12}
+    with s3.fail_requests():
+        failed = expect_backup_failure(cluster, **given)
+        assert failed["reason"] == "repository_unreachable" and "a disk is on fire" in failed["msg"], failed
+    with fill_volume(find_volume_mount(cluster, "s3")):
+        full = expect_backup_failure(cluster, pc_backup_method="restic", pc_backup_repository="pvc:s3/other")
+        assert full["reason"] == "repository_full", full
+    # Told long before the step's time is over.
+    unknown = expect_backup_failure(
+        cluster, **s3.backup_variables, pc_backup_secret="nobodys", pc_step_timeout=300
+    )
+    assert unknown["reason"] == "mover_stuck" and 'secret "nobodys" not found' in unknown["msg"], unknown
+    nothing_left(cluster, "s3")
+
+
+def check_storage_faults_before_and_after_the_first_backup(cluster: Cluster, s3: S3) -> None:
+    given = {**s3.backup_variables, "pc_step_timeout": 15}
+    with s3.refuse_connections():
+        assert expect_backup_failure(cluster, **given)["reason"] == "repository_unreachable"
+    s3.apply_credentials("another")
+    denied = expect_backup_failure(cluster, **s3.backup_variables)
+    assert denied["reason"] == "repository_forbidden" and SECRET_KEY not in str(denied), denied
+    s3.apply_credentials()
+    assert create_backup(cluster, **s3.backup_variables)["level"] == 2
+    with fill_volume(find_volume_mount(cluster, "s3")):
+        # Nobody learns from rclone why it fails.
+        assert expect_backup_failure(cluster, **given)["reason"] == "repository_unreachable"
+    add_random_data(cluster, 64)
+    run = begun(cluster, **given, **SLOW_MOVER)
+    run.wait_until(lambda: list_running_job_pods(cluster, "-store"), "restic stores")
+    with s3.reset_connections():
+        assert run.wait_for_exit() == 2, run.output
+    assert "reason code repository_unreachable" in run.output, run.output
+    nothing_left(cluster, "s3")
 
 
 @pytest.mark.long
-def test_storage_that_refuses_or_fails_after_the_first_backup_is_told_by_the_next(cluster: Cluster) -> None:
+def test_a_backup_reports_each_fault_of_the_repository_storage(cluster: Cluster) -> None:
+    deploy_cluster(cluster)
+    wait_healthy(cluster)
+    s3 = S3(cluster)
     with written_to(cluster):
-        s3 = S3(cluster)
-        given = {**s3.backup_variables, "pc_step_timeout": 15}
-        with s3.refuse_connections():
-            assert expect_backup_failure(cluster, **given)["reason"] == "repository_unreachable"
-        s3.apply_credentials("another")
-        denied = expect_backup_failure(cluster, **s3.backup_variables)
-        assert denied["reason"] == "repository_forbidden" and SECRET_KEY not in str(denied), denied
-        s3.apply_credentials()
-        assert create_backup(cluster, **s3.backup_variables)["level"] == 2
-        with fill_volume(find_volume_mount(cluster, "s3")):
-            # Nobody learns from rclone why it fails.
-            assert expect_backup_failure(cluster, **given)["reason"] == "repository_unreachable"
-        add_random_data(cluster, 64)
-        run = begun(cluster, **given, **SLOW_MOVER)
-        run.wait_until(lambda: list_running_job_pods(cluster, "-store"), "restic stores")
-        with s3.reset_connections():
-            assert run.wait_for_exit() == 2, run.output
-        assert "reason code repository_unreachable" in run.output, run.output
-        nothing_left(cluster, "s3")
+        check_failing_or_full_storage_is_reported_before_copying(cluster, s3)
+        check_storage_faults_before_and_after_the_first_backup(cluster, s3)
 
 
-def test_a_snapshot_that_the_driver_fails_or_somebody_deletes_is_no_backup(cluster: Cluster) -> None:
-    with written_to(cluster):
-        with fail_snapshots(cluster, 2, "RESOURCE_EXHAUSTED too many snapshots"):
-            failed = expect_backup_failure(cluster, pc_step_timeout=20)
-            assert failed["reason"] == "snapshot_failed" and "too many snapshots" in failed["msg"], failed
-            nothing_left(cluster)
-            run = begun(cluster)
-            run.wait_until(lambda: snapshots(cluster), "a snapshot that waits")
-            forget(cluster)
-            assert gone(run)
+def check_unusable_options_are_rejected(cluster: Cluster) -> None:
+    before = cluster.read_resource_versions()
+    assert expect_backup_failure(cluster, pc_backup_method="restic")["reason"] == "repository_missing"
+    assert expect_backup_failure(cluster, **RESTIC, pc_backup_source="live")["reason"] == "live_copy_refused"
+    assert (
+        expect_backup_failure(
+            cluster, pc_backup_method="restic", pc_backup_repository="rest:https://me:word@host/"
+        )["reason"]
+        == "bad_input"
+    )
+    assert (
+        expect_backup_failure(cluster, pc_snapshot_class="foreign-snapshots")["reason"] == "no_snapshot_class"
+    )
+    assert (
+        cluster.read_resource_versions() == before
+        and list_backup_leftovers(cluster) == []
+        and list_snapshot_contents(cluster) == []
+    )
+
+
+def check_failed_or_deleted_snapshot_fails_the_backup(cluster: Cluster) -> None:
+    with fail_snapshots(cluster, 2, "RESOURCE_EXHAUSTED too many snapshots"):
+        failed = expect_backup_failure(cluster, pc_step_timeout=20)
+        assert failed["reason"] == "snapshot_failed" and "too many snapshots" in failed["msg"], failed
         nothing_left(cluster)
         run = begun(cluster)
-        run.wait_until(lambda: Phrase.SNAPSHOT_READY in run.output, "a snapshot that is ready")
+        run.wait_until(lambda: snapshots(cluster), "a snapshot that waits")
         forget(cluster)
         assert gone(run)
-        nothing_left(cluster)
+    nothing_left(cluster)
+    run = begun(cluster)
+    run.wait_until(lambda: Phrase.SNAPSHOT_READY in run.output, "a snapshot that is ready")
+    forget(cluster)
+    assert gone(run)
+    nothing_left(cluster)
+
+
+def check_unreadable_or_lagging_source_is_rejected(cluster: Cluster) -> None:
+    locked = find_data_dir(cluster, 2) / "locked"
+    locked.write_text("whoever copies this may not")
+    locked.chmod(0o600)
+    unread = expect_backup_failure(cluster)
+    assert unread["reason"] == "backup_incomplete" and "locked" in unread["msg"], unread
+    locked.unlink()
+    with inject_fault(cluster, 2, "slow_catch_up", "--value", "1000"):
+        eventually.wait_until(
+            lambda: lag(cluster, 2), lambda found: found > 100, message="it has not fallen behind"
+        )
+        assert expect_backup_failure(cluster, pc_ordinal=2)["reason"] == "voter_not_fit"
+        assert run_backup(cluster, "--check").last_result("pc_backup")["member"] != 2
+    nothing_left(cluster)
+
+
+def check_empty_source_is_rejected(cluster: Cluster) -> None:
+    with hide_volume_contents(find_data_dir(cluster, 2)):
+        assert expect_backup_failure(cluster, pc_ordinal=2)["reason"] == "source_empty"
+    nothing_left(cluster)
+    wait_healthy(cluster)
+
+
+@pytest.mark.long
+def test_bad_options_snapshots_and_sources_create_no_backup(cluster: Cluster) -> None:
+    deploy_cluster(cluster)
+    wait_healthy(cluster)
+    check_unusable_options_are_rejected(cluster)
+    with written_to(cluster):
+        check_failed_or_deleted_snapshot_fails_the_backup(cluster)
+        check_unreadable_or_lagging_source_is_rejected(cluster)
+    check_empty_source_is_rejected(cluster)
 
 
 def begun(cluster: Cluster, **variables: t.Any) -> PlaybookProcess:
@@ -201,28 +252,6 @@ def test_an_election_that_falls_into_a_copy_spoils_it_and_it_is_made_again(clust
     assert writer.find_lost_writes() == []
 
 
-@pytest.mark.long
-def test_a_source_that_is_unreadable_behind_or_empty_is_no_backup(cluster: Cluster) -> None:
-    with written_to(cluster):
-        locked = find_data_dir(cluster, 2) / "locked"
-        locked.write_text("whoever copies this may not")
-        locked.chmod(0o600)
-        unread = expect_backup_failure(cluster)
-        assert unread["reason"] == "backup_incomplete" and "locked" in unread["msg"], unread
-        locked.unlink()
-        with inject_fault(cluster, 2, "slow_catch_up", "--value", "1000"):
-            eventually.wait_until(
-                lambda: lag(cluster, 2), lambda found: found > 100, message="it has not fallen behind"
-            )
-            assert expect_backup_failure(cluster, pc_ordinal=2)["reason"] == "voter_not_fit"
-            assert run_backup(cluster, "--check").last_result("pc_backup")["member"] != 2
-        nothing_left(cluster)
-    with hide_volume_contents(find_data_dir(cluster, 2)):
-        assert expect_backup_failure(cluster, pc_ordinal=2)["reason"] == "source_empty"
-    nothing_left(cluster)
-    wait_healthy(cluster)
-
-
 def lag(cluster: Cluster, ordinal: int) -> int:
     """How many entries of its leader's a member has not applied."""
     applied = [cluster.read_raft_metrics(o)["metadata_0"]["last_applied"]["index"] for o in range(3)]
@@ -230,14 +259,17 @@ def lag(cluster: Cluster, ordinal: int) -> int:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("off", [600, -600])
-def test_a_clock_that_is_ten_minutes_off_is_told_and_the_clusters_counts(cluster: Cluster, off: int) -> None:
+def test_a_backup_warns_about_clock_skew_and_uses_the_time_of_kubernetes(cluster: Cluster) -> None:
+    deploy_cluster(cluster)
+    wait_healthy(cluster)
     with written_to(cluster):
-        with faulty_api_proxy(clock_skew_seconds=off) as (options, _done):
-            result = cluster.run_module("pc_backup", **options)
-        assert not result.get("failed") and [c["code"] for c in result["concerns"]] == ["clock_off"], result
-        created = calendar.timegm(
-            time.strptime(read_verified_manifest(cluster, result["id"])["created"], "%Y-%m-%dT%H:%M:%SZ")
-        )
-        assert abs(created - time.time() - off) < 120
-        nothing_left(cluster, kept=1)
+        for backup_count, skew_seconds in enumerate((-600, 600), start=1):
+            with faulty_api_proxy(clock_skew_seconds=skew_seconds) as (options, _done):
+                result = cluster.run_module("pc_backup", **options)
+            assert not result.get("failed"), (skew_seconds, result)
+            assert [c["code"] for c in result["concerns"]] == ["clock_off"], (skew_seconds, result)
+            created = calendar.timegm(
+                time.strptime(read_verified_manifest(cluster, result["id"])["created"], "%Y-%m-%dT%H:%M:%SZ")
+            )
+            assert abs(created - time.time() - skew_seconds) < 120, skew_seconds
+            nothing_left(cluster, kept=backup_count)

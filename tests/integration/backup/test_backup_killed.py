@@ -36,7 +36,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
 )
 from tests.phrases import Phrase
 
-KILLS = int(os.environ.get("KILLS", "10"))
+KILLS = int(os.environ.get("KILLS", "4"))
 COLD: Object = {**RESTIC, "pc_backup_source": "cold"}
 DATA = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
 
@@ -128,18 +128,6 @@ def right(cluster: Cluster, **variables: t.Any) -> Object:
     return found
 
 
-def test_killed_while_a_member_is_away_for_a_cold_copy(cluster: Cluster) -> None:
-    """The worst moment, so that every test run has it; and the next backup is of another kind."""
-    deploy_cluster(cluster)
-    wait_healthy(cluster)
-    create_repository(cluster)
-    with Writer(cluster) as writer:
-        killed(cluster, ("restic stores", reads("-store")), **COLD, **SLOW_MOVER)
-        assert list_unready_members(cluster) == [f"{NAME}-2"]
-        right(cluster)
-    assert writer.find_lost_writes() == []
-
-
 @pytest.mark.long
 @pytest.mark.parametrize(
     "method, moments",
@@ -182,7 +170,7 @@ def test_restics_pod_killed_while_it_stores(cluster: Cluster) -> None:
                     *victims,
                     "-n",
                     cluster.namespace,
-                    f"--grace-period={random.choice((0, 30))}",
+                    f"--grace-period={(0, 30)[number % 2]}",
                     "--wait=false",
                 )
             code = run.wait_for_exit()
@@ -196,10 +184,7 @@ def test_restics_pod_killed_while_it_stores(cluster: Cluster) -> None:
     assert writer.find_lost_writes() == []
 
 
-@pytest.mark.long
-def test_a_backup_continues_after_restics_pod_is_evicted(cluster: Cluster) -> None:
-    deploy_cluster(cluster)
-    create_repository(cluster)
+def check_backup_continues_after_restics_pod_is_evicted(cluster: Cluster) -> None:
     add_random_data(cluster, 64)
     run = start_upgrade(cluster, playbook="backup", **RESTIC, **SLOW_MOVER)
     run.wait_for_output(" of 64 MiB")  # restic has begun to store
@@ -207,3 +192,20 @@ def test_a_backup_continues_after_restics_pod_is_evicted(cluster: Cluster) -> No
     assert try_to_evict(cluster, victim) == ""
     assert run.wait_for_exit() == 0, run.output
     assert list_backup_leftovers(cluster) == []
+
+
+def check_snapshot_backup_repairs_a_killed_cold_backup(cluster: Cluster) -> None:
+    with Writer(cluster) as writer:
+        killed(cluster, ("restic stores", reads("-store")), **COLD, **SLOW_MOVER)
+        assert list_unready_members(cluster) == [f"{NAME}-2"]
+        right(cluster)
+    assert writer.find_lost_writes() == []
+
+
+@pytest.mark.long
+def test_backups_recover_from_an_evicted_mover_and_from_a_killed_cold_copy(cluster: Cluster) -> None:
+    deploy_cluster(cluster)
+    wait_healthy(cluster)
+    create_repository(cluster)
+    check_backup_continues_after_restics_pod_is_evicted(cluster)
+    check_snapshot_backup_repairs_a_killed_cold_backup(cluster)

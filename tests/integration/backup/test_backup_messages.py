@@ -8,7 +8,7 @@ import json
 
 import pytest
 
-from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, kubectl, wait_healthy
+from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.members import faults
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.messages import RETAINED_TOPIC, Messages
@@ -171,21 +171,23 @@ def test_copies_that_cannot_be_verified_are_stored_and_never_displace_a_complete
     assert set(messages.count_lost()) == announced
 
 
-def test_a_quota_for_one_more_pvc_is_enough(cluster: Cluster):
-    deploy_with_messages(cluster)
+def check_quota_for_one_more_pvc_is_enough(cluster: Cluster) -> Object:
+    """Return the result of the backup."""
     kubectl("create", "quota", "tight", "-n", cluster.namespace, "--hard=persistentvolumeclaims=4,pods=4")
     wait_for_condition(
         lambda: cluster.get("resourcequota", "tight").get("status", {}).get("used"), "the quota is counted"
     )
     result = create_backup(cluster)
     assert (result["complete"], result["level"]) == (True, 2) and list_backup_leftovers(cluster) == []
+    kubectl("delete", "quota", "tight", "-n", cluster.namespace)
+    return result
 
 
-def test_a_missing_volume_and_another_number_of_members_are_refused_and_change_nothing(cluster: Cluster):
+def test_a_backup_fits_a_tight_quota_and_its_restore_needs_every_member_and_volume(cluster: Cluster):
     deploy_with_messages(cluster)
     planned = run_backup(cluster, "--check").last_result("pc_backup")
     assert planned["members"] == [1, 2, 3] and RETAINED_TOPIC in topics(planned["shards"]["covered"])
-    result = create_backup(cluster)
+    result = check_quota_for_one_more_pvc_is_enough(cluster)
 
     kubectl("scale", "statefulset", NAME, "-n", cluster.namespace, "--replicas=1")
     volumes = restore_runs.read_bound_pv_names(cluster)

@@ -65,30 +65,28 @@ def read_retention_warning(result: Object) -> str:
     return " ".join(item["message"] for item in result["concerns"] if item["code"] == "retention_failed")
 
 
-def test_restic_reads_its_password_and_keys_from_files_in_the_secret(cluster: Cluster) -> None:
-    deploy_cluster(cluster)
-    s3 = S3(cluster)
-    with s3.route_through_gateway() as gateway:
-        files = {
-            "aws.ini": f"[default]\naws_access_key_id = {ACCESS_KEY}\naws_secret_access_key = {SECRET_KEY}\n",
-            "AWS_SHARED_CREDENTIALS_FILE": "/credentials/aws.ini",
-            "password": f"{PASSWORD}\n",
-            "RESTIC_PASSWORD_FILE": "/credentials/password",
-        }
-        replace_secret(cluster, gateway, **files)
-        write_key(cluster, "key", "before the backup")
-        backup = create_backup(cluster, **s3.backup_variables)
-        assert backup["level"] == 2
+def check_restic_reads_credentials_from_files(cluster: Cluster, s3: S3, gateway: Gateway) -> None:
+    gateway.identified_users.clear()
+    files = {
+        "aws.ini": f"[default]\naws_access_key_id = {ACCESS_KEY}\naws_secret_access_key = {SECRET_KEY}\n",
+        "AWS_SHARED_CREDENTIALS_FILE": "/credentials/aws.ini",
+        "password": f"{PASSWORD}\n",
+        "RESTIC_PASSWORD_FILE": "/credentials/password",
+    }
+    replace_secret(cluster, gateway, **files)
+    write_key(cluster, "key", "before the backup")
+    backup = create_backup(cluster, **s3.backup_variables)
+    assert backup["level"] == 2
 
-        write_key(cluster, "key", "after the backup")
-        kubectl("delete", "configmap", f"{NAME}-b-{backup['id']}", "-n", cluster.namespace)
-        run = run_restore(cluster, backup["id"], **s3.backup_variables)
-        assert run.exit_code == 0 and SECRET_KEY not in run.output, run.output
-        assert [get_key(ip, "key") for ip in read_member_ips(cluster)] == ["before the backup"] * 3
-        assert gateway.identified_users == []
+    write_key(cluster, "key", "after the backup")
+    kubectl("delete", "configmap", f"{NAME}-b-{backup['id']}", "-n", cluster.namespace)
+    run = run_restore(cluster, backup["id"], **s3.backup_variables)
+    assert run.exit_code == 0 and SECRET_KEY not in run.output, run.output
+    assert [get_key(ip, "key") for ip in read_member_ips(cluster)] == ["before the backup"] * 3
+    assert gateway.identified_users == []
 
 
-def test_only_the_named_service_account_reaches_the_repository(
+def test_restic_authenticates_with_the_named_service_account_or_with_files_in_the_secret(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     account = operator("observe", "backup")
@@ -115,13 +113,16 @@ def test_only_the_named_service_account_reaches_the_repository(
         drill = cluster.play("drill", **variables)
         assert drill.exit_code == 0, drill.output
         assert set(gateway.identified_users) == {gateway.trusted_user}
-    assert cluster.get("pod", f"{NAME}-0")["spec"]["serviceAccountName"] == "default"
+        assert cluster.get("pod", f"{NAME}-0")["spec"]["serviceAccountName"] == "default"
+
+        check_restic_reads_credentials_from_files(cluster, s3, gateway)
 
 
-def test_retention_changes_nothing_in_an_append_only_repository(cluster: Cluster) -> None:
+def test_retention_changes_nothing_until_the_storage_allows_deletions(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     s3 = S3(cluster)
     with s3.route_through_gateway() as gateway:
+        # The repository is append-only.
         gateway.undeletable = ("/snapshots/", "/index/", "/data/")
         first = create_backup(cluster, **s3.backup_variables, pc_backup_verify=False)["id"]
         second = create_backup(cluster, **s3.backup_variables, pc_keep_last=1)
@@ -129,6 +130,18 @@ def test_retention_changes_nothing_in_an_append_only_repository(cluster: Cluster
         assert list_backup_ids(cluster) == [second["id"], first]
         # Each backup has two snapshots and two index files. A prune would have added index files.
         assert [len(s3.list_repository_files(name)) for name in ("snapshots", "index", "locks")] == [4, 4, 0]
+
+        # restic may not even delete its lock files.
+        gateway.undeletable = ("/",)
+        third = create_backup(cluster, **s3.backup_variables, pc_keep_last=1)
+        assert third["removed"] == [] and "locks/" in read_retention_warning(third), third
+
+        # Deletions are allowed. The third backup stays, because the fourth is not verified.
+        gateway.undeletable = ()
+        assert s3.run_restic("unlock", "--remove-all") == 0
+        fourth = create_backup(cluster, **s3.backup_variables, pc_backup_verify=False, pc_keep_last=1)
+        assert fourth["removed"] == [first, second["id"]] and not read_retention_warning(fourth), fourth
+        assert len(s3.list_repository_files("snapshots")) == 4
 
 
 def test_a_protected_backup_keeps_its_data_while_another_is_pruned(cluster: Cluster, space: str) -> None:
@@ -168,20 +181,3 @@ def test_a_protected_backup_keeps_its_data_while_another_is_pruned(cluster: Clus
         assert protected_snapshots < snapshots and len(snapshots) == 3
         assert packs - s3.list_repository_files("data")
         assert s3.run_restic("check", "--read-data") == 0
-
-
-def test_retention_waits_until_restic_may_delete_its_lock_files(cluster: Cluster) -> None:
-    deploy_cluster(cluster)
-    s3 = S3(cluster)
-    unverified = {**s3.backup_variables, "pc_backup_verify": False}
-    with s3.route_through_gateway() as gateway:
-        first = create_backup(cluster, **unverified)["id"]
-        gateway.undeletable = ("/",)
-        second = create_backup(cluster, **s3.backup_variables, pc_keep_last=1)
-        assert second["removed"] == [] and "locks/" in read_retention_warning(second), second
-
-        gateway.undeletable = ()
-        assert s3.run_restic("unlock", "--remove-all") == 0
-        third = create_backup(cluster, **unverified, pc_keep_last=1)
-        assert third["removed"] == [first] and not read_retention_warning(third), third
-        assert len(s3.list_repository_files("snapshots")) == 4

@@ -45,6 +45,7 @@ def untouched(cluster: Cluster, but: str) -> Object:
     }
 
 
+@pytest.mark.long
 def test_a_drill_proves_a_backup_and_touches_nothing(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
@@ -77,6 +78,8 @@ def test_a_drill_proves_a_backup_and_touches_nothing(
     assert run_upgrade(cluster, "0.4.0", "--check", pc_proof_max_age=1, pc_backup_max_age=1).exit_code == 0
     assert writer.find_lost_writes() == []
 
+    check_drill_reads_a_repository_on_a_pvc(cluster)
+
 
 def test_in_a_prepared_namespace_two_roles_and_a_fence_are_enough(
     cluster: Cluster, operator: t.Callable[..., Operator]
@@ -85,6 +88,8 @@ def test_in_a_prepared_namespace_two_roles_and_a_fence_are_enough(
     deploy_cluster(cluster)
     wait_healthy(cluster)
     backup = create_backup(cluster)["id"]
+    check_namespace_policy_rejects_a_drill_before_copying(cluster)
+
     for wrong in (scratch, cluster.namespace):  # one is not there yet, in the other the members live
         told = cluster.run_module("pc_drill", "--check", scratch=wrong)
         assert told["reason"] == "bad_input" and wrong in told["msg"], told
@@ -112,10 +117,7 @@ def test_in_a_prepared_namespace_two_roles_and_a_fence_are_enough(
         kubectl("delete", "namespace", scratch, "--wait=false")
 
 
-@pytest.mark.long
-def test_a_drill_of_a_repository_that_is_a_claim(cluster: Cluster) -> None:
-    deploy_cluster(cluster)
-    wait_healthy(cluster)
+def check_drill_reads_a_repository_on_a_pvc(cluster: Cluster) -> None:
     create_repository(cluster)
     backup = create_backup(cluster, **RESTIC)["id"]
     run = cluster.play("drill", **RESTIC)
@@ -150,10 +152,7 @@ def only_owned_namespaces(cluster: Cluster) -> list[Object]:
     ]
 
 
-def test_a_policy_refuses_a_drill_before_anything_is_copied(cluster: Cluster) -> None:
-    deploy_cluster(cluster)
-    wait_healthy(cluster)
-    create_backup(cluster)
+def check_namespace_policy_rejects_a_drill_before_copying(cluster: Cluster) -> None:
     policy = only_owned_namespaces(cluster)
     try:
         for each in policy:

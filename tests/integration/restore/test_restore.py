@@ -12,13 +12,16 @@ import pathlib
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
+from tests.integration.support.members import faults
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.raw_grpc import put_key
+from tests.integration.support.playbooks import replace_runs
 from tests.integration.support.playbooks.backup_runs import (
     UNFROZEN_SNAPSHOTS,
     create_backup,
     read_verified_manifest,
 )
+from tests.integration.support.playbooks.call_health import probe_health, reason_codes
 from tests.integration.support.playbooks.restore_runs import (
     KEPT_ANNOTATION,
     assert_writes_match_log,
@@ -139,14 +142,11 @@ def test_a_namespace_that_was_deleted_is_restored_by_the_same_call(
     assert create_backup(cluster, **key)["level"] == 2
 
 
-@pytest.mark.long
-def test_what_was_begun_is_undone_and_the_newest_data_is_there(cluster: Cluster) -> None:
-    deploy_and_read_log_end(cluster)
-    backup = create_backup(cluster)
+def check_rollback_of_a_killed_restore_keeps_the_newest_data(cluster: Cluster, backup: str) -> None:
     with Writer(cluster) as writer:
         wait_for_condition(lambda: len(writer.acknowledged) > 20, "writes after the backup")
     before = read_bound_pv_names(cluster)
-    run = start_restore(cluster, backup["id"])
+    run = start_restore(cluster, backup)
     run.wait_until(
         lambda: any(v not in before.values() for v in read_bound_pv_names(cluster).values()),
         "the first claim exchanged",
@@ -156,11 +156,11 @@ def test_what_was_begun_is_undone_and_the_newest_data_is_there(cluster: Cluster)
     assert cluster.play("deploy").failure()["reason"] == "restore_unfinished"
     other = run_restore(cluster, "20200101-000000-aaaa", confirm=False).failure()
     assert other["reason"] == "restore_unfinished", other
-    back = roll_back_restore(cluster, backup["id"])
+    back = roll_back_restore(cluster, backup)
     assert back.exit_code == 0 and back.last_result("pc_restore")["state"] == "rolled_back", back.output
     assert back.last_result("pc_health")["healthy"], back.output
     assert read_bound_pv_names(cluster) == before and writer.find_lost_writes() == []
-    assert roll_back_restore(cluster, backup["id"]).failure()["reason"] == "nothing_to_roll_back"
+    assert roll_back_restore(cluster, backup).failure()["reason"] == "nothing_to_roll_back"
     assert not [
         v
         for v in read_all_pvs().values()
@@ -168,3 +168,26 @@ def test_what_was_begun_is_undone_and_the_newest_data_is_there(cluster: Cluster)
         and KEPT_ANNOTATION in v["metadata"].get("annotations", {})
     ]
     put_key(writer.list_member_ips()[0], "after", "1")
+
+
+def check_restore_ends_an_unfinished_replacement(cluster: Cluster, backup: str) -> None:
+    faults.corrupt_member(cluster, 1)
+    run = replace_runs.start_replace(cluster, 1)
+    run.wait_until(lambda: replace_runs.read_replace_phase(cluster) == "held", "its claim is held")
+    run.kill()
+    assert "replacement_unfinished" in reason_codes(probe_health(cluster.namespace))
+    ended = run_restore(cluster, backup)
+    assert ended.exit_code == 0, ended.output
+    wait_healthy(cluster)
+    assert (
+        replace_runs.read_replace_phase(cluster) == ""
+        and reason_codes(probe_health(cluster.namespace)) == set()
+    )
+
+
+@pytest.mark.long
+def test_a_killed_restore_is_rolled_back_and_the_next_ends_a_killed_replacement(cluster: Cluster) -> None:
+    deploy_and_read_log_end(cluster)
+    backup = create_backup(cluster)["id"]
+    check_rollback_of_a_killed_restore_keeps_the_newest_data(cluster, backup)
+    check_restore_ends_an_unfinished_replacement(cluster, backup)

@@ -26,10 +26,7 @@ def planted(cluster: Cluster, found: Object) -> None:
     kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(found))
 
 
-@pytest.mark.long
-def test_a_planted_journal_gives_no_power_over_the_volumes_that_it_names(cluster: Cluster) -> None:
-    deploy_cluster(cluster)
-    wait_healthy(cluster)
+def check_forged_journal_changes_no_volume(cluster: Cluster) -> None:
     old = {"uid": "x", "labels": {}, "spec": {}}
     with another_team.temporary_released_pv(VOLUME):
         before = another_team.read_pv_spec(VOLUME)
@@ -48,9 +45,7 @@ def test_a_planted_journal_gives_no_power_over_the_volumes_that_it_names(cluster
     wait_healthy(cluster)
 
 
-def test_a_planted_note_makes_no_other_set(cluster: Cluster) -> None:
-    deploy_cluster(cluster)
-    wait_healthy(cluster)
+def check_forged_configmap_creates_no_other_statefulset(cluster: Cluster) -> None:
     live = cluster.get("statefulset", NAME)
     kept = {"apiVersion": "apps/v1", "kind": "StatefulSet", "spec": live["spec"]}
     kept["metadata"] = {key: live["metadata"][key] for key in ("name", "namespace", "labels", "annotations")}
@@ -70,3 +65,11 @@ def test_a_planted_note_makes_no_other_set(cluster: Cluster) -> None:
     run = run_expand(cluster, "1Gi")
     assert run.exit_code == 0 and run.last_result("pc_pvc_grow")["repaired"], run.output
     wait_healthy(cluster)
+
+
+@pytest.mark.long
+def test_forged_configmaps_create_no_statefulset_and_change_no_volume(cluster: Cluster) -> None:
+    deploy_cluster(cluster)
+    wait_healthy(cluster)
+    check_forged_configmap_creates_no_other_statefulset(cluster)
+    check_forged_journal_changes_no_volume(cluster)

@@ -14,15 +14,14 @@ import typing as t
 import pytest
 
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.members import faults, member_processes
+from tests.integration.support.members import member_processes
 from tests.integration.support.members.raw_grpc import get_key
-from tests.integration.support.playbooks import replace_runs
 from tests.integration.support.playbooks.backup_runs import (
+    UNFROZEN_SNAPSHOTS,
     compute_signature,
     create_backup,
     read_verified_manifest,
 )
-from tests.integration.support.playbooks.call_health import probe_health, reason_codes
 from tests.integration.support.playbooks.health_cases import read_member_ips, write_key
 from tests.integration.support.playbooks.restore_runs import (
     deploy_and_read_log_end,
@@ -38,6 +37,11 @@ from tests.integration.support.services.s3 import S3
 VALUE = "written before the backup"
 
 
+def check_backup_has_every_group(manifest: Object, groups: int) -> None:
+    assert manifest["level"] == 2 and len(manifest["fence"]) == groups
+    assert manifest["opened"].keys() == manifest["fence"].keys()
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("generation", GENERATIONS[1:], ids=[g[0] for g in GENERATIONS[1:]])
 def test_every_generation_comes_back_with_all_its_groups(
@@ -47,7 +51,9 @@ def test_every_generation_comes_back_with_all_its_groups(
     given = {"pc_profile": profile}
     deploy_cluster(cluster, pc_image=image, **given)
     backup = create_backup(cluster, **given)
-    opened = read_verified_manifest(cluster, backup["id"])["opened"]
+    manifest = read_verified_manifest(cluster, backup["id"])
+    check_backup_has_every_group(manifest, groups)
+    opened = manifest["opened"]
     destroy_members_and_data(cluster)
     run = run_restore(cluster, backup["id"], **given)
     assert run.exit_code == 0, run.output
@@ -56,7 +62,8 @@ def test_every_generation_comes_back_with_all_its_groups(
     assert (
         found["healthy"] and {g["name"] for g in found["groups"]} == opened.keys() and len(opened) == groups
     ), found
-    again = read_verified_manifest(cluster, create_backup(cluster, **given)["id"])
+    again = read_verified_manifest(cluster, create_backup(cluster, **given, **UNFROZEN_SNAPSHOTS)["id"])
+    check_backup_has_every_group(again, groups)
     assert all(again["opened"][g]["last_log"] >= opened[g]["last_log"] for g in opened), (
         opened,
         again["opened"],
@@ -92,29 +99,20 @@ def moved_here(cluster: Cluster, backup: str) -> None:
     kubectl("patch", "configmap", name, "-n", cluster.namespace, "-p", json.dumps(patch))
 
 
-@pytest.mark.long
-def test_another_clusters_backup_is_taken_only_where_that_is_said(cluster: Cluster) -> None:
-    deploy_and_read_log_end(cluster)
-    write_key(cluster, "it", VALUE)
-    backup = create_backup(cluster)["id"]
+def check_backup_of_another_cluster_needs_the_clone_option(cluster: Cluster, backup: str) -> None:
     moved_here(cluster, backup)
     before = read_bound_pv_names(cluster)
     assert (
         run_restore(cluster, backup).failure()["reason"] == "other_cluster"
         and read_bound_pv_names(cluster) == before
     )
-    write_key(cluster, "it", "written after it")
     run = run_restore(cluster, backup, pc_restore_clone=True)
     assert run.exit_code == 0, run.output
     wait_healthy(cluster)
     assert [get_key(each, "it") for each in read_member_ips(cluster)] == [VALUE] * 3
 
 
-@pytest.mark.long
-def test_what_does_not_get_healthy_goes_back_by_itself_where_that_was_asked(cluster: Cluster) -> None:
-    deploy_and_read_log_end(cluster)
-    backup = create_backup(cluster)["id"]
-    write_key(cluster, "it", "written after it")
+def check_unhealthy_restore_is_rolled_back(cluster: Cluster, backup: str) -> None:
     before = read_bound_pv_names(cluster)
     old = {member_processes.wait_for_server_pid(cluster, o) for o in range(3)}
     # The time is longer than the grace of a member that stands still.
@@ -148,18 +146,10 @@ def test_what_does_not_get_healthy_goes_back_by_itself_where_that_was_asked(clus
 
 
 @pytest.mark.long
-def test_a_replacement_that_was_given_up_is_over_with_a_restore(cluster: Cluster) -> None:
+def test_a_failed_restore_rolls_back_and_a_foreign_backup_is_restored_as_a_clone(cluster: Cluster) -> None:
     deploy_and_read_log_end(cluster)
+    write_key(cluster, "it", VALUE)
     backup = create_backup(cluster)["id"]
-    faults.corrupt_member(cluster, 1)
-    run = replace_runs.start_replace(cluster, 1)
-    run.wait_until(lambda: replace_runs.read_replace_phase(cluster) == "held", "its claim is held")
-    run.kill()
-    assert "replacement_unfinished" in reason_codes(probe_health(cluster.namespace))
-    ended = run_restore(cluster, backup)
-    assert ended.exit_code == 0, ended.output
-    wait_healthy(cluster)
-    assert (
-        replace_runs.read_replace_phase(cluster) == ""
-        and reason_codes(probe_health(cluster.namespace)) == set()
-    )
+    write_key(cluster, "it", "written after it")
+    check_unhealthy_restore_is_rolled_back(cluster, backup)
+    check_backup_of_another_cluster_needs_the_clone_option(cluster, backup)

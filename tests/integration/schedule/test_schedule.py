@@ -54,33 +54,36 @@ def test_schedules_are_created_and_removed(cluster, stateful_set, scratch):
     assert not read_objects(cluster)
 
 
-@pytest.mark.parametrize(
-    ("options", "reason", "text"),
-    [
-        ({"time_zone": "Mars/Olympus"}, "bad_input", "Mars/Olympus"),
-        ({"image": "ee:latest"}, "image_unpinned", "ee:latest"),
-        ({"variables": {"pc_backup_method": "tar"}}, "bad_input", "pc_backup_method"),
-        ({"variables": {"pc_backup_method": "restic"}}, "repository_missing", "repository"),
-        ({"variables": {"pc_backup_ca": "/missing.pem"}}, "bad_input", "missing.pem"),
-        ({"variables": {"pc_profile": "v9"}}, "bad_input", "pc_profile"),
-        ({"schedules": STATUS, "variables": {"pc_checks": ["healthy"]}}, "bad_input", "pc_checks"),
-        (
-            {"schedules": STATUS, "variables": {"pc_checks": [{"that": "a ==", "says": "b"}]}},
-            "bad_input",
-            "JMESPath",
-        ),
-        ({"variables": {"pc_backup_repository": "rest:https://me:hunter2@h/x"}}, "bad_input", "credentials"),
-        ({"schedules": ALL, "variables": {"pc_drill_namespace": "missing"}}, "bad_input", "does not exist"),
-    ],
-)
-def test_bad_input_creates_nothing(cluster, stateful_set, options, reason, text):
-    result = cluster.run_module("pc_schedule", **{"schedules": {"backup": NEVER}, "image": IMAGE, **options})
-    assert (result["reason"], text in result["msg"]) == (reason, True), result
-    assert "hunter2" not in json.dumps(result)
-    assert not read_objects(cluster)
+# The options, the reason code, and a part of the message.
+BAD_INPUTS = [
+    ({"time_zone": "Mars/Olympus"}, "bad_input", "Mars/Olympus"),
+    ({"image": "ee:latest"}, "image_unpinned", "ee:latest"),
+    ({"variables": {"pc_backup_method": "tar"}}, "bad_input", "pc_backup_method"),
+    ({"variables": {"pc_backup_method": "restic"}}, "repository_missing", "repository"),
+    ({"variables": {"pc_backup_ca": "/missing.pem"}}, "bad_input", "missing.pem"),
+    ({"variables": {"pc_profile": "v9"}}, "bad_input", "pc_profile"),
+    ({"schedules": STATUS, "variables": {"pc_checks": ["healthy"]}}, "bad_input", "pc_checks"),
+    (
+        {"schedules": STATUS, "variables": {"pc_checks": [{"that": "a ==", "says": "b"}]}},
+        "bad_input",
+        "JMESPath",
+    ),
+    ({"variables": {"pc_backup_repository": "rest:https://me:hunter2@h/x"}}, "bad_input", "credentials"),
+    ({"schedules": ALL, "variables": {"pc_drill_namespace": "missing"}}, "bad_input", "does not exist"),
+]
 
 
-def test_check_mode_shows_the_differences_and_warns_about_an_unused_repository(cluster, stateful_set):
+def check_bad_input_creates_nothing(cluster):
+    for options, reason, text in BAD_INPUTS:
+        result = cluster.run_module(
+            "pc_schedule", **{"schedules": {"backup": NEVER}, "image": IMAGE, **options}
+        )
+        assert (result.get("reason"), text in result.get("msg", "")) == (reason, True), (options, result)
+        assert "hunter2" not in json.dumps(result), options
+        assert not read_objects(cluster), options
+
+
+def check_dry_run_shows_the_differences_and_an_unused_repository(cluster):
     assert cluster.run_module("pc_schedule", schedules={"backup": NEVER, **STATUS}, image=IMAGE)["changed"]
     variables = {"pc_schedules": {"backup": "5 0 29 2 *"}, "pc_backup_repository": "pvc:offsite/pc"}
     run = cluster.play_successfully("schedule", "--check", "--diff", pc_schedule_image=IMAGE, **variables)
@@ -90,13 +93,20 @@ def test_check_mode_shows_the_differences_and_warns_about_an_unused_repository(c
     assert f"removed: {NAME}-status" in run.last_result("pc_schedule")["summary"]
 
 
-def test_a_cronjob_of_the_user_is_left_alone(cluster, stateful_set):
+def check_cronjob_of_the_user_is_left_alone(cluster):
     kubectl(
         "create", "cronjob", f"{NAME}-backup", "-n", cluster.namespace, "--image=x", f"--schedule={NEVER}"
     )
     result = cluster.run_module("pc_schedule", schedules={"backup": NEVER}, image=IMAGE)
     assert result["reason"] == "field_conflict"
     assert not cluster.run_module("pc_schedule", schedules={})["changed"]
+    kubectl("delete", "cronjob", f"{NAME}-backup", "-n", cluster.namespace)
+
+
+def test_bad_input_a_name_conflict_and_check_mode_are_reported(cluster, stateful_set):
+    check_bad_input_creates_nothing(cluster)
+    check_cronjob_of_the_user_is_left_alone(cluster)
+    check_dry_run_shows_the_differences_and_an_unused_repository(cluster)
 
 
 def test_the_documented_roles_are_needed_and_suffice(cluster, operator, scratch):

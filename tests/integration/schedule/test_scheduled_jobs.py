@@ -94,36 +94,10 @@ def test_the_jobs_back_up_test_the_backup_and_publish_metrics(cluster, scratch):
     )
     assert not list_warnings(cluster)
 
-
-@pytest.mark.long
-@pytest.mark.parametrize(("profile", "method"), [("v0_4", "snapshot"), ("contract", "restic")])
-def test_a_scheduled_backup_passes_the_scheduled_restore_test(cluster, scratch, profile, method):
-    """A v0_4 member needs the administrator Secret, and restic needs the repository's Secret."""
-    image = load_schedule_images()
-    server = {}
-    if profile == "v0_4":
-        cluster.profile, cluster.ordinals = profile, (1, 2, 3)
-        server = {"pc_profile": profile, "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"}
-    deploy_cluster(cluster, **server)
-    s3 = S3(cluster) if method == "restic" else None
-    variables = s3.backup_variables if s3 else {}
-    schedule(cluster, image, "backup", "drill", pc_drill_namespace=scratch, **variables)
-
-    log = wait_for_success(cluster, start_job(cluster, "backup"))
-    log += wait_for_success(cluster, start_job(cluster, "drill"))
-    assert "passed the restore test" in log
-    if s3:
-        assert s3.list_repository_files("snapshots") and SECRET_KEY not in log
-    else:
-        assert read_secret(cluster)["password"] not in log
+    check_backup_waits_for_an_operation_and_skips_a_hibernated_cluster(cluster)
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("source", ["cold", "live"])
-def test_a_backup_without_snapshots_needs_no_permission_to_delete_them(cluster, source):
-    deploy_cluster(cluster)
-    variables = {**S3(cluster).backup_variables, "pc_backup_source": source, "pc_grade_c": True}
-    schedule(cluster, load_schedule_images(), "backup", **variables)
+def check_backup_needs_no_permission_to_delete_snapshots(cluster, image, s3):
     interrupted = BackupRef(cluster.namespace, NAME, "20260101-000000-abcd")
     leftover = {
         "apiVersion": "snapshot.storage.k8s.io/v1",
@@ -133,9 +107,26 @@ def test_a_backup_without_snapshots_needs_no_permission_to_delete_them(cluster, 
     }
     kubectl("create", "-n", cluster.namespace, "-f", "-", text=json.dumps(leftover))
 
+    for source in ("live", "cold"):
+        schedule(cluster, image, "backup", **s3.backup_variables, pc_backup_source=source, pc_grade_c=True)
+        log = wait_for_success(cluster, start_job(cluster, "backup"))
+        assert "a test server opened the copy" in log and "can be evicted" not in log, (source, log)
+        assert len(cluster.get("volumesnapshot")["items"]) == 1, source
+
+
+@pytest.mark.long
+def test_the_jobs_back_up_to_a_restic_repository_from_every_source(cluster, scratch):
+    """restic needs the repository's Secret, in the backup and in the restore test."""
+    image = load_schedule_images()
+    deploy_cluster(cluster)
+    s3 = S3(cluster)
+    schedule(cluster, image, "backup", "drill", pc_drill_namespace=scratch, **s3.backup_variables)
     log = wait_for_success(cluster, start_job(cluster, "backup"))
-    assert "a test server opened the copy" in log and "can be evicted" not in log, log
-    assert len(cluster.get("volumesnapshot")["items"]) == 1
+    log += wait_for_success(cluster, start_job(cluster, "drill"))
+    assert "passed the restore test" in log
+    assert s3.list_repository_files("snapshots") and SECRET_KEY not in log
+
+    check_backup_needs_no_permission_to_delete_snapshots(cluster, image, s3)
 
 
 @pytest.mark.long
@@ -159,10 +150,8 @@ def test_the_jobs_work_in_a_mesh_and_under_the_admission_policy(cluster, scratch
     assert backup["id"] != expired and backup["level"] == 3
 
 
-@pytest.mark.long
-def test_a_backup_waits_for_an_operation_and_skips_a_hibernated_cluster(cluster):
-    assert cluster.play("deploy").exit_code == 0
-    schedule(cluster, load_schedule_images(), "backup")
+def check_backup_waits_for_an_operation_and_skips_a_hibernated_cluster(cluster):
+    kubectl("delete", "lease", f"{NAME}-operation", "-n", cluster.namespace, "--ignore-not-found")
     job = start_job(cluster, "backup")
 
     def renew_lease_and_read_log():
@@ -210,13 +199,17 @@ def test_status_says_why_a_job_failed(cluster, stateful_set):
 
 @pytest.mark.long
 def test_the_jobs_test_mqtt_and_include_the_broker(cluster, scratch):
+    """The restore test of a v0_4 member needs the administrator Secret."""
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
     deploy_cluster(cluster, pc_image="ghcr.io/robustmq/robustmq:v0.4.11")
     cluster.play_successfully("broker")
     variables = {"pc_status_probe": True, "pc_drill_namespace": scratch}
     schedule(cluster, load_schedule_images(), "backup", "drill", "status", **variables)
-    assert "and the broker" in wait_for_success(cluster, start_job(cluster, "backup"))
-    assert "passed the restore test" in wait_for_success(cluster, start_job(cluster, "drill"))
+    backup_log = wait_for_success(cluster, start_job(cluster, "backup"))
+    assert "and the broker" in backup_log
+    drill_log = wait_for_success(cluster, start_job(cluster, "drill"))
+    assert "passed the restore test" in drill_log
+    assert read_secret(cluster)["password"] not in backup_log + drill_log
     wait_for_success(cluster, start_job(cluster, "status"))
     path = f"/api/v1/namespaces/{cluster.namespace}/services/{NAME}-metrics:metrics/proxy/metrics"
     assert re.search(r"(?m)^placement_center_messages_flow\S* 1$", kubectl("get", "--raw", path))
