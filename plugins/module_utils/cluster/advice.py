@@ -13,8 +13,8 @@ from .model import Health, Observation, Reason
 # Replacing the member would lose the messages that its earlier volume may still have.
 EMPTY_VOLUME_HINT = (
     "The member has started on a new volume. First run the ``deploy`` playbook, which offers the earlier"
-    " volume if that had MQTT messages. If it offers none, run the ``replace_member`` playbook with"
-    " ``pc_ordinal={ordinal}``."
+    " volume if that had MQTT messages. If it offers none, run ``robustmq.placement_center.replace_member``"
+    " with ``pc_ordinal`` set to the member."
 )
 
 
@@ -31,7 +31,7 @@ def adapt_hints_to_cluster(observation: Observation, health: Health, namespace: 
         if reason.code == "claim_unknown" and 2 * len(unrecorded) >= len(observation.members):
             hint = pvc_findings.format_hint_to_accept_volumes(observation.sts.name, namespace)
         elif reason.code in content.MISSING_RECORDS_CODES and reason.member in unrecorded:
-            hint = EMPTY_VOLUME_HINT.format(ordinal=reason.member)
+            hint = EMPTY_VOLUME_HINT
         elif reason.code == "asleep" and observation.members:
             reason = _describe_start_during_hibernation(observation.sts.name, len(observation.members))
         elif fenced_ordinal is not None and reason.code in ("pod_missing", "pod_unschedulable"):

@@ -69,5 +69,5 @@ def test_a_member_on_a_new_volume_is_offered_its_earlier_volume_before_a_replace
         state.observation, health, "mq"
     ).reasons
     hint = on_new_volume.format_hint()
-    assert hint.index("``deploy``") < hint.index("``replace_member``") < hint.index("pc_ordinal=1")
+    assert hint.index("``deploy``") < hint.index("placement_center.replace_member")
     assert "deploy" not in on_own_volume.format_hint()
