@@ -102,11 +102,19 @@ def list_connection_options(
 
 
 @pytest.mark.long
-def test_playbooks_work_through_port_forwards(
+def test_playbooks_work_through_port_forwards_and_deploy_renews_stale_addresses(
     cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     account = operator("observe", "port-forward")
     deploy_cluster(cluster, **PROBES)
+    check_playbooks_work_through_port_forwards(cluster, account, tmp_path)
+    poll_until_healthy(cluster)
+    check_deploy_renews_stale_addresses_without_a_restart(cluster, tmp_path)
+
+
+def check_playbooks_work_through_port_forwards(
+    cluster: Cluster, account: Operator, tmp_path: pathlib.Path
+) -> None:
     write_key(cluster, "key", "value")
     assert not find_warning(poll_until_healthy(cluster), "proxy_blocked")
 
@@ -188,10 +196,7 @@ def put_nodes_on_an_overlay(path: str, response: Object) -> None:
         )
 
 
-def test_stale_addresses_are_reported_and_deploy_renews_them_without_a_restart(
-    cluster: Cluster, tmp_path: pathlib.Path
-) -> None:
-    deploy_cluster(cluster)
+def check_deploy_renews_stale_addresses_without_a_restart(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
     policy = cluster.get("networkpolicy", NAME)
     assert policy["metadata"]["annotations"][API_SERVERS_ANNOTATION] == f"{read_node_ip()}/32"
@@ -206,20 +211,20 @@ def test_stale_addresses_are_reported_and_deploy_renews_them_without_a_restart(
 
     with faulty_api_proxy(edit=put_nodes_on_an_overlay) as (options, _faults):
         (tmp_path / "kubeconfig").write_text(json.dumps(options["kubeconfig"]))
-        deploy_cluster(cluster, pc_kubeconfig=str(tmp_path / "kubeconfig"))
+        deploy_cluster(cluster, pc_kubeconfig=str(tmp_path / "kubeconfig"), **PROBES)
     for rule in cluster.get("networkpolicy", NAME)["spec"]["ingress"]:
         cidrs = {peer["ipBlock"]["cidr"] for peer in rule["from"] if "ipBlock" in peer}
         assert cidrs == {f"{read_node_ip()}/32", "198.51.100.0/32", "203.0.113.64/32"}
     assert not find_warning(probe_health(cluster.namespace), "policy_stale")
 
     tunnel = {"namespaceSelector": {"matchLabels": {"team": "platform"}}, "podSelector": {"matchLabels": {}}}
-    deploy_cluster(cluster, pc_api_server_cidrs=["192.0.2.7", tunnel])
+    deploy_cluster(cluster, pc_api_server_cidrs=["192.0.2.7", tunnel], **PROBES)
     for rule in cluster.get("networkpolicy", NAME)["spec"]["ingress"]:
         assert {"ipBlock": {"cidr": "192.0.2.7/32"}} in rule["from"] and {
             **tunnel,
             "podSelector": {},
         } in rule["from"]
     assert not find_warning(probe_health(cluster.namespace), "policy_stale")
-    assert cluster.play("deploy", pc_api_server_cidrs=["192.0.2.7", tunnel]).changed == 0
-    assert cluster.play("deploy", pc_api_server_cidrs=["pods"]).failure()["reason"] == "bad_input"
+    assert cluster.play("deploy", pc_api_server_cidrs=["192.0.2.7", tunnel], **PROBES).changed == 0
+    assert cluster.play("deploy", pc_api_server_cidrs=["pods"], **PROBES).failure()["reason"] == "bad_input"
     assert [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals] == uids

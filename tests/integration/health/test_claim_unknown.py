@@ -83,6 +83,9 @@ def test_a_claim_made_again_by_the_controller_is_unknown_until_a_deployment_has_
     again = cluster.play("deploy")
     assert again.changed == 0 and cluster.read_resource_versions() == written, "a second run writes nothing"
 
+    cluster.env.clear()
+    check_only_a_user_can_accept_a_majority_of_unknown_volumes(cluster)
+
 
 def typed(cluster: Cluster) -> list[str]:
     """The command of the page of reason codes by which a person takes the record away."""
@@ -92,10 +95,8 @@ def typed(cluster: Cluster) -> list[str]:
     return [*command.replace("NAME", NAME).split(), "-n", cluster.namespace]
 
 
-def test_most_members_on_unknown_volumes_are_accepted_only_by_a_person(cluster: Cluster) -> None:
+def check_only_a_user_can_accept_a_majority_of_unknown_volumes(cluster: Cluster) -> None:
     """As after the whole cluster's objects were brought back from elsewhere, with volumes of other names."""
-    assert cluster.play("deploy").exit_code == 0
-    wait_healthy(cluster)  # until the kubelet has measured the volumes
     mine = recorded(cluster)
     others = {name: [uid, f"{volume}-before"] for name, (uid, volume) in mine.items()}
     record = f"placement-center.robustmq.io/claims={json.dumps(others)}"

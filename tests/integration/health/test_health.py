@@ -83,7 +83,6 @@ def test_an_image_that_does_not_exist_ends_the_wait(cluster: Cluster) -> None:
     "profile, image",
     [
         pytest.param("v0_1", "robustmq/placement-center:0.1.28", marks=pytest.mark.core),
-        ("v0_4", "ghcr.io/robustmq/robustmq:v0.4.11"),
     ],
 )
 def test_robustmqs_own_generations_are_deployed_and_read(cluster: Cluster, profile: str, image: str) -> None:

@@ -177,20 +177,18 @@ class Churn(threading.Thread):
 
 
 @pytest.mark.long
-def test_healthy_reads_healthy_500_times(cluster: Cluster) -> None:
-    run = cluster.play("deploy")
-    assert run.exit_code == 0
-    poll_until_healthy(cluster)
-    churn = Churn(cluster, run.last_result("pc_health")["rollout"]["image"])
+def test_healthy_reads_healthy_500_times(running: Cluster) -> None:
+    churn = Churn(running, poll_until_healthy(running)["rollout"]["image"])
     churn.start()
     # New connections for every tenth: what a module does, at half its cost.
     seen = [
         run_health_check(given)
-        for given in (build_health_context(cluster.namespace) for _job in range(50))
+        for given in (build_health_context(running.namespace) for _job in range(50))
         for _call in range(10)
     ]
     churn.ended.set()
     churn.join()
+    kubectl("delete", "deployment,job", "--all", "--cascade=foreground", "-n", running.namespace)
     untrue = [found.get("msg") or found["summary"] for found in seen if not found["healthy"]]
     took = sorted(found["seconds"] for found in seen)
     print(f"median {took[250]:.3f} s, slowest {took[-1]:.3f} s, {churn.turns} rounds of pods elsewhere")

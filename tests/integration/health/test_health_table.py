@@ -9,6 +9,8 @@ import json
 import time
 import typing as t
 
+import pytest
+
 from tests.integration.support.background import Background
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
@@ -220,11 +222,6 @@ SERVING = (
 )
 
 
-def test_a_process_that_runs_and_does_not_serve(cluster: Cluster) -> None:
-    assert cluster.play("deploy", pc_probes=TOLERANT_PROBES).exit_code == 0
-    assert_health_cases(cluster, SERVING)
-
-
 CUT = (
     HealthCase(
         "all packets dropped",
@@ -258,9 +255,10 @@ CUT = (
 )
 
 
-def test_members_that_do_not_reach_each_other(cluster: Cluster) -> None:
+@pytest.mark.long
+def test_members_that_do_not_serve_or_do_not_reach_each_other(cluster: Cluster) -> None:
     assert cluster.play("deploy", pc_probes=TOLERANT_PROBES).exit_code == 0
-    assert_health_cases(cluster, CUT)
+    assert_health_cases(cluster, (*SERVING, *CUT))
     one_deadline_however_many_hang(cluster)
     killed_leader(cluster)
 

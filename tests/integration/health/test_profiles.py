@@ -21,16 +21,25 @@ from tests.integration.support.playbooks.call_health import (
 )
 
 
+def test_faults_have_the_same_codes_on_the_default_profile(running: Cluster) -> None:
+    check_fault_codes(running, "contract", groups=1)
+
+
 @pytest.mark.parametrize(
     "profile, image, groups",
-    [pytest.param(*g, id=g[0], marks=[pytest.mark.long] if g[0] == "v0_1" else []) for g in GENERATIONS],
+    [pytest.param(*g, id=g[0], marks=[pytest.mark.long] if g[0] == "v0_1" else []) for g in GENERATIONS[1:]],
 )
 def test_the_same_faults_have_the_same_codes_in_every_generation(
     cluster: Cluster, profile: str, image: str, groups: int
 ) -> None:
-    run = cluster.play("deploy", pc_profile=profile, pc_image=image)
-    assert run.exit_code == 0, run.output
+    deployed = cluster.play_successfully("deploy", pc_profile=profile, pc_image=image).last_result(
+        "pc_health"
+    )
+    assert deployed["healthy"] and len(deployed["groups"]) == groups
+    check_fault_codes(cluster, profile, groups)
 
+
+def check_fault_codes(cluster: Cluster, profile: str, groups: int) -> None:
     def ask(**options: t.Any) -> Object:
         return probe_health(cluster.namespace, profile=profile, request_timeout=2, **options)
 

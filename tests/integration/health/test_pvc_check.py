@@ -89,11 +89,10 @@ def test_options_that_cannot_work_are_refused(cluster: Cluster, options: Object)
     assert check(cluster, **options)["reason"] == "bad_input"
 
 
-def test_claims_of_a_running_cluster(cluster: Cluster) -> None:
+def check_pvcs_of_a_running_cluster(cluster: Cluster) -> None:
     """Whole, growing, beside claims that are not its own, full, asked to grow, and deleted: one cluster's
     life.
     """
-    assert cluster.play("deploy").exit_code == 0
     whole = soon(cluster, lambda found: found["ok"])
     assert [row["claim"] for row in whole["claims"]] == CLAIMS and whole["requests"] <= 12
     for row in whole["claims"]:
@@ -153,9 +152,14 @@ def few(cluster: Cluster, tmp_path: pathlib.Path) -> t.Iterator[Operator]:
     made.remove()
 
 
-def test_what_may_not_be_read_is_named_and_never_passes(cluster: Cluster, few: Operator) -> None:
-    """Without node statistics; then without what is read at the cluster scope."""
+def test_pvcs_of_a_running_cluster_with_and_without_permissions(cluster: Cluster, few: Operator) -> None:
     assert cluster.play("deploy").exit_code == 0
+    check_missing_permissions_are_named(cluster, few)
+    check_pvcs_of_a_running_cluster(cluster)
+
+
+def check_missing_permissions_are_named(cluster: Cluster, few: Operator) -> None:
+    """Without node statistics; then without what is read at the cluster scope."""
     found = check(cluster, kubeconfig=few.kubeconfig)
     assert found["ok"] and codes(found["concerns"]) >= {("space_unread", i) for i in range(3)}
     found = check(cluster, kubeconfig=few.kubeconfig, min_free_percent=10)
