@@ -47,11 +47,8 @@ def run_monitoring(account: Operator, folder: pathlib.Path, **variables: t.Any) 
     [
         pytest.param("line break after the token", marks=pytest.mark.core),
         "carriage return after the variable",
-        "variable and kubeconfig",
-        "impersonation",
-        "empty last document",
-        "UTF-16",
-        "tabs",
+        "variable and kubeconfig with tabs",
+        "impersonation in UTF-16 with an empty last document",
     ],
 )
 def test_the_writes_use_the_connection_of_the_plan(
@@ -69,17 +66,17 @@ def test_the_writes_use_the_connection_of_the_plan(
             "K8S_AUTH_API_KEY": f"{token}\r",
             "K8S_AUTH_VERIFY_SSL": "no",
         }
-    elif case == "variable and kubeconfig":
+    elif "variable and kubeconfig" in case:
         user |= without_rights
         cluster.env["K8S_AUTH_API_KEY"] = token
-    elif case == "impersonation":
+    elif "impersonation" in case:
         user |= {**without_rights, "as": f"system:serviceaccount:{cluster.namespace}:operator"}
         create = ("create", "-n", cluster.namespace)
         kubectl(*create, "role", "as", "--verb=impersonate", "--resource=serviceaccounts")
         kubectl(*create, "rolebinding", "as", "--role=as", f"--serviceaccount={cluster.namespace}:other")
-    text = json.dumps(config, indent="\t") if case == "tabs" else yaml.safe_dump(config)
-    text += "---\n" if case == "empty last document" else ""
-    (tmp_path / "config").write_text(text, encoding="utf-16" if case == "UTF-16" else "utf-8")
+    text = json.dumps(config, indent="\t") if "tabs" in case else yaml.safe_dump(config)
+    text += "---\n" if "empty last document" in case else ""
+    (tmp_path / "config").write_text(text, encoding="utf-16" if "UTF-16" in case else "utf-8")
     cluster.env["K8S_AUTH_KUBECONFIG"] = str(tmp_path / "config")
 
     run = run_monitoring(account, tmp_path)

@@ -76,7 +76,7 @@ def has_warning(run: PlaybookResult, text: str) -> bool:
     return text in output and "No action is needed" not in output
 
 
-def test_the_operator_loads_the_rule_and_later_runs_keep_it(
+def test_the_operator_loads_the_rule_and_later_runs_keep_it_and_admit_the_scraper(
     cluster: Cluster, stack: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     account, (role, cluster_role) = operator(), load_documented_roles("monitoring")
@@ -113,11 +113,12 @@ def test_the_operator_loads_the_rule_and_later_runs_keep_it(
     cluster.play_successfully("deploy", pc_monitoring_labels={"release": "stack"}, **V0_4)
     assert cluster.get("statefulset", NAME)["metadata"]["generation"] == generation
 
+    check_one_run_admits_the_scraper_to_the_members_and_the_pushgateway(cluster, stack)
 
-def test_one_run_admits_the_scraper_to_the_members_and_the_pushgateway(
+
+def check_one_run_admits_the_scraper_to_the_members_and_the_pushgateway(
     cluster: Cluster, stack: Cluster
 ) -> None:
-    cluster.play_successfully("deploy", **V0_4)
     cluster.play_successfully(
         "schedule", pc_schedules={"status": "0 0 29 2 *"}, pc_schedule_image=load_schedule_images()
     )
