@@ -67,28 +67,37 @@ def test_a_restore_ends_a_stopped_upgrade_and_a_fence(members):
 REPLACE = {"ordinal": 3, "discard": f"{NAME}-3"}
 
 
+# Each replacement comes first, because member 3 is sure to be a follower only in a new cluster.
 @pytest.mark.parametrize(
-    "module, options, writes",
+    "operations",
     [
-        ("pc_restart", {"ordinal": 2}, 1),
-        ("pc_replace_member", REPLACE, 3),
-        ("pc_replace_member", REPLACE, 6),
-        ("pc_scale", {"replicas": 5}, 5),
-        ("pc_hibernate", {}, 1),
+        pytest.param(
+            [("pc_replace_member", REPLACE, 3), ("pc_restart", {"ordinal": 2}, 1), ("pc_hibernate", {}, 1)],
+            id="replace-restart-hibernate",
+        ),
+        pytest.param(
+            [("pc_replace_member", REPLACE, 6), ("pc_scale", {"replicas": 5}, 5)], id="replace-scale"
+        ),
     ],
 )
-def test_a_restore_ends_a_killed_operation(members, module, options, writes):
+def test_a_restore_ends_a_killed_operation(members, operations):
     members.play_successfully("deploy")
     members.write_key("saved", "value")
     backup_id = create_backup(members)["id"]
+    for number, (module, options, writes) in enumerate(operations):
+        kill_operation(members, module, options, writes)
+        restore(members, backup_id, pc_restore_again=number > 0)
+        assert members.list_values(3, "saved") == ["value"], module
+        assert_members_complete(members)
+        members.play_successfully("deploy", pc_env={"CHANGED": module})
+
+
+def kill_operation(members, module, options, writes):
+    """Kill and resume the module after each of its first writes, and leave its operation unfinished."""
     if module == "pc_hibernate":  # the StatefulSet then starts at the leader's ordinal
         make_leader(members, 2)
     kill_points = []
     for _write in range(writes):
         kill_points.append(run_until_killed(members, module, kill_points, stable_seconds=1, **options))
-    print(kill_points)
-    assert all(kill_points)
-    restore(members, backup_id)
-    assert members.list_values(3, "saved") == ["value"]
-    assert_members_complete(members)
-    members.play_successfully("deploy", pc_env={"CHANGED": "yes"})
+    print(module, kill_points)
+    assert all(kill_points), module

@@ -38,8 +38,12 @@ def has_hold(members):
     )
 
 
-def test_an_existing_cluster_gets_the_hold_and_is_then_upgraded_and_fenced_under_load(members):
-    members.play_successfully("deploy")
+def test_an_existing_cluster_gets_the_hold_and_is_then_upgraded_and_fenced_under_load(members, operator):
+    # An account that cannot create pods deploys without the hold.
+    account = operator("observe", "deploy", "administrator", "member-services", "api-server")
+    run = members.play_successfully("deploy", pc_log_hold=True, pc_kubeconfig=account.kubeconfig)
+    assert "could not be tested" in run.output and not has_hold(members)
+
     write_until(members, lambda: read_purged_index(members))
     assert "log_not_held" in list_warning_codes(members)
     members.play_successfully("deploy", pc_log_hold=True)
@@ -68,21 +72,34 @@ def test_members_are_added_under_load(members):
         members.ordinals = (1, 2, 3, 4, 5)
 
 
-def test_backups_with_the_hold_restore_without_it(members):
+def test_backups_with_the_hold_pass_a_drill_and_restore_with_and_without_the_hold(members, tmp_path):
+    key_file = tmp_path / "key"
+    key_file.write_text(os.urandom(32).hex())
+    key = {"pc_backup_signing_key_file": str(key_file)}
     members.play_successfully("deploy", pc_log_hold=True)
     write_until(members, lambda: read_purged_index(members))
     values = sorted(members.list_values(1, "k"))
+    snapshot_id = create_backup(members, **key)["id"]
+    assert members.play_successfully("drill", **key).last_result("pc_drill")["proven"]
     create_repository(members)
-    backup_ids = [create_backup(members, **method)["id"] for method in ({}, RESTIC)]
+    restic_id = create_backup(members, **RESTIC, **key)["id"]
+
+    # Both backups restore into a cluster without the hold, which then purges its log.
     members.play_successfully("deploy", pc_log_hold=False)
     assert not has_hold(members)
-    for backup_id, method in zip(backup_ids, ({}, RESTIC), strict=True):
-        run = run_restore(members, backup_id, **method)
+    for backup_id, method in ((snapshot_id, {}), (restic_id, RESTIC)):
+        run = run_restore(members, backup_id, **method, **key)
         assert run.exit_code == 0, run.output
         assert sorted(members.list_values(3, "k")) == values
     purged = read_purged_index(members)
     write_until(members, lambda: read_purged_index(members) > purged)
     assert_members_complete(members)
+
+    # A lost namespace comes back with the hold that the backup had.
+    kubectl("delete", "namespace", members.namespace)
+    run = run_restore(members, snapshot_id, **key)
+    assert run.exit_code == 0, run.output
+    assert has_hold(members) and sorted(members.list_values(3, "k")) == values
 
 
 def test_an_image_without_a_shell_and_an_unknown_release_run_without_the_hold(cluster):
@@ -106,32 +123,11 @@ def test_rollback_and_gather_under_load(members):
         assert members.play_successfully("rollback").changed
 
 
-def test_a_drill_and_a_lost_namespace_keep_the_hold(members, tmp_path):
-    key_file = tmp_path / "key"
-    key_file.write_text(os.urandom(32).hex())
-    key = {"pc_backup_signing_key_file": str(key_file)}
-    members.play_successfully("deploy", pc_log_hold=True)
-    write_until(members, lambda: read_purged_index(members))
-    values = sorted(members.list_values(1, "k"))
-    backup_id = create_backup(members, **key)["id"]
-    assert members.play_successfully("drill", **key).last_result("pc_drill")["proven"]
-    kubectl("delete", "namespace", members.namespace)
-    run = run_restore(members, backup_id, **key)
-    assert run.exit_code == 0, run.output
-    assert has_hold(members) and sorted(members.list_values(3, "k")) == values
-
-
 def test_a_file_copy_of_a_held_volume_starts(members):
     members.play_successfully("deploy", pc_log_hold=True, **NO_SNAPSHOTS)
     write_until(members, lambda: read_purged_index(members))
     members.play_successfully("replace_member", pc_ordinal=3, pc_discard=f"{NAME}-3", pc_pause_writes=300)
     assert_members_complete(members)
-
-
-def test_an_account_that_cannot_create_pods_deploys_without_the_hold(members, operator):
-    account = operator("observe", "deploy", "administrator", "member-services", "api-server")
-    run = members.play_successfully("deploy", pc_log_hold=True, pc_kubeconfig=account.kubeconfig)
-    assert "could not be tested" in run.output and not has_hold(members)
 
 
 def test_without_the_hold_the_same_load_is_refused(members):

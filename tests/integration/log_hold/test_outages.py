@@ -93,8 +93,14 @@ def test_the_hold_ends_on_a_full_disk_and_does_not_block_a_snapshot_transfer(mem
 
 
 @pytest.mark.long
-def test_a_member_outlives_its_log_hold(members):
+def test_a_held_server_exits_in_time_and_a_member_outlives_its_log_hold(members):
     members.play_successfully("deploy", pc_log_hold=True)
+    check_a_held_server_exits_within_its_grace_period_and_its_idle_groups_still_work(members)
+    check_a_member_outlives_its_log_hold(members)
+
+
+def check_a_member_outlives_its_log_hold(members):
+    purged = read_purged_index(members)
     write_entries(members)
 
     def list_script_pids():
@@ -105,7 +111,7 @@ def test_a_member_outlives_its_log_hold(members):
         return sorted(filter(is_script, list_pod_pids(members, f"{NAME}-1")))
 
     os.kill(list_script_pids()[2], signal.SIGKILL)  # the worker, which its parent starts again
-    write_until(members, lambda: read_purged_index(members))
+    write_until(members, lambda: read_purged_index(members) > purged)
     for pid in list_script_pids()[:3]:
         os.kill(pid, signal.SIGKILL)
     write_entries(members)
@@ -113,9 +119,7 @@ def test_a_member_outlives_its_log_hold(members):
     assert members.probe_health()["members"][0]["restarts"] == 0
 
 
-@pytest.mark.long
-def test_a_held_server_exits_before_its_grace_period_ends_and_its_idle_groups_still_work(members):
-    members.play_successfully("deploy", pc_log_hold=True)
+def check_a_held_server_exits_within_its_grace_period_and_its_idle_groups_still_work(members):
     with faults.suspend_members(members, 3):
         write_entries(members)
         # A server that waits for its snapshot build needs 20 seconds, and would be killed.
