@@ -63,11 +63,15 @@ MESSAGES = [(f"saved/{number}", str(number)) for number in range(16)]
 def deploy_with_messages(members, **variables):
     members.play_successfully("deploy", **variables)
     broker = ManagedBroker.deploy(members)
+    publish_messages(members, broker)
+    return broker
+
+
+def publish_messages(members, broker):
     with broker.connect() as client:
         for message in MESSAGES:
             client.publish_until_accepted(*message)
     assert 101 in {shard.leader for shard in Messages(members).list_shards() if "saved" in shard.topic}
-    return broker
 
 
 def assert_messages_kept(broker):

@@ -6,8 +6,12 @@ from __future__ import annotations
 
 import pytest
 
-from tests.integration.broker.support import assert_messages_kept, deploy_with_messages
-from tests.integration.membership.support import delete_member_volumes, stop_all_members
+from tests.integration.membership.support import (
+    REAL_SERVER,
+    delete_member_volumes,
+    run_expecting_refusal,
+    stop_all_members,
+)
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import broker_records, faults, login
@@ -16,14 +20,25 @@ from tests.integration.support.members.member_processes import find_volume_mount
 from tests.integration.support.members.messages import Messages
 from tests.integration.support.playbooks.backup_runs import RESTIC, create_backup, create_repository
 from tests.integration.support.playbooks.health_cases import read_member_ip
+from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.integration.support.playbooks.restore_runs import (
     list_drill_leftovers,
     roll_back_restore,
     start_restore,
 )
 from tests.real.support.broker import POD, ManagedBroker
+from tests.real.support.missing_records import list_followers
 
-from .support import create_key_file, delete_namespace_and_volumes, restore, run_status
+from .support import (
+    assert_messages_kept,
+    create_key_file,
+    delete_namespace_and_volumes,
+    deploy_with_messages,
+    publish_messages,
+    read_data_pvcs,
+    restore,
+    run_status,
+)
 
 
 def find_saved_shard(members, leader):
@@ -53,8 +68,13 @@ def test_a_lost_namespace_comes_back_with_the_broker_its_messages_and_its_passwo
 
 
 @pytest.mark.long
-def test_a_restic_backup_is_tested_and_restored_and_a_killed_restore_is_undone(members):
+def test_backups_and_restores_include_the_brokers_volume(members):
     broker = deploy_with_messages(members)
+    check_a_restic_backup_is_tested_and_restored_and_a_killed_restore_is_undone(members, broker)
+    check_a_damaged_broker_volume_makes_a_backup_incomplete(members, broker)
+
+
+def check_a_restic_backup_is_tested_and_restored_and_a_killed_restore_is_undone(members, broker):
     create_repository(members)
     backup_id = create_backup(members, **RESTIC)["id"]
     assert f"data-{POD}" in members.play_successfully("drill", **RESTIC).output
@@ -76,8 +96,16 @@ def test_a_restic_backup_is_tested_and_restored_and_a_killed_restore_is_undone(m
     assert restore(members, backup_id, **RESTIC).changed == 0
 
 
+def check_a_damaged_broker_volume_makes_a_backup_incomplete(members, broker):
+    faults.corrupt_files(find_volume_mount(members, POD))
+    broker.stop()
+    backup = create_backup(members)
+    assert not backup["complete"] and backup["members"] == [1, 2, 3]
+    assert any("could not be copied" in warning["message"] for warning in backup["concerns"])
+
+
 @pytest.mark.long
-def test_hibernate_wake_upgrade_and_destroy_include_the_broker(members):
+def test_hibernate_wake_upgrade_destroy_and_recover_include_the_broker(members):
     broker = deploy_with_messages(members)
     assert (
         "disconnects all MQTT clients" in members.play_successfully("hibernate", pc_backup_first=False).output
@@ -96,8 +124,19 @@ def test_hibernate_wake_upgrade_and_destroy_include_the_broker(members):
     assert not kubectl("get", "pod,service,networkpolicy", "-n", members.namespace, "-o", "name")
     members.play_successfully("deploy", **image)
     assert_messages_kept(ManagedBroker.deploy(members))
+    check_messages_come_back_after_destroy_has_deleted_the_pvcs(members, broker, members.server.next)
+
+
+def check_messages_come_back_after_destroy_has_deleted_the_pvcs(members, broker, image):
+    volumes = read_data_pvcs(members, "volumeName")
     members.play_successfully("destroy", pc_confirm=NAME, pc_destroy_claims=True)
     wait_until(lambda: not members.get("pvc")["items"])
+    assert run_expecting_refusal(members, "recover", pc_confirm=NAME, pc_profile="") == "profile_unknown"
+    profile = members.profile if REAL_SERVER else ""  # the name of a locally built image shows no version
+    members.play_successfully("recover", pc_confirm=NAME, pc_profile=profile, pc_image=image)
+    members.play_successfully("broker")
+    assert read_data_pvcs(members, "volumeName") == volumes
+    assert_messages_kept(broker)
 
 
 @pytest.mark.long
@@ -119,8 +158,21 @@ def test_recover_restarts_the_broker_and_scale_offers_its_update(members):
 
 
 @pytest.mark.long
-def test_status_reports_stalled_messages_and_a_frozen_member_is_restarted(members):
-    broker = deploy_with_messages(members, pc_probes="quick")
+def test_a_killed_broker_run_finishes_and_status_reports_stalled_messages(members):
+    members.play_successfully("deploy", pc_probes="quick")
+    broker = ManagedBroker(members)
+    check_a_run_that_is_killed_after_each_write_finishes(members, broker)
+    publish_messages(members, broker)
+    check_status_reports_stalled_messages_and_a_frozen_member_is_restarted(members, broker)
+
+
+def check_a_run_that_is_killed_after_each_write_finishes(members, broker):
+    assert len(rerun_until_complete(members, "pc_broker")) >= 8
+    broker.assert_delivers()
+    assert members.play_successfully("broker").changed == 0
+
+
+def check_status_reports_stalled_messages_and_a_frozen_member_is_restarted(members, broker):
     assert run_status(members)["messages_flow"] is None
     assert not [shard for shard in Messages(members).list_shards() if "probe" in shard.topic]
     assert run_status(members, pc_status_probe=True)["messages_flow"]
@@ -147,8 +199,13 @@ def test_status_reports_stalled_messages_and_a_frozen_member_is_restarted(member
 
 
 @pytest.mark.long
-def test_a_broker_gets_its_volume_back_and_never_starts_empty_unasked(members):
+def test_the_messages_of_a_lost_volume_are_discarded_only_on_request(members):
     broker = deploy_with_messages(members)
+    check_a_broker_gets_its_volume_back_and_never_starts_empty_unasked(members, broker)
+    check_deploy_marks_the_broker_as_outdated_when_it_accepts_lost_messages(members)
+
+
+def check_a_broker_gets_its_volume_back_and_never_starts_empty_unasked(members, broker):
     doomed = ("statefulset/broker", f"pvc/data-{POD}", "-n", members.namespace)
     volume = members.get("pvc", f"data-{POD}")["spec"]["volumeName"]
     kubectl("patch", "service/broker", "-n", members.namespace, "-p", '{"spec": {"type": "NodePort"}}')
@@ -168,11 +225,11 @@ def test_a_broker_gets_its_volume_back_and_never_starts_empty_unasked(members):
     broker.assert_delivers(find_saved_shard(members, 3).topic)
 
 
-@pytest.mark.long
-def test_a_broker_with_a_damaged_volume_makes_a_backup_incomplete(members):
-    broker = deploy_with_messages(members)
-    faults.corrupt_files(find_volume_mount(members, POD))
-    broker.stop()
-    backup = create_backup(members)
-    assert not backup["complete"] and backup["members"] == [1, 2, 3]
-    assert any("could not be copied" in warning["message"] for warning in backup["concerns"])
+def check_deploy_marks_the_broker_as_outdated_when_it_accepts_lost_messages(members):
+    pod = f"{NAME}-{list_followers(members)[-1]}"
+    kubectl("delete", f"pvc/data-{pod}", f"pod/{pod}", "-n", members.namespace)
+    assert members.play("deploy").failure()["reason"] == "messages_at_risk"
+    assert "saved/" in members.play_successfully("deploy", "--check", pc_discard_messages=pod).output
+    assert "broker_outdated" not in run_status(members)["codes"]
+    members.play_successfully("deploy", pc_discard_messages=pod)
+    assert "broker_outdated" in run_status(members)["codes"]

@@ -12,7 +12,6 @@ from tests.integration.support.members import broker_records, login
 from tests.integration.support.members.messages import Messages, call_grpc, encode_field
 from tests.integration.support.playbooks.backup_runs import RESTIC, create_backup, create_repository
 from tests.integration.support.playbooks.health_cases import read_member_ip
-from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.real.support.broker import POD, Broker, ManagedBroker
 
 from .support import PUBLISHED, can_log_in, restore, run_status
@@ -108,13 +107,5 @@ def test_an_own_broker_is_made_safe_and_taken_over(members, tmp_path):
     assert "mqtt_published" in output and f"PVC data-{POD} gets a new volume" in output
 
 
-def test_a_run_that_is_killed_after_each_write_finishes(members):
-    members.play_successfully("deploy")
-    assert len(rerun_until_complete(members, "pc_broker")) >= 8
-    ManagedBroker(members).assert_delivers()
-    assert members.play_successfully("broker").changed == 0
-
-
-def test_a_profile_without_brokers_is_refused(cluster):
-    cluster.play_successfully("deploy", pc_replicas=1)
-    assert cluster.play("broker").failure()["reason"] == "other_profile"
+def test_a_profile_without_brokers_is_refused(running):
+    assert running.play("broker").failure()["reason"] == "other_profile"

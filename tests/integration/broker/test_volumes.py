@@ -13,12 +13,10 @@ from tests.integration.broker.support import (
     deploy_with_messages,
     read_data_pvcs,
     restore,
-    run_status,
     wait_for_payloads,
 )
 from tests.integration.membership.support import (
     KILLED_RUN_OPTIONS,
-    REAL_SERVER,
     expect_no_lost_writes,
     list_pv_names,
     open_runbook,
@@ -105,17 +103,6 @@ def test_all_pvcs_are_deleted_and_later_a_member_starts_empty(members):
     assert_messages_kept(broker)
 
 
-def test_deploy_marks_the_broker_as_outdated_when_it_accepts_lost_messages(members):
-    deploy_with_messages(members)
-    pod = f"{NAME}-{list_followers(members)[-1]}"
-    kubectl("delete", f"pvc/data-{pod}", f"pod/{pod}", "-n", members.namespace)
-    assert members.play("deploy").failure()["reason"] == "messages_at_risk"
-    assert "saved/" in members.play_successfully("deploy", "--check", pc_discard_messages=pod).output
-    assert "broker_outdated" not in run_status(members)["codes"]
-    members.play_successfully("deploy", pc_discard_messages=pod)
-    assert "broker_outdated" in run_status(members)["codes"]
-
-
 def test_a_running_cluster_moves_to_another_storage_class(members):
     broker = deploy_with_messages(members)
     create_repository(members)
@@ -135,14 +122,3 @@ def test_a_running_cluster_moves_to_another_storage_class(members):
     assert read_data_pvcs(members, "storageClassName") == ["fast"] * 4
     assert_messages_kept(broker)
     members.play_successfully("deploy", **new_class)
-
-
-def test_the_messages_come_back_after_destroy_has_deleted_the_pvcs(members):
-    broker, volumes = deploy_with_messages(members), read_data_pvcs(members, "volumeName")
-    members.play_successfully("destroy", pc_confirm=NAME, pc_destroy_claims=True)
-    assert run_expecting_refusal(members, "recover", pc_confirm=NAME, pc_profile="") == "profile_unknown"
-    profile = members.profile if REAL_SERVER else ""  # the name of a locally built image shows no version
-    members.play_successfully("recover", pc_confirm=NAME, pc_profile=profile, pc_image=members.server.image)
-    members.play_successfully("broker")
-    assert read_data_pvcs(members, "volumeName") == volumes
-    assert_messages_kept(broker)
