@@ -79,9 +79,7 @@ def test_deploy_upgrade_drain_backup_restore_and_replace(cluster: Cluster, stora
         deploy_cluster(cluster, **deployment)
         assert "policy_stale" not in read_warning_codes(cluster)
 
-        after_backup = Writer(cluster)
-        after_backup.first_number = 1_000_000
-        with after_backup:
+        with Writer(cluster) as after_backup:
             wait_for_writes(after_backup)
         backup_id = backup.last_result("pc_backup")["id"]
         run_and_print(
@@ -92,9 +90,7 @@ def test_deploy_upgrade_drain_backup_restore_and_replace(cluster: Cluster, stora
 
         replacement = {"pc_ordinal": 2, "pc_fill": "seed", "pc_discard": f"{NAME}-2"}
         pod_uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
-        during_replacement = Writer(cluster, pause=0.03)
-        during_replacement.first_number = 2_000_000
-        with during_replacement:
+        with Writer(cluster, pause=0.03) as during_replacement:
             refusal = cluster.play("replace_member", quick=False, **TIMEOUT, **replacement).failure()
             assert refusal["reason"] == "log_window", refusal
             assert [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals] == pod_uids

@@ -84,9 +84,7 @@ def choose_write_pause(cluster: RealCluster) -> float | None:
 @contextlib.contextmanager
 def expect_no_lost_writes(cluster: RealCluster, pause: float | None = None) -> t.Iterator[RealWriter]:
     """Write continuously during the block, then assert that every member has all acknowledged writes."""
-    writer = RealWriter(cluster)
-    writer.pause = pause
-    with writer:
+    with RealWriter(cluster, pause) as writer:
         wait_for_writes(writer)
         yield writer
         wait_for_writes(writer)

@@ -20,7 +20,6 @@ from tests.integration.support.playbooks.health_cases import find_roles, poll_un
 from tests.integration.support.playbooks.killed_runs import run_replace_until_killed
 from tests.integration.support.playbooks.replace_runs import find_member_pvc, read_replace_phase, run_replace
 from tests.integration.support.playbooks.upgrade_runs import list_unready_members, read_pod_uid
-from tests.integration.upgrade.support import create_step_writer
 from tests.phrases import Phrase
 
 HOLD = "placement-center.robustmq.io/replacing"
@@ -75,7 +74,7 @@ def check_leader_replacement_resumes_after_every_write(cluster: Cluster) -> None
     name, old = f"{NAME}-{member}", meta(cluster, member)["uid"]
     others = [read_pod_uid(cluster, o) for o in cluster.ordinals if o != member]
     died: list[str] = []
-    with create_step_writer(cluster, PAUSE) as writer:
+    with Writer(cluster, PAUSE) as writer:
         while True:
             given_up = meta(cluster, member).get("uid") not in (None, old)
             write = run_replace_until_killed(cluster, member, died, discard="" if given_up else name, **COPY)

@@ -26,7 +26,6 @@ from tests.integration.support.playbooks.upgrade_runs import (
     wait_for_condition,
     wait_for_writes,
 )
-from tests.integration.upgrade.support import create_step_writer
 
 VERSION = "0.4.0"
 
@@ -74,6 +73,13 @@ WAYS = {
         {"pc_stable_seconds": 10, "pc_step_timeout": 14},
         later="never_ready",
     ),
+    "crashes_when_watched": Broken(
+        "pod_crashing",
+        ("pod_crashing",),
+        {"pc_stable_seconds": 10, "pc_step_timeout": 60},
+        later="crash",
+        by_itself=True,
+    ),
     "fits_no_more": Broken("pod_unschedulable", ("pod_unschedulable",), memory=True),
 }
 
@@ -115,7 +121,7 @@ def test_each_broken_upgrade_stops_at_the_first_member_and_rolls_back(cluster: C
 
 def check_upgrade_stops_and_rolls_back(cluster: Cluster, way: Broken) -> None:
     """Run one broken upgrade, and leave a healthy cluster on version 0.3.0."""
-    with create_step_writer(cluster) as writer:
+    with Writer(cluster) as writer:
         with Breaker(cluster, way.later) as breaker:
             held = run_upgrade(
                 cluster, VERSION, pc_on_failure="rollback" if way.by_itself else "hold", **way.given()

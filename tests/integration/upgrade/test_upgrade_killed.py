@@ -28,7 +28,6 @@ from tests.integration.support.playbooks.upgrade_runs import (
     start_upgrade,
     wait_for_condition,
 )
-from tests.integration.upgrade.support import create_step_writer
 from tests.phrases import Phrase
 
 ALL = int(os.environ.get("KILLS", "0")) > 0  # else a few, as many as every test run can bear
@@ -238,7 +237,7 @@ def check_leader_last_upgrade_resumes_after_kills(cluster: Cluster) -> None:
 
 
 def check_upgrade_resumes_after_random_kills(cluster: Cluster) -> None:
-    with create_step_writer(cluster) as writer:
+    with Writer(cluster) as writer:
         for _kill in range(int(os.environ.get("KILLS", "2"))):
             run = start_upgrade(cluster, "0.4.1")
             time.sleep(random.uniform(2, 14))

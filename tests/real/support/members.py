@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import itertools
 import typing as t
 from dataclasses import dataclass
 
@@ -132,11 +131,6 @@ class RealWriter(Writer):
     """A Writer for a real server, whose writes can be checked in each member's own store."""
 
     cluster: RealCluster
-    _first_numbers = itertools.count(1, 1_000_000)
-
-    def __init__(self, cluster: RealCluster) -> None:
-        super().__init__(cluster)
-        self.first_number = next(self._first_numbers)  # an earlier writer's numbers would hide a loss
 
     def count_lost_by_member(self, seconds: float = 60) -> dict[int, int]:
         """Return how many acknowledged writes each member is missing, by ordinal; empty if none is lost.

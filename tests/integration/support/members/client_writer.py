@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import random
 import time
 
 from tests.integration.support.background import Background
@@ -13,6 +14,7 @@ from tests.integration.support.members.raw_grpc import MemberConnection, list_va
 WRITE_TIMEOUT_SECONDS = 0.5  # short, because a connection to a deleted pod's IP can hang
 STALL_THRESHOLD_SECONDS = 0.25
 WRITES_PER_SECOND = 50
+MAX_WRITES = 10**6  # of one writer
 MAX_CATCH_UP_SECONDS = 0.5  # a longer delay is not made up for, because that would be a burst of writes
 BACK_OFF_FRACTION, MAX_BACK_OFF_SECONDS = 0.02, 0.2  # retries slow down as a gap in the writes grows
 
@@ -30,14 +32,15 @@ class Writer(Background):
         self.cluster = cluster
         self.pause = pause
         self.connections: dict[str, MemberConnection] = {}  # open connections, by address
-        self.first_number = 1
         self.acknowledged: list[int] = []
         self.timed_out: list[int] = []  # a number for each attempt that a member may still have stored
         self.longest_gap_seconds = 0.0  # the longest time without an acknowledgement
         self.stalled_seconds = 0.0  # the sum of all gaps of STALL_THRESHOLD_SECONDS or more
 
     def run(self) -> None:
-        number, last_ack_time, hosts = self.first_number - 1, time.monotonic(), self.list_member_ips()
+        # Each writer has numbers of its own, because an earlier writer's keys would hide a lost write.
+        number = random.SystemRandom().randrange(10**7) * MAX_WRITES
+        last_ack_time, hosts = time.monotonic(), self.list_member_ips()
         due = last_ack_time
         while not self.stop_event.wait(due - time.monotonic() if self.pause is None else self.pause):
             number += 1
