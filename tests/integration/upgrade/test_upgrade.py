@@ -82,7 +82,8 @@ def test_an_update_moves_one_member_at_a_time_and_comes_back_with_its_config(clu
 def test_rejected_broken_canary_and_leader_last_upgrades(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     check_impossible_upgrades_change_nothing(cluster)
-    check_crashing_version_stops_at_first_member_and_rolls_back(cluster)
+    check_broken_version_is_rolled_back(cluster, "0.4.2-exit-at-start", "pod_crashing")
+    check_broken_version_is_rolled_back(cluster, "0.4.2-never-ready", "step_timeout", pc_step_timeout=12)
     check_canary_and_pause_stop_after_one_member(cluster)
     check_leader_is_upgraded_last(cluster)
 
@@ -109,10 +110,9 @@ def check_impossible_upgrades_change_nothing(cluster: Cluster) -> None:
     assert read_member_versions(cluster) == ["0.3.0"] * 3 and read_annotation(cluster, "state") == ""
 
 
-def check_crashing_version_stops_at_first_member_and_rolls_back(cluster: Cluster) -> None:
-    version, reason = "0.4.2-exit-at-start", "pod_crashing"
+def check_broken_version_is_rolled_back(cluster: Cluster, version: str, reason: str, **variables) -> None:
     with Writer(cluster) as writer:
-        held = run_upgrade(cluster, version)
+        held = run_upgrade(cluster, version, **variables)
         assert held.last_result("pc_partition_step")["reason"] == reason, held.output
         assert (
             read_member_versions(cluster) == ["0.3.0", "0.3.0", version]
@@ -122,7 +122,7 @@ def check_crashing_version_stops_at_first_member_and_rolls_back(cluster: Cluster
         back = run_rollback(cluster)
         assert back.exit_code == 0, back.output
         assert read_member_versions(cluster) == ["0.3.0"] * 3 and read_annotation(cluster, "state") == "done"
-        by_itself = run_upgrade(cluster, version, pc_on_failure="rollback")
+        by_itself = run_upgrade(cluster, version, pc_on_failure="rollback", **variables)
         assert by_itself.exit_code != 0 and read_member_versions(cluster) == ["0.3.0"] * 3, by_itself.output
     wait_healthy(cluster)
     assert writer.find_lost_writes() == []
