@@ -24,7 +24,8 @@ from tests.integration.support.playbooks.upgrade_runs import (
 from tests.messages import mentions
 
 NODE_COUNT, SPARE_NODE = 4, "node-4"
-BUSY_CLIENT_PAUSE_SECONDS = 0.025  # about 34 writes per second
+# About 34 writes per second. At the writer's default rate, moving a 0.4 member would need a write pause.
+BUSY_CLIENT_PAUSE_SECONDS = 0.025
 # These exist in addition to the default StorageClass, whose volumes are tied to a zone.
 STORAGE_CLASSES = {
     "local": {"reach": "node"},
@@ -120,7 +121,9 @@ class UnreadyMonitor(Background):
 
 
 @contextlib.contextmanager
-def expect_no_lost_writes(cluster: Cluster, max_unready: int = 1, pause: float = 0.05) -> t.Iterator[Writer]:
+def expect_no_lost_writes(
+    cluster: Cluster, max_unready: int = 1, pause: float | None = None
+) -> t.Iterator[Writer]:
     """Write continuously during the block, then assert that the cluster is healthy and lost no write.
 
     :param max_unready: how many members may be not Ready at the same time.
