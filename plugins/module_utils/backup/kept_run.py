@@ -174,7 +174,7 @@ class _KeptStorage:
                 volume.raw["status"]["phase"] not in ("Released", "Failed")
                 or (name in recorded and not volume.has_left_raft)
             ):
-                text = f"Cannot delete volume {name}: it has the current data of PVC {volume.pvc}."
+                text = f"Cannot delete volume {name}: it contains the current data of PVC {volume.pvc}."
                 yield Refused("bad_input", text, LIST_HINT)
 
     def delete(self, item_names: t.Sequence[str]) -> None:

@@ -122,7 +122,7 @@ def explain_inconsistent_copies(copies: VolumeCopySet) -> str:
     """
     usable = copies._replace(ordinals=tuple(sorted(copies.log_ends)))
     if not set(copies.leaders.values()) <= set(usable.ordinals):
-        return "The backup has no usable volume copy of a member that is a raft leader."
+        return "One of the raft leaders has no usable volume copy in the backup."
     result = _evaluate_copy_to_member_assignment(usable, {ordinal: ordinal for ordinal in usable.ordinals})
     return result if isinstance(result, str) else ""
 

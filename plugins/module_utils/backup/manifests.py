@@ -532,7 +532,12 @@ def list_file_differences(manifest: t.Mapping[str, t.Any], files: t.Sequence[Has
         unexpected = (
             []
             if is_same
-            else [f"{len(unexpected)} files do not have the hash of the {count} files that were stored"]
+            else [
+                (
+                    f"the combined hash of {len(unexpected)} files differs from that of the {count} files"
+                    " that were stored"
+                )
+            ]
         )
     return missing + changed + unexpected
 

@@ -51,8 +51,8 @@ def select_expired_backups(
     expired = [by_id[each] for each in (*expired_ids, *catalog.select_expired_backup_ids(present, policy))]
     text = (
         f"The retention rules were not applied to {catalog.format_backup_ids(other_lineage_ids)}. The"
-        " cluster seems to have been recreated or restored in the meantime, so the new backup may not"
-        " contain the earlier data."
+        " cluster seems to have been recreated or restored since then, so the new backup may not"
+        " contain the data of the earlier backups."
     )
     return expired, [Reason("earlier_backups_kept", text)] if other_lineage_ids else []
 

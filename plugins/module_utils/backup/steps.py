@@ -303,8 +303,9 @@ class BackupRun:
         ):
             text = (
                 f"The volume copy of member {copy_context.member.ordinal} is missing {missing_count} of the"
-                f" {count_records(self.record_checker.expected_records)} records that it must contain. Raft"
-                f" group {group} had those records both before and after the copy was taken."
+                f" {count_records(self.record_checker.expected_records)} records that it must contain. The"
+                f" running cluster had those records in raft group {group} both before and after the copy"
+                " was taken."
             )
             hint = get_hint("content_missing", ordinal=copy_context.member.ordinal)
             raise Refused("content_missing", text, hint)

@@ -17,7 +17,10 @@ OBSTACLE_BY_TYPE = {
     "sftp": "ssh has no key, no known hosts and no user entry in the image {image}",
     "rclone": "the image {image} does not contain rclone",
 }
-LOCAL_PATH_OBSTACLE = "it is a local path or has an unknown type, and the pods of restic keep no files"
+LOCAL_PATH_OBSTACLE = (
+    "it is a local path or has an unknown type, and files written inside a restic pod are"
+    " deleted with the pod"
+)
 _PUBLISHED_IMAGE_PATTERN = re.compile(r"((index\.|registry-1\.)?docker\.io/|ghcr\.io/)?restic/restic[:@].*")
 _MISSING_SERVICE_ACCOUNT_PATTERN = re.compile(r"serviceaccount \S+ not found")
 

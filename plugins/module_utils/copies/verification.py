@@ -85,8 +85,8 @@ def keep_disk_synced(
         except PcError as exc:
             runner.waiter.check()
             runner.log(
-                f"cannot sync the disk; waiting up to {flush_delay_seconds:.0f} s for the kernel to flush it:"
-                f" {exc}"
+                f"cannot sync the disk before copying the volume; waiting up to {flush_delay_seconds:.0f} s"
+                f" for the kernel to flush the member's data: {exc}"
             )
             runner.waiter.sleep(
                 flushed_at - time.monotonic(),

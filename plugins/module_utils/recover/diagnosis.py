@@ -283,8 +283,8 @@ def check_preconditions(state: StepState, damage: VolumeLossAssessment) -> t.Ite
         pvc = state.find_pvc(ordinal)
         if pvc and read_pvc_phase(pvc) == "Pending" and data_annotations.was_created_with_data(pvc):
             message = (
-                f"PVC {pvc['metadata']['name']} is not lost: it waits for the data that another tool"
-                " restores."
+                f"PVC {pvc['metadata']['name']} is not lost: it is Pending and waits for the data that"
+                " another tool, such as Velero, restores."
             )
             hint = (
                 "The PVC is bound when the member's pod starts, so fix anything that keeps the pod from"
@@ -477,7 +477,8 @@ def format_plan_lines(state: StepState, damage: VolumeLossAssessment) -> list[st
         if state.find_pod(ordinal) is None
     ]
     lines += [
-        f"the recreated PVC {pvc.name} is recorded on the StatefulSet once the members are healthy"
+        f"the recreated PVC {pvc.name} is recorded on the StatefulSet as its member's known good PVC once"
+        " the members are healthy"
         for pvc in list_recreated_pvcs(state, damage)
     ]
     volume_count_text = f"{len(damage.surviving_ordinals)} of {len(damage.ordinals)} volumes remain"

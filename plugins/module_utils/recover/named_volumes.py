@@ -27,7 +27,7 @@ def select_named_volumes(
         if volume is None:
             raise _build_error(f"{name} is not a PersistentVolume of this cluster")
         if volume.has_left_raft or not (volume.pvc in member_pvcs or volume.pvc.endswith(f"-{BROKER_ID}")):
-            raise _build_error(f"the member of volume {name} has left the cluster")
+            raise _build_error(f"volume {name} belonged to a member that has left the cluster")
         if not volume.is_kept and not _is_bound_or_reserved(volume):
             raise _build_error(f"volume {name} is being deleted")
         if volume.pvc in chosen:
@@ -39,7 +39,10 @@ def select_named_volumes(
         raise _build_error("the volumes were replaced at different times, so their raft logs do not match")
     together = [each for each in volumes.values() if each.is_kept and each.replaced_at in times - {""}]
     if missing := [each.name for each in together if each not in chosen.values()]:
-        raise _build_error(f"the volumes can be used only together with {', '.join(missing)}")
+        raise _build_error(
+            f"the volumes can be used only together with {', '.join(missing)}, because all of them were"
+            " replaced at the same time"
+        )
     return chosen
 
 
@@ -54,7 +57,8 @@ def check_one_history(
     has_switched = all(pvc in chosen and recorded.get(pvc) == chosen[pvc].name for pvc in member_pvcs)
     if earlier and not has_switched and (missing := [pvc for pvc in member_pvcs if pvc not in earlier]):
         raise _build_error(
-            f"all members must return together, but no kept volume of {', '.join(missing)} is named"
+            "all members must return together to their earlier volumes, but"
+            f" no kept volume of {', '.join(missing)} is named"
         )
 
 

@@ -147,7 +147,12 @@ def _repair_addresses(ctx: ModuleContext, options: RecoverOptions) -> list[str]:
         reason.code == "claim_unknown" for reason in state.health.reasons
     ):
         return []
-    plan = ["the members' DNS names are repaired, and restored volumes with matching records are accepted"]
+    plan = [
+        (
+            "the members' DNS names are repaired, and the volumes that another tool restored are accepted if"
+            " they all contain the same records"
+        )
+    ]
     with recovery.run_context as run:
         if lifecycle.announce_plan(run, plan):
             repair.apply(statefulset, run.log)
@@ -323,8 +328,8 @@ class Recovery(StepwiseOperation):
             return None
 
         plan = [
-            f"{state.get_pod_name(ordinal)}  keeps its new volume, which has the same records as the others"
-            " and is recorded on the StatefulSet"
+            f"{state.get_pod_name(ordinal)}  keeps its new volume, which has the same records as the other"
+            " members' volumes; the volume's name is recorded on the StatefulSet"
             for ordinal in ordinals
         ]
         plan += shard_loss.format_message_loss_lines(planned.message_loss, self.ctx.name)

@@ -69,7 +69,7 @@ def offer_earlier_volumes(state: StepState, ordinals: t.Sequence[int]) -> list[s
         for ordinal in ordinals
         if (each := find_last_known_good_volume(state, ordinal))
     ]
-    line = f"to return to the earlier data instead, set pc_volumes={','.join(volumes)}"
+    line = f"to return to the data on the earlier volumes instead, set pc_volumes={','.join(volumes)}"
     return [line] if len(volumes) == len(ordinals) else []
 
 

@@ -210,7 +210,12 @@ def _find_largest_pvc_size(requested: str | None, volumes: t.Iterable[Object], u
     size = str(min(sizes, key=parse_quantity, default=""))
     if size and requested and parse_quantity(validate_size("size", requested)) > parse_quantity(size):
         hint = f"Set ``pc_storage_size={size}``. You can expand the volumes after the recovery."
-        raise Refused("claim_taken", f"PVCs of {requested} would not bind to the volumes of {size}.", hint)
+        raise Refused(
+            "claim_taken",
+            f"New PVCs of {requested} would not bind to the remaining volumes, the smallest of which has"
+            f" only {size}.",
+            hint,
+        )
     return size
 
 
@@ -230,8 +235,8 @@ def _raise_if_member_count_would_be_lost(spec: settings.ClusterSpec) -> None:
         raise Refused(
             "replicas_changed",
             "Cannot recover unless pc_replicas is set. The cluster's size"
-            f" ({spec.replicas} members) is known only from the Terminating PVCs. The recovery still needs"
-            " that number after Kubernetes has deleted those PVCs.",
+            f" ({spec.replicas} members) is known only from the Terminating PVCs, and would be lost when"
+            " Kubernetes deletes those PVCs during the recovery.",
             f"Set ``pc_replicas={spec.replicas}``.",
         )
 

@@ -195,9 +195,9 @@ def explain_how_to_keep_volume(state: DeadNodeState, options: DeadNodeOptions) -
     if not location or options.discard_volume or can_keep_volume(state, options):
         return []
     message = (
-        f"Member {options.ordinal} keeps its volume only if there is another node {location}. Add such a"
-        " node first, unless the volume's whole location (for example, its zone) is lost. Without such a"
-        " node, the member gets a new volume. After the old pod is gone, the playbook waits only"
+        f"Member {options.ordinal} keeps its volume only if there is another node {location}. Otherwise the"
+        " member gets a new volume. Add such a node first, unless the volume's whole location (for"
+        " example, its zone) is lost. After the old pod is gone, the playbook waits only"
         f" {REQUIRED_SILENCE_SECONDS:.0f} s for a node autoscaler to report a new node."
     )
     return [message]

@@ -89,7 +89,7 @@ def wait_for_shard_leader_failover(
     )
     advice = (
         "To wait longer, run the playbook again. To continue now and accept message loss, set"
-        f" pc_discard_messages={pod_name}. The other replicas of each shard that this member still leads then"
-        " truncate their copies of the shard's messages."
+        f" pc_discard_messages={pod_name}. If this member still leads a shard at that point, the shard's"
+        " other replicas truncate their copies of its messages."
     )
     return Hold.from_reasons(Reason("messages_at_risk", f"{message} {advice}", member.ordinal))

@@ -49,7 +49,7 @@ class LoggedProgress:
 
 # The progress lines of the actions whose description needs no details.
 ACTION_DESCRIPTIONS: t.Mapping[type, str] = {
-    AddFinalizer: "adding a finalizer to the PVC, to block new pods once the PVC is deleted",
+    AddFinalizer: "adding a finalizer to the PVC, so that no new pod starts once the PVC is deleted",
     DeleteMemberPvc: "deleting the PVC, which stays in Terminating until the member can get a new volume",
     StopMember: "deleting the pod to stop the member",
     DiscardCopy: "discarding the copied volume, which is too old or was not used; a new copy will be made",

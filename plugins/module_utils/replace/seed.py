@@ -242,7 +242,8 @@ def choose_action_to_clone_volume(
 def _check_for_outdated_clones(options: ReplaceOptions, record: ReplacementRecord) -> Reason | None:
     message = (
         f"Member {options.ordinal} could not catch up from any volume copy so far ({record.seeds} in total):"
-        " before the member could start, the entries written since the copy were purged from the raft log."
+        " before the member could start, the raft leader had already purged the log entries that were"
+        " written after the copy was made."
     )
     return Reason("log_window", message, options.ordinal) if record.seeds else None
 

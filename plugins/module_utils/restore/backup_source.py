@@ -112,8 +112,8 @@ def _suggest_backup_of_earlier_cluster(
         is_usable = not catalog.find_problem_code(backup, keys) and not backup.is_data_lost
         if is_usable and not lineage.is_same_lineage(latest.manifest, backup.manifest):
             progress.log(
-                f"the cluster was recreated or restored before backup {latest.id}; for the data from before"
-                f" that, set pc_backup_id={backup.id}"
+                f"the cluster was recreated or restored before backup {latest.id}; to restore the data"
+                f" of the earlier cluster instead, set pc_backup_id={backup.id}"
             )
             return
 

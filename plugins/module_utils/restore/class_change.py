@@ -49,7 +49,10 @@ def check_class_can_be_used(journal: RestoreJournal, requested: str) -> list[Ref
         "Delete the StatefulSet with ``robustmq.placement_center.destroy``, which keeps the PVCs. Then repeat"
         " the restore."
     )
-    text += f": StatefulSet {journal.name} has StorageClass {current}, and Kubernetes cannot change that."
+    text += (
+        f": StatefulSet {journal.name} has StorageClass {current} in its volumeClaimTemplate, and"
+        " Kubernetes cannot change that template."
+    )
     return [Refused("claim_template_changed", text, hint)]
 
 

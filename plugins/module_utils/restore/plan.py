@@ -411,8 +411,8 @@ def format_rollback_plan(state: RestoreState, journal: RestoreJournal) -> list[s
     } - state.disposable_volumes
     for volume in sorted(unlabelled_volumes):
         lines.append(
-            f"  volume {volume} will be kept: the journal lists it as a restored volume, but the volume's"
-            " labels do not confirm that"
+            f"  volume {volume} will be kept: the restore's saved progress lists it as a restored volume, but"
+            " the volume's labels do not confirm that"
         )
     return lines
 

@@ -145,13 +145,19 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
         target = replace(target, quotas=())
         update_lines.append(
             f"  the unfinished restore from backup {abandoned.backup} has stopped no member, and is dropped"
+            " in favor of this restore"
         )
     if target.statefulset and (
         template := read_template_after_update(ctx.kube, target.statefulset, profile, manifest)
     ):
         target = replace(target, statefulset=replace_pod_template(target.statefulset, template))
         image = find_server_container(template["spec"], profile.container_name)["image"]
-        update_lines += [f"  The restore ends the unfinished update. All members start with image {image}."]
+        update_lines += [
+            (
+                "  The restore ends the StatefulSet's unfinished rolling update. All members"
+                f" start with image {image}."
+            )
+        ]
     refusals = restore_plan.check_preconditions(manifest, target, options)
     statefulset = target.statefulset or manifest_objects.find_statefulset(manifest)
     if statefulset is None:

@@ -28,7 +28,7 @@ class ClusterVolume(t.NamedTuple):
         """Return one line about the volume."""
         facts = [f"PVC {self.pvc}", self.size, f"created {self.raw['metadata'].get('creationTimestamp')}"]
         facts += [f"replaced {self.replaced_at}"] if self.replaced_at else []
-        facts += ["its member has left raft"] if self.has_left_raft else []
+        facts += ["its member has left the raft groups"] if self.has_left_raft else []
         return f"volume {self.name}: {', '.join(facts)}"
 
 

@@ -124,5 +124,8 @@ def _build_hint_to_remove_pods(
         member.id not in voter_ids and (member.pod is None or (member.pod.restart_count and not member.raft))
         for member in added
     ):
-        hint += f" No extra pod was able to join raft, so ``{command}`` also works, but leaves their PVCs."
+        hint += (
+            f" No extra pod was able to join raft, so ``{command}`` also works, but does not delete the"
+            " extra pods' PVCs."
+        )
     return hint

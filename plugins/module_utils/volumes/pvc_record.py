@@ -110,7 +110,10 @@ def check_empty_volumes_accepted(
     volumes = ",".join(recorded[sts.pvc_name(ordinal)].volume for ordinal in loss.ordinals)
     pods = shard_loss.format_pod_names(sts.name, loss.ordinals)
     topics = "unknown topics" if loss.unknown else format_topics(loss.topics)
-    text = f"{pods} started on a new volume. The earlier volume {volumes} had the messages of {topics}."
+    text = (
+        f"{pods} started on a new volume. The earlier volume {volumes} contained the MQTT messages"
+        f" of {topics}."
+    )
     hint = (
         "To get the MQTT messages back if the earlier volume still exists, run the ``recover`` playbook with"
         f" ``pc_volumes={volumes}``. To accept the loss of the messages instead, deploy with"
