@@ -374,8 +374,8 @@ RULES: t.Mapping[str, Rule] = {
         fixable_by_new_pod=True,
     ),
     "not_stable": Rule(
-        "If this wait keeps starting over, look for a member that keeps switching between healthy and"
-        " unhealthy.",
+        "The cluster must stay healthy for a set time without interruption. If that wait keeps starting"
+        " over, look for a member that keeps switching between healthy and unhealthy.",
         silent_in_operations=("expand", "replace", "upgrade"),
     ),
     "starting": Rule(
@@ -739,8 +739,8 @@ RULES: t.Mapping[str, Rule] = {
         " ``pc_step_timeout``."
     ),
     "snapshot_gone": Rule(
-        "Find out what deletes the snapshots. Then take a new backup, or restore a different one. To"
-        " remove the record of a lost backup, name it in ``pc_delete_kept``."
+        "Find out what deletes the snapshots. Then take a new backup, or restore a different one. To remove"
+        " a backup whose snapshot is gone from the list of backups, put its ID in ``pc_delete_kept``."
     ),
     "source_empty": Rule(
         "Check that the member's data directory is on its PVC. An empty copy is never accepted as a backup."
@@ -1040,9 +1040,9 @@ RULES: t.Mapping[str, Rule] = {
         " name."
     ),
     "volume_left": Rule(
-        "Delete the new member's leftover PVC, but only after two checks. If scaling has already started,"
-        " scale back to the previous value of ``pc_replicas``. To keep the PVC's data, make sure that its"
-        " PersistentVolume has the reclaim policy Retain. After you have deleted the PVC, scale up again."
+        "A leftover PVC has the name that the new member needs. If scaling has already started, first scale"
+        " back to the previous value of ``pc_replicas``. To keep the PVC's data, make sure that its"
+        " PersistentVolume has the reclaim policy Retain. Then delete the PVC and scale up again."
     ),
     "volume_changed": Rule(
         "Run the ``recover`` playbook, because the member's volume is not the one that it had when the"
@@ -1308,13 +1308,14 @@ RULES: t.Mapping[str, Rule] = {
         "Do not restore this backup, because its manifest was tampered with. Use a different backup."
     ),
     "pod_privileged": Rule(
-        "If the pods should have these privileges, create the StatefulSet yourself, with the privileges and"
-        " 0 replicas. Then run the playbook again. A restore accepts privileges that the existing"
-        " StatefulSet already has."
+        "If the restored pods should have the privileges that the message lists, create the StatefulSet"
+        " yourself, with those privileges and 0 replicas. Then run the playbook again. A restore accepts"
+        " privileges that the existing StatefulSet already has."
     ),
     "journal_foreign": Rule(
-        "Check who can write ConfigMaps in this namespace. If no restore of this cluster is in progress,"
-        " delete the ConfigMap NAME-restore, the journal in which a restore records its progress."
+        "The ConfigMap NAME-restore, the journal in which a restore records its progress, cannot be"
+        " trusted. Check who can write ConfigMaps in this namespace. If no restore of this cluster is in"
+        " progress, delete that ConfigMap."
     ),
     "journal_unproven": Rule(
         "Set ``pc_backup_signing_key_file`` to the key with which the restore was started, so that the"

@@ -13,8 +13,8 @@ from .model import Health, Observation, Reason
 # Replacing the member would lose the messages that its earlier volume may still have.
 EMPTY_VOLUME_HINT = (
     "The member has started on a new volume. First run the ``deploy`` playbook, which offers the earlier"
-    " volume if that had MQTT messages. If it offers none, run ``robustmq.placement_center.replace_member``"
-    " with ``pc_ordinal`` set to the member."
+    " volume for reuse if that volume had MQTT messages. If the playbook offers no volume, run"
+    " ``robustmq.placement_center.replace_member`` with ``pc_ordinal`` set to the member."
 )
 
 

@@ -130,7 +130,10 @@ def warn_about_policy(forwarded_pods: t.Sequence[str], facts: PolicyFacts) -> Re
         )
         return Reason("policy_stale" if new_addresses else "proxy_blocked", text)
     if new_addresses:
-        text = f"{_describe_stale_addresses(facts)} Where policies are enforced, that blocks the pod proxy."
+        text = (
+            f"{_describe_stale_addresses(facts)} If NetworkPolicies are enforced, the API server's pod proxy"
+            " cannot reach the members."
+        )
         return Reason("policy_stale", text)
     return None
 

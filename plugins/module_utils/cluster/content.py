@@ -264,9 +264,10 @@ def warn_if_records_not_compared(observation: Observation) -> t.Iterator[Reason]
         return
     defect, effect = description
     text = (
-        "The members' records were not compared, so they may differ unnoticed. On this server version, a"
-        f" member that falls {observation.snapshot_behavior.lag_threshold_entries} or more log entries"
-        f" behind gets a raft snapshot that {defect}. The member then shows lag 0 but {effect}."
+        "The members' records were not compared, so the members may store different data without any"
+        " warning. On this server version, a member that falls"
+        f" {observation.snapshot_behavior.lag_threshold_entries} or more log entries behind gets a raft"
+        f" snapshot that {defect}. The member then shows lag 0 but {effect}."
     )
     yield Reason("content_unknown", text)
 

@@ -16,9 +16,9 @@ from .model import Member, Observation, Reason, StatefulSetView
 
 MIN_DELAYED_ENTRIES = 400
 UNCONFIRMED_CAUSES = (
-    "Either there have been too few writes to show that the log hold works, or the hold has ended because it"
-    f" reached a limit, such as less than {log_hold.LIMITS.min_free_percent}% free disk space. To see which"
-    " limit, search the pod logs for 'log hold:'."
+    "Either there have been too few writes to show that the log hold works, or the members no longer keep"
+    f" the raft log because they reached a limit, such as less than {log_hold.LIMITS.min_free_percent}% free"
+    " disk space. To see which limit, search the pod logs for 'log hold:'."
 )
 
 

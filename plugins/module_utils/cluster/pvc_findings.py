@@ -139,11 +139,11 @@ def check_pvc_volume_unchanged(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.
 def format_hint_to_accept_volumes(statefulset_name: str, namespace: str) -> str:
     """Return the hint for a cluster in which half of the members or more use unrecorded volumes."""
     return (
-        "First verify by hand that the PVCs' new volumes have all the data, because comparing the members"
-        " cannot show that. Then run the ``recover`` playbook, which offers to accept the new volumes or to"
-        " return to the earlier volumes. If your account only has the permissions to deploy, accept the new"
-        f" volumes before you deploy again, with 'kubectl annotate statefulset {statefulset_name} -n"
-        f" {namespace} {PVC_RECORD_ANNOTATION}-'."
+        "First verify by hand that the PVCs' new volumes have all the data, because a comparison between"
+        " members cannot reveal data that all of them have lost. Then run the ``recover`` playbook, which"
+        " offers to accept the new volumes or to return to the earlier volumes. If your account only has"
+        " the permissions to deploy, accept the new volumes before you deploy again, with 'kubectl annotate"
+        f" statefulset {statefulset_name} -n {namespace} {PVC_RECORD_ANNOTATION}-'."
     )
 
 

@@ -169,8 +169,8 @@ def _reject_unsafe_node_timeout(merged: Options, profile: Profile) -> None:
             "with this timeout a member could lose its messages after a restart, because topics have only one"
             " replica.",
             "Change the heartbeat timeout with the ``deploy`` playbook instead. That playbook also makes"
-            " the members register IP addresses instead of DNS names, so that a timeout does not lose their"
-            " messages.",
+            " the members register IP addresses instead of DNS names, so that a member keeps its MQTT"
+            " messages when its heartbeat times out.",
             "config_invalid",
         )
 

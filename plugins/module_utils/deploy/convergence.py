@@ -106,7 +106,7 @@ def format_leftover_warnings(name: str, leftovers: t.Sequence[str], is_template_
         f" {', '.join(leftovers)}. A restore or an earlier release of this collection wrote these fields."
     )
     if is_template_changed:
-        return [f"{found} They are removed together with the requested change."]
+        return [f"{found} These fields are removed when your change to the pod template is applied."]
     advice = (
         "Removing these fields would restart the members, so they stay until the next change to the pod"
         " template. To keep a field after that change, declare it in your variables."

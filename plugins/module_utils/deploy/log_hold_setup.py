@@ -45,7 +45,11 @@ def warn_if_release_unknown(profile: Profile, image: str) -> list[str]:
     """Return a warning if the log hold may not run on this image's release; otherwise an empty list."""
     if log_hold.supports_image(profile, image):
         return []
-    return [_format_warning(f"the tag of image {image} names no release that it was checked against.")]
+    return [
+        _format_warning(
+            f"the tag of image {image} names no RobustMQ release that the log hold was tested with."
+        )
+    ]
 
 
 def remove_if_unusable(
@@ -77,8 +81,9 @@ def remove_if_unusable(
 
 def _format_warning(cause: str) -> str:
     return (
-        f"log_not_held: The log hold is off, so the lower write rate limits apply: {cause} To get the hold,"
-        ' set pc_image to an image that meets the requirements on the documentation page "Log hold".'
+        "log_not_held: The log hold is off, so the raft log is not kept for a restarting member, and"
+        f" restarts are safe only at lower write rates. Cause: {cause} To turn the log hold on, set pc_image"
+        ' to an image that meets the requirements on the documentation page "Log hold".'
     )
 
 

@@ -25,7 +25,10 @@ def plan_addresses(ctx: ModuleContext, cluster: ClusterSpec, facts: DeployFacts)
     kube, options = ctx.kube, ctx.params["statefulset"]
     requested = options["member_services"] if options else None
     if requested and not member_services.is_supported(cluster.profile):
-        problem = f"only the profile v0_4 has member Services, and this cluster has {cluster.profile.name}."
+        problem = (
+            "only the profile v0_4 has member Services (one Service per member), and this cluster uses the"
+            f" profile {cluster.profile.name}."
+        )
         raise BadInput("statefulset.member_services", requested, problem, "Unset ``pc_member_services``.")
     if not options or not member_services.is_supported(cluster.profile) or facts.missing_permissions:
         return AddressPlan()

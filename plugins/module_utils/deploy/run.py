@@ -422,7 +422,10 @@ def _record_pvcs_in_annotations(
     def request_broker_restart() -> None:
         if broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
             lifecycle.request_restart(ctx.kube, broker)
-            deploy_plan.warnings.append("broker_outdated: The broker caches offsets of the lost messages.")
+            deploy_plan.warnings.append(
+                "broker_outdated: The broker must be restarted, because it still caches the offsets of the"
+                " lost MQTT messages."
+            )
 
     recorded = pvc_record_act.record_pvcs_on_statefulset(
         observer, ctx.check_mode, discarded, before_accepting_loss=request_broker_restart

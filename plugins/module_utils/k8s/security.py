@@ -98,7 +98,7 @@ def describe_security_context_change(saved: Object, fitted: Object) -> list[str]
         return []
     fs_group = (fitted["spec"]["template"]["spec"].get("securityContext") or {}).get("fsGroup")
     settings = f"user and fsGroup {fs_group}" if fs_group else "SELinux level"
-    return [f"the members get the {settings} of this OpenShift project, instead of the backup's"]
+    return [f"the members get the {settings} of this OpenShift project, not the settings in the backup"]
 
 
 def build_helper_pod_security_context(

@@ -54,7 +54,7 @@ def _explain_pod(pod: Object, events: list[Object]) -> tuple[str, str]:
             # Earlier warnings, such as those of the startup probe, no longer apply.
             failures = [event for event in events if str(event.get("message")).startswith("Readiness probe")]
             return "not Ready", format_relevant_event(failures, uid) or (
-                f"no failure of the readiness probe of container {container['name']} is known. The probe's"
-                f" initial delay is {probe.get('initialDelaySeconds', 0)} s."
+                f"container {container['name']} has started, and no Event reports that its readiness probe"
+                f" failed. The probe's initial delay is {probe.get('initialDelaySeconds', 0)} s."
             )
     return "not Ready" if phase == "Running" else phase, format_relevant_event(events, uid)

@@ -215,7 +215,7 @@ def build_election_plan(state: StepState, options: GatherLeadersOptions) -> list
         return [
             (
                 f"{state.get_pod_name(blocker[1].ordinal)}  was blocked from starting by an earlier run;"
-                " this run finishes that election round"
+                " this run finishes that election round, in which the other members elect a new raft leader"
             )
         ]
     leader = choose_leader_to_stop(state, options)

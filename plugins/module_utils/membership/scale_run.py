@@ -50,8 +50,8 @@ UNREPLICATED_SHARDS_MESSAGE = (
     " would stay unavailable."
 )
 REUSED_MEMBER_ID_MESSAGE = (
-    "Those message shards exist only on the volume of a removed member. The new member reuses that member's"
-    " raft ID, but starts without its volume."
+    "These shards of MQTT messages exist only on the volume of a removed member. The new member reuses that"
+    " member's raft ID, but starts without its volume."
 )
 
 

@@ -217,7 +217,8 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
         "critical",
         "2m",
         _unless(f"{room} < {log_hold.LIMITS.max_entries // 2}", hibernating),
-        "the log hold has room for only {{ $value }} more entries in raft group {{ $labels.group }}.",
+        "the log hold, which keeps the raft log for an absent member, has room for only {{ $value }} more"
+        " entries in raft group {{ $labels.group }}.",
     )
 
     # A volume that is being filled from the other members grows fast, so the trend counts only above half.

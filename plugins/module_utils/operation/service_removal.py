@@ -78,7 +78,10 @@ def _watch_pods(kube: Kube, statefulset: Object, stopped: threading.Event, log: 
                     _remove_from_service_if_terminating(kube, pod["metadata"])
                 kube.wait_for_change("Pod", namespace, pods.resource_version, WATCH_SECONDS)
             except Forbidden as error:
-                log(f"warning: restart_stalls_clients: A stopping member stays in its Service. {error}")
+                log(
+                    "warning: restart_stalls_clients: A stopping member stays in its Service, so each"
+                    f" restart can stall MQTT clients. {error}"
+                )
                 return
             except PcError:  # the pod is already gone, or the operation itself reports the API's failure
                 stopped.wait(RETRY_SECONDS)

@@ -58,7 +58,12 @@ def check_schedule_runs(cronjob: Object, now: float) -> list[Reason]:
     since = max(parse_timestamp(each) or 0 for each in times)
     due = cron.list_run_times(spec["schedule"], spec.get("timeZone", ""), since, 1)
     if due == []:
-        return [Reason("schedule_stopped", f"{subject} never runs, because its date does not exist.")]
+        return [
+            Reason(
+                "schedule_stopped",
+                f"{subject} never runs, because its cron schedule names a date that does not exist.",
+            )
+        ]
     if due and not status.get("active") and now - due[0].timestamp() > OVERDUE_SECONDS:
         return [
             Reason("schedule_stopped", f"{subject} is overdue: no Job was started at {due[0].isoformat()}.")

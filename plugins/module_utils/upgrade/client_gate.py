@@ -92,7 +92,9 @@ class ClientGate:
         if not probe or not self._has_flowed or not probe.get_status(self._disturbed_at).problem:
             return
         seconds = min(FINAL_MEASUREMENT_SECONDS, self._run.waiter.timeout_seconds)
-        self._run.log(f"All members are rolled back. Measuring MQTT clients for at most {seconds:.0f} s.")
+        self._run.log(
+            f"All members are rolled back. Checking that MQTT messages flow, for at most {seconds:.0f} s."
+        )
         deadline = time.monotonic() + seconds
         while (status := probe.get_status(self._disturbed_at)).problem:
             if status.failure or time.monotonic() > deadline or ctx.progress.abandoned:
@@ -137,7 +139,8 @@ class ClientGate:
             self._measured_since = time.monotonic()
             if self._restarted_at is not None:
                 self._warn_not_measured(
-                    "MQTT clients were not measured until the broken members were repaired."
+                    "The effect of the restarts on MQTT clients was not measured until the broken members"
+                    " were repaired."
                 )
         figures = probe.measure(self._measured_since)
         self._run.log(f"MQTT messages flow through the broker in pod {figures['broker']}.")

@@ -50,7 +50,7 @@ def check_clients(
         or (rollback_seconds or 0.0) >= ROLLBACK_START_TIMEOUT_SECONDS
     ):
         return None
-    return ClientCheck(Reason("starting", "The client probe is checking whether MQTT messages flow."))
+    return ClientCheck(Reason("starting", "A test client is checking whether MQTT messages flow."))
 
 
 def build_flow_marker(template_digest: str, restart_annotation: str) -> str:

@@ -163,7 +163,12 @@ def _prepare_drain(
     changes = NodeChanges(frozenset(move.ordinal for move in moves), costs=costs)
     options = adapt_options_to_cluster(ctx, observation, replace(options, node_changes=changes))
     if preparation.is_measurement_pending:
-        notes = [f"{costs.basis} A real run first measures a move, and then checks the write rate."]
+        notes = [
+            (
+                f"{costs.basis} Without check mode, the playbook first measures how long a move takes,"
+                " and then checks the write rate."
+            )
+        ]
         return PreparedDrain(layout, moves, restart_plan, options, notes=notes)
 
     if ctx.kube.now() - observation.timestamp > MAX_COUNTED_GAP_SECONDS:

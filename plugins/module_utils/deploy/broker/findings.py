@@ -40,8 +40,8 @@ def check_managed_broker(broker: Broker, members: Object, profile: Profile) -> l
     replicas = members["spec"]["replicas"]
     problems = {
         "is not ready, so MQTT clients cannot connect": not broker.is_ready,
-        "must be restarted after an operation": broker.is_restart_due,
-        "has restarted, and persistent sessions get no messages unless they subscribe again": (
+        "must be restarted after an operation on the cluster's members": broker.is_restart_due,
+        "has restarted, and clients with persistent sessions get no messages unless they subscribe again": (
             not broker.has_subscriptions
         ),
         f"does not run the members' image {image}": broker.container["image"] != image,

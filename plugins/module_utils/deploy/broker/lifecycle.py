@@ -152,7 +152,7 @@ def _announce_subscriptions(run: RunContext, members: Members, broker: Broker) -
         if subscription.created_at <= started_at.timestamp():
             count += members.mqtt.announce(subscription)
     if count:
-        run.log(f"the broker has {count} subscription(s) of persistent sessions again")
+        run.log(f"restored {count} subscription(s) of persistent MQTT sessions in the broker")
 
 
 def _label_pvc(run: RunContext, name: str) -> None:

@@ -67,8 +67,8 @@ def remove_brokers(run: RunContext, members: Members) -> list[str]:
     if not is_valid and (registered or objects):
         losses = " ".join(f"{describe_topics(members, broker)}." for broker in registered)
         hint = (
-            "To confirm that their messages may be lost, list the brokers to remove in"
-            f" ``pc_discard_messages``, such as broker-{BROKER_ID}."
+            f"List the brokers to remove in ``pc_discard_messages``, such as broker-{BROKER_ID}. This"
+            " confirms that their messages may be lost."
         )
         hint += (
             " Use the broker names from the error, not pod names. If you run one of these brokers yourself,"

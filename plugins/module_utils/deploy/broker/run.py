@@ -60,7 +60,7 @@ def deploy_broker(
     volume = "" if has_pvc else find_earlier_volume(ctx, members, name)
     lines = [
         *login.describe(),
-        *([f"give PVC {pvc.name} its PersistentVolume {volume} back"] if volume else []),
+        *([f"bind PVC {pvc.name} to its earlier PersistentVolume {volume}"] if volume else []),
         *(f"{each.action} {each.desired['kind']} {each.desired['metadata']['name']}" for each in differing),
         *_describe_pod_change(current, changes[-1]),
     ]
@@ -147,7 +147,12 @@ def _describe_pod_change(current: Broker | None, change: ObjectChange) -> list[s
         return [lifecycle.describe_restart(current.name)]
     if current.is_ready and current.has_subscriptions:
         return []
-    return [f"give pod {broker_names.get_pod_name(current.name)} the subscriptions of persistent sessions"]
+    return [
+        (
+            "restore the subscriptions of persistent MQTT sessions in broker pod"
+            f" {broker_names.get_pod_name(current.name)}"
+        )
+    ]
 
 
 def _restart(run: RunContext, members: Members) -> Object:

@@ -197,8 +197,8 @@ class BootstrapRunner:
         self._patch_statefulset(sts, {}, {"replicas": replicas})
         if replicas < sts.replicas:
             self._progress.log(
-                "no earlier member answers; stopping the newest member until one of them is back, so that"
-                " it does not form a separate cluster"
+                "no earlier member answers; stopping the newest member so that it does not form a separate"
+                " cluster; it starts again when an earlier member is back"
             )
 
     def _finish_interrupted_join(self, action: FinishJoin) -> None:

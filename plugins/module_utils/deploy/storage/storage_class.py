@@ -73,9 +73,9 @@ def _describe_misread_booleans(storage_class: Object) -> str:
     if not keys:
         return ""
     text = (
-        f'StorageClass {storage_class["metadata"]["name"]} has the value "True" for {", ".join(keys)}, as an'
-        ' earlier release of this collection wrote it. The EBS driver reads every value other than "true" as'
-        " false."
+        f'StorageClass {storage_class["metadata"]["name"]} has the value "True" for {", ".join(keys)}. An'
+        " earlier release of this collection wrote the value with that capital letter. The EBS driver reads"
+        ' every value other than "true" as false.'
     )
     if "encrypted" in keys:
         text += " The volumes of this class are not encrypted, unless the AWS account encrypts by default."

@@ -172,7 +172,10 @@ class MovePreparation:
                 self.is_measurement_pending = True
                 return None
             if not obstacle:
-                run.log(f"measuring a volume move once, with a temporary volume of class {pvc.storage_class}")
+                run.log(
+                    "measuring how long a volume takes to move to another node, once, with a temporary"
+                    f" volume of StorageClass {pvc.storage_class}"
+                )
                 seconds = move_trial.measure_volume_move(run, statefulset, image, layout, move, pvc)
                 self._store_move_seconds(seconds)
                 return seconds

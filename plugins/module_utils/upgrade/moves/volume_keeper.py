@@ -78,7 +78,10 @@ class VolumeKeeper:
             for pod in _build_pods(ctx, statefulset, members):
                 move_helpers.wait_for_mount(run, ctx.kube.create(pod), MOUNT_TIMEOUT_SECONDS)
         except (Forbidden, InvalidObject, TimedOut) as error:
-            run.log(f"warning: Restarts take longer, because the volumes cannot be kept mounted: {error}")
+            run.log(
+                "warning: Restarts take longer, because helper pods cannot keep the members' volumes"
+                f" mounted while the members restart: {error}"
+            )
             self.release()
             return False
         self._members = members
