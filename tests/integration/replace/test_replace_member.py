@@ -175,6 +175,7 @@ def check_replacement_needs_one_leader_and_a_quorum(cluster: Cluster) -> None:
     ended = run_replace(cluster, lost)
     assert ended.exit_code == 0, ended.output
     ends_right(cluster, lost, old, others)
+    assert read_annotation(cluster, "replacing") != record, "the phase is from an earlier replacement"
     assert [row["member"] for row in ended.last_result("pc_replace_member")["groups"]] == ["voter"] * 3
 
 

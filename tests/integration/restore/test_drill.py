@@ -53,6 +53,8 @@ def test_a_drill_proves_a_backup_and_touches_nothing(
     deploy_cluster(cluster)
     wait_healthy(cluster)
     backup = create_backup(cluster)["id"]
+    check_namespace_policy_rejects_a_drill_before_copying(cluster)
+
     refused = run_upgrade(cluster, "0.4.0", pc_proof_max_age=1).failure()
     assert refused["reason"] == "proof_too_old", refused
     before = untouched(cluster, f"{NAME}-b-{backup}")
@@ -88,8 +90,6 @@ def test_in_a_prepared_namespace_two_roles_and_a_fence_are_enough(
     deploy_cluster(cluster)
     wait_healthy(cluster)
     backup = create_backup(cluster)["id"]
-    check_namespace_policy_rejects_a_drill_before_copying(cluster)
-
     for wrong in (scratch, cluster.namespace):  # one is not there yet, in the other the members live
         told = cluster.run_module("pc_drill", "--check", scratch=wrong)
         assert told["reason"] == "bad_input" and wrong in told["msg"], told

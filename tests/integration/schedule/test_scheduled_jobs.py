@@ -198,8 +198,18 @@ def test_status_says_why_a_job_failed(cluster, stateful_set):
 
 
 @pytest.mark.long
-def test_the_jobs_test_mqtt_and_include_the_broker(cluster, scratch):
+def test_the_jobs_back_up_and_test_a_v0_4_cluster_without_a_broker(cluster, scratch):
     """The restore test of a v0_4 member needs the administrator Secret."""
+    cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
+    deploy_cluster(cluster, pc_profile="v0_4", pc_image="ghcr.io/robustmq/robustmq:v0.4.11")
+    schedule(cluster, load_schedule_images(), "backup", "drill", pc_drill_namespace=scratch)
+    log = wait_for_success(cluster, start_job(cluster, "backup"))
+    log += wait_for_success(cluster, start_job(cluster, "drill"))
+    assert "passed the restore test" in log and read_secret(cluster)["password"] not in log
+
+
+@pytest.mark.long
+def test_the_jobs_test_mqtt_and_include_the_broker(cluster, scratch):
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
     deploy_cluster(cluster, pc_image="ghcr.io/robustmq/robustmq:v0.4.11")
     cluster.play_successfully("broker")
