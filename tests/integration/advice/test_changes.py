@@ -49,10 +49,15 @@ def test_image_unavailable_revisions_differ_and_paused_in_one_upgrade(user, tmp_
     user.variables["pc_image"] = f"{IMAGE_PREFIX}0.4.1"
     change_environment(user)
 
+    # A pause before the first member is updated.
+    user.succeed("pause")
+    user.paste(Advice("", "", list_commands(user.succeed("upgrade"))), "pc_paused=false")
+
     evidence = {"pc_evidence": True, "pc_evidence_dest": str(tmp_path)}
     user.succeed("upgrade", pc_canary=True, **evidence)
     assert "robustmq.placement_center.upgrade" in user.diagnose("revisions_differ").hint
 
+    # A pause after the canary.
     user.succeed("pause")
     paused = user.succeed("upgrade", **evidence)
     assert paused.last_result("pc_partition_step")["state"] == "paused"

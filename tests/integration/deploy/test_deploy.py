@@ -142,19 +142,16 @@ LABEL = "cost-centre"
 CHANGE: Object = {
     "pc_image": "robustmq/placement-center:0.4.0",
     "pc_config": {"raft": {"heartbeat_interval_ms": 150}},
-    "pc_labels": {LABEL: 42},
-    "pc_pull_secrets": ["registry"],
 }
+LABELS_AND_PULL_SECRET: Object = {"pc_labels": {LABEL: 42}, "pc_pull_secrets": ["registry"]}
 
 
 @pytest.mark.long
-def test_deploy_updates_members_in_order_and_destroy_keeps_their_data(cluster: Cluster) -> None:
+def test_deploy_updates_members_in_order_and_adds_labels(cluster: Cluster) -> None:
     cluster.play_successfully("deploy")
-    login = ("--docker-server=r.example", "--docker-username=u", "--docker-password=p")
-    kubectl("create", "secret", "docker-registry", "registry", *login, "-n", cluster.namespace)
     check_changed_template_is_rolled_out_once(cluster)
     check_larger_storage_size_is_rejected(cluster)
-    check_destroy_keeps_data_for_the_next_deployment(cluster)
+    check_labels_are_added_once(cluster)
 
 
 def check_changed_template_is_rolled_out_once(cluster: Cluster) -> None:
@@ -166,9 +163,13 @@ def check_changed_template_is_rolled_out_once(cluster: Cluster) -> None:
     run = cluster.play_successfully("deploy", **CHANGE)
     assert [s["ordinal"] for s in run.last_result("pc_partition_step")["receipt"]["steps"]] == [2, 1, 0]
     assert {p["spec"]["containers"][0]["image"] for p in cluster.get("pod")["items"]} == {CHANGE["pc_image"]}
+    assert cluster.play_successfully("deploy", **CHANGE).changed == 0
 
+
+def check_labels_are_added_once(cluster: Cluster) -> None:
+    cluster.play_successfully("deploy", **CHANGE, **LABELS_AND_PULL_SECRET)
     pod_uids = [read_pod_uid(cluster, ordinal) for ordinal in range(3)]
-    again = cluster.play_successfully("deploy", **CHANGE)
+    again = cluster.play_successfully("deploy", **CHANGE, **LABELS_AND_PULL_SECRET)
     assert again.changed == 0, again.output
     assert [read_pod_uid(cluster, ordinal) for ordinal in range(3)] == pod_uids
     statefulset = cluster.get("statefulset", NAME)
@@ -183,7 +184,8 @@ def check_larger_storage_size_is_rejected(cluster: Cluster) -> None:
     assert cluster.read_resource_versions() == before
 
 
-def check_destroy_keeps_data_for_the_next_deployment(cluster: Cluster) -> None:
+def test_destroy_keeps_data_for_the_next_deployment(cluster: Cluster) -> None:
+    cluster.play_successfully("deploy")
     key = write(cluster, "kept")
     bound = volumes(cluster)
     planned = cluster.play("destroy", "--check", pc_confirm=NAME)
@@ -196,7 +198,7 @@ def check_destroy_keeps_data_for_the_next_deployment(cluster: Cluster) -> None:
     assert cluster.get("statefulset,service,pdb,networkpolicy")["items"] == []
     assert volumes(cluster) == bound
     assert cluster.play("destroy", pc_confirm=NAME).changed == 0
-    cluster.play_successfully("deploy", **CHANGE)
+    cluster.play_successfully("deploy")
     assert volumes(cluster) == bound and read(cluster, 0, key) == "kept"
     assert cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True).exit_code == 0
     gone: t.Any = kubectl("get", "pvc", "-n", cluster.namespace, "--no-headers", "--ignore-not-found")

@@ -109,12 +109,12 @@ def use_base64_environment_and_password_in_url(server: str, _path: pathlib.Path)
 CASES = (
     use_inline_json_and_api_key,
     use_windows_environment_file,
+    use_base64_variable,
     use_base64_environment_and_password_in_url,
 )
-# These cases only give pc_kubeconfig another form, and all modules share the code that reads the variable.
-KUBECONFIG_FORMS = (use_windows_file, use_base64_variable)
-# An ordinary playbook, and the playbooks that collect a support bundle, check many hosts or write a CronJob.
-PLAYBOOKS_FOR_KUBECONFIG_FORMS = ("deploy", "evidence", "fleet", "schedule")
+# All modules share the code that reads a kubeconfig file. So the Windows file is tested with one ordinary
+# playbook, and with the playbooks that collect a support bundle, check many hosts or write a CronJob.
+PLAYBOOKS_FOR_WINDOWS_FILE = ("deploy", "evidence", "fleet", "schedule")
 
 
 @pytest.fixture(scope="module")
@@ -152,7 +152,7 @@ def build_variables(playbook: str, cluster: Cluster, folder: pathlib.Path) -> Ob
     "playbook, build_case",
     [
         *itertools.product(PLAYBOOKS, CASES),
-        *itertools.product(PLAYBOOKS_FOR_KUBECONFIG_FORMS, KUBECONFIG_FORMS),
+        *itertools.product(PLAYBOOKS_FOR_WINDOWS_FILE, [use_windows_file]),
     ],
 )
 def test_one_identity_and_no_secret(
