@@ -17,6 +17,7 @@ from tests.integration.broker.support import (
 )
 from tests.integration.membership.support import (
     KILLED_RUN_OPTIONS,
+    choose_write_pause,
     expect_no_lost_writes,
     list_pv_names,
     open_runbook,
@@ -86,9 +87,14 @@ def test_the_cluster_returns_to_the_volumes_from_before_a_restore(members, tmp_p
 
 def test_all_pvcs_are_deleted_and_later_a_member_starts_empty(members):
     broker, volumes = deploy_with_messages(members), list_pv_names(members)
-    with expect_no_lost_writes(members):
+    # At the default write rate, the recovery would stop all members instead of restarting one at a time.
+    with expect_no_lost_writes(members, choose_write_pause(members)):
         kubectl("delete", "pvc", "-l", f"component={NAME}", "--wait=false", "-n", members.namespace)
-        print(rerun_until_complete(members, "pc_recover", confirm=NAME, **KILLED_RUN_OPTIONS))
+        writes = rerun_until_complete(members, "pc_recover", confirm=NAME, **KILLED_RUN_OPTIONS)
+    print(writes)
+    # Only the first stop is certain: a run that resumes during a leader election may stop all members.
+    stops = [write for write in writes if "deleting the member's pod" in write or "stopping all" in write]
+    assert "deleting the member's pod" in stops[0], writes
     assert list_pv_names(members) == volumes
     assert_messages_kept(broker)
 

@@ -67,7 +67,7 @@ def test_a_restore_ends_a_stopped_upgrade_and_a_fence(members):
 REPLACE = {"ordinal": 3, "discard": f"{NAME}-3"}
 
 
-# Each replacement comes first, because member 3 is sure to be a follower only in a new cluster.
+# A replacement or a scale-up comes first, because member 1 is sure to lead all groups only in a new cluster.
 @pytest.mark.parametrize(
     "operations",
     [
@@ -75,9 +75,8 @@ REPLACE = {"ordinal": 3, "discard": f"{NAME}-3"}
             [("pc_replace_member", REPLACE, 3), ("pc_restart", {"ordinal": 2}, 1), ("pc_hibernate", {}, 1)],
             id="replace-restart-hibernate",
         ),
-        pytest.param(
-            [("pc_replace_member", REPLACE, 6), ("pc_scale", {"replicas": 5}, 5)], id="replace-scale"
-        ),
+        pytest.param([("pc_replace_member", REPLACE, 6)], id="replace"),
+        pytest.param([("pc_scale", {"replicas": 5}, 5)], id="scale"),
     ],
 )
 def test_a_restore_ends_a_killed_operation(members, operations):

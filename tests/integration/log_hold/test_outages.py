@@ -100,7 +100,6 @@ def test_a_held_server_exits_in_time_and_a_member_outlives_its_log_hold(members)
 
 
 def check_a_member_outlives_its_log_hold(members):
-    purged = read_purged_index(members)
     write_entries(members)
 
     def list_script_pids():
@@ -111,6 +110,7 @@ def check_a_member_outlives_its_log_hold(members):
         return sorted(filter(is_script, list_pod_pids(members, f"{NAME}-1")))
 
     os.kill(list_script_pids()[2], signal.SIGKILL)  # the worker, which its parent starts again
+    purged = read_purged_index(members)
     write_until(members, lambda: read_purged_index(members) > purged)
     for pid in list_script_pids()[:3]:
         os.kill(pid, signal.SIGKILL)

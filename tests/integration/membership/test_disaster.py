@@ -172,7 +172,12 @@ def test_two_volumes_are_lost_and_the_survivor_has_more_than_the_backup(cluster,
     assert_member_count(three, 3)
 
 
-def test_a_killed_recovery_of_two_damaged_volumes_resumes(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+@pytest.mark.parametrize(
+    "kill_phrases",
+    [(), (Phrase.FILES_HASHED, Phrase.DRILL_STARTS_MEMBERS, Phrase.RESTORE_STOPS_MEMBERS)],
+    ids=["uninterrupted", "killed"],
+)
+def test_two_damaged_volumes_are_recovered(cluster, kill_phrases, tmp_path):
     three = deploy_generation(cluster, "contract")
     old, runbook = write_past_log_retention(three), open_runbook(three, tmp_path)
     assert count_missing_values(three, old) == {}
@@ -184,7 +189,7 @@ def test_a_killed_recovery_of_two_damaged_volumes_resumes(cluster: Cluster, tmp_
     assert list_pv_names(three) == volumes
 
     variables = {"pc_confirm": NAME, "pc_lost": "1,2"}
-    for phrase in (Phrase.FILES_HASHED, Phrase.DRILL_STARTS_MEMBERS, Phrase.RESTORE_STOPS_MEMBERS):
+    for phrase in kill_phrases:
         run = three.start_playbook("recover", **variables)
         run.wait_for_output(phrase)
         run.kill()
@@ -223,11 +228,24 @@ def test_the_volumes_of_deleted_pvcs_are_bound_again(cluster: Cluster, tmp_path:
             runbook.run("volumes")
         assert list_pv_names(three) == volumes, kinds
 
+    # The cluster is destroyed. The variables file sets the size that the volumes have.
+    run_successfully(three, "destroy", pc_confirm=NAME, pc_destroy_claims=True)
+    runbook.run("volumes")
+    assert list_pv_names(three) == volumes and count_missing_values(three, old) == {}
+
     # The PVCs and pods are deleted, and the StatefulSet starts the members on empty volumes.
     delete_pvcs_and_pods(three)
     wait_until(lambda: "claim_unknown" in reason_codes(three.probe_health()), seconds=120)
     runbook.run("volumes")
     assert list_pv_names(three) == volumes and count_missing_values(three, old) == {}
+
+
+def start_namespace_deletion(cluster: Cluster) -> None:
+    """Delete the namespace, and wait until the StatefulSet and the pods are gone. Guarded PVCs remain."""
+    kubectl("delete", "namespace", cluster.namespace, "--wait=false")
+    wait_until(
+        lambda: not cluster.find("statefulset", NAME) and not cluster.get("pods")["items"], seconds=120
+    )
 
 
 def test_guarded_volumes_are_recovered_after_each_deletion(cluster: Cluster, tmp_path: pathlib.Path) -> None:
@@ -240,8 +258,7 @@ def test_guarded_volumes_are_recovered_after_each_deletion(cluster: Cluster, tmp
     # The namespace is deleted.
     delete_policy = '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}'
     kubectl("patch", "pv", *volumes, "-p", delete_policy)
-    kubectl("delete", "namespace", three.namespace, "--wait=false")
-    wait_until(lambda: not three.find("statefulset", NAME) and not three.get("pods")["items"], seconds=120)
+    start_namespace_deletion(three)
     cause = three.probe_health()["reasons"][0]
     assert cause["code"] == "namespace_terminating" and mentions(cause["next"], "recover")
 
@@ -266,8 +283,15 @@ def test_guarded_volumes_are_recovered_after_each_deletion(cluster: Cluster, tmp
     assert three.wait_until_healthy() and three.list_values(2, "before") == ["kept"]
 
     # The PVCs and pods are deleted while the StatefulSet exists. The guard keeps the PVCs in Terminating.
+    runbook = open_runbook(three, tmp_path)  # the variables file has a size again, and no pc_guard_claims
     delete_pvcs_and_pods(three)
-    runbook.run("volumes")
+    runbook.run("volumes", pc_guard_claims=True)
+    assert list_pv_names(three) == volumes and count_missing_values(three, old) == {}
+
+    # The namespace is deleted again, and is recovered without pc_guard_claims.
+    start_namespace_deletion(three)
+    assert len(three.get("pvc")["items"]) == 3
+    runbook.run("namespace")
     assert list_pv_names(three) == volumes and count_missing_values(three, old) == {}
 
 
