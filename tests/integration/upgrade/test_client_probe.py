@@ -55,6 +55,17 @@ def list_probe_topics(cluster: Cluster) -> set[str]:
     return {shard.topic for shard in shards or ()} & set(PROBE_TOPICS)
 
 
+def compute_gap_tolerance_seconds(gap_seconds: float) -> float:
+    """Return by how much the gaps of two clients can differ in one outage: 2 s, or more in a long outage.
+
+    The clients publish up to 1 s apart, and their messages wait on different connections of the broker. Each
+    connection resumes at its next SYN. Linux repeats a SYN every second at first, then doubles the interval.
+    """
+    setting = pathlib.Path("/proc/sys/net/ipv4/tcp_syn_linear_timeouts")
+    linear_seconds = int(setting.read_text()) if setting.exists() else 0
+    return 1 + max(1, (gap_seconds - linear_seconds) / 2)
+
+
 def assert_not_measured(run: PlaybookResult, cause: str) -> None:
     """Assert that the run succeeded, and that it warned before its first restart."""
     receipt = get_receipt(run)
@@ -82,7 +93,8 @@ def test_no_client_stalls_and_the_reported_figures_match_those_of_independent_se
     assert max(figures.longest_gap_seconds, figures.longest_delay_seconds) < STORAGE_TIMEOUT_SECONDS
     assert (figures.missing, figures.wrong_topic, figures.disconnects) == (0, 0, 0)
     assert clients["measured"] and clients["flowing"] and clients["members"] == [1, 2, 3], clients
-    assert clients["publish_gap_ms"] / 1000 == pytest.approx(figures.longest_gap_seconds, abs=2)
+    shorter, longer = sorted([clients["publish_gap_ms"] / 1000, figures.longest_gap_seconds])
+    assert longer - shorter <= compute_gap_tolerance_seconds(longer)
     assert clients["acknowledged"] <= 3 * (receipt["seconds"] + 5)
     for key in ("publish_gap_ms", "delivery_delay_ms"):
         assert all(0 < step[key] <= clients[key] for step in receipt["steps"])
