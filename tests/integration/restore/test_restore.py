@@ -14,7 +14,6 @@ import pytest
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
 from tests.integration.support.members import faults
 from tests.integration.support.members.client_writer import Writer
-from tests.integration.support.members.raw_grpc import put_key
 from tests.integration.support.playbooks import replace_runs
 from tests.integration.support.playbooks.backup_runs import (
     UNFROZEN_SNAPSHOTS,
@@ -22,6 +21,7 @@ from tests.integration.support.playbooks.backup_runs import (
     read_verified_manifest,
 )
 from tests.integration.support.playbooks.call_health import probe_health, reason_codes
+from tests.integration.support.playbooks.health_cases import accepts_writes
 from tests.integration.support.playbooks.restore_runs import (
     KEPT_ANNOTATION,
     assert_writes_match_log,
@@ -167,7 +167,7 @@ def check_rollback_of_a_killed_restore_keeps_the_newest_data(cluster: Cluster, b
         if v["spec"]["claimRef"]["namespace"] == cluster.namespace
         and KEPT_ANNOTATION in v["metadata"].get("annotations", {})
     ]
-    put_key(writer.list_member_ips()[0], "after", "1")
+    assert accepts_writes(cluster, "after")
 
 
 def check_restore_ends_an_unfinished_replacement(cluster: Cluster, backup: str) -> None:
