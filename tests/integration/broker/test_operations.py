@@ -61,7 +61,7 @@ def test_a_lost_namespace_comes_back_with_the_broker_its_messages_and_its_passwo
 
     delete_namespace_and_volumes(members)
     output = restore(members, backup["id"], **key).output
-    assert "moved 1 consumer offset(s)" in output and "has 1 subscription(s)" in output
+    assert "moved 1 consumer offset(s)" in output and "restored 1 subscription(s)" in output
     assert broker.superuser == superuser
     assert_messages_kept(broker)
     assert members.play_successfully("broker").changed == 0
