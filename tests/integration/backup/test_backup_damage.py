@@ -94,7 +94,7 @@ def check_failing_or_full_storage_is_reported_before_copying(cluster: Cluster, s
     with fill_volume(find_volume_mount(cluster, "s3")):
         full = expect_backup_failure(cluster, pc_backup_method="restic", pc_backup_repository="pvc:s3/other")
         assert full["reason"] == "repository_full", full
-    # Told long before the step's time is over.
+    # A missing Secret is reported long before the step timeout.
     unknown = expect_backup_failure(
         cluster, **s3.backup_variables, pc_backup_secret="nobodys", pc_step_timeout=300
     )
@@ -112,10 +112,10 @@ def check_storage_faults_before_and_after_the_first_backup(cluster: Cluster, s3:
     s3.apply_credentials()
     assert create_backup(cluster, **s3.backup_variables)["level"] == 2
     with fill_volume(find_volume_mount(cluster, "s3")):
-        # Nobody learns from rclone why it fails.
+        # rclone does not report that its disk is full.
         assert expect_backup_failure(cluster, **given)["reason"] == "repository_unreachable"
     add_random_data(cluster, 64)
-    run = begun(cluster, **given, **SLOW_MOVER)
+    run = start_backup(cluster, **given, **SLOW_MOVER)
     run.wait_until(lambda: list_running_job_pods(cluster, "-store"), "restic stores")
     with s3.reset_connections():
         assert run.wait_for_exit() == 2, run.output
@@ -158,12 +158,12 @@ def check_failed_or_deleted_snapshot_fails_the_backup(cluster: Cluster) -> None:
         failed = expect_backup_failure(cluster, pc_step_timeout=20)
         assert failed["reason"] == "snapshot_failed" and "too many snapshots" in failed["msg"], failed
         nothing_left(cluster)
-        run = begun(cluster)
+        run = start_backup(cluster)
         run.wait_until(lambda: snapshots(cluster), "a snapshot that waits")
         forget(cluster)
         assert gone(run)
     nothing_left(cluster)
-    run = begun(cluster)
+    run = start_backup(cluster)
     run.wait_until(lambda: Phrase.SNAPSHOT_READY in run.output, "a snapshot that is ready")
     forget(cluster)
     assert gone(run)
@@ -172,7 +172,7 @@ def check_failed_or_deleted_snapshot_fails_the_backup(cluster: Cluster) -> None:
 
 def check_unreadable_or_lagging_source_is_rejected(cluster: Cluster) -> None:
     locked = find_data_dir(cluster, 2) / "locked"
-    locked.write_text("whoever copies this may not")
+    locked.write_text("the copy pod cannot read this file")
     locked.chmod(0o600)
     unread = expect_backup_failure(cluster)
     assert unread["reason"] == "backup_incomplete" and "locked" in unread["msg"], unread
@@ -204,8 +204,8 @@ def test_bad_options_snapshots_and_sources_create_no_backup(cluster: Cluster) ->
     check_empty_source_is_rejected(cluster)
 
 
-def begun(cluster: Cluster, **variables: t.Any) -> PlaybookProcess:
-    """A backup that something will happen to."""
+def start_backup(cluster: Cluster, **variables: t.Any) -> PlaybookProcess:
+    """Start a backup in the background, so that the test can disrupt it."""
     return start_upgrade(cluster, playbook="backup", **{"pc_step_timeout": 60, **variables})
 
 
@@ -238,7 +238,7 @@ def test_an_election_that_falls_into_a_copy_spoils_it_and_it_is_made_again(clust
     with Writer(cluster) as writer:
         first = wait_for_leader_among(cluster, 0, 1, 2)
         with fail_snapshots(cluster, 2, "UNAVAILABLE the storage is busy") as fault:
-            run = begun(cluster)
+            run = start_backup(cluster)
             run.wait_until(lambda: snapshots(cluster), "a snapshot that waits")
             with suspend_members(cluster, first):
                 wait_for_leader_among(cluster, *{0, 1, 2} - {first})

@@ -48,8 +48,8 @@ def run(settling: int, **parts: t.Any) -> BackupRun:
     [("v0_4", "snapshot", True), ("contract", "snapshot", False), ("v0_4", "cold", False)],
 )
 def test_only_a_snapshot_may_lack_what_a_server_does_not_sync(profile: str, source: str, waits: bool) -> None:
-    wish = replace(BACKUP_OPTIONS, source=source)
-    assert bool(wish.max_unsynced_seconds(PROFILES[profile])) is waits
+    options = replace(BACKUP_OPTIONS, source=source)
+    assert bool(options.max_unsynced_seconds(PROFILES[profile])) is waits
 
 
 @pytest.mark.parametrize("allowed", [True, False], ids=["it is synced", "or waited for"])
