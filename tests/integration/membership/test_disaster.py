@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import pathlib
 import typing as t
 
@@ -13,7 +12,7 @@ import pytest
 from tests.integration.membership.support import list_pod_restarts
 from tests.integration.support.cluster import NAME, XFS, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.members import faults, member_processes
+from tests.integration.support.members import faults
 from tests.integration.support.members.crashes import (
     HAS_OLD_LIMIT,
     MORE_MEMORY,
@@ -126,9 +125,7 @@ def test_all_members_run_out_of_memory_and_then_of_space(cluster: Cluster, tmp_p
     assert list_memory_limits(three) == ["2Gi"] * 3
 
     # All volumes are full.
-    with contextlib.ExitStack() as full:
-        for ordinal in three.ordinals:
-            full.enter_context(faults.fill_volume(member_processes.find_data_dir(three, ordinal)))
+    with faults.fill_all_volumes(three):
         wanted = {("volume_full", ordinal) for ordinal in three.ordinals}
         wait_until(
             lambda: wanted <= reason_codes_with_members(three.probe_health(min_free_percent=10)), seconds=180

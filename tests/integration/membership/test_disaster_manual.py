@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 import pathlib
 
@@ -12,7 +11,7 @@ import pytest
 
 from tests.integration.support.cluster import NAME, XFS, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.members import faults, member_processes
+from tests.integration.support.members import faults
 from tests.integration.support.members.crashes import (
     HAS_OLD_LIMIT,
     TOO_LITTLE_MEMORY,
@@ -86,9 +85,7 @@ def test_the_memory_limit_and_the_volume_size_are_raised(cluster: Cluster, tmp_p
     three.wait_until_healthy()
 
     # All volumes are full.
-    with contextlib.ExitStack() as full:
-        for ordinal in three.ordinals:
-            full.enter_context(faults.fill_volume(member_processes.find_data_dir(three, ordinal)))
+    with faults.fill_all_volumes(three):
         runbook.run("disk-manual")
         wait_until(
             lambda: {pvc["status"]["capacity"]["storage"] for pvc in three.get("pvc")["items"]},

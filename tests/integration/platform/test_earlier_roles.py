@@ -59,7 +59,6 @@ def use_only(cluster, operator, release):
 
     def replace_roles(*files):
         account.remove()
-        account.created_objects.clear()
         for file in ("observe", *files):
             for role in build_roles(release, file):
                 account.grant(role)

@@ -15,7 +15,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.perm
 
 from tests.integration.support.access.operator_account import (
     Operator,
-    load_documented_roles,
     remove_permission,
 )
 from tests.integration.support.cluster import NAME, XFS, Cluster, kubectl, wait_healthy
@@ -80,20 +79,11 @@ def test_the_documented_roles_are_enough_to_observe_upgrade_and_expand(
         admin_takes_away_and_gives_back(cluster, account.kubeconfig, right)
 
     cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
-    replace_roles(account, "observe", "upgrade")
+    account.replace_roles("observe", "upgrade")
     check_upgrade_rollback_and_restart(cluster)
 
-    replace_roles(account, "observe", "expand", "node-statistics")
+    account.replace_roles("observe", "expand", "node-statistics")
     check_expand(cluster)
-
-
-def replace_roles(account: Operator, *files: str) -> None:
-    """Give the account the Roles from these files of docs/permissions, and no other Role."""
-    account.remove()
-    account.created_objects.clear()
-    for file in files:
-        for role in load_documented_roles(file):
-            account.grant(role)
 
 
 def check_free_space_without_node_statistics(cluster: Cluster, kubeconfig: str) -> None:

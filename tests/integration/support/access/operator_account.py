@@ -27,10 +27,15 @@ class Operator:
         self.cluster, self.created_objects = cluster, list[Object]()
         kubectl("create", "namespace", cluster.namespace)
         kubectl("create", "serviceaccount", "operator", "-n", cluster.namespace)
+        self.replace_roles(*files, without=without)
+        self.kubeconfig = write_kubeconfig(cluster.namespace, "operator", folder)
+
+    def replace_roles(self, *files: str, without: Permission | None = None) -> None:
+        """Give the account the Roles from these files, and no other Role."""
+        self.remove()
         for file in files:
             for role in load_documented_roles(file):
                 self.grant(role, without)
-        self.kubeconfig = write_kubeconfig(cluster.namespace, "operator", folder)
 
     def grant_in_namespace(self, namespace: str, file: str) -> None:
         """Grant the Roles from a file in a namespace other than the cluster's."""
@@ -82,6 +87,7 @@ class Operator:
         for obj in self.created_objects:
             namespace_flags = ("-n", obj["namespace"]) if obj["namespace"] else ()
             kubectl("delete", obj["kind"], obj["name"], *namespace_flags, check=False)
+        self.created_objects.clear()
 
 
 def write_kubeconfig(namespace: str, account: str, folder: pathlib.Path) -> str:

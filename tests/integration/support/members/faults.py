@@ -230,6 +230,15 @@ def fill_volume(folder: pathlib.Path) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
+def fill_all_volumes(cluster: Cluster) -> t.Iterator[None]:
+    """Keep the volume of every member full while the block runs."""
+    with contextlib.ExitStack() as stack:
+        for ordinal in cluster.ordinals:
+            stack.enter_context(fill_volume(find_data_dir(cluster, ordinal)))
+        yield
+
+
+@contextlib.contextmanager
 def hide_volume_contents(folder: pathlib.Path) -> t.Iterator[None]:
     """Move all files into ext4's ``lost+found`` so that the volume looks empty. Open files keep working."""
     hidden = [entry for entry in folder.iterdir() if entry.name != "lost+found"]
