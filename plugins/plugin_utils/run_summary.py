@@ -20,8 +20,10 @@ Result = t.Mapping[str, t.Any]
 NO_RESULT: Result = {"failed": True, "msg": "The run ended before its first step. See the error above."}
 WARNING_BY_BACKUP_LEVEL = {
     0: "The backup is not verified: its files were not read back. It does not count as a usable backup.",
-    1: "The backup is not fully verified: its files were read back, but no RobustMQ server"
-    " has opened the copy.",
+    1: (
+        "The backup is not fully verified: its files were read back, but no RobustMQ server was started on"
+        " them to test that the data loads."
+    ),
 }
 # After these failures, the status and evidence playbooks would fail in the same way.
 NO_CONNECTION = frozenset({"unreachable", "unauthorized", "missing_library", "api_failing"})
@@ -36,7 +38,7 @@ NEXT_BY_STATE = {
     "paused": "Run the pause playbook with pc_paused=false to allow updates again.",
 }
 NEXT_BY_OPERATION = {
-    "deploy": "Connect the brokers, then run the backup playbook.",
+    "deploy": "Connect your MQTT brokers to the cluster, then run the backup playbook.",
     "evidence": "Review the support bundle before you share it.",
     "hibernate": "To start the members again, run the wake playbook.",
     "report": "Open the report in a browser.",
@@ -328,8 +330,8 @@ def _suggest_step_after_backup(result: Result) -> str:
     if "listed" in result:
         return (
             "To delete any of the listed backups or volumes, run the backup playbook with their names in"
-            " pc_delete_kept. To put the cluster back on listed volumes, run the recover playbook with their"
-            " names in pc_volumes."
+            " pc_delete_kept. To make the members use some of the listed volumes again, run the recover"
+            " playbook with their names in pc_volumes."
         )
     if "plan" in result:  # a deletion
         return "Review the warnings." if result.get("warnings") else "No action is needed."
@@ -342,7 +344,10 @@ def _suggest_step_after_backup(result: Result) -> str:
 def _suggest_step_for_brokers(run: PlaybookRun, result: Result, warnings: t.Sequence[str]) -> str:
     """Return what the MQTT service needs after a successful run; empty if it needs nothing."""
     if run.operation == "restore" and result.get("changed") and not result.get("managed_broker"):
-        return "Restart every broker, because brokers cache the earlier data. Then run the status playbook."
+        return (
+            "Restart every broker, because brokers still cache data from before the restore. Then run the"
+            " status playbook."
+        )
     for code in URGENT_WARNINGS:
         if any(text.startswith(code) for text in warnings):
             return get_rule(code).hint.replace("``", "")

@@ -106,8 +106,9 @@ def warn_about_stored_confirmations(
     :param names: the ``pc_`` variables that come from a variables file or an inventory.
     """
     return [
-        f"{name} comes from a variables file or an inventory, so it confirms every run, also one that was"
-        f" meant to show only a plan. Remove {name} there, and pass it with -e when you need it."
+        f"{name} comes from a variables file or an inventory, so it confirms every run. Even a run that"
+        f" should only show its plan would apply the changes. Remove {name} there, and pass it with -e when"
+        " you need it."
         for name in sorted(CONFIRMATIONS.intersection(names))
         if name in list_used_variables(playbook, mapped)
     ]

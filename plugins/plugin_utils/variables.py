@@ -275,8 +275,8 @@ def check_overridden_role_variables(variables: Values, mapped: Values) -> list[R
             continue
         sources = " and ".join(sorted(_find_variables_in_expression(expression, mapped)))
         text = (
-            f"An extra variable or a fact sets role variable {name}. The playbook normally derives that"
-            f" variable from {sources}, which would be ignored."
+            f"An extra variable or a fact sets role variable {name}. That value would override {sources},"
+            " from which the playbook normally sets the role variable."
         )
         found.append(Refused("variable_overruled", text, f"Set {sources} instead of {name}."))
     return found

@@ -12,9 +12,9 @@ from .model import Health, Observation, Reason
 
 # Replacing the member would lose the messages that its earlier volume may still have.
 EMPTY_VOLUME_HINT = (
-    "The member has started on a new volume. First run the ``deploy`` playbook, which offers the earlier"
-    " volume for reuse if that volume had MQTT messages. If the playbook offers no volume, run"
-    " ``robustmq.placement_center.replace_member`` with ``pc_ordinal`` set to the member."
+    "The member has started on a new volume. First run the ``deploy`` playbook. If the member's earlier"
+    " volume had MQTT messages, that playbook offers to reuse the volume. If it offers no volume, run"
+    " ``robustmq.placement_center.replace_member`` with ``pc_ordinal`` set to the member's ordinal."
 )
 
 

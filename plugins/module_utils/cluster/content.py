@@ -264,10 +264,9 @@ def warn_if_records_not_compared(observation: Observation) -> t.Iterator[Reason]
         return
     defect, effect = description
     text = (
-        "The members' records were not compared, so the members may store different data without any"
-        " warning. On this server version, a member that falls"
-        f" {observation.snapshot_behavior.lag_threshold_entries} or more log entries behind gets a raft"
-        f" snapshot that {defect}. The member then shows lag 0 but {effect}."
+        "The members' records were not compared, so a difference in their data would go unnoticed. On this"
+        f" server version, a member that falls {observation.snapshot_behavior.lag_threshold_entries} or more"
+        f" log entries behind gets a raft snapshot that {defect}. The member then shows lag 0 but {effect}."
     )
     yield Reason("content_unknown", text)
 
@@ -416,8 +415,8 @@ def format_write_rate_warning(snapshots: RaftSnapshotBehavior, downtime_seconds:
     return [
         (
             f"Keep writes below {int(entries / downtime_seconds)} per second, so that a restarting member"
-            f" misses fewer than {entries} log entries. Otherwise the member catches up from an incomplete"
-            f" raft snapshot: it then shows lag 0 but {effect}. A restart may take up to"
+            f" misses fewer than {entries} log entries. A member that misses more gets an incomplete raft"
+            f" snapshot instead. It then reports no lag, but {effect}. A restart may take up to"
             f" {downtime_seconds:.1f} s.{_describe_dns_cache(snapshots)}"
         )
     ]

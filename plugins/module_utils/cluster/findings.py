@@ -293,9 +293,9 @@ def _check_member_services(observation: Observation, sts: StatefulSetView) -> t.
     """Check that each member's DNS name leads to its Service, and that Service to its pod."""
     if misrouted_pods := observation.addresses.misrouted_pods:
         text = (
-            "The DNS names of these pods do not resolve to the Service that gives each member its fixed"
-            f" address: {', '.join(misrouted_pods)}. A Service was deleted or recreated, or a run that"
-            " deploys the cluster was interrupted."
+            "Each member gets a fixed address from its own Service, but the DNS names of these pods do not"
+            f" resolve to that address: {', '.join(misrouted_pods)}. A Service was deleted or recreated, or"
+            " a run that deploys the cluster was interrupted."
         )
         yield Reason("service_missing", text)
         return

@@ -16,9 +16,10 @@ from .model import Member, Observation, Reason, StatefulSetView
 
 MIN_DELAYED_ENTRIES = 400
 UNCONFIRMED_CAUSES = (
-    "Either there have been too few writes to show that the log hold works, or the members no longer keep"
-    f" the raft log because they reached a limit, such as less than {log_hold.LIMITS.min_free_percent}% free"
-    " disk space. To see which limit, search the pod logs for 'log hold:'."
+    "There may have been too few writes to tell whether the members keep their raft log. Or the members"
+    " stopped keeping it because they reached a limit, such as less than"
+    f" {log_hold.LIMITS.min_free_percent}% free disk space. To see which limit, search the pod logs for"
+    " 'log hold:'."
 )
 
 
@@ -47,13 +48,15 @@ def describe_for_plan(observation: Observation) -> list[str]:
     notes = []
     if rooms := observation.snapshot_behavior.hold_room_entries:
         notes.append(
-            "You need not limit the write rate while the log hold, which keeps the raft log for a restarting"
-            f" member, has space left. It can still keep {_format_rooms(rooms)}."
+            "The members keep the raft log entries that a restarting member needs to catch up (the log"
+            " hold). You need not limit the write rate while the log has space left. It can still keep"
+            f" {_format_rooms(rooms)}."
         )
     if groups := _list_unconfirmed_groups(observation):
         notes.append(
-            "Could not confirm that the log hold, which keeps the raft log for a member that is down, works"
-            f" in raft group(s) {', '.join(groups)}. {UNCONFIRMED_CAUSES}"
+            "A member that is down can catch up only if the others keep their raft log for it (the log"
+            f" hold). Could not confirm that they do so in raft group(s) {', '.join(groups)}."
+            f" {UNCONFIRMED_CAUSES}"
         )
     return notes
 
@@ -82,8 +85,9 @@ def list_status_warnings(observation: Observation, profile: Profile) -> t.Iterat
         )
     if is_member_absent and (groups := _list_unconfirmed_groups(observation)):
         text = (
-            "A member is down or not answering, and may lose records. Could not confirm that the log hold,"
-            f" which keeps the raft log for that member, works in raft group(s) {', '.join(groups)}."
+            "A member is down or not answering, and may lose records unless the others keep their raft log"
+            " for it (the log hold). Could not confirm that they do so in raft group(s)"
+            f" {', '.join(groups)}."
         )
         hint = (
             "Start the member that is down. Then run the ``status`` playbook, which checks whether that"

@@ -139,10 +139,10 @@ def check_pvc_volume_unchanged(pvc: Pvc, annotations: t.Mapping[str, str]) -> t.
 def format_hint_to_accept_volumes(statefulset_name: str, namespace: str) -> str:
     """Return the hint for a cluster in which half of the members or more use unrecorded volumes."""
     return (
-        "First verify by hand that the PVCs' new volumes have all the data, because a comparison between"
-        " members cannot reveal data that all of them have lost. Then run the ``recover`` playbook, which"
-        " offers to accept the new volumes or to return to the earlier volumes. If your account only has"
-        " the permissions to deploy, accept the new volumes before you deploy again, with 'kubectl annotate"
+        "First verify by hand that the PVCs' new volumes have all the data. Comparing the members cannot"
+        " reveal data that all of them have lost. Then run the ``recover`` playbook, which offers to accept"
+        " the new volumes or to return to the earlier volumes. If your account only has the permissions to"
+        " deploy, accept the new volumes with this command before you deploy again: 'kubectl annotate"
         f" statefulset {statefulset_name} -n {namespace} {PVC_RECORD_ANNOTATION}-'."
     )
 
@@ -325,7 +325,8 @@ def _explain_unknown_usage(pvc: Pvc) -> str:
     if isinstance(pvc.usage, VolumeUsage):
         measured_at = pvc.usage.measured_at or "an unknown time"
         return (
-            f"The last measurement was at {measured_at}, which is too long ago according to the local clock."
+            f"The kubelet last measured the volume at {measured_at}, which is too long ago according to the"
+            " local clock."
         )
     if any(mount.node for mount in pvc.mounts):
         return "The kubelet has not measured the volume yet. It does so within a minute after the pod starts."

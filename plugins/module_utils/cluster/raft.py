@@ -280,8 +280,8 @@ def _check_voters(
 ) -> t.Iterator[Reason]:
     if len(leader_view.voters) != 1:
         text = (
-            f"The membership of raft group {group} is changing: the leader reports {len(leader_view.voters)}"
-            " sets of voters, and a finished change leaves one set."
+            f"The membership of raft group {group} is changing: the leader still reports"
+            f" {len(leader_view.voters)} sets of voters (old and new) instead of one."
         )
         yield Reason("membership_changing", text, group=group)
     voters = frozenset().union(*leader_view.voters)

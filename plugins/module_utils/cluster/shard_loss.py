@@ -263,7 +263,7 @@ def build_unreplicated_topics_warning(loss: MessageLoss, name: str) -> Reason:
     """Return the warning that a member has the only up-to-date copy of some message shards."""
     text = (
         f"Messages are not replicated: {describe_message_loss(loss, name)}. If that pod's volume is lost or"
-        " replaced, the messages in those shards are lost."
+        " replaced, the MQTT messages that only this pod stores are lost."
     )
     return Reason("single_copy_topics", text, loss.ordinals[0])
 

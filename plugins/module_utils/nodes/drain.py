@@ -113,9 +113,10 @@ def _build_no_destination_error(sts_name: str, move: MemberMove) -> Refused:
     if move.volume_location:
         message += f"its volume needs a node {move.volume_location}, and no other such node can run its pod."
         hint = (
-            f"Add a node {move.volume_location}, or uncordon a node there with ``kubectl uncordon NODE``. The"
-            " member then keeps its volume. A node autoscaler adds a node only for a Pending pod, so raise"
-            " the minimum size of that node group instead of waiting."
+            f"Add a node {move.volume_location}, or uncordon a node there with ``kubectl uncordon NODE``."
+            " The member then keeps its volume. Do not wait for a node autoscaler: it adds a node only for"
+            " a Pending pod, and this pod has not been evicted. Raise the minimum size of the node group"
+            " instead."
         )
         return Refused("nowhere_to_go", message, hint)
     if not move.bound:

@@ -20,8 +20,8 @@ HANDOVER_SECONDS = 2.0  # from a finished copy until the member's new PVC is bou
 COPY_TIME_SAFETY_FACTOR = 1.25  # two copies on the same storage do not take equally long
 
 NOT_MEASURED_MESSAGE = (
-    "The storage speed has not been measured yet, so the estimates assume fast storage. Without check mode,"
-    " the playbook measures the speed first if the outcome of the operation depends on the speed."
+    "The storage speed has not been measured yet, so the estimates assume fast storage. If slow storage"
+    " could change the outcome, a run without check mode measures the speed first."
 )
 
 

@@ -69,7 +69,7 @@ def check_for_stall(stall: StallTracker, timeout_seconds: float) -> Hold | None:
         return None
     message = (
         f"No progress for {stall.stalled_seconds:.0f} s, although the operation made {stall.stalled_writes}"
-        " API writes (changes to Kubernetes objects or to the raft cluster) in that time."
+        " changes to Kubernetes objects or to the raft cluster in that time."
     )
     return Hold.from_reasons(Reason("no_progress", message))
 

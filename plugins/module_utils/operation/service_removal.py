@@ -35,8 +35,9 @@ def forecast_client_stall(ctx: ModuleContext, observation: Observation) -> str:
     if not observation.addresses.uses_services or ctx.kube.is_allowed("patch", "", "pods", ctx.namespace):
         return ""
     return (
-        "This account may not patch pods, so a stopping member stays in its Service, and each restart can"
-        " stall MQTT clients for 30 to 60 s. Grant the Role in docs/permissions/member-services.yml."
+        "This account may not patch pods, so the playbook cannot take a member out of its Service before"
+        " stopping it. Each restart can therefore stall MQTT clients for 30 to 60 s. Grant the Role in"
+        " docs/permissions/member-services.yml."
     )
 
 

@@ -41,7 +41,7 @@ COMPLETION_MESSAGES = {
     "wake": "Cluster {} is running again after hibernation.",
     "fence": "A member of cluster {} is fenced: it is prevented from starting.",
     "unfence": "Every member of cluster {} is serving again.",
-    "recover": "In cluster {}, every volume that was not lost is assigned to its member.",
+    "recover": "The surviving volumes of cluster {} are assigned to their members again.",
     "resize": "The resources of the pods in cluster {} were changed without a restart.",
 }
 # How to continue an operation that stopped on request, by its state.

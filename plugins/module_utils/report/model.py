@@ -206,9 +206,12 @@ def parse_receipt(value: t.Any) -> OperationReport | None:
 def _build_note_on_clients(clients: ReadOnlyDict) -> str:
     """Return why the figures for MQTT clients are missing or incomplete, or "" if there is no such note."""
     if clients.get("measured") is False:
-        return f"MQTT clients were not measured. {parse_text(clients.get('reason'))}".strip()
+        return f"The effect on MQTT clients was not measured. {parse_text(clients.get('reason'))}".strip()
     if clients.get("flowing") is False:
-        return "MQTT messages did not flow when the operation ended, so clients waited longer than shown."
+        return (
+            "MQTT messages were still not flowing when the operation ended, so clients waited longer than"
+            " this report shows."
+        )
     return ""
 
 

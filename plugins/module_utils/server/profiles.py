@@ -390,8 +390,8 @@ PROFILES: dict[str, Profile] = {
         # v0.4.11 and on the main branch after it).
         raft_snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000),
         client_impact_warning=(
-            "After the leader restarts, MQTT clients are still affected when writes have resumed. New topics"
-            " are slow for about a minute, and for longer on busy nodes."
+            "After the leader restarts, MQTT clients see delays even after the cluster accepts writes"
+            " again. Newly created topics are slow for about a minute, and for longer on busy nodes."
         ),
         uncompared_data_description=(
             "messages; transient sessions; offsets, except those of the first 200 share groups and MQTT"

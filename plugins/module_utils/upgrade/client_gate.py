@@ -35,7 +35,9 @@ class ClientGate:
         # The annotation value that makes later runs of this update wait for clients; empty if they must not.
         self.flow_marker = ""
         self._probe: ClientProbe | None = None
-        self._skip_reason = "" if has_write_probe else "The write probe is turned off."
+        self._skip_reason = (
+            "" if has_write_probe else "Test writes and MQTT test messages are turned off (pc_write_probe)."
+        )
         self._has_flowed = False
         self._started_at = 0.0
         self._measured_since: float | None = None
@@ -71,7 +73,9 @@ class ClientGate:
             self._probe, self._skip_reason = None, status.problem
             if not isinstance(status.failure, NoBrokerRegistered):
                 hint = get_rule("clients_not_measured").hint.replace("``", "")
-                self._warn_not_measured(f"MQTT clients are not measured. {status.problem} {hint}")
+                self._warn_not_measured(
+                    f"The effect on MQTT clients is not measured. {status.problem} {hint}"
+                )
         return check or NO_CLIENT_WAIT
 
     def record_restart(self) -> None:
@@ -110,7 +114,8 @@ class ClientGate:
         problem = self._probe.get_status(self._disturbed_at).problem if self._probe else self._skip_reason
         if self._probe and self._measured_since is not None:
             return {"measured": True, "flowing": not problem, **self._probe.measure(self._measured_since)}
-        return {"measured": False, "reason": problem or "The cluster was not healthy before a restart."}
+        reason = problem or "No MQTT test ran, because the cluster was unhealthy before each restart."
+        return {"measured": False, "reason": reason}
 
     def _start_probe(self, observation: Observation, options: UpgradeOptions) -> ClientProbe:
         ctx = self._run.ctx
@@ -139,15 +144,16 @@ class ClientGate:
             self._measured_since = time.monotonic()
             if self._restarted_at is not None:
                 self._warn_not_measured(
-                    "The effect of the restarts on MQTT clients was not measured until the broken members"
-                    " were repaired."
+                    "The MQTT client delays that this run reports do not include the first restarts,"
+                    " because measuring began only after the broken members were repaired."
                 )
         figures = probe.measure(self._measured_since)
         self._run.log(f"MQTT messages flow through the broker in pod {figures['broker']}.")
         if uncovered := {member.ordinal for member in observation.members} - set(figures["members"]):
             self._warn_not_measured(
-                f"MQTT delays are not measured for topics on member {', '.join(map(str, sorted(uncovered)))},"
-                " because the server placed the test topics on other members, which have fewer shards."
+                "MQTT delays are not measured for topics on member"
+                f" {', '.join(map(str, sorted(uncovered)))}, because no test topic is stored there. The"
+                " server placed the test topics on members that store fewer topic partitions (shards)."
             )
 
     def _warn_not_measured(self, message: str) -> None:

@@ -470,8 +470,8 @@ def _replace_pod_if_safe(
         anchored_ordinals = _select_members_to_anchor(state, options, member.ordinal)
         if precaution and member.pod:
             explanation = (
-                f"{explanation}; member {precaution.ordinal} is restarted too, to pause writes so that"
-                " neither member falls behind"
+                f"{explanation}; member {precaution.ordinal} is restarted too: without a quorum writes"
+                " pause, so neither member falls behind"
             )
             anchored_ordinals += _select_members_to_anchor(state, options, precaution.ordinal)
             return ReplacePod(

@@ -126,8 +126,8 @@ def _check_settings_can_be_applied(statefulset: Object, requested: Object, templ
     raise Refused(
         "template_changed",
         f"Cannot add these settings to the members of StatefulSet {name} with an upgrade: {fields}. An"
-        " earlier release of this collection wrote the pod template without them, and an upgrade does not"
-        " restart the members when nothing else changes.",
+        " earlier release of this collection created the members without these settings. Adding them would"
+        " restart the members, which an upgrade does only if it also has another change to apply.",
         "To add the settings to the members, run the ``deploy`` playbook with all of the cluster's variables."
         " If the members do not need the settings, remove them from your Ansible variables.",
     )

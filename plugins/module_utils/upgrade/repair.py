@@ -105,9 +105,10 @@ def _check_version_is_known(observation: Observation, health: Health, image: str
         f" {problem.code}: {problem.message}"
     )
     hint = (
-        "Repair the members first, and change the version once the cluster is healthy. To correct their"
-        f" resources or configuration, keep their image: ``pc_image={shlex.quote(current_image)}``. If that"
-        " image is the cause, use the ``robustmq.placement_center.rollback`` playbook."
+        "Repair the members first, and change the version once the cluster is healthy. To fix their"
+        " resources or configuration, run the playbook with their current image:"
+        f" ``pc_image={shlex.quote(current_image)}``. If that image is why they are down, use the"
+        " ``robustmq.placement_center.rollback`` playbook."
     )
     yield Reason(problem.code, message, hint=hint)
 

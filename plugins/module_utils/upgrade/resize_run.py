@@ -39,8 +39,8 @@ def describe_resize_plan(ctx: ModuleContext, statefulset: Object, template: Obje
         return [f"The members must be restarted to get their new resources: {end_sentence(blocker)}"]
     return [
         (
-            f"{IN_PLACE_PLAN_LINE} The members restart as forecast only in a canary update (pc_canary), or"
-            " if you set pc_in_place=false."
+            f"{IN_PLACE_PLAN_LINE} The restarts that this plan lists happen only in a canary update"
+            " (pc_canary), or if you set pc_in_place=false."
         )
     ]
 

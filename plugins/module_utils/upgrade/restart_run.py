@@ -165,8 +165,9 @@ def _prepare_drain(
     if preparation.is_measurement_pending:
         notes = [
             (
-                f"{costs.basis} Without check mode, the playbook first measures how long a move takes,"
-                " and then checks the write rate."
+                f"{costs.basis} Without check mode, the playbook first measures how long a volume takes to"
+                " change nodes. It then checks that a member that is down for so long can catch up at the"
+                " current write rate."
             )
         ]
         return PreparedDrain(layout, moves, restart_plan, options, notes=notes)

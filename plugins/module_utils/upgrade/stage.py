@@ -168,9 +168,10 @@ def check_pods_can_start(
             f"Cannot restart a member, because the API server would reject its new pod: {admission_error}"
         )
         hint = (
-            "Fix the problem that the API server reports. The pod was tested in a dry run with your account,"
-            " but the StatefulSet controller creates the real pod. If a policy rejects only your account's"
-            " pods, skip the dry run by using an account that has no permission to create pods."
+            "Fix the problem that the API server reports. The playbook tested the pod in a dry run with"
+            " your account, so a policy that applies only to your account can cause a false alarm: the"
+            " StatefulSet controller creates the real pod. In that case, use an account that has no"
+            " permission to create pods. The playbook then skips the dry run."
         )
         refusals.append(Refused("pod_cannot_be_created", message, hint))
     return refusals

@@ -41,9 +41,10 @@ def check_rollback(
     if errors and target["metadata"]["name"] == _find_revision_before_update(statefulset, pods):
         affected = sorted(pod.name for pod in pods if check_storage_format(profile, [pod.image], image))
         warning = (
-            f"{errors[0].reason}: The unfinished update gave these pods a version with another storage"
-            f" format: {', '.join(affected)}. The rollback does not convert what that version has written."
-            " Check your data afterwards. Replace a member that stays unhealthy, or restore a backup."
+            f"{errors[0].reason}: The unfinished update moved these pods to a server version with another"
+            f" storage format: {', '.join(affected)}. The rollback does not convert the data that this"
+            " version wrote back to the earlier format. Check your data afterwards. Replace a member that"
+            " stays unhealthy, or restore a backup."
         )
         return [], [warning]
     hint = (

@@ -147,9 +147,10 @@ def _check_member_can_catch_up(
     else:
         volumes = " The volumes must not be ReadWriteOncePod." if will_move else ""
         sentences.append(
-            "Writes cannot be paused for this restart. A pause stops a second member, so the cluster must"
-            f" have exactly {WRITE_PAUSE_MEMBER_COUNT} members. When the second member's pod is recreated, it"
-            f" must be certain that the pod keeps its node and its revision.{volumes}"
+            "Writes cannot be paused for this restart. The playbook pauses writes by stopping a second"
+            f" member, so that the cluster has no quorum. That requires exactly {WRITE_PAUSE_MEMBER_COUNT}"
+            " members, and a guarantee that the second member's recreated pod keeps its node and its"
+            f" revision.{volumes}"
         )
     reason = Reason(reason.code, " ".join(sentences), reason.member)
     return (

@@ -86,8 +86,8 @@ def build_login(pod: Object, read_data: ReadData, cluster_namespace: str, secret
         if not labels.issuperset(map(str.strip, secret.get("labels", DEFAULT_BROKER_LABELS).split(","))):
             raise ProbeUnusable(
                 f"The MQTT credentials in Secret {secret_name} are not sent to the registered broker,"
-                f" {title}: the pod does not have the labels that mark a trusted broker. The Secret lists"
-                f" those labels in its key 'labels' (default: {DEFAULT_BROKER_LABELS})."
+                f" {title}, because its pod does not have the labels that the Secret requires. The required"
+                f" labels are in the Secret's key 'labels' (default: {DEFAULT_BROKER_LABELS})."
             )
     else:
         username = settings.get_login_setting("default_user") or DEFAULT_USERNAME

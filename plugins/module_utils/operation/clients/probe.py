@@ -153,7 +153,8 @@ class ClientProbe:
         if chosen := topics.choose_topics(shards, self._ordinal_by_id):
             return chosen
         raise ProbeFailure(
-            "Cannot send MQTT test messages: no member has an available message shard for the test topics."
+            "Cannot send MQTT test messages: the test topics have no available storage (message shard) on"
+            " any member."
         )
 
     def _exchange_messages(self, connection: MqttConnection) -> None:

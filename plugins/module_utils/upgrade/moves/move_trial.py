@@ -71,7 +71,8 @@ def measure_volume_move(
         usable = [name for name in node_names if scheduling.can_mount_volume(layout.nodes[name], volume)]
         if len(usable) < 2:
             raise PcError(
-                "The temporary test volume cannot be moved: fewer than two of the nodes can mount it."
+                "A move between nodes cannot be tested, because fewer than two of the nodes can mount the"
+                " temporary test volume."
             )
         destination, source = usable[:2]
 
@@ -114,7 +115,10 @@ def _provision_volume(run: RunContext, statefulset: Object, like: Pvc, node: str
 
     timeout_seconds = min(run.waiter.timeout_seconds, SETUP_TIMEOUT_SECONDS)
     for _attempt in run.waiter.poll(move_helpers.POLL_SECONDS, timeout_seconds):
-        describe_wait(f"PVC {created['metadata']['name']} for the trial move is not bound yet.")
+        describe_wait(
+            f"PVC {created['metadata']['name']} is not bound yet. It is a temporary PVC for timing a"
+            " volume's move between nodes."
+        )
         for pvc in _list_trial_pvcs(run):
             is_bound = pvc.get("status", {}).get("phase") == "Bound"
             if is_bound and pvc["metadata"]["uid"] == created["metadata"]["uid"]:
