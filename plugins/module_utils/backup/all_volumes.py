@@ -112,14 +112,18 @@ def _explain_unusable_copy(captured: CapturedVolumes, ordinal: int, groups: Obje
         group["voters"] != [sorted(member.id for member in observation.members)] for group in groups.values()
     ):
         return (
-            "The volume copy cannot be used, because the raft voters differ from the StatefulSet's members."
+            "The volume copy cannot be used, because the voters of a raft group do not match the"
+            " StatefulSet's pods."
         )
     if volume.raft_state is None:
         needs_opening = volume.source == "live" or not volume.is_caught_up
         return "The volume copy was not verified by starting a test server on it." if needs_opening else ""
     for name, group in groups.items():
         if not volume.is_caught_up and volume.raft_state[name]["applied_term"] != group["term"]:
-            return f"The volume copy is outdated: it is from an earlier election term of raft group {name}."
+            return (
+                "The volume copy is outdated: its data is from before the last leader election in raft"
+                f" group {name}."
+            )
     return ""
 
 

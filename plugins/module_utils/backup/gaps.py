@@ -56,10 +56,10 @@ def _warn_about_inconsistent_copies(manifest: Object) -> list[Reason]:
     donor = layout.copy_of[layout.members_without_own_copy[0]]
     omitted = format_member_list(layout.members_without_own_copy)
     text = (
-        f"Could not verify that the volume copies form one raft cluster. {problems} A restore is still safe"
-        f" for raft, because it uses the copy of member {donor} for {omitted}. However, the messages stored"
-        f" only on {omitted} are not restored. For a complete backup, make every member healthy and back up"
-        " again. If the raft leaders are on different members, first run the ``gather`` playbook, which"
-        " moves all leaders to one member."
+        f"Could not verify that the volume copies are consistent with each other. {problems} The backup's"
+        f" raft data is still safe to restore, because {omitted} will get the volume copy of member {donor}."
+        f" However, the MQTT messages stored only on {omitted} are not restored. For a complete backup, make"
+        " every member healthy and back up again. If the raft leaders are on different members, first run"
+        " the ``gather`` playbook, which moves all leaders to one member."
     )
     return [Reason("copies_inconsistent", text)]

@@ -132,10 +132,11 @@ def warn_about_text_lines(keys: t.Sequence[bytes]) -> list[Reason]:
     """Return a warning if the key file has a title line, or if the key that signs looks like a sentence."""
     if any(isinstance(key, LegacyKey) and key.flaw == TITLE_FLAW for key in keys):
         text = (
-            "The signing key file starts with a title line (ordinary text). New backups are signed with the"
-            " key below the title. However, the title is also accepted as a key, so anyone who guesses it"
-            " can forge a backup. Remove the title line, unless you need backups that an earlier release"
-            " signed with it. If you meant that line to be your key, put a generated key above it."
+            "The signing key file starts with a title line (ordinary text), and anyone who guesses that"
+            " line can forge a backup. New backups are signed with the key below the title, but a backup"
+            " signed with the title is accepted too. Remove the title line, unless you need backups that an"
+            " earlier release signed with it. If you meant that line to be your key, put a generated key"
+            " above it."
         )
     elif keys and keys[0].isascii() and b" " in keys[0] and PEM_HEADER.encode() not in keys[0]:
         text = (

@@ -155,14 +155,15 @@ def _evaluate_copy_to_member_assignment(
         holders = {ordinal for ordinal, copy in copy_of.items() if _has_longest_log(copy, ends)}
         if leader not in holders:
             return (
-                f"The copy of member {leader}, which leads raft group {group}, may be missing log entries"
-                " that another copy contains."
+                f"Member {leader} leads raft group {group}, so its volume copy must have the newest log."
+                " However, that copy may be missing log entries that another member's copy contains."
             )
         gap = ends[copy_of[leader]].at_most - min(end.at_least for end in ends.values())
         if gap > copies.retained_entries * USABLE_LOG_SHARE:
             return (
-                f"The copies are up to {gap} log entries apart in raft group {group}, which is too far for a"
-                " member to catch up from the log."
+                f"The members' volume copies are up to {gap} log entries apart in raft group {group}. After"
+                " a restore, the member with the oldest copy would be too far behind to catch up from the"
+                " log."
             )
         holders_per_group.append(holders)
 
@@ -174,8 +175,9 @@ def _evaluate_copy_to_member_assignment(
         if all(holders.intersection(start_first) for holders in holders_per_group):
             return RestoreLayout(copy_of, start_first)
     return (
-        "The volume copies have no safe start order. A restore first starts a majority of members with"
-        " consecutive ordinals, and no such majority includes the longest log of every raft group."
+        "Members restored from these volume copies would have no safe start order. The members that start"
+        " first must be a majority with consecutive ordinals. Together, they must also have the longest log"
+        " of every raft group. No set of members meets both conditions."
     )
 
 

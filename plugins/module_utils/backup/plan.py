@@ -76,9 +76,9 @@ def choose_source_member(
     highest_ordinal = observation.members[-1].ordinal if observation.members else None
     if options.ordinal not in (None, highest_ordinal):
         text = (
-            f"Cannot take a cold copy of member {options.ordinal}: only the member with the highest ordinal"
-            f" ({highest_ordinal}) can be stopped for a backup, because it is stopped by scaling the"
-            " StatefulSet down."
+            f"Cannot take a cold copy (a backup of a stopped member) from member {options.ordinal}. Only the"
+            f" member with the highest ordinal ({highest_ordinal}) can be stopped for a backup, because it"
+            " is stopped by scaling the StatefulSet down."
         )
         return Reason("voter_not_fit", text, options.ordinal)
     choice = commit_index.choose_voter_to_copy(observation, health, limits, highest_ordinal)

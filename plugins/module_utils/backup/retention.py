@@ -50,9 +50,9 @@ def select_expired_backups(
     expired_ids = [each for each in catalog.select_expired_backup_ids(candidates, policy) if each in lost_ids]
     expired = [by_id[each] for each in (*expired_ids, *catalog.select_expired_backup_ids(present, policy))]
     text = (
-        f"The retention rules were not applied to {catalog.format_backup_ids(other_lineage_ids)}. The"
-        " cluster seems to have been recreated or restored since then, so the new backup may not"
-        " contain the data of the earlier backups."
+        f"Kept {catalog.format_backup_ids(other_lineage_ids)} regardless of the retention rules. The cluster"
+        " seems to have been recreated or restored since then, so the new backup may not contain the data"
+        " of the earlier backups."
     )
     return expired, [Reason("earlier_backups_kept", text)] if other_lineage_ids else []
 

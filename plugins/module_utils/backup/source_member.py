@@ -180,7 +180,8 @@ class MissingRecordChecker:
         member = commit_index.choose_reference_member(*state, self.raft_monitor.limits, source)
         if member is None or member.pod is None:
             self.skip_reason = (
-                "There is no member to compare the copy with, because no member is known to have all records."
+                "The volume copy must be compared with a member that has all records, and no member is"
+                " known to have them all."
             )
             return None
 

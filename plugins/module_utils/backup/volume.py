@@ -114,7 +114,7 @@ class VolumeCopy:
         snapshot = run.snapshots.wait_until_ready(self._snapshot_name, run.ref.labels)
         run.step_seconds["snapshot"] = round(time.monotonic() - self._snapshot_requested_at, 2)
         run.step_seconds["ready"] = round(time.monotonic() - run.started_at, 2)
-        run.log(f"VolumeSnapshot {snapshot.name} is ready, and no raft term has changed (no election)")
+        run.log(f"VolumeSnapshot {snapshot.name} is ready, and no raft term has changed (no leader election)")
 
         pvc = self._find_pvc()
         self.source_pvc = plan.describe_source_pvc(self.member, pvc, snapshot.driver, snapshot.handle)

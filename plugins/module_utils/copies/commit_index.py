@@ -309,7 +309,8 @@ def find_logs_older_than_records(
         Reason(
             "copy_short",
             f"The volume copy is inconsistent in raft group {name}: its raft log was copied earlier than its"
-            " stored records, so raft would discard the log.",
+            " database and is missing the newest entries. A member started on this copy would discard that"
+            " log.",
             group=name,
         )
         for name, view in sorted(copy_views.items())

@@ -116,7 +116,7 @@ def explain_why_isolation_would_fail(groups: t.Mapping[str, t.Mapping[str, t.Any
             if ip_address and not ip_address.is_loopback:
                 return (
                     f"Raft node {node_id} is registered with the IP address {address} instead of a DNS name."
-                    " A test server started on the volume copy could therefore reach the running cluster and"
-                    " act as a duplicate member."
+                    " The test server that verifies a volume copy is isolated by disabling its DNS. With an"
+                    " IP address, it could still reach the running cluster and act as a duplicate member."
                 )
     return ""

@@ -97,7 +97,7 @@ def _validate_service_account(name: str) -> str:
     if name and not _SERVICE_ACCOUNT_PATTERN.fullmatch(name):
         hint = (
             "Set ``pc_backup_service_account`` to the name of a Kubernetes ServiceAccount in the cluster's"
-            " namespace. A cloud role or account is attached to that ServiceAccount."
+            " namespace. To use a cloud role or account, attach it to that ServiceAccount."
         )
         raise BadInput("service_account", name, "it is not a valid ServiceAccount name.", hint)
     return name

@@ -550,9 +550,9 @@ class VolumeCopier:
 
         if not self._is_claim_ref_of_unused_clone(get_claim_ref(pv), pvc_name):
             text = (
-                f"Cannot use PersistentVolume {volume_name} for the member replacement. The StatefulSet's"
-                " replacement annotation names it as the copy for the new member, but its claimRef shows"
-                " that it is already in use or was not created by a replacement."
+                f"Cannot use PersistentVolume {volume_name} as the member's new volume, although an"
+                " annotation on the StatefulSet selects it. The volume's claimRef shows that it is already"
+                " in use, or is not a copy that this collection created to replace a member's volume."
             )
             raise Refused("replacement_unfinished", text)
         return pv

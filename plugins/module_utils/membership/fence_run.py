@@ -23,9 +23,9 @@ from ..replace.seed import FILL_SEED
 from . import fence
 
 FENCE_RISK_MESSAGE = (
-    "Message shards that only this member stores are unavailable while it is fenced (stopped). If the member"
-    " stays stopped until it has missed more entries than the raft log keeps, it needs a new volume, and"
-    " those shards are lost."
+    "MQTT messages that only this member stores are unavailable while it is fenced (stopped). If the member"
+    " stays stopped too long, it misses more entries than the raft log keeps. The member then needs a new"
+    " volume, and those messages are lost."
 )
 
 

@@ -214,8 +214,9 @@ def build_election_plan(state: StepState, options: GatherLeadersOptions) -> list
     if blocker := _find_pod_blocking_leader(state):
         return [
             (
-                f"{state.get_pod_name(blocker[1].ordinal)}  was blocked from starting by an earlier run;"
-                " this run finishes that election round, in which the other members elect a new raft leader"
+                f"{state.get_pod_name(blocker[1].ordinal)}  was blocked from starting by an earlier run, so"
+                " that the other members would elect a new raft leader; this run finishes that election"
+                " round"
             )
         ]
     leader = choose_leader_to_stop(state, options)

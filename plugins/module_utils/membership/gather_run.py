@@ -83,9 +83,9 @@ class GatherLeadersOperation(StepwiseOperation):
             )
         confirmed_ordinals = parse_discard_messages_option(self.ctx)
         remark = (
-            "Moving the leaders stops a member. At the current write rate, that member would miss too many"
-            " raft log entries to catch up, and would need a new volume. At a lower write rate it would keep"
-            " its volume."
+            "To move the raft leaders, the playbook must stop a member that is a leader now. At the current"
+            " write rate, that member would miss too many raft log entries to catch up, and would need a"
+            " new volume. At a lower write rate it would keep its volume."
         )
         action = "move the raft leaders to one member"
         yield from shard_loss.check_message_loss_confirmed(

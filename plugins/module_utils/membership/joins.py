@@ -114,8 +114,8 @@ def check_one_staying_member_leads_all_groups(
     if len(leader_ordinals) > 1:
         yield Reason(
             "join_blocked",
-            "Cannot add or remove a member: one member must lead all raft groups, but the leaders are members"
-            f" {leader_ordinals}.",
+            "Cannot add or remove a member while the raft groups have different leaders (members"
+            f" {leader_ordinals}). For a membership change, one member must lead all raft groups.",
         )
     elif leader_ordinals and leader_ordinals[0] in leaving_ordinals:
         yield Reason(
@@ -380,8 +380,8 @@ def choose_action_for_leaving_member(
             return build_scaling_annotation_patch(
                 state,
                 record._replace(leaving=NO_ORDINAL, joining=ordinal),
-                f"{pod_name}  keeping the member: it is already a voter, and the raft groups have too few"
-                " voters for a removal",
+                f"{pod_name}  keeping the member instead of removing it: it is already a voter, and the"
+                " server cannot remove a voter from a raft group this small",
             )
         if member and (blockers := _check_member_can_leave(state, member)):
             return steps.decide_wait_or_stop(state, *blockers)
@@ -445,7 +445,7 @@ def _retain_leaving_member_volume(state: StepState, ordinal: int) -> Patch | Non
         return None
     description = (
         f"{state.get_pod_name(ordinal)}  retaining PersistentVolume {pv['metadata']['name']} and marking it"
-        " as retired"
+        " as retired (no longer used by a member)"
     )
     return Patch(
         description, pv, {"metadata": {"annotations": annotations}, **build_reclaim_policy_patch("Retain")}

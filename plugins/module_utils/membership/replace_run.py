@@ -24,8 +24,8 @@ def run_replacement(ctx: ModuleContext) -> dict[str, t.Any]:
     pod_name = f"{ctx.name}-{params['ordinal']}"
     if params["discard"] not in ("", pod_name):
         hint = (
-            "To confirm that a volume which still has its data may be discarded, set ``pc_discard`` to the"
-            " name of the member's pod. If the volume is lost, leave that variable empty."
+            "To discard a volume that still has its data, set ``pc_discard`` to the name of the member's"
+            " pod. If the volume is lost, leave that variable empty."
         )
         raise BadInput(
             "discard",

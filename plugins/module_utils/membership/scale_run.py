@@ -46,12 +46,12 @@ from .peers import ApplyPeerConfig
 from .shard_moves import ShardState
 
 UNREPLICATED_SHARDS_MESSAGE = (
-    "The server cannot move a message shard that has only one copy, so each such shard on a removed member"
-    " would stay unavailable."
+    "MQTT messages that are stored only on a removed member would stay unavailable, because the server"
+    " cannot move messages that have only one copy."
 )
 REUSED_MEMBER_ID_MESSAGE = (
-    "These shards of MQTT messages exist only on the volume of a removed member. The new member reuses that"
-    " member's raft ID, but starts without its volume."
+    "These MQTT messages exist only on the volume of a removed member. The new member would take that"
+    " member's place (the same raft ID) without its volume, and so without the messages."
 )
 
 

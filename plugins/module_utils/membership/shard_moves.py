@@ -99,7 +99,9 @@ def move_shards(
     return steps.decide_wait_or_stop(
         state,
         Reason(
-            "messages_at_risk", f"Member {ordinal} still stores shards of these topics: {topics}.", ordinal
+            "messages_at_risk",
+            f"Member {ordinal} still stores MQTT messages of these topics: {topics}.",
+            ordinal,
         ),
     )
 

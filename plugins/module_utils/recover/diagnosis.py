@@ -344,8 +344,9 @@ def _check_preconditions_if_majority_survived(
     if can_survivors_accept_writes(state, damage) and 2 * len(responding_survivors) <= len(damage.ordinals):
         yield Reason(
             "would_break_quorum",
-            f"Cannot stop members {list(damage.lost_members)} to replace their volumes: the cluster accepts"
-            " writes now, but would lose quorum because too few of the other members respond.",
+            f"Cannot stop members {list(damage.lost_members)} to replace their volumes. The cluster accepts"
+            " writes now, but would lose quorum without those members, because too few of the other members"
+            " respond.",
         )
 
     for ordinal in damage.surviving_ordinals:
@@ -483,7 +484,13 @@ def format_plan_lines(state: StepState, damage: VolumeLossAssessment) -> list[st
     ]
     volume_count_text = f"{len(damage.surviving_ordinals)} of {len(damage.ordinals)} volumes remain"
     return (
-        [f"{volume_count_text}, so no raft write that the surviving members acknowledged is lost", *lines]
+        [
+            (
+                f"{volume_count_text}, which is a majority, so no raft write that the surviving members"
+                " acknowledged is lost"
+            ),
+            *lines,
+        ]
         if lines
         else []
     )

@@ -98,10 +98,10 @@ def check_majority_uses_recorded_volumes(
 
     condition = "is serving" if state.can_accept_writes else "may be intact"
     message = (
-        f"The cluster {condition}, but the volumes of members {list(intact_ordinals)} differ from the"
-        f" volumes recorded on StatefulSet {state.sts.name}, so you must confirm that they contain your data."
-        " The difference is expected after a tool such as Velero has recreated the PVCs with their data."
-        " Nothing was changed."
+        f"The cluster {condition}, but members {list(intact_ordinals)} no longer have the volumes that they"
+        f" last used (as recorded on StatefulSet {state.sts.name}). You must confirm that their current"
+        " volumes contain your data. New volumes are expected after a tool such as Velero has recreated the"
+        " PVCs with their data. Nothing was changed."
     )
     current = [pvc["spec"]["volumeName"] for pvc in map(state.find_pvc, intact_ordinals) if pvc]
     hint = (

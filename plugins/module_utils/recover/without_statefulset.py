@@ -161,8 +161,8 @@ def _read_named_volumes(
             " ``pc_volumes`` to switch the members to the volumes that you named."
         )
         text = (
-            f"Cannot use pc_volumes while the StatefulSet is missing: PVC {taken[0]} already has a different"
-            " volume from the one that you named."
+            f"Cannot use pc_volumes: PVC {taken[0]} already has a different volume from the one that you"
+            " named. The playbook cannot switch a PVC to another volume while the StatefulSet is missing."
         )
         raise Refused("claim_taken", text, hint)
     return chosen
@@ -234,9 +234,9 @@ def _raise_if_member_count_would_be_lost(spec: settings.ClusterSpec) -> None:
     if spec.replicas != settings.DEFAULT_REPLICAS:
         raise Refused(
             "replicas_changed",
-            "Cannot recover unless pc_replicas is set. The cluster's size"
-            f" ({spec.replicas} members) is known only from the Terminating PVCs, and would be lost when"
-            " Kubernetes deletes those PVCs during the recovery.",
+            "Cannot recover unless pc_replicas is set. Only the Terminating PVCs show that the cluster has"
+            f" {spec.replicas} members, and Kubernetes deletes those PVCs during the recovery. If the"
+            " recovery were interrupted, the next run would not know the number of members.",
             f"Set ``pc_replicas={spec.replicas}``.",
         )
 
@@ -266,8 +266,8 @@ def _describe_deletions(
     namespace: str, terminating_pvcs: t.Sequence[Object], is_namespace_terminating: bool
 ) -> list[str]:
     lines = [
-        f"PVC {pvc['metadata']['name']} is Terminating, so its volume is retained and its deletion is allowed"
-        " to finish"
+        f"PVC {pvc['metadata']['name']} is Terminating: its volume is retained, and Kubernetes is then"
+        " allowed to finish deleting the PVC"
         for pvc in terminating_pvcs
     ]
     if is_namespace_terminating:

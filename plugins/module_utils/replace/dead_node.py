@@ -196,9 +196,9 @@ def explain_how_to_keep_volume(state: DeadNodeState, options: DeadNodeOptions) -
         return []
     message = (
         f"Member {options.ordinal} keeps its volume only if there is another node {location}. Otherwise the"
-        " member gets a new volume. Add such a node first, unless the volume's whole location (for"
-        " example, its zone) is lost. After the old pod is gone, the playbook waits only"
-        f" {REQUIRED_SILENCE_SECONDS:.0f} s for a node autoscaler to report a new node."
+        " member gets a new volume. Add such a node first, unless that whole zone or location is lost. A"
+        " node autoscaler may be too slow: after the old pod is gone, the playbook waits only"
+        f" {REQUIRED_SILENCE_SECONDS:.0f} s for it to report a new node."
     )
     return [message]
 

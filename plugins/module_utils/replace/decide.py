@@ -269,13 +269,13 @@ def check_replacement_needed(
     if any(reason.code == "claim_unknown" and reason.member == member.ordinal for reason in health.reasons):
         message = (
             f"Cannot replace member {member.ordinal}: its volume appears to have been replaced already. The"
-            " member is a voter in every raft group, and its volume differs from the one recorded on the"
-            " StatefulSet."
+            " member is a voter in every raft group, and no longer uses the volume that the StatefulSet's"
+            " annotation lists for it."
         )
         hint = (
-            "Run the ``deploy`` playbook, which checks the member's records and then saves its current"
-            " volume's name on the StatefulSet. If the check finds that records are missing, replace the"
-            " volume: set ``pc_discard`` to the name of the member's pod."
+            "Run the ``deploy`` playbook, which checks that the member has all records and then accepts its"
+            " current volume by saving the volume's name on the StatefulSet. If the check finds that"
+            " records are missing, replace the volume: set ``pc_discard`` to the name of the member's pod."
         )
         return [Reason("nothing_to_replace", message, member.ordinal, hint=hint)]
 
@@ -283,8 +283,8 @@ def check_replacement_needed(
     if pvc is None or pvc.phase == "Lost" or pvc.terminating:
         conclusion = "it still has its data, although its PVC is missing, terminating or in phase Lost"
     message = (
-        f"Cannot replace member {member.ordinal}: the member responds and is a voter in every raft group, so"
-        f" {conclusion}."
+        f"Cannot replace member {member.ordinal}: a replacement is meant for a member that has lost its"
+        f" data. This member responds and is a voter in every raft group, so {conclusion}."
     )
     return [Reason("nothing_to_replace", message, member.ordinal)]
 

@@ -16,9 +16,10 @@ from .model import ReplaceOptions, ReplaceState
 HANDOVER_TIMEOUT_SECONDS = 120.0
 
 NO_REPAIR_MESSAGE = (
-    "The member cannot be repaired without losing the message shards that only this member stores, because"
-    " the server keeps raft data and messages in one database. The member's volume is still intact: if you"
-    " need the messages, read them through a broker before the repair."
+    "The member cannot be repaired without losing the MQTT messages that only this member stores. The"
+    " repair replaces the member's raft data, and the server keeps raft data and messages in one database."
+    " The member's volume is still intact: if you need the messages, read them through a broker before the"
+    " repair."
 )
 
 
@@ -67,14 +68,14 @@ def wait_for_shard_leader_failover(
     """
     if state.shard_placement is None:
         message = (
-            f"No member can list the message shards, so it is unknown whether member {member.ordinal} is"
-            " still the leader of any shard."
+            "No member can list the message shards (partitions of MQTT topics), so it is unknown whether"
+            f" member {member.ordinal} is still the leader of any shard."
         )
     elif pending_shards := shard_loss.find_shards_needing_new_leader(state.shard_placement, member.id):
         topics = format_topics(shard.topic for shard in pending_shards)
         message = (
-            f"Member {member.ordinal} stays stopped until other members take over the message shards that it"
-            f" leads. The shards belong to these topics: {topics}."
+            f"Member {member.ordinal} stays stopped until other members take over the message shards (topic"
+            f" partitions) that it leads. The shards belong to these topics: {topics}."
         )
     else:
         return None
@@ -89,7 +90,7 @@ def wait_for_shard_leader_failover(
     )
     advice = (
         "To wait longer, run the playbook again. To continue now and accept message loss, set"
-        f" pc_discard_messages={pod_name}. If this member still leads a shard at that point, the shard's"
-        " other replicas truncate their copies of its messages."
+        f" pc_discard_messages={pod_name}. Messages are then lost in each shard (topic partition) that this"
+        " member still leads, because the other members truncate their copies of that shard."
     )
     return Hold.from_reasons(Reason("messages_at_risk", f"{message} {advice}", member.ordinal))

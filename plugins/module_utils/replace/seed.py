@@ -93,8 +93,9 @@ def explain_empty_volume_risk(membership: RaftMembership, observation: Observati
     )
     if not risk and any(raft_membership.find_membership_change_blockers(membership, health)):
         return (
-            "To start on an empty volume, the member would have to leave and rejoin the raft groups. That"
-            " needs one member to lead all groups, but the groups have different leaders."
+            "To start on an empty volume, the member would have to leave and rejoin the raft groups."
+            " Leaving and rejoining work only while one member leads all groups, and the groups have"
+            " different leaders now or probably will once this member stops."
         )
     return risk
 
@@ -241,9 +242,9 @@ def choose_action_to_clone_volume(
 
 def _check_for_outdated_clones(options: ReplaceOptions, record: ReplacementRecord) -> Reason | None:
     message = (
-        f"Member {options.ordinal} could not catch up from any volume copy so far ({record.seeds} in total):"
-        " before the member could start, the raft leader had already purged the log entries that were"
-        " written after the copy was made."
+        f"Member {options.ordinal} could not catch up from any volume copy so far ({record.seeds} in total)."
+        " Each copy was outdated before the member could start: the raft leader had already purged the log"
+        " entries that the member needed to catch up."
     )
     return Reason("log_window", message, options.ordinal) if record.seeds else None
 

@@ -320,8 +320,9 @@ def _decide_how_to_start_first_members(
     if state.first_members_caught_up:
         return None
     message = (
-        f"The restore is waiting for {format_member_list(first_ordinals)} to catch up with the backup's most"
-        " complete raft log. The other members are started only after that."
+        f"The restore is waiting for {format_member_list(first_ordinals)} to catch up with each other,"
+        " because only some of the restored volumes have the newest raft log entries. The other members are"
+        " started only after that."
     )
     return wait_with_timeout(state, options, Reason("not_caught_up", message))
 

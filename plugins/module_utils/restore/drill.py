@@ -224,8 +224,8 @@ class RestoreTester:
         observer = Observer(self.kube, self.scratch_namespace, self.journal.name, self.profile, measure=False)
         for _attempt in self.waiter.poll(POLL_INTERVAL_SECONDS):
             describe_wait(
-                "The test cluster's first members have not caught up with each other's raft log yet. The"
-                " other members start after that.",
+                "The test cluster starts in two stages. The members that started first must catch up with"
+                " each other's raft log before the other members start.",
                 self.scratch_namespace,
             )
             if have_first_members_caught_up(observer, self.manifest):

@@ -52,11 +52,11 @@ FOREIGN_JOURNAL_HINT = (
     " the ConfigMap that contains the restore journal (the saved progress of a restore)."
 )
 UNVERIFIED_JOURNAL_HINT = (
-    "Set ``pc_backup_signing_key_file`` (module option ``signing_key_file``) to the key that signed the"
-    " restore journal (the saved progress) when the restore started. A journal from an earlier version of"
-    " this collection has no signature. To use such a journal, set ``pc_accept_unsigned=true`` (module"
-    " option ``accept_unsigned``). Then read the plan, and confirm the restore only if every volume in the"
-    " plan is correct."
+    "Set ``pc_backup_signing_key_file`` (module option ``signing_key_file``) to the key that you used when"
+    " you started the restore. That key signed the restore journal (the saved progress). If an earlier"
+    " version of this collection started the restore, the journal has no signature. In that case, set"
+    " ``pc_accept_unsigned=true`` (module option ``accept_unsigned``). Then read the plan, and confirm the"
+    " restore only if every volume in the plan is correct."
 )
 
 
@@ -236,8 +236,8 @@ class JournalSigner:
         is_this_cluster = (journal.namespace, journal.name) == (self.namespace, self.name)
         if not is_this_cluster or not manifests.BACKUP_ID_PATTERN.fullmatch(journal.backup):
             message = (
-                f"Cannot use the restore journal in {location}: it does not describe a restore of cluster"
-                f" {self.namespace}/{self.name}."
+                f"Cannot use the restore journal (the saved progress of a restore) in {location}: it does"
+                f" not describe a restore of cluster {self.namespace}/{self.name}."
             )
             raise Refused("journal_foreign", message, FOREIGN_JOURNAL_HINT)
         if not journal.ended:
@@ -270,8 +270,9 @@ class JournalSigner:
             return
         if signature is None:
             message = (
-                f"Cannot trust the restore journal in {location}: it is not signed. It was written by an"
-                " earlier version of this collection, or by another user or program."
+                f"Cannot trust the restore journal (the saved progress of the restore) in {location}: it is"
+                " not signed. It was written by an earlier version of this collection, or by another user"
+                " or program."
             )
             raise Refused("journal_unproven", message, UNVERIFIED_JOURNAL_HINT)
         actual = str(signature).encode()
@@ -280,8 +281,8 @@ class JournalSigner:
             for expected in self._compute_signatures(journal_text)
         ):
             message = (
-                f"Cannot trust the restore journal in {location}: it was signed with a different key, or"
-                " modified after it was signed."
+                f"Cannot trust the restore journal (the saved progress of the restore) in {location}: it was"
+                " signed with a different key, or modified after it was signed."
             )
             raise Refused("journal_unproven", message, UNVERIFIED_JOURNAL_HINT)
 

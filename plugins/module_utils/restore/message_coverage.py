@@ -42,7 +42,7 @@ def format_plan_lines(manifest: Object, warnings: t.Iterable[Reason]) -> list[st
         )
     if first_ordinals := manifests.read_restore_layout(manifest).start_first:
         lines.append(
-            f"{gaps.format_member_list(first_ordinals)} start first, because one of them has the"
-            " longest raft log"
+            f"{gaps.format_member_list(first_ordinals)} start first, because one of them has the longest"
+            " raft log and must become the leader"
         )
     return lines + [f"warning: {warning.code}: {warning.message}" for warning in warnings]

@@ -161,8 +161,9 @@ def _check_backup_belongs_to_cluster(
     if options.is_quorum_recovery and manifests.SURVIVOR_KEY not in manifest:
         yield Refused(
             "survivor_foreign",
-            f"Cannot use backup {manifest['id']} to recover from a lost quorum: it is an ordinary backup. The"
-            " recovery needs its own kind of backup, copied from the volume of a member that kept its data.",
+            f"Cannot use backup {manifest['id']} to recover from a lost quorum: it is an ordinary backup. A"
+            " recovery can use only a backup that the recover playbook itself took from the volume of a"
+            " member that kept its data.",
         )
     yield from check_server_profile_matches_backup(manifest, options.profile)
 

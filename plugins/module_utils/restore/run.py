@@ -138,9 +138,9 @@ class _RestoreProcedure(Procedure[RestoreState]):
         """Return the restore operation, and add a warning if clients cannot be blocked while it runs."""
         operation = _build_restore_operation(self.run, self._plan)
         message = (
-            "Clients are not blocked during the restore: the cluster has no NetworkPolicy, and the playbook"
-            " cannot create a temporary one. That policy must list the API server's addresses, which the"
-            " playbook's Kubernetes account is not allowed to read."
+            "Clients are not blocked during the restore, because the cluster has no NetworkPolicy. To"
+            " create a temporary policy, the playbook needs the API server's addresses, but its Kubernetes"
+            " account is not allowed to read them."
         )
         if operation.options.can_isolate_clients:
             message = operation.executor.describe_clients_not_blocked()

@@ -201,8 +201,8 @@ def _check_raft_group_matches_backup(
 
     if (leader_status.term or 0) < expected["term"]:
         message = (
-            f"Raft group {group} is in term {leader_status.term}, which is lower than term {expected['term']}"
-            " in the backup manifest."
+            f"The restored data is older than the backup: raft group {group} is in election term"
+            f" {leader_status.term}, but the backup manifest lists term {expected['term']}."
         )
         yield Reason("index_behind", message, group=group)
     if (leader_status.applied or 0) < backup_commit_index:

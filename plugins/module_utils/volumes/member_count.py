@@ -113,7 +113,10 @@ def _build_hint_to_remove_pods(
 ) -> str:
     """Return the hint for extra pods. One that the configuration lists may have made itself a voter."""
     if not any(group.writes_possible for group in health.groups):
-        return f"Scaling needs a quorum, which the cluster lacks. Stop the extra pods with ``{command}``."
+        return (
+            "The scale playbook cannot remove the extra pods, because the cluster has no quorum. Stop the"
+            f" extra pods with ``{command}``."
+        )
 
     hint = (
         f"Run the ``scale`` playbook with ``pc_replicas={member_count}``. It deletes the extra pods and their"

@@ -79,8 +79,9 @@ def find_reasons_not_to_record_pvcs(
     if 2 * len(unknown_ordinals) >= len(observation.members) and not is_vouched_for:
         message = (
             f"{len(unknown_ordinals)} of {len(observation.members)} members use different volumes than those"
-            " recorded on the StatefulSet. Comparing the members cannot rule out data loss, because they may"
-            " all have lost the same records."
+            " recorded on the StatefulSet. A new volume is normally checked by comparing its records with"
+            " the other members' records. With so many new volumes, that check cannot rule out data loss,"
+            " because they may all have lost the same records."
         )
         hint = pvc_findings.format_hint_to_accept_volumes(
             observation.sts.name if observation.sts else "", namespace

@@ -63,8 +63,8 @@ def record_pvcs_on_statefulset(
         ):
             return result
         describe_wait(
-            "The members have not caught up with the raft leader yet. When they have, their PVCs are recorded"
-            " in a StatefulSet annotation that is used to detect a replaced PVC."
+            "The members have not caught up with the raft leader yet. Once they have, the playbook records"
+            " their PVCs on the StatefulSet, so that later health checks notice if a PVC is replaced."
         )
         time.sleep(RETRY_INTERVAL_SECONDS)
 

@@ -92,7 +92,10 @@ def set_pvc_retention_to_retain(
     owner_uids = pod_uids | {metadata["uid"]}
 
     for _attempt in poll_until_timeout(timeout_seconds, POLL_INTERVAL_SECONDS):
-        describe_wait(f"StatefulSet {metadata['name']} or its pods still own the PVCs.")
+        describe_wait(
+            f"StatefulSet {metadata['name']} or its pods still own the PVCs (ownerReferences), so deleting"
+            " the StatefulSet now would delete the PVCs too."
+        )
         # Once the controller has observed the new policy, it adds no more owner references to PVCs. It
         # removes existing references only for members that have a pod, so remove the rest here.
         current_statefulset = kube.get("StatefulSet", metadata["name"], metadata["namespace"]) or {}
