@@ -57,15 +57,16 @@ class Rule(t.NamedTuple):
 
 
 _REPLACE_FROM_COPY_HINT = (
-    "Run the ``replace_member`` playbook with ``pc_ordinal=ORDINAL``, to give that member a copy"
-    " of a healthy member's volume. On RobustMQ 0.4, any message shard that is stored only on the affected"
-    " member is lost, however you repair it. The playbook lists those shards and asks for confirmation first."
+    "Run the ``replace_member`` playbook with ``pc_ordinal=ORDINAL``, to give that member a copy of a"
+    " healthy member's volume. On RobustMQ 0.4, MQTT messages that are stored only on the affected member"
+    " are lost, however you repair that member. The playbook lists what would be lost and asks for"
+    " confirmation first."
 )
 _NEW_PVC_HINT = (
     "When the other members are healthy, give the member a new PVC: run"
-    " ``robustmq.placement_center.replace_member`` with ``pc_ordinal`` set to the member and ``pc_discard``"
-    " set to the name of its pod. The new PVC gets the settings of the volumeClaimTemplate, and deploying"
-    " again cannot change that template."
+    " ``robustmq.placement_center.replace_member`` with ``pc_ordinal`` set to the member's ordinal and"
+    " ``pc_discard`` set to the name of its pod. The new PVC gets the settings of the volumeClaimTemplate,"
+    " and deploying again cannot change that template."
 )
 _TRY_OTHER_BACKUP_HINT = (
     "Roll back by running the ``restore`` playbook with ``pc_restore_rollback=true``. Then try a different"
@@ -126,8 +127,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "named_missing": Rule(
         "Recreate the missing ConfigMap or Secret. The ``deploy`` playbook recreates the members' ConfigMap."
-        " It also recreates the Secret from which the members read the administrator credentials, provided"
-        " that the administrator's Secret still has its original values."
+        " It also recreates the members' copy of the administrator's Secret, but only if the values in the"
+        " original Secret have not changed."
     ),
     "crd_missing": Rule(
         "Install the Prometheus Operator. If Prometheus runs without the Operator, set ``pc_monitoring_dest``"
@@ -183,8 +184,9 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "bootstrap_unfinished": Rule("Run the ``deploy`` playbook again to start the remaining members."),
     "profile_differs": Rule(
-        "Unset ``pc_profile``, so that the server generation is detected from the StatefulSet. If the"
-        " StatefulSet's annotation placement-center.robustmq.io/profile is wrong, remove the annotation."
+        "Unset ``pc_profile``, so that the profile (the RobustMQ release series) is detected from the"
+        " StatefulSet. If the StatefulSet's annotation placement-center.robustmq.io/profile is wrong, remove"
+        " the annotation."
     ),
     "profile_unknown": Rule(
         "Use the release of this collection that wrote the StatefulSet's annotation"
@@ -209,14 +211,15 @@ RULES: t.Mapping[str, Rule] = {
         " this confirmation even if its PVC is Lost or terminating."
     ),
     "messages_at_risk": Rule(
-        "If a replica of a message shard is still catching up, wait and run the playbook again. Otherwise"
-        " the operation loses MQTT messages of the listed topics, so first consume the messages that you"
-        " need. Then accept the loss by setting ``pc_discard_messages`` to the pods that the error names."
+        "If the MQTT messages are still being replicated to another member, wait and run the playbook again."
+        " Otherwise this operation will lose messages of the listed topics. In that case, first consume the"
+        " messages that you need. Then accept the loss by setting ``pc_discard_messages`` to the pods that"
+        " the error names."
     ),
     "single_copy_topics": Rule(
-        "Run the ``backup`` playbook regularly. Configuring more replicas per topic is not enough: they do"
-        " not protect retained messages, last wills or QoS 2 state, and a failover between replicas can lose"
-        " acknowledged messages."
+        "Run the ``backup`` playbook regularly. Configuring more replicas per topic does not replace"
+        " backups. Replicas do not protect MQTT retained messages, last-will messages or QoS 2 delivery"
+        " state. A failover between replicas can also lose acknowledged messages."
     ),
     "mqtt_published": Rule(
         "Run the ``broker`` playbook with ``pc_broker_action=replace_password``, which also works with a"
@@ -229,8 +232,8 @@ RULES: t.Mapping[str, Rule] = {
         " and asks you which brokers to unregister."
     ),
     "broker_outdated": Rule(
-        "Run the ``broker`` playbook. Its plan says whether it restarts the broker, which disconnects all"
-        " MQTT clients."
+        "Run the ``broker`` playbook to update the broker. The playbook's plan shows whether the broker will"
+        " restart. A restart disconnects all MQTT clients."
     ),
     "tls_secret_invalid": Rule(
         "Put a PEM certificate and its unencrypted key into the keys tls.crt and tls.key of a Secret. Set"
@@ -238,12 +241,13 @@ RULES: t.Mapping[str, Rule] = {
         " run ``robustmq.placement_center.broker``."
     ),
     "restart_stalls_clients": Rule(
-        "Run the ``deploy`` playbook with ``pc_member_services=true``, which restarts the members one at a"
-        " time. The account needs the Role in docs/permissions/member-services.yml. Brokers need no change."
+        "Run the ``deploy`` playbook with ``pc_member_services=true``, to give each member a Service with a"
+        " fixed address. This restarts the members one at a time. The account needs the Role in"
+        " docs/permissions/member-services.yml. Brokers need no change."
     ),
     "restart_unsafe": Rule(
         "First set meta_runtime.heartbeat_timeout_ms to 1000000000000 in ``pc_config``. A timeout this long"
-        " turns off shard failover, so a restarting member keeps its message shards. Next, run the"
+        " turns off failover, so a restarting member keeps the MQTT messages that it stores. Next, run the"
         " ``deploy`` playbook, which also makes the members register DNS names instead of pod IP addresses."
         ' Then run the ``restart`` playbook. Finally, restart the brokers. See the documentation page "Node'
         ' addresses".'
@@ -253,25 +257,26 @@ RULES: t.Mapping[str, Rule] = {
         " the pod's name."
     ),
     "log_held": Rule(
-        "Bring the absent or lagging member back soon: the other members keep their raft log so that it can"
-        " catch up, but only up to a size limit. If all members are healthy and the log keeps growing, run"
-        " the ``restart`` playbook."
+        "Bring the absent or lagging member back soon. The other members are keeping the raft log entries"
+        " that this member needs to catch up, but only until the log reaches a size limit. If all members"
+        " are healthy and the log keeps growing, run the ``restart`` playbook."
     ),
     "log_not_held": Rule(
-        "Run the ``deploy`` playbook with ``pc_log_hold=true``, which restarts the members one at a time. The"
-        ' documentation page "Log hold" has the requirements and the cost.'
+        "Run the ``deploy`` playbook with ``pc_log_hold=true``, so that the cluster keeps the raft log"
+        " entries that an absent member needs to catch up. This change restarts the members one at a time."
+        ' The documentation page "Log hold" has the requirements and the cost.'
     ),
     "offsets_differ": Rule(
-        "No repair is needed. For connected MQTT subscribers, the broker saves the consumer offsets again"
-        " within minutes. Subscribers that are not connected may receive duplicate messages after a broker"
-        " restarts."
+        "No repair is needed. Within minutes, the broker saves the consumer offset (read position) of each"
+        " connected MQTT subscriber again. Subscribers that are not connected may receive duplicate messages"
+        " after a broker restarts."
     ),
     "log_window": Rule(
-        "Reduce the write rate, or try again at a quieter time. If the error suggests a value for"
-        " ``pc_pause_writes``, you can instead set that value, which lets the playbook pause writes for that"
-        " many seconds. On RobustMQ 0.4, two features allow a higher write rate: a Service for each member,"
-        " and the log hold, which keeps the raft log for an absent member. See the documentation pages"
-        ' "Member Services" and "Log hold".'
+        "Reduce the write rate, or try again at a quieter time. Or let the playbook pause writes: if the"
+        " error suggests a number of seconds for ``pc_pause_writes``, set that value. On RobustMQ 0.4, two"
+        ' features help a restarted member catch up at a higher write rate. "Member Services" give each'
+        ' member a fixed address. "Log hold" keeps the raft log while a member is down. See the'
+        " documentation pages with those titles."
     ),
     "member_held": Rule(
         "If no member replacement is running, finish the interrupted one now: run the ``replace_member``"
@@ -335,9 +340,9 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "pod_unschedulable": Rule(
         "Free up node capacity, add a node, or relax the constraint that the scheduler reports. If the"
-        " member's volume is in a zone, add the node in that zone, or let a node autoscaler add it. Only if"
-        " the volume was a local disk of a node that is gone, use the"
-        " ``robustmq.placement_center.replace_member`` playbook.",
+        " member's volume is in a zone, add the node in that zone, or let a node autoscaler add it. Use the"
+        " ``robustmq.placement_center.replace_member`` playbook only if the volume was a local disk of a"
+        " node that is gone.",
         fixable_by_new_pod=True,
         is_stuck=True,
     ),
@@ -355,11 +360,12 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "pod_crashing": Rule(
         "Before you change anything, read the crashed container's log to find out why it exits. If the"
-        " container was OOMKilled, raise the memory limit in ``pc_resources``. If the configuration is wrong,"
-        " correct ``pc_config`` or ``pc_env``. Apply the change with ``robustmq.placement_center.upgrade`` or"
-        " ``robustmq.placement_center.deploy``; both start with the members that are down, and work without"
-        " a quorum. If only this member crashes and its data is damaged, give it a new volume with the"
-        " ``robustmq.placement_center.replace_member`` playbook.",
+        " container was OOMKilled, raise the memory limit in ``pc_resources``. If the configuration is"
+        " wrong, correct ``pc_config`` or ``pc_env``. Apply the change with"
+        " ``robustmq.placement_center.upgrade`` or ``robustmq.placement_center.deploy``. Both playbooks"
+        " update the members that are down first, and work without a quorum. If only this member crashes and"
+        " its data is damaged, give it a new volume with the ``robustmq.placement_center.replace_member``"
+        " playbook.",
         fixable_by_new_pod=True,
         is_stuck=True,
     ),
@@ -374,8 +380,9 @@ RULES: t.Mapping[str, Rule] = {
         fixable_by_new_pod=True,
     ),
     "not_stable": Rule(
-        "The cluster must stay healthy for a set time without interruption. If that wait keeps starting"
-        " over, look for a member that keeps switching between healthy and unhealthy.",
+        "The playbook waits until the cluster has stayed healthy for some time, and starts the wait again"
+        " after every failed health check. If that keeps happening, look for a member that keeps switching"
+        " between healthy and unhealthy.",
         silent_in_operations=("expand", "replace", "upgrade"),
     ),
     "starting": Rule(
@@ -396,11 +403,11 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "proxy_blocked": Rule(
         "To let the API server's pod proxy reach the members, run the ``robustmq.placement_center.deploy``"
-        " playbook with the cluster's usual variables. It renews the API server's addresses in the"
+        " playbook with the cluster's usual variables. It updates the API server's addresses in the"
         " NetworkPolicy. If that does not help, also set ``pc_api_server_cidrs`` to the API server's source"
-        " addresses or NetworkPolicy peers, never to the range of all pods. Meanwhile, playbooks can use"
-        " port-forward, which no NetworkPolicy affects, if this account has the RBAC verbs get and create on"
-        " pods/portforward.",
+        " addresses or NetworkPolicy peers. Never use the range of all pods. Meanwhile, playbooks can use"
+        " port-forward, which no NetworkPolicy affects. For that, this account needs the RBAC verbs get and"
+        " create on pods/portforward.",
         sort_rank=-1,
         is_stuck=True,
         blocks_backup=True,
@@ -458,8 +465,8 @@ RULES: t.Mapping[str, Rule] = {
         " different volume. The member has no raft data: either it is still joining, or its volume is empty."
     ),
     "two_of_one_id": Rule(
-        "Stop the newer of the two members before both vote with the same raft ID. Then check which volumes"
-        " their PVCs are bound to.",
+        "Two members have the same raft ID. Stop the newer member before both of them vote. Then check which"
+        " volumes their PVCs are bound to.",
         sort_rank=3,
     ),
     "split_brain": Rule(
@@ -509,7 +516,8 @@ RULES: t.Mapping[str, Rule] = {
         silent_in_operations=("replace",),
     ),
     "lag_unknown": Rule(
-        "Check again shortly. The member has not applied any raft entry yet, or did not report its index.",
+        "Check again shortly. The member's lag cannot be measured until the member has applied a raft log"
+        " entry and reports its log position.",
         fixable_by_new_pod=True,
     ),
     "membership_differs": Rule(
@@ -554,8 +562,8 @@ RULES: t.Mapping[str, Rule] = {
     "content_stale": Rule(_REPLACE_FROM_COPY_HINT, sort_rank=12, is_stuck=True, unsafe_for_writes=True),
     "filled_by_snapshot": Rule(_REPLACE_FROM_COPY_HINT, sort_rank=13, is_stuck=True, unsafe_for_writes=True),
     "claim_unknown": Rule(
-        "Run the ``deploy`` playbook. It compares the members' records, and either accepts the member's"
-        " current volume or reports what is wrong.",
+        "Run the ``deploy`` playbook. It checks the data on this member's volume against the other members."
+        " It then either records the volume as verified, or reports what is wrong.",
         sort_rank=14,
         is_stuck=True,
         unsafe_for_writes=True,
@@ -679,10 +687,10 @@ RULES: t.Mapping[str, Rule] = {
         " run it again or run the ``deploy`` playbook. Either one allows evictions again."
     ),
     "voters_together": Rule(
-        "Add a node, and move one of the members that share a node or zone to it. If that member's volume is"
-        " in a zone, the new node must be in the same zone. To move the member, run the"
-        " ``robustmq.placement_center.restart`` playbook with ``pc_ordinal`` set to its ordinal. A restart"
-        " cannot move a member whose volume is a local disk. Only in that case, use the"
+        "Add a node. Then pick one of the members that share a node or zone, and move it to the new node. If"
+        " that member's volume is in a zone, the new node must be in the same zone. To move the member, run"
+        " the ``robustmq.placement_center.restart`` playbook with ``pc_ordinal`` set to its ordinal. A"
+        " restart cannot move a member whose volume is a local disk. Only in that case, use the"
         " ``robustmq.placement_center.replace_member`` playbook, with ``pc_discard`` set to the member's pod"
         " name."
     ),
@@ -706,9 +714,9 @@ RULES: t.Mapping[str, Rule] = {
         " playbook again."
     ),
     "live_copy_refused": Rule(
-        "Set ``pc_backup_source`` to ``snapshot`` or ``cold``. A copy of a running member's files can be"
-        " unreadable or miss writes. To accept that risk and copy the live files anyway, set ``pc_grade_c``"
-        " to true."
+        "Set ``pc_backup_source`` to ``snapshot`` (copies a volume snapshot) or ``cold`` (stops a member for"
+        " the copy). A copy of a running member's files can be unreadable or miss writes. To accept that"
+        " risk and copy the live files anyway, set ``pc_grade_c`` to true."
     ),
     "voter_not_fit": Rule(
         "Unset ``pc_ordinal`` so that a suitable member is chosen for you, or wait until the requested"
@@ -739,15 +747,16 @@ RULES: t.Mapping[str, Rule] = {
         " ``pc_step_timeout``."
     ),
     "snapshot_gone": Rule(
-        "Find out what deletes the snapshots. Then take a new backup, or restore a different one. To remove"
-        " a backup whose snapshot is gone from the list of backups, put its ID in ``pc_delete_kept``."
+        "Find out what deletes the snapshots. Then take a new backup, or restore a different one. A backup"
+        " stays listed even after its snapshot is gone. To remove that backup, put its ID in"
+        " ``pc_delete_kept``."
     ),
     "source_empty": Rule(
         "Check that the member's data directory is on its PVC. An empty copy is never accepted as a backup."
     ),
     "source_small": Rule(
-        "If you expect the member's data to have shrunk this much since the last verified backup, set"
-        " ``pc_allow_small`` to true to back it up anyway."
+        "Check why the member has much less data than at the last verified backup. If that is expected, set"
+        " ``pc_allow_small`` to true to back up the data anyway."
     ),
     "listing_incomplete": Rule(
         "Run the playbook again. If the list of files is cut off again, increase the kubelet's"
@@ -884,8 +893,9 @@ RULES: t.Mapping[str, Rule] = {
         "Set ``pc_namespace`` and ``pc_name`` to the namespace and name of the cluster that was backed up."
     ),
     "other_cluster": Rule(
-        "To restore into a different Kubernetes cluster on purpose, set ``pc_restore_clone`` to true. Do"
-        " this only if the original members no longer run at the same addresses."
+        "To restore into a different Kubernetes cluster on purpose, set ``pc_restore_clone`` to true. The"
+        " restored members keep the original members' addresses, so do this only if the original members no"
+        " longer run at those addresses."
     ),
     "other_profile": Rule(
         "Unset ``pc_profile``. If the existing StatefulSet has a different profile than the backup, delete"
@@ -921,14 +931,14 @@ RULES: t.Mapping[str, Rule] = {
         " that one."
     ),
     "drill_impossible": Rule(
-        "A restore test needs a backup whose raft membership lists the members by DNS name, so configure the"
-        " members to use DNS names for each other. Until then, test a backup by restoring it in another"
+        "Configure the members to address each other by DNS name. A restore test works only with a backup"
+        " that was taken with that configuration. Until then, test a backup by restoring it in another"
         " Kubernetes cluster that has no network route to the production members."
     ),
     "nothing_to_roll_back": Rule("No action is needed, because no restore is in progress."),
     "journal_damaged": Rule(
-        "Put the original content back into the ConfigMap NAME-restore, the journal in which the restore"
-        " records its progress. Without the journal, you must bind the PVCs to their volumes by hand."
+        "Put the original content back into the ConfigMap NAME-restore, where the restore saves its"
+        " progress. If you cannot, you must bind the PVCs to their volumes by hand."
     ),
     "volume_foreign": Rule(
         "Find out why this cluster refers to a volume or snapshot that is not its own. Search for the"
@@ -1083,9 +1093,9 @@ RULES: t.Mapping[str, Rule] = {
         "Set ``pc_survivor`` to the ordinal of the member whose data the cluster should continue from."
     ),
     "survivor_lacks": Rule(
-        "Run the ``restore`` playbook with ``pc_backup_id=latest`` to use the newest backup. To rebuild the"
-        " cluster from a member's remaining volume although it is incomplete, set ``pc_survivor`` to that"
-        " member's ordinal."
+        "Run the ``restore`` playbook with ``pc_backup_id=latest`` to use the newest backup. Alternatively,"
+        " accept that data is missing and rebuild the cluster from a surviving member's volume: set"
+        " ``pc_survivor`` to that member's ordinal."
     ),
     "not_resized": Rule(
         "Free up capacity on the member's node and run the playbook again. Or set ``pc_in_place=false`` to"
@@ -1124,7 +1134,8 @@ RULES: t.Mapping[str, Rule] = {
         "To reuse the earlier cluster's volumes, run ``robustmq.placement_center.recover`` with the"
         " deployment's variables and the image that wrote the data. To start with empty volumes instead, run"
         " ``robustmq.placement_center.destroy`` with ``pc_destroy_claims`` set to true, and then deploy"
-        " again. That marks the old volumes as no longer wanted, so they do not block the deployment."
+        " again. The destroy playbook marks the old volumes as no longer wanted, so they do not block the"
+        " deployment."
     ),
     "bad_input": Rule("Correct the value that the message names, and run the playbook again."),
     "variable_overruled": Rule(
@@ -1167,7 +1178,7 @@ RULES: t.Mapping[str, Rule] = {
     "admin_unknown": Rule(
         "Unset ``pc_admin_secret``, or set it to the original Secret with the administrator credentials, not"
         " to the immutable copy that this collection creates. If the error says that the server has no"
-        " administrator account although it has one, correct ``pc_profile``."
+        " administrator account, check that ``pc_profile`` matches your RobustMQ version."
     ),
     "admin_secret_in_config": Rule(
         "Move the credentials to a Secret, and set ``pc_admin_secret`` to that Secret's name."
@@ -1175,13 +1186,13 @@ RULES: t.Mapping[str, Rule] = {
     "invalid_object": Rule("Correct the field or value that the message names."),
     "field_conflict": Rule(
         "If another tool (field manager) owns the field, keep that tool's value, or set ``pc_force`` to true"
-        " to overwrite it. If the conflict is an existing object whose name a schedule needs, delete or"
-        " rename that object."
+        " to overwrite it. If an unrelated object has a name that the schedule playbook needs for one of its"
+        " own objects, delete or rename that object."
     ),
     "operation_running": Rule(
-        "Wait until the other operation has ended. To stop a rolling update before its next member, use"
-        " ``robustmq.placement_center.pause``. If the other process was killed, its Lease expires within 15"
-        " seconds."
+        "Wait until the other operation has ended. To stop a rolling update before it restarts the next"
+        " member, use ``robustmq.placement_center.pause``. If the other process was killed, its Lease"
+        " expires within 15 seconds."
     ),
     "timeout": Rule("Check the object that the message names. To keep waiting, run the playbook again."),
     "step_timeout": Rule(
@@ -1271,7 +1282,8 @@ RULES: t.Mapping[str, Rule] = {
     "image_unavailable": Rule("Check the image name, the registry and the image pull secret."),
     "image_not_brought": Rule(
         "Increase ``pc_image_timeout``, or fix the node, ResourceQuota or admission policy that the message"
-        " names. To let each member pull the image when it restarts, set ``pc_bring_image=false``."
+        " names. To skip pre-pulling the image, so that each member pulls it when it restarts, set"
+        " ``pc_bring_image=false``."
     ),
     "paused": Rule(
         "Run the ``pause`` playbook with ``pc_paused=false``. Then run the interrupted playbook again."
@@ -1297,8 +1309,9 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "signing_key_legacy": Rule(
         "Take a new backup, so that you have one that is signed with a strong key. Older backups may be"
-        " signed with a comment line or a short key from the signing key's file or Secret, which an attacker"
-        " could guess. Remove those lines when you no longer need the older backups."
+        " signed with a key that an attacker could guess: either a short key, or a comment line that was"
+        " read as a key. Remove those lines from the signing key's file or Secret when you no longer need"
+        " the older backups."
     ),
     "signing_key_new": Rule(
         "Add your saved copy of the old key to the Secret NAME-backup-key, as an additional entry with any"
@@ -1313,21 +1326,22 @@ RULES: t.Mapping[str, Rule] = {
         " privileges that the existing StatefulSet already has."
     ),
     "journal_foreign": Rule(
-        "The ConfigMap NAME-restore, the journal in which a restore records its progress, cannot be"
+        "A restore saves its progress in the ConfigMap NAME-restore, but that ConfigMap's content cannot be"
         " trusted. Check who can write ConfigMaps in this namespace. If no restore of this cluster is in"
         " progress, delete that ConfigMap."
     ),
     "journal_unproven": Rule(
-        "Set ``pc_backup_signing_key_file`` to the key with which the restore was started, so that the"
-        " restore's saved progress (its journal) can be verified. If an earlier version of the collection"
-        " started the restore, the journal is unsigned. In that case, set ``pc_accept_unsigned`` to true to"
-        " use it anyway. Then read the plan, and confirm only if every volume in it is correct."
+        "Set ``pc_backup_signing_key_file`` to the key with which the restore was started. That key verifies"
+        " the restore's saved progress. If an earlier version of the collection started the restore, the"
+        " saved progress is unsigned. In that case, set ``pc_accept_unsigned`` to true to continue without"
+        " verification. Then read the plan, and confirm only if every volume in it is correct."
     ),
     "namespace_in_use": Rule(
-        "If the restore test's temporary namespace contains unrelated workloads, move them out, or remove"
-        " the restore test's labels so that the namespace is not deleted. If another cluster's restore test"
-        " is using the namespace, wait for that test to end. If an unrelated object has a name that the test"
-        " needs, set ``pc_drill_namespace`` to another namespace. Then run the playbook again."
+        "If the restore test's temporary namespace contains unrelated workloads, move them out, because the"
+        " test deletes that namespace. To keep the namespace instead, remove the restore test's labels from"
+        " it. If another cluster's restore test is using the namespace, wait for that test to end. If an"
+        " unrelated object has a name that the test needs, set ``pc_drill_namespace`` to another namespace."
+        " Then run the playbook again."
     ),
     "no_claim_template": Rule(
         "A volumeClaimTemplate cannot be added to an existing StatefulSet. Save the members' data, then"

@@ -161,10 +161,10 @@ class TemplateChange:
             )
         except Forbidden:
             warning = (
-                f"The storage engine port changes to {port}, but this account is not allowed to update"
-                f" NetworkPolicy {self._statefulset_metadata['name']}. If that policy exists, it blocks"
-                " message traffic to the new port until you run the deploy playbook. The Role in"
-                " docs/permissions/upgrade.yml grants the missing permission."
+                f"The port of the members' message storage engine changes to {port}, but this account is not"
+                f" allowed to update NetworkPolicy {self._statefulset_metadata['name']}. If that policy"
+                " exists, it blocks message traffic to the new port until you run the deploy playbook. The"
+                " Role in docs/permissions/upgrade.yml grants the missing permission."
             )
             return [warning]
         return []

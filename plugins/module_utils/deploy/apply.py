@@ -461,7 +461,7 @@ def _dry_run_secret(kube: Kube, desired: Object, cluster_name: str) -> ObjectCha
     if not is_intact and meta["name"] != get_login_secret_name(cluster_name):  # users may change that one
         text = (
             f"Secret {meta['name']} should be an exact copy of the administrator credentials, but it"
-            " contains different data. The end of its name is a hash of the expected data."
+            " contains different data. Its data no longer matches the hash at the end of its name."
         )
         delete_command = f"kubectl delete secret {meta['name']} -n {meta['namespace']}"
         raise Refused(

@@ -168,9 +168,9 @@ def _reject_unsafe_node_timeout(merged: Options, profile: Profile) -> None:
             settings.get(defaults.NODE_TIMEOUT_KEY),
             "with this timeout a member could lose its messages after a restart, because topics have only one"
             " replica.",
-            "Change the heartbeat timeout with the ``deploy`` playbook instead. That playbook also makes"
-            " the members register IP addresses instead of DNS names, so that a member keeps its MQTT"
-            " messages when its heartbeat times out.",
+            "Change the heartbeat timeout with the ``deploy`` playbook instead. A member that registers its"
+            " DNS name can lose its MQTT messages when its heartbeat times out. To prevent that, the"
+            " playbook also makes the members register IP addresses instead.",
             "config_invalid",
         )
 
@@ -333,7 +333,7 @@ def _reject_managed_key_overrides(overrides: Options, base: Options) -> None:
             "config.values.roles",
             overrides["roles"],
             "a server without the meta role is not a member of the cluster.",
-            'Add "meta" to the list of roles.',
+            'Add "meta" to the list of roles in the server\'s configuration.',
             "config_owned",
         )
 

@@ -209,8 +209,8 @@ def check_raft_group_counts_unchanged(
         Refused(
             "raft_groups_changed",
             f"Cannot create a cluster with {path} = {settings[path]}: the value must not be more than 1."
-            " Otherwise several raft groups share one snapshot file, and a member that restarts loads the"
-            " wrong group's log position.",
+            " With a higher value, RobustMQ writes the snapshots of several raft groups to the same file. A"
+            " member that restarts then loads the wrong group's log position.",
             "Remove the key from ``pc_config``.",
         )
         for path in defaults.RAFT_GROUP_COUNT_KEYS

@@ -105,9 +105,15 @@ def _check_members_serve_no_clients(
     if not isinstance(roles, list) or "broker" not in roles:
         return []
     text = (
-        "Cannot use member Services (one Service per member): these Services do not expose a broker's client"
-        " ports, and the members also run as brokers (their configuration lists broker under roles)."
+        "Cannot use member Services (one Service per member): the members also run as MQTT brokers, and"
+        " these Services do not expose a broker's client ports. The members' configuration lists broker"
+        " under roles."
     )
     return [
-        Refused("config_invalid", text, "Run the broker separately, or set ``pc_member_services=false``.")
+        Refused(
+            "config_invalid",
+            text,
+            "Run the broker in its own pod instead of in the members' pods, or set"
+            " ``pc_member_services=false``.",
+        )
     ]

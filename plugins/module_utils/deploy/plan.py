@@ -207,8 +207,8 @@ def build_template_changed_error(change: ObjectChange) -> Refused:
     )
     hint = (
         "Changing the pod template restarts the members, so this module does not apply the change. Set the"
-        " module option ``stage: true`` to have the new template returned. Then roll that template out with"
-        " the modules pc_stage and pc_partition_step, as the playbooks do."
+        " module option ``stage: true`` to get the new template in the module's result. Then roll that"
+        " template out with the modules pc_stage and pc_partition_step, as the playbooks do."
     )
     return Refused(
         "template_changed",
@@ -274,8 +274,9 @@ def list_unused_pvc_warnings(cluster: ClusterSpec, facts: DeployFacts) -> list[s
         format_pvc_name(cluster.name, ordinal) for ordinal in old_ordinals if ordinal not in cluster.ordinals
     ]
     return [
-        f"PVC {name} is no longer used, because the members of profile {cluster.profile.name} start at"
-        f" ordinal {cluster.ordinals[0]}. No server has ever run on this PVC, so you can delete it."
+        f"PVC {name} is no longer used, because with server profile {cluster.profile.name} the StatefulSet's"
+        f" pods start at ordinal {cluster.ordinals[0]}. No server has ever run on this PVC, so you can"
+        " delete it."
         for name in unused
         if name in facts.pvcs
     ]
@@ -411,8 +412,8 @@ def _check_data_compatibility(
     )
     if other_image and versions.is_official_image(desired.image):
         text = (
-            f"Cannot start {desired.image} on the existing PVCs: a different server, {other_image}, has"
-            " written to them."
+            f"Cannot start {desired.image} on the existing PVCs: a different server version, {other_image},"
+            " has written to them."
         )
         hint = (
             f"Set the image that wrote the data: ``pc_image={other_image}``. To discard the PVCs instead,"

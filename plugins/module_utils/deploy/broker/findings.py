@@ -28,8 +28,9 @@ def check_broker_count(mqtt: MqttClient) -> list[Reason]:
     """Return a warning if more than one broker is registered."""
     brokers = mqtt.list_brokers()
     text = (
-        f"Confidentiality risk: {len(brokers)} brokers are registered, so clients can receive other clients'"
-        f" messages: {', '.join(map(str, brokers[:5]))}."
+        f"Confidentiality risk: {len(brokers)} brokers are registered. With more than one broker, RobustMQ"
+        " can deliver a client's messages to other clients. Registered brokers:"
+        f" {', '.join(map(str, brokers[:5]))}."
     )
     return [Reason("brokers_several", text)] if len(brokers) > 1 else []
 

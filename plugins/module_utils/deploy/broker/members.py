@@ -45,7 +45,9 @@ def read_members(ctx: ModuleContext, must_be_healthy: bool = True) -> Members:
     if not has_message_storage(profile):
         text = f"Cannot manage a broker for profile {profile.name}. Only profile v0_4 is supported."
         raise Refused(
-            "other_profile", text, "Run your own brokers, or deploy a new cluster with RobustMQ 0.4."
+            "other_profile",
+            text,
+            "Deploy the brokers without this collection, or deploy a new cluster with RobustMQ 0.4.",
         )
     observer = ctx.create_observer(profile)
     for _attempt in poll_until_timeout(STUCK_TIMEOUT_SECONDS, 1.0):

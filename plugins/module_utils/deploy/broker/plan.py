@@ -147,7 +147,8 @@ def _dry_run(kube: Kube, desired: Object, cluster_name: str, adopt: bool) -> Obj
         raise Refused(
             "set_foreign",
             f"{kind} {metadata['name']} exists, but the broker playbook did not create it for this cluster.",
-            "If it belongs to this cluster's broker, run the ``broker`` playbook with ``pc_adopt=true``.",
+            "If that object belongs to this cluster's broker, run the ``broker`` playbook with"
+            " ``pc_adopt=true`` to let the playbook manage the object.",
         )
     if kind == "StatefulSet":  # this field is immutable, and the members' volumes may have grown since
         desired["spec"]["volumeClaimTemplates"] = current["spec"].get("volumeClaimTemplates")

@@ -118,7 +118,11 @@ def _deploy(run: RunContext, members: Members) -> Object:
     plan.check_no_other_broker(members, name)
     broker = broker or read_broker(ctx.kube, ctx.namespace, name)
     if broker and broker.statefulset["spec"]["replicas"] > 1:
-        raise Refused("brokers_several", f"StatefulSet {name} has several replicas, but only one is safe.")
+        raise Refused(
+            "brokers_several",
+            f"StatefulSet {name} has several replicas, but only one broker may run. With more, MQTT clients"
+            " can receive other clients' messages.",
+        )
 
     settings = read_settings(ctx.kube, ctx.namespace, name)
     settings = settings._replace(

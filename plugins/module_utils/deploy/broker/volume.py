@@ -36,8 +36,8 @@ def find_earlier_volume(ctx: ModuleContext, members: Members, name: str) -> str:
         return ""
     raise Refused(
         "messages_at_risk",
-        f"PVC {get_pvc_name(name)} is gone, and no PersistentVolume of that PVC is visible to this account."
-        f" MQTT messages are at risk: {describe_topics(members, registered)}.",
-        f"Restore a backup. To start the broker without those messages, set ``pc_discard_messages`` to"
-        f" broker-{BROKER_ID}.",
+        f"PVC {get_pvc_name(name)} is gone, and its PersistentVolume was either deleted or is not visible to"
+        f" this account. MQTT messages are at risk: {describe_topics(members, registered)}.",
+        "Restore a backup. To start the broker without the MQTT messages of its lost volume, set"
+        f" ``pc_discard_messages`` to broker-{BROKER_ID}.",
     )

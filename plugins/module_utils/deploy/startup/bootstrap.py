@@ -78,9 +78,9 @@ def decide_next_action(observation: Observation, health: Health, target: int) ->
 
     if _is_join_deadlocked(earlier, newest):
         text = (
-            f"The raft join of member {newest.ordinal} was interrupted and is now deadlocked. The leader"
-            " cannot complete the join while that member is down. The member exits at every start, because"
-            " the leader rejects its new join request."
+            f"Member {newest.ordinal} was interrupted while joining the raft cluster, and the join is now"
+            " deadlocked. The leader needs that member running to complete the join. But the member exits at"
+            " every start, because the leader rejects its new join request."
         )
         return Wait(Reason("join_blocked", text, newest.ordinal), blocked=True)
 

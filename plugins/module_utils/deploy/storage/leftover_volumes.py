@@ -159,7 +159,7 @@ def _build_released_volumes_error(volumes: t.Mapping[str, str]) -> Refused:
     )
     return Refused(
         "volumes_left",
-        f"{text} The new members would not use them and would start with empty volumes.",
+        f"{text} The new members would not use these PersistentVolumes and would start with empty volumes.",
         f"{reuse_hint} To start without the volumes, {START_OVER_HINT}. For that, use an account that is"
         " allowed to patch PersistentVolumes.",
     )
