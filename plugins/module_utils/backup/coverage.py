@@ -92,8 +92,8 @@ def describe_uncovered_shards(summary: Object | None) -> list[str]:
     if summary is None:
         return [
             (
-                "It is unknown which topics lose messages, because no member could list where the MQTT messages"
-                " are stored."
+                "It is unknown which topics lose messages, because no member could list where the MQTT"
+                " messages are stored."
             )
         ]
     return [
