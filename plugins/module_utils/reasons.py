@@ -227,9 +227,10 @@ RULES: t.Mapping[str, Rule] = {
         " credentials."
     ),
     "brokers_several": Rule(
-        "Only one broker may run, so stop all the others. Then unregister the stopped brokers: run the"
-        " ``broker`` playbook with ``pc_broker_action=remove``. It lists the topics that each broker stores,"
-        " and asks you which brokers to unregister."
+        "Only one broker may run, so stop all the others, for example by scaling their StatefulSet to one"
+        " replica. Then unregister the stopped brokers: run the ``broker`` playbook with"
+        " ``pc_broker_action=remove``. It lists the topics that each broker stores, and asks you which"
+        " brokers to unregister."
     ),
     "broker_outdated": Rule(
         "Run the ``broker`` playbook to update the broker. The playbook's plan shows whether the broker will"
@@ -465,8 +466,8 @@ RULES: t.Mapping[str, Rule] = {
         " different volume. The member has no raft data: either it is still joining, or its volume is empty."
     ),
     "two_of_one_id": Rule(
-        "Two members have the same raft ID. Stop the newer member before both of them vote. Then check which"
-        " volumes their PVCs are bound to.",
+        "Two members have the same raft ID. Stop the one whose pod started last, before both of them vote."
+        " Then check which volumes their PVCs are bound to.",
         sort_rank=3,
     ),
     "split_brain": Rule(
@@ -486,8 +487,8 @@ RULES: t.Mapping[str, Rule] = {
         needs_intervention=True,
     ),
     "leader_deposed": Rule(
-        "Check the former leader's network: that member is cut off from the others, or its process was"
-        " frozen. It becomes a follower by itself once it reaches the other members.",
+        "Wait: the former leader was frozen or cut off, and becomes a follower once it reaches the other"
+        " members. If that does not happen, check the network between its pod and theirs.",
         sort_rank=9,
         blocks_backup=True,
         is_transient=True,
@@ -687,12 +688,11 @@ RULES: t.Mapping[str, Rule] = {
         " run it again or run the ``deploy`` playbook. Either one allows evictions again."
     ),
     "voters_together": Rule(
-        "Add a node. Then pick one of the members that share a node or zone, and move it to the new node. If"
-        " that member's volume is in a zone, the new node must be in the same zone. To move the member, run"
-        " the ``robustmq.placement_center.restart`` playbook with ``pc_ordinal`` set to its ordinal. A"
-        " restart cannot move a member whose volume is a local disk. Only in that case, use the"
-        " ``robustmq.placement_center.replace_member`` playbook, with ``pc_discard`` set to the member's pod"
-        " name."
+        "Add a node, and move one of these members to it. If the new node can attach the member's volume, run"
+        " the ``robustmq.placement_center.restart`` playbook with ``pc_ordinal`` set to the member's ordinal."
+        " A local disk cannot leave its node, and a zonal volume cannot leave its zone. Only in those cases,"
+        " give the member a new volume: use the ``robustmq.placement_center.replace_member`` playbook, with"
+        " ``pc_discard`` set to the member's pod name."
     ),
     "spread_possible": Rule(
         "To keep the members on separate nodes, run the ``deploy`` playbook with"
@@ -1134,8 +1134,7 @@ RULES: t.Mapping[str, Rule] = {
         "To reuse the earlier cluster's volumes, run ``robustmq.placement_center.recover`` with the"
         " deployment's variables and the image that wrote the data. To start with empty volumes instead, run"
         " ``robustmq.placement_center.destroy`` with ``pc_destroy_claims`` set to true, and then deploy"
-        " again. The destroy playbook marks the old volumes as no longer wanted, so they do not block the"
-        " deployment."
+        " again. That option marks the old volumes as no longer wanted, so they do not block the deployment."
     ),
     "bad_input": Rule("Correct the value that the message names, and run the playbook again."),
     "variable_overruled": Rule(
@@ -1186,7 +1185,7 @@ RULES: t.Mapping[str, Rule] = {
     "invalid_object": Rule("Correct the field or value that the message names."),
     "field_conflict": Rule(
         "If another tool (field manager) owns the field, keep that tool's value, or set ``pc_force`` to true"
-        " to overwrite it. If an unrelated object has a name that the schedule playbook needs for one of its"
+        " to overwrite it. If an unrelated object has a name that the schedule needs for one of its"
         " own objects, delete or rename that object."
     ),
     "operation_running": Rule(
@@ -1309,9 +1308,9 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "signing_key_legacy": Rule(
         "Take a new backup, so that you have one that is signed with a strong key. Older backups may be"
-        " signed with a key that an attacker could guess: either a short key, or a comment line that was"
-        " read as a key. Remove those lines from the signing key's file or Secret when you no longer need"
-        " the older backups."
+        " signed with a key that an attacker could guess, such as a short key, or a comment or title line"
+        " that was read as a key. Remove those lines from the signing key's file or Secret when you no longer"
+        " need the older backups."
     ),
     "signing_key_new": Rule(
         "Add your saved copy of the old key to the Secret NAME-backup-key, as an additional entry with any"

@@ -244,7 +244,7 @@ class ByteReader:
         """Read this many bytes."""
         end = self.position + size
         if end > len(self._data):
-            raise MalformedReply("The member returned a truncated record.")
+            raise MalformedReply("The member's reply cannot be decoded: it contains a truncated record.")
         chunk = self._data[self.position : end]
         self.position = end
         return chunk

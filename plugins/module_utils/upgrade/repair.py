@@ -221,5 +221,5 @@ def decide_next_repair_action(state: StepState, template_digest: str) -> Action:
     # The rolling update takes care of the pods that the repair has left alone.
     left_alone = [member.ordinal for member in members.list_outdated_members(observation, sts)]
     return steps.check_health_before_next_step(state, left_alone) or Done(
-        "The members that were down are serving with the new pod template."
+        "The failed members now run the new pod template, and are serving again."
     )

@@ -180,7 +180,7 @@ def _prepare_drain(
     notes = [costs.basis]
     if pauses_writes:
         seconds = options.max_write_pause_seconds
-        notes.append(f"Writes are paused while a member moves, for at most {seconds} s each time.")
+        notes.append(f"Each move of a member to another node pauses writes for at most {seconds} s.")
     return PreparedDrain(
         layout, moves, restart_plan, options, stability, pauses_writes, notes, preparation.warnings
     )

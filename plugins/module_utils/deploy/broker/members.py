@@ -47,7 +47,8 @@ def read_members(ctx: ModuleContext, must_be_healthy: bool = True) -> Members:
         raise Refused(
             "other_profile",
             text,
-            "Deploy the brokers without this collection, or deploy a new cluster with RobustMQ 0.4.",
+            "This collection manages a broker only for RobustMQ 0.4. For this cluster, run the broker from"
+            " your own Kubernetes manifests.",
         )
     observer = ctx.create_observer(profile)
     for _attempt in poll_until_timeout(STUCK_TIMEOUT_SECONDS, 1.0):

@@ -131,11 +131,10 @@ def describe_topics(members: Members, broker: RegisteredBroker) -> str:
 
 def _check_stopped(members: Members, broker: RegisteredBroker) -> None:
     """Raise Refused if the broker runs, because it would register again, or if it is also a member."""
+    if broker.id in map(members.spec.profile.member_id, members.spec.ordinals):
+        hint = "Keep that broker, and remove its name from ``pc_discard_messages``."
+        raise Refused("messages_at_risk", f"Cannot unregister {broker}: it is also a raft member.", hint)
     namespace = broker_pod.get_namespace_of_host(broker.address, members.spec.namespace)
-    pod = broker_pod.find_pod(broker.address, members.mqtt.kube.list_objects("Pod", namespace).items)
-    if pod or broker.id in map(members.spec.profile.member_id, members.spec.ordinals):
-        hint = (
-            "Stop that broker first, for example by scaling its StatefulSet down. A broker that is also a"
-            " raft member cannot be unregistered."
-        )
+    if broker_pod.find_pod(broker.address, members.mqtt.kube.list_objects("Pod", namespace).items):
+        hint = "Stop that broker first, for example by scaling its StatefulSet down."
         raise Refused("messages_at_risk", f"Cannot unregister {broker}: it is still running.", hint)
