@@ -114,7 +114,7 @@ def _build_hint_to_remove_pods(
     """Return the hint for extra pods. One that the configuration lists may have made itself a voter."""
     if not any(group.writes_possible for group in health.groups):
         return (
-            "The scale playbook cannot remove the extra pods, because the cluster has no quorum. Stop the"
+            "The extra pods cannot be removed from raft, because the cluster has no quorum. Stop the"
             f" extra pods with ``{command}``."
         )
 

@@ -62,6 +62,7 @@ def find_hint(state: StepState, recorded: int = 3, pvc_ordinals: t.Iterable[int]
 )
 def test_the_hint_names_only_the_commands_that_are_safe(hint: str, named: set[str]) -> None:
     assert {text for text in (SCALE, KUBECTL, "recover") if text in hint} == named
+    assert "scale playbook" not in hint, "the summary would offer it as a command, without the member count"
 
 
 @pytest.mark.parametrize(
