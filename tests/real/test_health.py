@@ -17,7 +17,6 @@ from tests.integration.support.cluster import Cluster
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults, member_processes
 from tests.integration.support.members.faults import fill_volume, isolate_members, suspend_members
-from tests.integration.support.members.member_processes import read_node_ip
 from tests.integration.support.members.raw_grpc import leave_cluster, set_voters
 from tests.integration.support.playbooks.call_health import (
     probe_health,
@@ -84,7 +83,7 @@ CORE = (
     ),
     HealthCase(
         "cut off from its peers",
-        lambda c, r: isolate_members(c, r.follower, keep=(read_node_ip(),)),
+        lambda c, r: isolate_members(c, r.follower, except_node=True),
         one("leaders_differ"),
         NOTICED,
         detection_seconds=45,

@@ -15,7 +15,6 @@ import typing as t
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.members import faults, member_processes
 from tests.integration.support.members.faults import inject_fault, isolate_members, restart_with_changed_data
-from tests.integration.support.members.member_processes import read_node_ip
 from tests.integration.support.members.raw_grpc import put_key, set_voters
 from tests.integration.support.playbooks.health_cases import (
     ELECTION_CODES,
@@ -46,7 +45,7 @@ def second_cluster(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
     """A member whose volume is empty and who sees no peer founds a cluster of its own; it joins the old one
     when it sees it again.
     """
-    with isolate_members(cluster, ordinal, keep=(read_node_ip(),)):
+    with isolate_members(cluster, ordinal, except_node=True):
         restart_with_changed_data(cluster, ordinal, faults.wipe_directory)
         yield
 
@@ -56,7 +55,7 @@ def emptied(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
     """A member whose volume is empty, and who finds no leader to join: it is held before it can found a
     cluster.
     """
-    with isolate_members(cluster, ordinal, keep=(read_node_ip(),)):
+    with isolate_members(cluster, ordinal, except_node=True):
         gone = restart_with_changed_data(cluster, ordinal, faults.wipe_directory)
         member_processes.wait_for_server_pid(cluster, ordinal, other_than=gone)
         yield

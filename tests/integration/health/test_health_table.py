@@ -23,7 +23,6 @@ from tests.integration.support.members.faults import (
     reject_node_connections,
     suspend_members,
 )
-from tests.integration.support.members.member_processes import read_node_ip
 from tests.integration.support.members.raw_grpc import put_key
 from tests.integration.support.playbooks.call_health import probe_health, reason_codes
 from tests.integration.support.playbooks.health_cases import (
@@ -232,14 +231,14 @@ CUT = (
     ),
     HealthCase(
         "a minority cut off from its peers",
-        lambda c, r: isolate_members(c, r.follower, keep=(read_node_ip(),)),
+        lambda c, r: isolate_members(c, r.follower, except_node=True),
         one("cluster_disconnected"),
         ELECTION_CODES,
         writes_possible=True,
     ),
     HealthCase(
         "a majority cut off from its peers",
-        lambda c, r: isolate_members(c, r.follower, r.other, keep=(read_node_ip(),)),
+        lambda c, r: isolate_members(c, r.follower, r.other, except_node=True),
         lambda r: {*every("cluster_disconnected")(r), ("quorum_stale", None)},
         ELECTION_CODES,
         nobody,
@@ -247,7 +246,7 @@ CUT = (
     ),
     HealthCase(
         "the leader cut off from its peers",
-        lambda c, r: isolate_members(c, r.leader, keep=(read_node_ip(),)),
+        lambda c, r: isolate_members(c, r.leader, except_node=True),
         lambda r: {("cluster_disconnected", r.leader), ("leader_deposed", r.leader)},
         ELECTION_CODES | {"split_brain"},
         lambda r: {r.leader},

@@ -13,7 +13,7 @@ import pytest
 from tests.integration.support.cluster import GENERATIONS, Cluster, Object
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.faults import fill_volume, isolate_members, suspend_members
-from tests.integration.support.members.member_processes import find_data_dir, read_node_ip
+from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.playbooks.call_health import (
     probe_health,
     reason_codes,
@@ -63,7 +63,7 @@ def check_fault_codes(cluster: Cluster, profile: str, groups: int) -> None:
         )
     wait_until(ask, whole)
 
-    with isolate_members(cluster, one, keep=(read_node_ip(),)):
+    with isolate_members(cluster, one, except_node=True):
         alone = wait_until(ask, lambda found: ("leaders_differ", one) in reason_codes_with_members(found))
         assert alone["writes_possible"] and lead not in alone["restart_safe"]
     wait_until(ask, whole)

@@ -12,7 +12,7 @@ import time
 import pytest
 
 from tests.integration.support.cluster import Cluster
-from tests.integration.support.members import faults, member_processes
+from tests.integration.support.members import faults
 from tests.integration.support.members.raw_grpc import put_key
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.real.support.members import QUICK_VARIABLES, RealCluster
@@ -46,7 +46,7 @@ def test_the_told_entries_are_those_that_the_writer_knows_of(cluster: Cluster) -
         wait_for_catch_up(three)
 
         tail = chance.randint(0, 4)
-        with faults.isolate_members(three, survivor, keep=(member_processes.read_node_ip(),)):
+        with faults.isolate_members(three, survivor, except_node=True):
             if survivor != leader:
                 acknowledged(three, leader, tail)
             with faults.suspend_members(three, *others):

@@ -13,6 +13,7 @@ import signal
 import subprocess
 import typing as t
 
+from testbed.settings import BRIDGE_NAME
 from tests.integration.support import eventually
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.members.member_processes import (
@@ -130,17 +131,27 @@ def _filter_packets(cluster: Cluster, pods: t.Iterable[str], **chains: str) -> t
             )
 
 
+def _match_node_packets() -> str:
+    """Return an nftables expression for the packets that the node sends, such as the API server's.
+
+    A pod's packets through a Service also arrive from the node's IP address. They differ in their MAC address
+    if the kernel bridges them, and in their TTL if it routes them.
+    """
+    mac = pathlib.Path(f"/sys/class/net/{BRIDGE_NAME}/address").read_text().strip()
+    ttl = int(pathlib.Path("/proc/sys/net/ipv4/ip_default_ttl").read_text())
+    return f"ether saddr {mac} ip saddr {read_node_ip()} ip ttl {ttl}"
+
+
 def isolate_members(
-    cluster: Cluster, *ordinals: int, keep: tuple[str, ...] = ()
+    cluster: Cluster, *ordinals: int, except_node: bool = False
 ) -> contextlib.AbstractContextManager[None]:
-    """Drop all packets to and from these members, except for the IP addresses in ``keep``.
+    """Drop all packets to and from these members. ``except_node`` admits the API server and the kubelet.
 
     Port-forwards are dropped too, as on a node that has lost its network. The packet filter stays in place
     if a member's process restarts.
     """
-    incoming, outgoing = (
-        f"ip {side} {{ {', '.join(keep)} }} accept" if keep else "" for side in ("saddr", "daddr")
-    )
+    incoming = f"{_match_node_packets()} accept" if except_node else ""
+    outgoing = f"ip daddr {read_node_ip()} accept" if except_node else ""
     return _filter_packets(
         cluster,
         [f"{NAME}-{ordinal}" for ordinal in ordinals],
@@ -161,7 +172,7 @@ def block_pod_proxy(
     :param verdict: ``drop`` as Calico and Cilium do, or ``reject`` as kube-router does.
     """
     action = {"drop": "drop", "reject": "reject with tcp reset"}[verdict]
-    incoming = f"ip saddr {read_node_ip()} tcp dport {{ 1227, 1228, 58080 }} {action}"
+    incoming = f"{_match_node_packets()} tcp dport {{ 1227, 1228, 58080 }} {action}"
     pods = [f"{NAME}-{ordinal}" for ordinal in ordinals]
     return _filter_packets(cluster, pods, policy="accept", incoming=incoming, outgoing="")
 
@@ -179,7 +190,7 @@ def reject_node_connections(
         cluster,
         [f"{NAME}-{ordinal}"],
         policy="accept",
-        incoming=f"ip saddr {read_node_ip()} {rejection}",
+        incoming=f"{_match_node_packets()} {rejection}",
         outgoing=f"{PORT_FORWARD_PACKETS} {rejection}",
     )
 
