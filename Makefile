@@ -59,7 +59,7 @@ down:  ## Remove the test cluster; the built binaries stay cached
 	@$(TESTBED) down
 
 integration: up  ## Test each module against the cluster; TESTS=PATH selects tests, CORE=1 runs only those of the gate
-	@$(OLDEST) pytest -q -n $(if $(CORE),4,6) --maxschedchunk 1 $(ONLY_CORE) $(or $(TESTS),tests/integration)
+	@$(OLDEST) pytest -q -n $(if $(CORE),4,3) --maxschedchunk 1 $(ONLY_CORE) $(or $(TESTS),tests/integration)
 
 molecule: up  ## Test each role separately against the cluster; CORE=1 runs only the scenario of the gate
 	@$(INSIDE) molecule test $(if $(CORE),--scenario-name default,--all --workers 4)
