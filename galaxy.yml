@@ -22,6 +22,7 @@ dependencies:
 repository: https://git.example.com/placement_center.git
 build_ignore:
   - .*
+  - "*.key"  # a signing key that a user has created in the clone
   - "*.tar.gz"
   - Makefile
   - build

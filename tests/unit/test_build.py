@@ -3,6 +3,7 @@
 
 """The built collection holds what a user needs, and nothing of the workshop."""
 
+import shutil
 import subprocess
 from pathlib import Path
 
@@ -22,6 +23,17 @@ def shipped(tmp_path_factory: pytest.TempPathFactory) -> list[str]:
 def test_only_what_a_user_needs(shipped: list[str]) -> None:
     """Anything new at the top level is shipped knowingly, or named in galaxy.yml's build_ignore."""
     assert package.find_unexpected_files(shipped) == []
+
+
+def test_a_signing_key_in_the_clone_is_not_shipped_or_committed(tmp_path):
+    for name in ("galaxy.yml", "README.md"):
+        shutil.copy(ROOT / name, tmp_path)
+    key = "placement-center.key"
+    (tmp_path / key).write_text("secret")
+    subprocess.run(["ansible-galaxy", "collection", "build"], cwd=tmp_path, check=True, capture_output=True)
+    files = package.list_archive_files(next(tmp_path.glob("*.tar.gz")))
+    assert "README.md" in files and key not in files
+    assert subprocess.run(["git", "check-ignore", "-q", key], cwd=ROOT, check=False).returncode == 0
 
 
 @pytest.mark.parametrize(
