@@ -308,6 +308,8 @@ def _suggest_next_step_after_success(
         advice = NEXT_BY_STATE[state]
     elif run.operation == "backup":
         advice = _suggest_step_after_backup(result)
+    elif run.operation == "destroy" and result.get("kept"):
+        advice = "To list the remaining volumes and backups, run the backup playbook with pc_list_kept=true."
     elif broker_advice := _suggest_step_for_brokers(run, result, warnings):
         advice = broker_advice
     elif run.operation in NEEDS_NO_CHECK:
@@ -329,9 +331,9 @@ def _suggest_step_for_fleet(run: PlaybookRun, result: Result) -> tuple[str, list
 def _suggest_step_after_backup(result: Result) -> str:
     if "listed" in result:
         return (
-            "To delete any of the listed backups or volumes, run the backup playbook with their names in"
-            " pc_delete_kept. To make the members use some of the listed volumes again, run the recover"
-            " playbook with their names in pc_volumes."
+            "To delete any of the listed backups or volumes, run the backup playbook with pc_list_kept=false"
+            " and pc_delete_kept=NAMES. To make the members use some of the listed volumes again, run the"
+            " recover playbook with pc_volumes=NAMES. Separate the names with commas."
         )
     if "plan" in result:  # a deletion
         return "Review the warnings." if result.get("warnings") else "No action is needed."

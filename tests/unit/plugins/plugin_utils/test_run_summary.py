@@ -53,6 +53,18 @@ def test_volumes_that_the_module_lists_itself_are_named_once():
     assert sum("pv-1" in row.text for row in rows) == 1
 
 
+def test_destroy_offers_to_list_the_volumes_that_remain():
+    rows = summarize("destroy", {"kept": [{"volume": "pv-1"}]})
+    assert list_playbooks(rows) == ["backup"] and "-e pc_list_kept=true" in rows[-1].text
+    assert list_playbooks(summarize("destroy", {"kept": []})) == []
+
+
+def test_the_commands_after_a_listing_have_the_variables_that_they_need():
+    *_rows, deletion, recovery = summarize("backup", {"listed": []})
+    assert "-e pc_delete_kept=NAMES" in deletion.text and "-e pc_list_kept=false" in deletion.text
+    assert "-e pc_volumes=NAMES" in recovery.text
+
+
 def test_the_longest_label_is_followed_by_a_space():
     assert run_summary.format_row(run_summary.SummaryRow("Would keep", "volumes")).endswith(": volumes")
 
