@@ -542,7 +542,8 @@ def get_profile_for_image(image: str) -> Profile:
         " RobustMQ 0.4, ``pc_profile=v0_1`` for RobustMQ 0.1, or ``pc_profile=contract`` for this"
         " collection's default image and for servers that behave like it."
     )
-    raise Refused("profile_unknown", f"Cannot detect the server version from the image name {image}.", hint)
+    text = f"Cannot detect which server the image {image} contains: its name or tag is not a known one."
+    raise Refused("profile_unknown", text, hint)
 
 
 def set_first_ordinal_on_profile(profile: Profile, statefulset: Object) -> Profile:

@@ -371,6 +371,8 @@ def format_restore_plan(
         if manifests.has_all_volumes(manifest) and ordinal in journal.ordinals:
             source_ordinal = manifests.find_volume_for_member(manifest, ordinal)["source"]["ordinal"]
             new_volume += f" with the backed-up data of member {source_ordinal}"
+        elif ordinal not in journal.ordinals:
+            new_volume += " with the backed-up data of the broker"
         lines.append(f"  PVC {journal.member_pvc_name(ordinal)} {new_volume}; {old_volume}")
 
     saved_objects = manifest_objects.index_objects_by_kind_and_name(manifest)
@@ -492,7 +494,7 @@ def _describe_action(state: RestoreState, action: model.Action) -> str:
             else f"scaling StatefulSet {name} to zero to stop all members"
         ),
         model.DeletePvc: lambda action: (
-            f"deleting PVC {action.pvc}; the member's original volume is kept"
+            f"deleting PVC {action.pvc}; its volume is kept"
             if manifests.parse_object_name_suffix(name, action.pvc) is None
             else ""
         ),
