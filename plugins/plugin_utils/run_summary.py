@@ -301,22 +301,26 @@ def _suggest_next_step_after_success(
         rerun = commands.build_rerun_command(run.target, run.operation, confirmation)
         return "Review the plan above. To confirm and apply the plan, run:", [rerun]
 
+    advice = _choose_advice_after_success(run, result, warnings)
+    return advice, commands.build_commands_from_hint(advice, (), run.target, run.operation)
+
+
+def _choose_advice_after_success(run: PlaybookRun, result: Result, warnings: t.Sequence[str]) -> str:
+    state = result.get("state")
     if result.get("healthy") is False:
         steps = (reason.get("next") for reason in result.get("reasons") or ())
-        advice = next(filter(None, steps), "Run the evidence playbook to collect a support bundle.")
-    elif state in NEXT_BY_STATE and run.operation != "history":
-        advice = NEXT_BY_STATE[state]
-    elif run.operation == "backup":
-        advice = _suggest_step_after_backup(result)
-    elif run.operation == "destroy" and result.get("kept"):
-        advice = "To list the remaining volumes and backups, run the backup playbook with pc_list_kept=true."
-    elif broker_advice := _suggest_step_for_brokers(run, result, warnings):
-        advice = broker_advice
-    elif run.operation in NEEDS_NO_CHECK:
-        advice = "Review the warnings." if warnings else "No action is needed."
-    else:
-        advice = NEXT_BY_OPERATION.get(run.operation, "To check the cluster, run the status playbook.")
-    return advice, commands.build_commands_from_hint(advice, (), run.target, run.operation)
+        return next(filter(None, steps), "Run the evidence playbook to collect a support bundle.")
+    if state in NEXT_BY_STATE and run.operation != "history":
+        return NEXT_BY_STATE[state]
+    if run.operation == "backup":
+        return _suggest_step_after_backup(result)
+    if run.operation == "destroy" and result.get("kept"):
+        return "To list the remaining volumes and backups, run the backup playbook with pc_list_kept=true."
+    if broker_advice := _suggest_step_for_brokers(run, result, warnings):
+        return broker_advice
+    if run.operation in NEEDS_NO_CHECK:
+        return "Review the warnings." if warnings else "No action is needed."
+    return NEXT_BY_OPERATION.get(run.operation, "To check the cluster, run the status playbook.")
 
 
 def _suggest_step_for_fleet(run: PlaybookRun, result: Result) -> tuple[str, list[str]]:
