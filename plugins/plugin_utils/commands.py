@@ -119,8 +119,8 @@ def describe_omitted_settings(target: ClusterArguments, offered: t.Iterable[str]
     if not names or all(command.startswith(REPEAT_INSTRUCTION) for command in offered):
         return ""
     return (
-        "The suggested commands omit these settings, because their values may be secret:"
-        f" {', '.join(names)}. Add them before you run a command."
+        "Add these settings of this run to the suggested commands, which omit them because their values may"
+        f" be secret: {', '.join(names)}."
     )
 
 
