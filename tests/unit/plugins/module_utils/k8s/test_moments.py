@@ -102,6 +102,7 @@ if (here / "ended").exists():
 def test_a_program_that_fails_once_makes_nobody_anonymous(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr(transport, "ACCESS_DENIED_RETRY_SECONDS", 10.0)  # the credential plugin starts twice
     monkeypatch.setattr(transport, "REAUTHENTICATION_INTERVAL_SECONDS", 0.1)
     server = Server("one")
     (tmp_path / "token").write_text("one")
