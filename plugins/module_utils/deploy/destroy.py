@@ -188,6 +188,12 @@ def _list_admin_secrets(kube: Kube, namespace: str, name: str) -> list[Object]:
         return []
 
 
+def list_visible_volumes(kube: Kube) -> list[Object]:
+    """Return all PersistentVolumes; empty if they cannot be listed."""
+    volumes = call_or_return_failure(Refused, lambda: kube.list_objects("PersistentVolume").items)
+    return [] if isinstance(volumes, Refused) else volumes
+
+
 def find_retained_volumes(
     kube: Kube, namespace: str, name: str, template_names: t.Container[str]
 ) -> dict[str, str]:
@@ -197,9 +203,7 @@ def find_retained_volumes(
 
     :param template_names: the volumeClaimTemplate names that prefix the cluster's PVC names.
     """
-    volumes = call_or_return_failure(Refused, lambda: kube.list_objects("PersistentVolume").items)
-    if isinstance(volumes, Refused):
-        return {}
+    volumes = list_visible_volumes(kube)
     return filter_retained_volumes(
         volumes, namespace, lambda pvc_name: names.split_pvc_name(pvc_name, name)[0] in template_names
     )
@@ -432,7 +436,9 @@ def mark_volumes_no_longer_needed(
     return marked
 
 
-def delete_cluster_resources(ctx: ModuleContext, resources: ClusterResources) -> dict[str, t.Any]:
+def delete_cluster_resources(
+    ctx: ModuleContext, resources: ClusterResources, kept_broker_storage: list[dict[str, str]]
+) -> dict[str, t.Any]:
     """Delete the cluster and return the module result. In check mode, only report what would be deleted.
 
     :raises Refused: the PVCs must be kept, but their data would be lost.
@@ -446,7 +452,7 @@ def delete_cluster_resources(ctx: ModuleContext, resources: ClusterResources) ->
         raise_first(list(check_terminating_pvcs(ctx.kube, resources.pvcs)))
         pvc_owner = find_statefulset_owning_pvcs(resources)
     to_delete = [*resources.objects, *pvcs, *resources.temporary_copies]
-    kept_storage = _find_kept_pvcs_and_volumes(ctx, resources, pvcs)
+    kept_storage = _find_kept_pvcs_and_volumes(ctx, resources, pvcs) + kept_broker_storage
     result: dict[str, t.Any] = {
         "changed": bool(to_delete),
         "actions": [

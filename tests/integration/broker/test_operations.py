@@ -129,8 +129,14 @@ def test_hibernate_wake_upgrade_destroy_and_recover_include_the_broker(members):
 
 def check_messages_come_back_after_destroy_has_deleted_the_pvcs(members, broker, image):
     volumes = read_data_pvcs(members, "volumeName")
-    members.play_successfully("destroy", pc_confirm=NAME, pc_destroy_claims=True)
-    wait_until(lambda: not members.get("pvc")["items"])
+    first = members.play_successfully("destroy", pc_confirm=NAME, pc_destroy_claims=True)
+    wait_until(lambda: all(members.get("pv", name)["status"]["phase"] == "Released" for name in volumes))
+    assert not members.get("pvc")["items"]
+    second = members.run_module("pc_destroy", confirm=NAME, delete_claims=True)
+    assert len(volumes) == 4 and not second["changed"]
+    for result in (first.last_result("pc_destroy"), second):
+        assert set(volumes) <= {entry["volume"] for entry in result["kept"]}
+        assert all(name in result["summary"] for name in volumes)
     assert run_expecting_refusal(members, "recover", pc_confirm=NAME, pc_profile="") == "profile_unknown"
     profile = members.profile if REAL_SERVER else ""  # the name of a locally built image shows no version
     members.play_successfully("recover", pc_confirm=NAME, pc_profile=profile, pc_image=image)
