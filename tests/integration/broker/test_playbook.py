@@ -61,7 +61,7 @@ def test_a_second_run_and_bad_input_change_nothing_and_any_password_works(member
         broker.assert_delivers(topic)
     assert 101 in {shard.leader for shard in Messages(members).list_shards() if shard.topic in topics}
     removal = {"pc_broker_action": "remove", "pc_discard_messages": POD, **account}
-    members.play_successfully("broker", **removal)
+    assert "done: unregister a broker" in members.play_successfully("broker", **removal).output
     assert 101 not in Messages(members).read_registered_hosts() and not members.find("pod", POD)
     assert members.play_successfully("broker", **removal).changed == 0
     members.play_successfully("broker", **account)

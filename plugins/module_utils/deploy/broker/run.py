@@ -81,7 +81,7 @@ def deploy_broker(
         "plan": lines,
         "diff": [build_diff(change.current, change.dry_run_result) for change in differing],
         "connection": connection,
-        "summary": [f"plan: {line}" for line in lines] if ctx.check_mode else summary,
+        "summary": _label_steps(ctx, lines) if ctx.check_mode else summary,
     }
 
 
@@ -172,7 +172,7 @@ def _restart(run: RunContext, members: Members) -> Object:
     lines = [lifecycle.describe_restart(broker.name)]
     if lifecycle.announce_plan(run, lines):
         lifecycle.restart(run, members, broker)
-    return {"plan": lines, "summary": lines}
+    return {"plan": lines, "summary": _label_steps(ctx, lines)}
 
 
 def _replace_password(run: RunContext, members: Members) -> Object:
@@ -184,7 +184,12 @@ def _replace_password(run: RunContext, members: Members) -> Object:
 
 def _remove(run: RunContext, members: Members) -> Object:
     lines = removal.remove_brokers(run, members)
-    return {"plan": lines, "summary": [f"plan: {line}" for line in lines] or ["No such broker exists."]}
+    return {"plan": lines, "summary": _label_steps(run.ctx, lines) or ["No such broker exists."]}
+
+
+def _label_steps(ctx: ModuleContext, lines: list[str]) -> list[str]:
+    """Return the plan's lines for the summary, each marked as planned or as done."""
+    return [f"{'plan' if ctx.check_mode else 'done'}: {line}" for line in lines]
 
 
 def _describe_outside_access(service: Object | None) -> list[str]:
