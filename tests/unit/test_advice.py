@@ -207,20 +207,35 @@ def test_a_kubectl_command_is_valid_and_has_a_namespace(said: MessageText) -> No
         assert "-n" in more or PLACEHOLDER not in more or not KUBECTL[verb, kind], command
 
 
-def test_only_these_hints_offer_a_command_that_deletes_or_reverts() -> None:
-    """Such a step is offered for pasting only if it is the one way out, never as an alternative."""
+def has_risky_command(text):
+    """Return whether the summary would turn this text into a command that deletes or reverts."""
     risky = re.compile(r"\.(destroy|rollback)\b|pc_(restore_rollback|restore_clone|discard\w*|confirm\w*)=")
     target = commands.ClusterArguments({}, is_command_line_complete=True)
-    codes = {
-        code
-        for code, rule in RULES.items()
-        for command in commands.build_commands_from_hint(
-            rule.hint.replace("``", ""), QUOTED.findall(rule.hint), target, "status"
-        )
-        if risky.search(command)
-    }
+    offered = commands.build_commands_from_hint(text.replace("``", ""), QUOTED.findall(text), target, "wake")
+    return any(map(risky.search, offered))
+
+
+def test_only_these_hints_offer_a_command_that_deletes_or_reverts() -> None:
+    """Such a step is offered for pasting only if it is the one way out, never as an alternative."""
+    codes = {code for code, rule in RULES.items() if has_risky_command(rule.hint)}
     failed_restore = {"rollback_unfinished", "volume_gone", "index_behind", "content_lost", "canary_missing"}
     assert codes == {"founded_apart", *failed_restore}
+
+
+def test_only_these_other_texts_name_a_command_that_deletes_or_reverts():
+    paths = [each.path.partition("/")[2] for each in ALL_TEXTS if has_risky_command(each.text)]
+    assert [path for path in paths if path != "reasons.py"] == [
+        "deploy/destroy_run.py",  # a warning, which offers no command
+        "deploy/startup/bootstrap_run.py",  # the first start never finished
+        "deploy/storage/leftover_volumes.py",  # start without the earlier volumes
+        "restore/backup_source.py",  # no member has stopped yet
+        "server/versions.py",  # a downgrade
+        "upgrade/checks.py",  # the first start never finished
+        "upgrade/storage_format.py",  # an unfinished update
+        "volumes/protection.py",  # the API server's message, which offers no command
+        "run_summary.py",  # after a canary
+        "run_summary.py",  # an updated member has stopped the upgrade
+    ]
 
 
 def find_command(code: str, program: str) -> str:
