@@ -24,26 +24,26 @@ NOBODY = fails(403, 'version is forbidden: User "system:anonymous" cannot get pa
 
 
 @pytest.fixture(autouse=True)
-def soon(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Time goes faster."""
-    monkeypatch.setattr(transport, "ACCESS_DENIED_RETRY_SECONDS", 0.6)
+def short_pauses(monkeypatch):
     monkeypatch.setattr(transport, "ACCESS_DENIED_PAUSE_SECONDS", 0.05)
+
+
+@pytest.fixture
+def short_retry_time(monkeypatch):
+    """Shorten the retries, for a test that waits until they end."""
+    monkeypatch.setattr(transport, "ACCESS_DENIED_RETRY_SECONDS", 0.6)
 
 
 @pytest.mark.parametrize("refusal", [NO, WHO], ids=["who is not known", "who may not"])
 @pytest.mark.parametrize("act", [read, ask, write])
-def test_who_was_let_in_before_is_let_in_again(
-    monkeypatch: pytest.MonkeyPatch, refusal: Answer, act: t.Callable[[Kube], object]
-) -> None:
-    monkeypatch.setattr(
-        transport, "ACCESS_DENIED_RETRY_SECONDS", 10.0
-    )  # a busy machine takes long to log in anew
+def test_who_was_let_in_before_is_let_in_again(refusal: Answer, act: t.Callable[[Kube], object]) -> None:
     with answering(GOOD, refusal, refusal, refusal, GOOD) as kube:
         assert act(kube) == act(kube) == {"good": True}
         assert kube.request_count == 5
 
 
 @pytest.mark.parametrize("refusal, reason", [(NO, "unauthorized"), (WHO, "forbidden")])
+@pytest.mark.usefixtures("short_retry_time")
 def test_who_stays_refused_is_told_so_soon_and_then_at_once(refusal: Answer, reason: str) -> None:
     with answering(GOOD, *[refusal] * 500, deadline=60) as kube:
         read(kube)
@@ -102,7 +102,6 @@ if (here / "ended").exists():
 def test_a_program_that_fails_once_makes_nobody_anonymous(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(transport, "ACCESS_DENIED_RETRY_SECONDS", 10.0)  # the credential plugin starts twice
     monkeypatch.setattr(transport, "REAUTHENTICATION_INTERVAL_SECONDS", 0.1)
     server = Server("one")
     (tmp_path / "token").write_text("one")
