@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.integration.support.cluster import Cluster
+from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.integration.support.playbooks.upgrade_runs import read_annotation
 from tests.real.support.members import STEP_TIMEOUTS, RealCluster
@@ -33,7 +33,11 @@ def check_deferred_resize_is_reported_and_undone(three: RealCluster) -> None:
     assert three.list_member_pods()[-1]["spec"]["containers"][0]["resources"]["requests"]["cpu"] == "20m"
 
     three.run_module("pc_stage", resources=build_resources("30m"))
-    assert len(rerun_until_complete(three, "pc_partition_step", to="all", **KILLED_RUN_OPTIONS)) == 2
+    first_resize, label, *other_resizes = rerun_until_complete(
+        three, "pc_partition_step", to="all", **KILLED_RUN_OPTIONS
+    )
+    assert [first_resize, *other_resizes] == [f"patch Pod {NAME}-{ordinal}" for ordinal in (2, 1, 0)]
+    assert "labelling the pod" in label
     assert list_pod_restarts(three) == before and read_annotation(three, "state") == "done"
 
 
