@@ -114,7 +114,7 @@ class _RestoreProcedure(Procedure[RestoreState]):
         if not plan.is_already_restored:
             lines.append(restore_plan.format_confirmation_prompt(plan.journal))
             if self._can_lose_messages():
-                warning = "MQTT messages that were stored after the backup would be lost. "
+                warning = "Messages that members or a managed broker stored after the backup would be lost. "
         self.result = _build_result(plan, plan.journal, plan.original_volumes)
         preview = {
             "state": DONE if plan.is_already_restored else "planned",
@@ -168,7 +168,7 @@ class _RestoreProcedure(Procedure[RestoreState]):
             self.add_concerns(_store_backup_manifest_in_namespace(self._ctx, self._plan))
             summary = f"The cluster was restored from backup {backup_id}."
             if self._can_lose_messages():
-                summary += " MQTT messages that were stored after that backup are lost."
+                summary += " Messages that members or a managed broker stored after that backup are lost."
             return Ending(DONE, summary)
 
         self.result |= {"lost": [], "kept": [], "members": self._journal.before or 0}
