@@ -115,6 +115,7 @@ releases:
         to v0.4.9, fails with ``storage_format_moved``, because these releases cannot
         read earlier data. An unfinished upgrade across such a release can be rolled
         back, but not continued.
+      - A cold backup blocks evictions until the stopped member has rejoined.
       - A new cluster with more than one raft group of a kind is refused, because
         those groups share a snapshot file.
       - A rolling update prints ``log_window`` while it waits for a lower write rate.

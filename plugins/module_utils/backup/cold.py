@@ -8,6 +8,7 @@ contain every entry that it missed.
 
 from __future__ import annotations
 
+import contextlib
 import time
 import typing as t
 from dataclasses import dataclass, field
@@ -26,7 +27,7 @@ from ..errors import Conflict, Refused, TimedOut, Unreachable
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.statefulset_patch import patch_without_restart
-from ..operation import downtime_estimates
+from ..operation import disruption_budget, downtime_estimates
 from ..server.profiles import RaftSnapshotBehavior
 from ..untrusted import parse_non_negative_int
 from ..wait import Waiter, describe_wait, wait_scope
@@ -149,6 +150,14 @@ class ColdBackupScaler:
         """Return whether an earlier run stopped a member for a cold copy and did not restart it."""
         statefulset = self.kube.get("StatefulSet", self.name, self.namespace) or {}
         return COLD_REPLICAS_ANNOTATION in statefulset.get("metadata", {}).get("annotations", {})
+
+    def block_evictions(self) -> contextlib.AbstractContextManager[None]:
+        """Block evictions during a ``with`` block, which must last until the stopped member has rejoined.
+
+        The PodDisruptionBudget would allow an eviction while the StatefulSet is scaled down. It would also
+        allow one once the restarted member is Ready, which can be before the leader reaches that member.
+        """
+        return disruption_budget.block_evictions_temporarily(self.kube, self.namespace, self.name, self.log)
 
     def stop_last_member(self, statefulset: Object) -> None:
         """Scale the StatefulSet down by one, and wait until the pod is deleted and its volume is free.

@@ -129,10 +129,13 @@ def create_backup(
         if previous_manifest
         else {}
     )
-    captured = capture_volumes(backup_run, previous_bytes)
-    verify_volumes(backup_run, captured, statefulset)
     if backup_run.options.source == "cold":
-        backup_run.raft_monitor.wait_until_healthy()
+        with backup_run.scaler.block_evictions():
+            captured = capture_volumes(backup_run, previous_bytes)
+            backup_run.raft_monitor.wait_until_healthy()
+    else:
+        captured = capture_volumes(backup_run, previous_bytes)
+    verify_volumes(backup_run, captured, statefulset)
     main_volume = captured.volumes[captured.main_copy.member.ordinal]
 
     # Retry, so that a brief API server outage does not waste a copy that may have taken hours.
@@ -371,8 +374,10 @@ def _clean_up_and_back_up(run: RunContext, options: BackupOptions) -> dict[str, 
         # List again: another run may have finished its backup before this run took the Lease.
         leftovers = _list_deletable_leftovers(store, signing_keys)
         backup_run.snapshots.delete_objects_and_their_data(leftovers)
-        if backup_run.scaler.restart_stopped_member():
-            backup_run.raft_monitor.wait_until_healthy()
+        if backup_run.scaler.has_stopped_member():
+            with backup_run.scaler.block_evictions():
+                if backup_run.scaler.restart_stopped_member():
+                    backup_run.raft_monitor.wait_until_healthy()
 
     refusals, member = backup_run.check_preconditions()
     base_result: dict[str, t.Any] = {

@@ -13,7 +13,6 @@ from ..copies import verification
 from ..copies.mover_output import HashedFile
 from ..errors import Refused, raise_first
 from ..k8s.client import require_statefulset
-from ..operation import disruption_budget
 from ..volumes.observe import StorageObserver
 from . import manifests, plan
 from .manifests import CopySource
@@ -134,16 +133,13 @@ class VolumeCopy:
         self.source_pvc = plan.describe_source_pvc(self.member, pvc, "", "")
         raise_first(run.stopped_member_lag_monitor.check_write_rate_before_stop(self.member.ordinal))
 
-        cluster = run.kube, run.store.namespace, run.store.name
-        # The PodDisruptionBudget of a scaled-in StatefulSet would allow one more eviction.
-        with disruption_budget.block_evictions_temporarily(*cluster, run.log):
-            try:
-                run.scaler.stop_last_member(require_statefulset(*cluster))
-                with run.with_abort_check(run.stopped_member_lag_monitor.abort_if_member_lags_too_far):
-                    self.files = run.hash_files_and_check_size(pvc.name, self.previous_bytes)
-                    self.storage_location = run.store_copy(CopySource(pvc.name, self.files, pvc.name))
-            finally:
-                run.scaler.restart_stopped_member()
+        try:
+            run.scaler.stop_last_member(require_statefulset(run.kube, run.store.namespace, run.store.name))
+            with run.with_abort_check(run.stopped_member_lag_monitor.abort_if_member_lags_too_far):
+                self.files = run.hash_files_and_check_size(pvc.name, self.previous_bytes)
+                self.storage_location = run.store_copy(CopySource(pvc.name, self.files, pvc.name))
+        finally:
+            run.scaler.restart_stopped_member()
 
     def _back_up_running_member(self) -> None:
         """Store the files while the server writes to them. Such a copy may be corrupt and must be tested."""
