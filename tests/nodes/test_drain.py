@@ -125,6 +125,6 @@ def test_an_operation_and_somebodys_drain_both_end_right(cluster: Cluster, playb
             run.wait_until(
                 lambda: cluster.get("pdb", NAME)["spec"]["maxUnavailable"], "evictions are allowed"
             )
-            assert 2 not in list_unready_members(cluster), "the stopped member is not back yet"
+            assert f"{NAME}-2" not in list_unready_members(cluster), "the stopped member is not back yet"
         assert (run.wait_for_exit(), drain.wait()) == (0, 0), run.output
     assert node not in read_member_nodes(cluster).values()
