@@ -15,8 +15,7 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..aliases import Object
-from ..cluster import members, names
-from ..cluster.broker_names import get_login_secret_name
+from ..cluster import broker_names, members, names
 from ..cluster.names import DEFAULT_PVC_TEMPLATE
 from ..context import ModuleContext
 from ..errors import (
@@ -100,7 +99,7 @@ def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterReso
     ):  # the cluster never had all of its members
         annotations = {name: annotation._replace(members=0) for name, annotation in annotations.items()}
 
-    kept = {names.get_admin_secret_name(name), get_login_secret_name(name)}
+    kept = {names.get_admin_secret_name(name), broker_names.get_login_secret_name(name)}
     kept_secret_names = tuple(sorted(kept.intersection(obj["metadata"]["name"] for obj in secrets)))
     temporary_copies = tuple(_iter_leftover_volume_copy_objects(kube, namespace, name))
 
@@ -188,7 +187,7 @@ def _list_admin_secrets(kube: Kube, namespace: str, name: str) -> list[Object]:
         return []
 
 
-def list_visible_volumes(kube: Kube) -> list[Object]:
+def _list_visible_volumes(kube: Kube) -> list[Object]:
     """Return all PersistentVolumes; empty if they cannot be listed."""
     volumes = call_or_return_failure(Refused, lambda: kube.list_objects("PersistentVolume").items)
     return [] if isinstance(volumes, Refused) else volumes
@@ -203,10 +202,25 @@ def find_retained_volumes(
 
     :param template_names: the volumeClaimTemplate names that prefix the cluster's PVC names.
     """
-    volumes = list_visible_volumes(kube)
+    return _filter_member_volumes(_list_visible_volumes(kube), namespace, name, template_names)
+
+
+def _filter_member_volumes(
+    volumes: list[Object], namespace: str, name: str, template_names: t.Container[str]
+) -> dict[str, str]:
     return filter_retained_volumes(
         volumes, namespace, lambda pvc_name: names.split_pvc_name(pvc_name, name)[0] in template_names
     )
+
+
+def _filter_broker_volumes(
+    volumes: list[Object], namespace: str, name: str, broker_pvcs: list[Object]
+) -> dict[str, str]:
+    pvc_names = {pvc["metadata"]["name"] for pvc in broker_pvcs}
+    if not broker_pvcs:  # an earlier run may have deleted the PVC; a bound volume belongs to another broker
+        pvc_names = {broker_names.get_pvc_name(broker_names.list_possible_names(name)[0])}
+        volumes = [volume for volume in volumes if volume.get("status", {}).get("phase") != "Bound"]
+    return filter_retained_volumes(volumes, namespace, lambda pvc_name: pvc_name in pvc_names)
 
 
 def filter_retained_volumes(
@@ -437,7 +451,7 @@ def mark_volumes_no_longer_needed(
 
 
 def delete_cluster_resources(
-    ctx: ModuleContext, resources: ClusterResources, kept_broker_storage: list[dict[str, str]]
+    ctx: ModuleContext, resources: ClusterResources, broker_pvcs: list[Object]
 ) -> dict[str, t.Any]:
     """Delete the cluster and return the module result. In check mode, only report what would be deleted.
 
@@ -452,7 +466,7 @@ def delete_cluster_resources(
         raise_first(list(check_terminating_pvcs(ctx.kube, resources.pvcs)))
         pvc_owner = find_statefulset_owning_pvcs(resources)
     to_delete = [*resources.objects, *pvcs, *resources.temporary_copies]
-    kept_storage = _find_kept_pvcs_and_volumes(ctx, resources, pvcs) + kept_broker_storage
+    kept_storage = _find_kept_pvcs_and_volumes(ctx, resources, broker_pvcs)
     result: dict[str, t.Any] = {
         "changed": bool(to_delete),
         "actions": [
@@ -595,10 +609,11 @@ def build_action_entries(action: str, objects: list[Object]) -> list[dict[str, s
 
 
 def _find_kept_pvcs_and_volumes(
-    ctx: ModuleContext, resources: ClusterResources, pvcs_to_delete: list[Object]
+    ctx: ModuleContext, resources: ClusterResources, broker_pvcs: list[Object]
 ) -> list[dict[str, str]]:
     """Return the PVCs that are not deleted, and the retained volumes that no longer have a PVC."""
-    retained_volumes = find_retained_volumes(ctx.kube, ctx.namespace, ctx.name, resources.pvc_template_names)
-    return list_kept_pvcs_and_volumes(
-        [pvc for pvc in resources.pvcs if pvc not in pvcs_to_delete], retained_volumes
-    )
+    volumes = _list_visible_volumes(ctx.kube)
+    retained = _filter_member_volumes(volumes, ctx.namespace, ctx.name, resources.pvc_template_names)
+    retained |= _filter_broker_volumes(volumes, ctx.namespace, ctx.name, broker_pvcs)
+    kept_pvcs = [] if ctx.params["delete_claims"] else [*resources.pvcs, *broker_pvcs]
+    return list_kept_pvcs_and_volumes(kept_pvcs, retained)

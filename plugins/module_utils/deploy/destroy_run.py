@@ -7,7 +7,6 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster import broker_names
 from ..context import ModuleContext
 from ..errors import BadInput, Forbidden
 from ..operation.run_context import RunContext
@@ -48,7 +47,7 @@ def destroy_cluster(ctx: ModuleContext) -> dict[str, t.Any]:
             # Read again, because the previous owner of the Lease may have changed the cluster.
             resources = destroy.find_cluster_resources(ctx.kube, ctx.namespace, ctx.name)
         broker_pvcs = removal.find_pvcs(ctx)
-        result = destroy.delete_cluster_resources(ctx, resources, _find_kept_broker_storage(ctx, broker_pvcs))
+        result = destroy.delete_cluster_resources(ctx, resources, broker_pvcs)
         result = _delete_broker(ctx, broker_pvcs, result)
         return _suspend_schedules(ctx, {**result, "warnings": warnings})
 
@@ -74,17 +73,6 @@ def _suspend_schedules(ctx: ModuleContext, result: Object) -> Object:
             f"{result['summary']} The schedules stay suspended until the schedule playbook runs again."
         ),
     }
-
-
-def _find_kept_broker_storage(ctx: ModuleContext, pvcs: list[Object]) -> list[dict[str, str]]:
-    """Return the managed broker's PVC unless it is to be deleted, and the broker's retained volumes."""
-    volumes = destroy.list_visible_volumes(ctx.kube)
-    pvc_names = {pvc["metadata"]["name"] for pvc in pvcs}
-    if not pvcs:  # an earlier run may have deleted the PVC; a bound volume belongs to another broker
-        pvc_names = {broker_names.get_pvc_name(broker_names.list_possible_names(ctx.name)[0])}
-        volumes = [volume for volume in volumes if volume.get("status", {}).get("phase") != "Bound"]
-    retained = destroy.filter_retained_volumes(volumes, ctx.namespace, lambda name: name in pvc_names)
-    return destroy.list_kept_pvcs_and_volumes([] if ctx.params["delete_claims"] else pvcs, retained)
 
 
 def _delete_broker(ctx: ModuleContext, pvcs: list[Object], result: Object) -> Object:
