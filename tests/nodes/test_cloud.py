@@ -67,8 +67,10 @@ def test_deploy_upgrade_drain_backup_restore_and_replace(cluster: Cluster, stora
         deploy_cluster(cluster, pc_image=image, **deployment)
         kubectl("uncordon", SPARE_NODE)
 
-        with expect_no_lost_writes(cluster, pause=0.2) as before_backup:
+        with expect_no_lost_writes(cluster) as before_backup:
             run_and_print(cluster, "upgrade", pc_image=NEXT_IMAGE)
+        # At the default rate, this slow move would need a write pause, which test_moves.py covers.
+        with expect_no_lost_writes(cluster, pause=0.2) as during_drain:
             run_and_print(cluster, "drain", pc_node="node-1", pc_cordon=True)
         assert SPARE_NODE in read_member_nodes(cluster).values()
 
@@ -85,12 +87,12 @@ def test_deploy_upgrade_drain_backup_restore_and_replace(cluster: Cluster, stora
         run_and_print(
             cluster, "restore", pc_backup_id=backup_id, pc_confirm=NAME, pc_confirm_backup=backup_id
         )
-        assert before_backup.find_lost_writes() == []
+        assert before_backup.find_lost_writes() == during_drain.find_lost_writes() == []
         assert after_backup.find_lost_writes(seconds=0) == after_backup.acknowledged
 
         replacement = {"pc_ordinal": 2, "pc_fill": "seed", "pc_discard": f"{NAME}-2"}
         pod_uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
-        with Writer(cluster, pause=0.03) as during_replacement:
+        with Writer(cluster) as during_replacement:
             refusal = cluster.play("replace_member", quick=False, **TIMEOUT, **replacement).failure()
             assert refusal["reason"] == "log_window", refusal
             assert [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals] == pod_uids
@@ -99,7 +101,8 @@ def test_deploy_upgrade_drain_backup_restore_and_replace(cluster: Cluster, stora
 
         health = poll_until_healthy(cluster, request_timeout=5, content="full", min_free_percent=0)
         assert {member["content"]["missing"] for member in health["members"]} == {0}
-        assert before_backup.find_lost_writes() == during_replacement.find_lost_writes() == []
+        for writer in (before_backup, during_drain, during_replacement):
+            assert writer.find_lost_writes() == []
         for ordinal in cluster.ordinals:
             spec = cluster.get("pod", f"{NAME}-{ordinal}")["spec"]
             assert spec["securityContext"]["runAsUser"] == ranges.read_first_uid(cluster.namespace)
