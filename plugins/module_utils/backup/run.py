@@ -130,9 +130,8 @@ def create_backup(
         else {}
     )
     if backup_run.options.source == "cold":
-        with backup_run.scaler.block_evictions():
+        with backup_run.scaler.block_evictions_until_healthy(backup_run.raft_monitor):
             captured = capture_volumes(backup_run, previous_bytes)
-            backup_run.raft_monitor.wait_until_healthy()
     else:
         captured = capture_volumes(backup_run, previous_bytes)
     verify_volumes(backup_run, captured, statefulset)
@@ -224,7 +223,7 @@ def build_backup_run(
         options=options,
         runner=JobRunner(ctx.kube, mover, run.log, run.waiter),
         snapshots=VolumeSnapshotClient(ctx.kube, ctx.namespace, run.waiter, run.log),
-        scaler=ColdBackupScaler(ctx.kube, ctx.namespace, ctx.name, run.log, run.waiter),
+        scaler=ColdBackupScaler(ctx.kube, ctx.namespace, ctx.name, run.log, run.waiter, run.block_evictions),
         kv_client=KeyValueClient(ctx.kube, ctx.namespace, ctx.profile),
         log=run.log,
         waiter=run.waiter,
@@ -369,13 +368,14 @@ def _clean_up_and_back_up(run: RunContext, options: BackupOptions) -> dict[str, 
     backup_run = build_backup_run(run, options, store, signing_keys)
     backup_run.method.check_storage_access(backup_run.runner)
     leftovers = _list_deletable_leftovers(store, signing_keys)
-    if (leftovers or backup_run.scaler.has_stopped_member()) and not ctx.check_mode:
-        run.take_lease()
+    had_stopped_member = backup_run.scaler.has_stopped_member()
+    if (leftovers or had_stopped_member) and not ctx.check_mode:
+        run.take_lease(keeps_evictions_blocked=had_stopped_member)
         # List again: another run may have finished its backup before this run took the Lease.
         leftovers = _list_deletable_leftovers(store, signing_keys)
         backup_run.snapshots.delete_objects_and_their_data(leftovers)
-        if backup_run.scaler.has_stopped_member():
-            with backup_run.scaler.block_evictions():
+        if had_stopped_member or backup_run.scaler.has_stopped_member():
+            with run.block_evictions():
                 if backup_run.scaler.restart_stopped_member():
                     backup_run.raft_monitor.wait_until_healthy()
 

@@ -21,7 +21,6 @@ from ..cluster import formats, names
 from ..errors import Conflict, Forbidden, PcError, Refused, Unreachable, raise_first
 from ..k8s.client import Kube
 from ..reasons import get_hint
-from . import disruption_budget
 from .client_access import is_blocking_clients
 from .lease_rules import (
     LEASE_DURATION_SECONDS,
@@ -144,7 +143,7 @@ class Lease:
         return not self.lost_to and read_boot_clock_seconds() - self._renewed_at < RENEW_DEADLINE_SECONDS
 
     def __enter__(self) -> Lease:
-        """Acquire the Lease, check for an unfinished restore, and allow evictions again.
+        """Acquire the Lease, and check for an unfinished restore.
 
         The restore check runs here because a restore may have started and been killed since the last check.
 
@@ -161,9 +160,6 @@ class Lease:
                 )
             )
             release_on_error.pop_all()
-        # A killed run may have left evictions blocked. If this repair fails, ``status`` reports the problem.
-        with contextlib.suppress(PcError):
-            disruption_budget.allow_evictions(self._kube, self._namespace, self._statefulset_name)
         return self
 
     def __exit__(self, *_failure: object) -> None:

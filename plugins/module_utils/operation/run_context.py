@@ -14,7 +14,7 @@ from ..cluster.names import MOUNT_ROLE
 from ..cluster.observe import Observer
 from ..cluster.raft import MAX_LAG_SPEC
 from ..context import ModuleContext
-from ..errors import Refused, raise_first
+from ..errors import PcError, Refused, raise_first
 from ..k8s.client import Kube
 from ..timing import STABLE_SECONDS_SPEC, STEP_TIMEOUT_SPEC, STUCK_TIMEOUT_SPEC
 from ..wait import Waiter
@@ -95,9 +95,13 @@ class RunContext(contextlib.ExitStack):
             check_for_unfinished_restore(self.kube, self.ctx.namespace, self.ctx.name, self.operation)
         )
 
-    def take_lease(self) -> None:
+    def take_lease(self, keeps_evictions_blocked: bool = False) -> None:
         """Take the Lease, unless this run already has it.
 
+        A killed run may have left evictions blocked, and a member down. A run that blocks evictions itself
+        continues that block without a gap. Any other run allows evictions again.
+
+        :param keeps_evictions_blocked: the caller will continue the block with ``block_evictions``.
         :raises Refused: another operation has the Lease, or a restore is unfinished.
         """
         if self._lease is not None:
@@ -108,16 +112,20 @@ class RunContext(contextlib.ExitStack):
         )
         self._lease = self.enter_context(lease)
         if self._blocks_evictions:
-            name = self.ctx.name
-            self.enter_context(
-                disruption_budget.block_evictions_temporarily(
-                    self.kube, namespace, name, self.log, lambda: self.has_lease
-                )
-            )
+            self.enter_context(self.block_evictions())
+        elif not keeps_evictions_blocked:
+            with contextlib.suppress(PcError):  # ``status`` reports a block that stays
+                disruption_budget.allow_evictions(self.kube, namespace, self._lease_scope)
         if self._stops_members:
             self.enter_context(service_removal.remove_terminating_pods_from_services(self.ctx))
         if self._lease_scope == self.ctx.name:
             self._release_volumes_of_killed_run()
+
+    def block_evictions(self) -> contextlib.AbstractContextManager[None]:
+        """Block evictions of members during a ``with`` block. The run must have taken the Lease."""
+        return disruption_budget.block_evictions_temporarily(
+            self.kube, self.ctx.namespace, self.ctx.name, self.log, lambda: self.has_lease
+        )
 
     def _release_volumes_of_killed_run(self) -> None:
         """Delete helper pods that keep a volume mounted. Even a terminated one blocks the PVC's deletion."""

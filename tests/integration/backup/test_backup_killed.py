@@ -198,8 +198,21 @@ def check_snapshot_backup_repairs_a_killed_cold_backup(cluster: Cluster) -> None
     with Writer(cluster) as writer:
         killed(cluster, ("restic stores", reads("-store")), **COLD, **SLOW_MOVER)
         assert list_unready_members(cluster) == [f"{NAME}-2"]
+        blocked = cluster.get("pdb", NAME)
         right(cluster)
     assert writer.find_lost_writes() == []
+    restored = cluster.get("pdb", NAME)
+    assert (blocked["spec"]["maxUnavailable"], restored["spec"]["maxUnavailable"]) == (0, 1)
+    assert restored["metadata"]["generation"] == blocked["metadata"]["generation"] + 1, "the block had a gap"
+
+
+def check_failed_cold_backup_blocks_evictions_until_the_member_is_back(cluster: Cluster) -> None:
+    add_random_data(cluster, 0)  # the backup notices the shrunken volume only after the member has stopped
+    run = start_upgrade(cluster, playbook="backup", **COLD)
+    run.wait_for_output(Phrase.COLD_COPY_STARTS_MEMBER)
+    wait_for_condition(lambda: cluster.get("pdb", NAME)["spec"]["maxUnavailable"], "evictions are allowed")
+    assert list_unready_members(cluster) == []
+    assert run.wait_for_exit() != 0 and "reason code source_small" in run.output, run.output
 
 
 @pytest.mark.long
@@ -209,3 +222,4 @@ def test_backups_recover_from_an_evicted_mover_and_from_a_killed_cold_copy(clust
     create_repository(cluster)
     check_backup_continues_after_restics_pod_is_evicted(cluster)
     check_snapshot_backup_repairs_a_killed_cold_backup(cluster)
+    check_failed_cold_backup_blocks_evictions_until_the_member_is_back(cluster)

@@ -10,7 +10,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import DeployFacts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import disruption_budget
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from ..operation import test_disruption_budget
@@ -25,6 +24,5 @@ def test_a_closed_budget_is_none_that_differs_and_the_next_lease_opens_it() -> N
     steps = apply.dry_run_objects(kube, WHERE, [render.build_pdb(WHERE)], FACTS, force=False)
     assert [step.action for step in steps] == ["unchanged"] and kube.closed
 
-    with Lease(kube, "ns", "pc", "deploy"):
-        pass
+    test_disruption_budget.run(kube, closes=False)
     assert kube.allows == {"maxUnavailable": 1} and not kube.closed

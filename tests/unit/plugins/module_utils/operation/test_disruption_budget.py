@@ -45,6 +45,7 @@ class Cluster:
     def __init__(self, allows: Object | None = None, writable: bool = True) -> None:
         self.kept: dict[str, Object] = {}
         self.writable = writable
+        self.patched_limits: list[Object] = []
         if allows is not None:
             spec = {"selector": {"matchLabels": LABELS}, **allows}
             self.kept[disruption_budget.PDB_KIND] = {
@@ -66,6 +67,8 @@ class Cluster:
         if kind == disruption_budget.PDB_KIND and not self.writable:
             raise Forbidden("may not patch poddisruptionbudgets")
         self.kept[kind] = merged(self.kept[kind], patch)
+        if kind == disruption_budget.PDB_KIND:
+            self.patched_limits.append(self.allows)
         return self.kept[kind]
 
     @property
@@ -108,6 +111,7 @@ def test_one_that_was_left_closed_is_opened_by_the_next_operation(closes: bool) 
     assert cluster.closed and cluster.allows == {"minAvailable": "100%"}
     run(cluster, closes)
     assert not cluster.closed and cluster.allows == {"minAvailable": 2}
+    assert cluster.patched_limits == [{"minAvailable": "100%"}, {"minAvailable": 2}], "the block had a gap"
 
 
 @pytest.mark.parametrize("closes", [True, False])
