@@ -191,6 +191,7 @@ releases:
       - The new playbook and role ``broker`` run one MQTT broker for RobustMQ 0.4.
         Backups (manifest schema 3), restores and the other playbooks include it.
       minor_changes:
+      - Modules start faster, because the tasks of a run share the compiled code.
       - A member whose only damage is in the consumer offsets gets the warning ``offsets_differ``,
         and no longer has to be replaced.
       - A new ``v0_4`` cluster without a preset in ``pc_probes`` gets the new preset

@@ -24,7 +24,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.redact i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling.options import (
     normalize_option,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import progress_reader, terminal
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
+    module_start,
+    progress_reader,
+    terminal,
+)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.host_templates import CachingRenderer
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.kube_context import (
     find_current_context,
@@ -55,7 +59,7 @@ class ActionModule(pc_variables.ActionModule):
 
         if not result.get("failed"):
             try:
-                with progress_reader.print_wait_reminders(self):
+                with progress_reader.print_wait_reminders(self), module_start.speed_up(self):
                     result.update(self._execute_module(module_args=args, task_vars=variables))
             finally:
                 self._remove_tmp_path(self._connection._shell.tmpdir)

@@ -10,7 +10,11 @@ from __future__ import annotations
 import typing as t
 
 from ansible.plugins.action import normal
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import progress_reader, terminal
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
+    module_start,
+    progress_reader,
+    terminal,
+)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.shared_outputs import separate_outputs
 
 
@@ -21,7 +25,7 @@ class ActionModule(normal.ActionModule):
         """Run the module and return its result."""
         if failure := separate_outputs(self._task.action, self._task.args, task_vars or {}):
             return failure
-        with progress_reader.print_wait_reminders(self):
+        with progress_reader.print_wait_reminders(self), module_start.speed_up(self):
             result: dict[str, t.Any] = super().run(tmp, task_vars)
         if self._task.args.get("show"):
             for line in result.get("table", []):

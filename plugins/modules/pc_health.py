@@ -354,7 +354,7 @@ reason:
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils import zip_imports
 
-zip_imports.speed_up_imports()  # imports take most of this module's run time
+zip_imports.speed_up_imports()
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.status.health import (

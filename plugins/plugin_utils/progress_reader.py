@@ -15,7 +15,6 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
-import gc
 import os
 import tempfile
 import threading
@@ -26,7 +25,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases 
     PROGRESS_FILE_VARIABLE,
     PROGRESS_LOCK_SUFFIX,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import terminal
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import module_start, terminal
 
 
 class ProgressAction(ActionBase):
@@ -35,8 +34,8 @@ class ProgressAction(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         """Run the module with a progress file and return its result."""
         result: dict[str, t.Any] = super().run(tmp, task_vars)
-        with _print_progress_file() as path, _pause_garbage_collection():
-            args = {**self._task.args, **({"progress_file": path} if _is_local(self) else {})}
+        with _print_progress_file() as path, module_start.speed_up(self):
+            args = {**self._task.args, **({"progress_file": path} if module_start.is_local(self) else {})}
             result.update(self._execute_module(module_args=args, task_vars=task_vars))
         if terminal.is_followed_by_summary(self._task, task_vars or {}):
             return terminal.shorten_failure_output(
@@ -49,31 +48,14 @@ class ProgressAction(ActionBase):
 def print_wait_reminders(action: ActionBase) -> t.Iterator[None]:
     """Print the progress of a module during the block, without using the option ``progress_file``."""
     task = action._task
-    if task.async_val or task.no_log or not _is_local(action):
+    if task.async_val or task.no_log or not module_start.is_local(action):
         yield
         return
-    environment = task.environment
-    with _print_progress_file() as path:
-        settings = environment if isinstance(environment, list) else [environment]
-        task.environment = [*settings, {PROGRESS_FILE_VARIABLE: path}]
-        try:
-            yield
-        finally:
-            task.environment = environment
-
-
-@contextlib.contextmanager
-def _pause_garbage_collection() -> t.Iterator[None]:
-    """Speed up the packaging of a module, in which Ansible creates many objects and almost no cycles."""
-    gc.disable()
-    try:
+    with (
+        _print_progress_file() as path,
+        module_start.set_environment_variable(action, PROGRESS_FILE_VARIABLE, path),
+    ):
         yield
-    finally:
-        gc.enable()
-
-
-def _is_local(action: ActionBase) -> bool:
-    return getattr(action._connection, "transport", "") == "local"
 
 
 @contextlib.contextmanager
