@@ -116,6 +116,7 @@ releases:
         read earlier data. An unfinished upgrade across such a release can be rolled
         back, but not continued.
       - A cold backup blocks evictions until the stopped member has rejoined.
+      - A list of records is read again if the API server drops the reply. Before, a healthy cluster could report ``content_unknown``.
       - An operation that continues a killed one keeps evictions blocked without a gap.
       - A new cluster with more than one raft group of a kind is refused, because
         those groups share a snapshot file.

@@ -55,7 +55,8 @@ def _time_check(namespace: str, content: str) -> float:
     """Return the seconds of one health check over new connections."""
     health = probe_health(namespace, content=content)
     assert health["healthy"], health["reasons"]
-    assert content == "off" or "content_unknown" not in {concern["code"] for concern in health["concerns"]}
+    unknown = [concern for concern in health["concerns"] if concern["code"] == "content_unknown"]
+    assert content == "off" or not unknown, unknown
     return float(health["seconds"])
 
 

@@ -140,8 +140,27 @@ def _classify_proxy_error(error_text: str, status: int | None) -> str:
 
 WRITE_RETRY_INTERVAL_SECONDS = 0.2
 MAX_RECORD_LIST_BYTES = 1 << 28
+MAX_LIST_RETRIES = 2
 
 RecordCallback: t.TypeAlias = t.Callable[[bytes], None]
+T = t.TypeVar("T")
+
+
+def _retry_if_connection_breaks(timeout_seconds: float, read: t.Callable[..., T], *arguments: object) -> T:
+    """Return the result of a list read. Start it again if the connection breaks early in the timeout.
+
+    Even a healthy API server sometimes drops a long proxied reply. The transport cannot repeat that request,
+    because it has already delivered a part of the reply.
+    """
+    last_start = time.monotonic() + timeout_seconds / 2
+    for _retry in range(MAX_LIST_RETRIES):
+        try:
+            return read(*arguments)
+        except Unreachable as error:
+            has_api_server_answered = "status" in error.partial_result
+            if has_api_server_answered or time.monotonic() > last_start:
+                raise
+    return read(*arguments)
 
 
 @dataclass(frozen=True)
@@ -483,7 +502,7 @@ class RecordComparer:
 
         def read_list(name: str) -> RecordLists:
             try:
-                return self._read_record_list(pod, name)
+                return self._retry(self._read_record_list, pod, name)
             except BaseException:
                 has_failed.set()
                 raise
@@ -497,6 +516,9 @@ class RecordComparer:
                 break
             futures.append(self.thread_pool.submit(read_list, name))
         return futures
+
+    def _retry(self, read: t.Callable[..., T], *arguments: object) -> T:
+        return _retry_if_connection_breaks(self.list_timeout_seconds, read, *arguments)
 
     @property
     def _kv_client(self) -> KeyValueClient:
@@ -538,7 +560,8 @@ class RecordComparer:
     def _find_consumer_groups(self, pod: str) -> records.ConsumerGroupCollector:
         groups = records.ConsumerGroupCollector()
         for name in groups.SOURCE_RECORD_KINDS:
-            self._stream_records_of_kind(pod, name, partial(groups.add_record, name))
+            # Adding a record a second time changes nothing.
+            self._retry(self._stream_records_of_kind, pod, name, partial(groups.add_record, name))
         return groups
 
     def _read_consumer_group_offsets(self, pod: str) -> RecordLists:
@@ -557,7 +580,8 @@ class RecordComparer:
         identities: RecordHashes = array("Q")
         versions: RecordHashes = array("Q")
         with ThreadPoolExecutor(max_workers=MAX_CONCURRENT_OFFSET_READS) as readers:
-            for identity, version in itertools.chain.from_iterable(readers.map(read_group_offsets, groups)):
+            offsets_by_group = readers.map(partial(self._retry, read_group_offsets), groups)
+            for identity, version in itertools.chain.from_iterable(offsets_by_group):
                 identities.append(hash_record(identity))
                 if self.members_run_same_release:
                     versions.append(hash_record(version))
@@ -598,9 +622,9 @@ def measure_record_bytes(kube: Kube, namespace: str, pod: str, profile: Profile)
     The result is a lower bound for the size of the member's raft snapshot.
     """
     path = f"{profile.kv_service}/GetPrefix"
-    chunk_sizes: list[int] = []
 
-    def measure_bytes_under_prefix(prefix: str) -> None:
+    def measure_bytes_under_prefix(prefix: str) -> int:
+        chunk_sizes: list[int] = []
         request_body = protocol.encode_request_with_string_fields(prefix)
         proxy_options: dict[str, t.Any] = {
             "max_bytes": MAX_RECORD_LIST_BYTES,
@@ -608,13 +632,14 @@ def measure_record_bytes(kube: Kube, namespace: str, pod: str, profile: Profile)
             "sink": lambda chunk: chunk_sizes.append(len(chunk)),
         }
         kube.proxy(namespace, pod, profile.grpc_port, path, request_body, GRPC_WEB_HEADERS, **proxy_options)
+        return sum(chunk_sizes)
 
+    measure = partial(_retry_if_connection_breaks, LONG_LIST_TIMEOUT_SECONDS, measure_bytes_under_prefix)
     try:
         with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
-            list(pool.map(measure_bytes_under_prefix, profile.listable_key_prefixes))
+            return sum(pool.map(measure, profile.listable_key_prefixes))
     except PcError:
         return None
-    return sum(chunk_sizes)
 
 
 def _keep_differences_found_twice(first: DifferencesByList, second: DifferencesByList) -> DifferencesByList:
