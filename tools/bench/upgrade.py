@@ -5,8 +5,11 @@
 from __future__ import annotations
 
 import itertools
+import json
+import pathlib
 import statistics
 import subprocess
+import tempfile
 import threading
 import time
 import typing as t
@@ -14,6 +17,7 @@ import typing as t
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.faults import set_fault
+from tools.bench.deploy import run_command
 from tools.bench.report import report_result
 
 IMAGES = ("robustmq/placement-center:0.4.0", "robustmq/placement-center:0.4.1")
@@ -130,7 +134,8 @@ def upgrade_with_kubectl(cluster: Cluster) -> Object:
 def build_playbook_upgrade(order: str) -> t.Callable[[Cluster], Object]:
     """Return a function that runs the ``upgrade`` playbook and returns its receipt.
 
-    The stability window is 0, because kubectl does not wait for one either.
+    The stability window is 0, because kubectl does not wait for one either. The playbook does not run through
+    ``Cluster.play``, whose caches save start-up time that users cannot save.
     """
 
     def update(cluster: Cluster) -> Object:
@@ -140,9 +145,11 @@ def build_playbook_upgrade(order: str) -> t.Callable[[Cluster], Object]:
             "pc_allow_downgrade": True,
             "pc_order": order,
         }
-        run = cluster.play("upgrade", quick=False, **variables)
-        assert run.exit_code == 0, run.output
-        return t.cast(Object, run.last_result("pc_partition_step")["receipt"])
+        with tempfile.TemporaryDirectory() as folder:
+            variables |= {"pc_namespace": cluster.namespace, "pc_receipt_dest": folder}
+            run_command("ansible-playbook", "robustmq.placement_center.upgrade", "-e", json.dumps(variables))
+            (receipt,) = pathlib.Path(folder).rglob("*.json")
+            return t.cast(Object, json.loads(receipt.read_text()))
 
     return update
 
