@@ -9,7 +9,7 @@ import tempfile
 import time
 import typing as t
 
-from tests.integration.support.cluster import GENERATIONS, Cluster
+from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, kubectl
 from tests.integration.support.playbooks import backup_runs, releases
 from tests.integration.support.playbooks.restore_runs import run_restore
 from tools.bench.report import report_ratio
@@ -43,6 +43,8 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
 
 
 def _time_backup_and_restore(cluster: Cluster) -> dict[str, float]:
+    # The earlier release cannot read the journal of a later release's restore, even a finished one.
+    kubectl("delete", "configmap", f"{NAME}-restore", "-n", cluster.namespace, "--ignore-not-found")
     start = time.monotonic()
     backup = backup_runs.create_backup(cluster)
     backed_up = time.monotonic()
