@@ -9,29 +9,31 @@ import tempfile
 import time
 import typing as t
 
-from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, kubectl
+from tests.integration.support.cluster import GENERATIONS, Cluster
 from tests.integration.support.playbooks import backup_runs, releases
 from tests.integration.support.playbooks.restore_runs import run_restore
+from tools.bench.deploy import delete_namespace
 from tools.bench.report import report_ratio
 
+EARLIER_NAMESPACE = "bench-one-volume"
 MAX_TIME_RATIOS = {"backup": 1.8, "restore": 1.2}
 
 
 def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
-    """Run both releases in turn on one cluster, and compare the medians."""
-    profile, image, _groups = GENERATIONS[2]
-    cluster = Cluster(namespace)
-    run = cluster.play("deploy", pc_profile=profile, pc_image=image)
-    assert run.exit_code == 0, run.output
+    """Run both releases in turn, and compare the medians.
 
+    Each release deploys its own cluster, because the earlier one cannot restore a cluster of the current one.
+    """
     # With this variable set, both releases start ansible-playbook in the same way.
     current = {"ANSIBLE_COLLECTIONS_PATH": os.environ["ANSIBLE_COLLECTIONS_PATH"]}
     with tempfile.TemporaryDirectory() as folder:
         earlier = releases.install_release(releases.SINGLE_VOLUME_BACKUP_COMMIT, pathlib.Path(folder))
-        pairs = [
-            [_time_backup_and_restore(Cluster(namespace, env)) for env in (current, earlier)]
-            for _ in range(rounds)
-        ]
+        delete_namespace(EARLIER_NAMESPACE)
+        try:
+            clusters = _deploy(namespace, current), _deploy(EARLIER_NAMESPACE, earlier)
+            pairs = [list(map(_time_backup_and_restore, clusters)) for _ in range(rounds)]
+        finally:
+            delete_namespace(EARLIER_NAMESPACE)
 
     for operation, limit in MAX_TIME_RATIOS.items():
         current_seconds, earlier_seconds = (
@@ -42,9 +44,15 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
         )
 
 
+def _deploy(namespace: str, env: dict[str, str]) -> Cluster:
+    profile, image, _groups = GENERATIONS[2]
+    cluster = Cluster(namespace, env)
+    run = cluster.play("deploy", pc_profile=profile, pc_image=image)
+    assert run.exit_code == 0, run.output
+    return cluster
+
+
 def _time_backup_and_restore(cluster: Cluster) -> dict[str, float]:
-    # The earlier release cannot read the journal of a later release's restore, even a finished one.
-    kubectl("delete", "configmap", f"{NAME}-restore", "-n", cluster.namespace, "--ignore-not-found")
     start = time.monotonic()
     backup = backup_runs.create_backup(cluster)
     backed_up = time.monotonic()
