@@ -20,9 +20,11 @@ from collections.abc import Iterator
 from typing import Any
 
 from tests.integration.support.cluster import NAME, XFS, Cluster, Object
+from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.members.messages import Messages
 from tests.integration.support.playbooks import backup_runs
 from tests.integration.support.playbooks.releases import install_release
+from tests.real.support.broker import POD, ManagedBroker
 from tools.interface import KEY_PREFIX, RELEASES
 
 KINDS = (
@@ -30,10 +32,13 @@ KINDS = (
     *("lease", "networkpolicy", "service"),
 )
 STATE_CONFIG_MAP = re.compile(r"-(receipts|restore|recreate|b-\d{8}-\d{6}-[0-9a-f]{4})$")
+MANY_FILES = 3001  # more than a manifest lists
 UPGRADE = {"pc_image": "robustmq/placement-center:0.4.0", "pc_order": "ordinal"}
 # Step -> playbook and variables, in the order in which the steps can run.
 STEPS: dict[str, tuple[str, Object]] = {
     "deploy": ("deploy", {**XFS, "pc_guard_claims": True}),
+    "log_hold": ("deploy", {**XFS, "pc_guard_claims": True, "pc_log_hold": True}),
+    "broker": ("broker", {}),
     "backup": ("backup", {"pc_allow_small": True}),
     "monitoring": ("monitoring", {}),
     "canary": ("upgrade", {**UPGRADE, "pc_canary": True}),
@@ -46,6 +51,7 @@ STEPS: dict[str, tuple[str, Object]] = {
     "replace": ("replace_member", {"pc_ordinal": 2, "pc_discard": f"{NAME}-2"}),
     "expand": ("expand", {"pc_storage_size": "2Gi", "pc_measure": False}),
     "restic": ("backup", {"pc_allow_small": True, **backup_runs.RESTIC}),
+    "many_files": ("backup", {"pc_allow_small": True}),
     "restart": ("restart", {}),
     "fence": ("fence", {"pc_ordinal": 2}),
     "unfence": ("fence", {"pc_ordinal": 2, "pc_fence": False}),
@@ -54,10 +60,12 @@ STEPS: dict[str, tuple[str, Object]] = {
     "scale": ("scale", {"pc_replicas": 5}),
     "destroy": ("destroy", {"pc_confirm": NAME}),
 }
+V0_4_DEPLOY = {"pc_profile": "v0_4", "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"}
 V0_4_UPGRADE = {"pc_image": "ghcr.io/robustmq/robustmq:v0.4.12"}
 # Step -> the variables that differ with the profile v0_4, whose ordinals start at 1.
 V0_4_VARIABLES: dict[str, Object] = {
-    "deploy": {"pc_profile": "v0_4", "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"},
+    "deploy": V0_4_DEPLOY,
+    "log_hold": V0_4_DEPLOY,
     "canary": V0_4_UPGRADE,
     "upgrade": V0_4_UPGRADE,
     "replace": {"pc_ordinal": 3, "pc_discard": f"{NAME}-3", "pc_discard_messages": f"{NAME}-3"},
@@ -84,6 +92,8 @@ def extract_stored_data(obj: Object) -> Object:
     annotations = obj["metadata"].get("annotations", {})
     stored = {key: value for key, value in annotations.items() if key.startswith(KEY_PREFIX)}
     is_state = obj["kind"] == "ConfigMap" and STATE_CONFIG_MAP.search(obj["metadata"]["name"])
+    if f"{KEY_PREFIX}broker-of" in obj["metadata"].get("labels", {}):  # its objects are the broker's settings
+        return {**stored, "content": obj.get("data") or obj.get("spec")}
     return {**stored, **(obj.get("data", {}) if is_state else {})}
 
 
@@ -135,6 +145,23 @@ def watch(namespace: str, objects: list[Object]) -> Iterator[None]:
             objects += select_versions(output.read(), namespace)
 
 
+def prepare_step(cluster: Cluster, step: str) -> None:
+    """Create the data or the repository that a step needs."""
+    if (step, cluster.profile) == ("backup", "v0_4"):  # so that the manifest has shards
+        if cluster.find("pod", POD):
+            with ManagedBroker(cluster).connect() as client:
+                for number in range(8):
+                    client.publish_until_accepted(f"saved/{number}", str(number))
+        else:
+            Messages(cluster).publish(topics=3, replicas=2)
+    if step == "restic":
+        backup_runs.create_repository(cluster)
+    if step == "many_files":
+        for data_dir in (find_data_dir(cluster, ordinal) for ordinal in cluster.ordinals):
+            for number in range(MANY_FILES):
+                (data_dir / f"{number:06}.sst").write_text(str(number))
+
+
 def record_step(cluster: Cluster, release_folder: pathlib.Path, step: str) -> None:
     """Run one playbook, and save what it stores."""
     playbook, variables = STEPS[step]
@@ -144,22 +171,19 @@ def record_step(cluster: Cluster, release_folder: pathlib.Path, step: str) -> No
         variables |= V0_4_VARIABLES.get(step, {})
         folder = release_folder / "v0_4"
         folder.mkdir(exist_ok=True)
-        if step == "backup":  # so that the manifest has shards
-            Messages(cluster).publish(topics=3, replicas=2)
     if playbook in ("backup", "drill", "monitoring", "restore"):
         variables["pc_backup_signing_key_file"] = str(release_folder / "signing-key.txt")
     if playbook in ("drill", "restore"):
         saved = json.loads((folder / "backup.json").read_text())
         labels = next(obj for obj in saved if obj["kind"] == "VolumeSnapshotContent")["metadata"]["labels"]
         variables["pc_backup_id"] = variables["pc_confirm_backup"] = labels[f"{KEY_PREFIX}backup"]
-    if step == "restic":
-        backup_runs.create_repository(cluster)
+    prepare_step(cluster, step)
 
     objects: list[Object] = []
     with watch(cluster.namespace, objects), tempfile.TemporaryDirectory() as scratch:
         if step == "monitoring":
             variables["pc_monitoring_dest"] = scratch
-        run = cluster.play(playbook, quick=step == "deploy", **variables)
+        run = cluster.play(playbook, quick=playbook in ("deploy", "broker"), **variables)
     if run.exit_code:
         raise SystemExit(f"{run.output}\nStep {step} failed.")
     save_step(folder, step, objects)

@@ -7,12 +7,9 @@ Each file ``releases/COMMIT/STEP.json`` lists the objects that the step wrote, i
 
 from __future__ import annotations
 
-import json
-
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import (
     catalog,
-    key_files,
     manifests,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
@@ -30,7 +27,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     disruption_budget,
     state_annotations,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
     journal,
     manifest_objects,
@@ -39,9 +35,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import restart, template
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_annotations
 
-from tools.interface import RELEASES
+from tests.compatibility.recordings import annotations_of, load, load_newest_receipt, read_keys
+from tests.integration.support.playbooks.releases import FIRST, FOURTH, SECOND, THIRD
 
-FIRST, SECOND, THIRD = "a44cf7e2", "eb03803c", "92c95649"
 THIRD_V0_4 = f"{THIRD}/v0_4"
 NAME = "placement-center"
 OLD_IMAGE, NEW_IMAGE = "robustmq/placement-center:0.3.0", "robustmq/placement-center:0.4.0"
@@ -49,32 +45,15 @@ BACKUP_IDS = {
     FIRST: "20261226-011339-8985",
     SECOND: "20261226-011604-eef3",
     THIRD: "20261229-225633-3d8d",
+    FOURTH: "20270101-065512-69bc",
     THIRD_V0_4: "20261229-225533-475a",
 }
 PVC_NAMES = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
 NEW_KEY = b"a-key-that-was-added-later"
 
-each_release = pytest.mark.parametrize("release", [FIRST, SECOND, THIRD])
+each_release = pytest.mark.parametrize("release", [FIRST, SECOND, THIRD, FOURTH])
 schema_1_releases = pytest.mark.parametrize("release", [FIRST, SECOND])
 third_release = pytest.mark.parametrize("release, ordinals", [(THIRD, (0, 1, 2)), (THIRD_V0_4, (1, 2, 3))])
-
-
-def load(release, step, kind, name_suffix=""):
-    """Return the versions of matching objects that a step wrote; there must be at least one."""
-    objects = json.loads((RELEASES / release / f"{step}.json").read_text())
-    found = [obj for obj in objects if obj["kind"] == kind and obj["metadata"]["name"].endswith(name_suffix)]
-    assert found
-    return found
-
-
-def annotations_of(obj):
-    return obj["metadata"]["annotations"]
-
-
-def read_keys(release, new_first_line=b""):
-    return key_files.parse_key_file(
-        new_first_line + (RELEASES / release.partition("/")[0] / "signing-key.txt").read_bytes()
-    ).keys
 
 
 def load_backup(release, step="backup"):
@@ -206,11 +185,6 @@ def test_a_pod_disruption_budget_that_blocks_evictions_has_its_earlier_limit():
 
 
 # Receipts
-
-
-def load_newest_receipt(release, step):
-    receipts = load(release, step, "ConfigMap", "-receipts")[-1]["data"]
-    return model.parse_receipt(json.loads(receipts[max(receipts)]))
 
 
 @pytest.mark.parametrize(

@@ -46,6 +46,6 @@ def test_plugins_and_their_options():
 def test_roles_and_their_options():
     corrections: list[str] = []
     for path in ROOT.glob("roles/*/meta/argument_specs.yml"):
-        main = yaml.safe_load(path.read_text())["argument_specs"]["main"]
+        main = yaml.load(path.read_text(), yaml.CSafeLoader)["argument_specs"]["main"]
         corrections += list_corrections("role", path.parents[1].name, main, main["options"])
     assert not corrections, "\n".join(corrections)

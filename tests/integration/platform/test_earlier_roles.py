@@ -23,7 +23,7 @@ from tools.interface import RELEASES
 
 pytestmark = pytest.mark.long
 
-each_release = pytest.mark.parametrize("release", [releases.FIRST, releases.THIRD])
+each_release = pytest.mark.parametrize("release", [releases.FIRST, releases.THIRD, releases.FOURTH])
 
 
 def build_roles(release, file):
@@ -120,7 +120,7 @@ def test_upgrade_expand_replace_member_and_destroy(cluster, use_only, release):
     assert ("docs/permissions/deploy.yml" in run.output) is (release == releases.FIRST)
 
 
-@pytest.mark.parametrize("release", [releases.THIRD])
+@pytest.mark.parametrize("release", [releases.THIRD, releases.FOURTH])
 @pytest.mark.parametrize("deployed_by", ["release", "today"])
 def test_a_v0_4_cluster_is_upgraded_restored_and_destroyed(cluster, use_only, release, deployed_by, tmp_path):
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)

@@ -1,0 +1,105 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What 0.3.0 stored with a managed broker and the log hold loads, and so do manifest schemas 3 and 4."""
+
+import copy
+import types
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import managed_broker, names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import log_hold_setup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import log_hold
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+
+from tests.compatibility.recordings import annotations_of, load, load_newest_receipt, read_keys
+from tests.integration.support.playbooks.releases import FOURTH
+
+NAME, WITH_BROKER, ORDINALS = "placement-center", f"{FOURTH}/v0_4", [1, 2, 3, 101]
+
+
+def load_manifest(release, step):
+    """Return the manifest of a step's backup and its row in the catalog. The backup must be restorable."""
+    config_map = load(release, step, "ConfigMap")[-1]
+    backup_id = config_map["metadata"]["name"].removeprefix(f"{NAME}-b-")
+    stored = manifests.parse_stored_backup(config_map["data"], backup_id, "cluster")
+    row = catalog.build_backup_row(stored, read_keys(release), now=0)
+    assert row["counts"] and row["complete"] and manifests.is_well_formed(stored.manifest)
+    return stored.manifest, row
+
+
+def read_broker_settings():
+    def get(kind, name, _namespace):
+        return load(WITH_BROKER, "broker", kind, name)[-1]
+
+    return managed_broker.read_settings(types.SimpleNamespace(get=get), "", "broker")
+
+
+def test_the_broker_is_recognized_with_its_settings():
+    assert managed_broker.is_managed(load(WITH_BROKER, "broker", "StatefulSet")[-1], NAME)
+    settings = read_broker_settings()
+    assert (settings.tls_secret, settings.service_type) == ("broker-tls", "ClusterIP")
+    assert "tcp_port = 1883" in settings.config and settings.resources["limits"] == {"memory": "2Gi"}
+
+
+@pytest.mark.parametrize(
+    "step, schema, method",
+    [
+        ("backup", 3, "snapshot"),
+        ("drill", 3, "snapshot"),
+        ("restic", 3, "restic"),
+        ("many_files", 4, "snapshot"),
+    ],
+)
+def test_a_backup_has_every_volume_and_the_brokers_settings(step, schema, method):
+    manifest, row = load_manifest(WITH_BROKER, step)
+    assert (manifest["schema"], row["method"], bool(row["proven"])) == (schema, method, step == "drill")
+    assert [
+        manifests.find_volume_for_member(manifest, each)["source"]["ordinal"] for each in ORDINALS
+    ] == ORDINALS
+    assert manifests.read_broker_settings(manifest) == read_broker_settings()
+
+
+@pytest.mark.parametrize("release, members", [(FOURTH, 1), (WITH_BROKER, 3)])
+def test_a_manifest_of_schema_4_accounts_for_the_files_that_it_does_not_list(release, members):
+    manifest, _row = load_manifest(release, "many_files")
+    assert (manifest["schema"], len(manifests.list_member_volumes(manifest))) == (4, members)
+    assert manifests.count_files(manifest) > 3000 * members
+    assert "combined hash" in manifests.list_file_differences(manifest, [])[-1]
+
+
+def test_every_journal_has_a_valid_signature_and_the_last_has_the_brokers_volume():
+    config_maps = load(WITH_BROKER, "restore", "ConfigMap", "-restore")
+    signer = journal.JournalSigner(config_maps[0]["metadata"]["namespace"], NAME, read_keys(FOURTH))
+    *unfinished, finished = map(signer.read_and_verify_journal, config_maps)
+    assert {each.ended for each in unfinished} == {""}
+    assert (finished.ended, len(finished.new), len(finished.old)) == (journal.DONE, 4, 4)
+
+
+def test_a_hibernated_cluster_has_yet_to_start_its_broker():
+    asleep = state_annotations.read_record_from_annotation(
+        state_annotations.HibernationRecord,
+        annotations_of(load(WITH_BROKER, "hibernate", "StatefulSet", NAME)[0]),
+        names.HIBERNATION_ANNOTATION,
+    )
+    assert list(asleep.ordinals) == [1, 2, 3]
+    brokers = [load(WITH_BROKER, step, "StatefulSet", "broker")[-1] for step in ("hibernate", "wake")]
+    assert [managed_broker.Broker(each, None).is_restart_due for each in brokers] == [True, False]
+
+
+@pytest.mark.parametrize("step", ["rollback", "restore", "hibernate", "wake"])
+def test_a_receipt_loads(step):
+    receipt = load_newest_receipt(WITH_BROKER, step)
+    assert (receipt.kind, receipt.state) == (step, "done")
+
+
+@pytest.mark.parametrize("step, has_hold", [("deploy", False), ("log_hold", True)])
+def test_members_keep_their_command_if_the_log_hold_is_unset(step, has_hold):
+    stored = load(WITH_BROKER, step, "StatefulSet")[-1]["spec"]["template"]["spec"]
+    rendered = copy.deepcopy(stored)
+    log_hold.remove_from_container(rendered["containers"][0])
+    assert (rendered != stored) == has_hold
+    log_hold_setup.add_to_pod_spec(PROFILES["v0_4"], rendered, {"log_hold": None}, stored)
+    assert rendered == stored
