@@ -6,7 +6,7 @@
 import argparse
 import sys
 
-from testbed import artifacts, cleanup, cluster, conda, images, paths, programs, status, topology
+from testbed import cleanup, cluster, conda, images, machine, packages, paths, programs, status, topology
 from testbed.progress import CommandError, log_progress
 from testbed.settings import ZONES
 
@@ -18,10 +18,7 @@ def _build_parser() -> argparse.ArgumentParser:
     versions = conda.list_kubernetes_versions()
     cluster_type = up.add_mutually_exclusive_group()
     cluster_type.add_argument("--nodes", type=int, choices=range(1, len(ZONES) + 1))
-    cluster_type.add_argument(
-        "--kubernetes", choices=versions, help="run this older version; needs micromamba"
-    )
-    cluster_type.add_argument("--minimal", action="store_true", help="build only what the demo needs")
+    cluster_type.add_argument("--kubernetes", choices=versions, help="run this version")
     upgrade = commands.add_parser("upgrade", help="upgrade the control plane in place; the pods keep running")
     upgrade.add_argument("version", choices=versions, help="the next minor version")
     stop = commands.add_parser(
@@ -30,6 +27,7 @@ def _build_parser() -> argparse.ArgumentParser:
     stop.add_argument("node", help="the node name, for example node-2")
     stop.add_argument("part", nargs="?", choices=cluster.STOP_ACTIONS, default="all")
     commands.add_parser("down", help="delete the cluster and keep the cached binaries")
+    commands.add_parser("check", help="check that this machine can build and run the cluster")
     commands.add_parser("build", help="build the binaries without starting the cluster")
     commands.add_parser("kubeconfig", help="print the path of the administrator's kubeconfig")
     status_parser = commands.add_parser("status", help="show the memory and CPU usage of each process")
@@ -41,19 +39,13 @@ def _build_parser() -> argparse.ArgumentParser:
     return parser
 
 
-def _run_up_command(options: argparse.Namespace) -> None:
-    if options.kubernetes:
-        cluster.ensure_running(binaries=programs.ensure_binaries_for_version(options.kubernetes))
-    elif options.minimal:
-        cluster.ensure_running(binaries=programs.ensure_minimal_binaries())
-    else:
-        cluster.ensure_running(options.nodes or 1)
-
-
 def _run_command(options: argparse.Namespace) -> None:
     match options.command:
         case "up":
-            _run_up_command(options)
+            machine.check_requirements()
+            cluster.ensure_running(options.nodes or 1, options.kubernetes)
+        case "check":
+            machine.check_requirements()
         case "upgrade":
             cluster.upgrade_control_plane(options.version)
         case "stop":
@@ -63,13 +55,15 @@ def _run_command(options: argparse.Namespace) -> None:
                 cleanup.tear_down()
             log_progress("the cluster is deleted")
         case "build":
-            artifacts.ensure_built()
+            machine.check_requirements()
+            packages.install_missing()
+            programs.ensure_all_binaries()
         case "kubeconfig":
             print(paths.ADMIN_KUBECONFIG)
         case "status":
             status.print_resource_usage(options.seconds)
         case "load-image":
-            images.import_by_name_or_path(options.image, artifacts.ensure_built(artifacts.IMAGE_ARTIFACTS))
+            images.import_by_name_or_path(options.image, programs.ensure_all_binaries())
 
 
 def main() -> int:

@@ -7,33 +7,35 @@ import os
 import shutil
 import tempfile
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field
-from functools import cache
+from dataclasses import dataclass
 from hashlib import sha256
 from pathlib import Path
 
-from testbed import paths
+from testbed import machine, paths
 from testbed.building import run_build
-from testbed.processes import run_command
-from testbed.progress import CommandError, log_progress
-from testbed.settings import KUBERNETES_VERSION, RCLONE_VERSION, RESTIC_VERSION
+from testbed.progress import log_progress
+from testbed.settings import KUBERNETES_VERSION, RCLONE_VERSION
 
 _CACHED_BUILDS_TO_KEEP = 2
 _PARTIAL_BUILD_MAX_AGE_SECONDS = 24 * 3600
 _SOURCE_SUFFIXES = {".go", ".mod", ".sum", ".rs", ".toml", ".lock"}
+_GO_PINS = ("go.mod", "go.sum")
 _IGNORED_DIRS = {"target", "tests"}
 
-_GO_ENV = {"CGO_ENABLED": "0"}
-_GO_LINKER_FLAGS = "-s -w"
-# These settings shorten the build without changing the binary, so they are not part of the cache key. The
-# compiler collects garbage less often and skips debug information that the linker would strip.
-_FAST_GO_BUILD_ENV = {
-    "GOGC": "400",
+_CARGO_TARGET = paths.CACHE_DIR / "cargo-target"
+BUILD_ENV = {
+    "CARGO_TARGET_DIR": str(_CARGO_TARGET),
+    "CGO_ENABLED": "0",
+    "GOGC": "400",  # the compiler collects garbage less often
     "GOMEMLIMIT": "3GiB",
-    "GOFLAGS": f"{os.environ.get('GOFLAGS', '')} -gcflags=all=-dwarf=false",
 }
+# Go reuses a compiled package only under the same flags. Most of the programs wait for the API server or
+# the disk, so optimizing them would only lengthen the build.
+GO_FLAGS = ("-trimpath", "-buildvcs=false", "-gcflags=all=-N -l -dwarf=false")
+_OPTIMIZED_GO_FLAGS = ("-trimpath", "-buildvcs=false", "-gcflags=all=-dwarf=false")
+_GO_LINKER_FLAGS = "-s -w"
 _VERSION_SYMBOL_PREFIX = "k8s.io/component-base/version.git"
 _MAJOR, _MINOR, _ = KUBERNETES_VERSION.split(".")
 _KUBE_LINKER_FLAGS = (
@@ -60,22 +62,23 @@ done > "$1"
 
 
 def _go_build_command(
-    package: str = ".", *flags: str, linker_flags: str = _GO_LINKER_FLAGS
+    flags: Sequence[str] = GO_FLAGS, linker_flags: str = _GO_LINKER_FLAGS
 ) -> tuple[str, ...]:
-    return ("go", "build", "-v", "-trimpath", *flags, "-ldflags", linker_flags, "-o", "@OUT@", package)
+    return ("go", "build", "-v", *flags, "-ldflags", linker_flags, "-o", "@OUT@/")
 
 
 @dataclass(frozen=True)
 class Artifact:
-    """A binary or other file to build, with its source directory and build command."""
+    """A binary or other file to build. Artifacts with the same folder and command are built together."""
 
     name: str
-    title: str
     folder: str
-    command: tuple[str, ...]
-    env: dict[str, str] = field(default_factory=lambda: dict(_GO_ENV))
-    # The path of the built binary, if the build command cannot write it to @OUT@.
-    output_path: Path | None = None
+    # The Go package, which is appended to the command.
+    package: str = ""
+    # @OUT@ stands for the directory that receives the built files.
+    command: tuple[str, ...] = _go_build_command()
+    # The built file, absolute or relative to @OUT@. Empty means the artifact's name.
+    output_path: str = ""
     # The files that go into the cache key. Empty means all source files in the directory.
     key_files: tuple[str, ...] = ()
 
@@ -90,152 +93,68 @@ class Artifact:
         return "cargo" if self.command[0] == "cargo" else "go"
 
 
-KUBE = Artifact(
-    "kube",
-    f"Kubernetes {KUBERNETES_VERSION} (once, about 20 min on 2 cores)",
-    "builds/kube",
-    _go_build_command(linker_flags=_KUBE_LINKER_FLAGS),
-)
-# KUBE also contains kubectl, but starts slowly because it initializes every Kubernetes component.
-KUBECTL = Artifact(
-    "kubectl",
-    "kubectl",
-    "builds/kube",
-    _go_build_command("k8s.io/kubernetes/cmd/kubectl", linker_flags=_KUBE_LINKER_FLAGS),
-)
-COREDNS = Artifact("coredns", "CoreDNS (once, about 2 min)", "builds/coredns", _go_build_command())
-PAUSE = Artifact("pause", "the pause binary", "builds/pause", _go_build_command())
-CSI_DRIVER = Artifact("csi-driver", "the CSI driver", "csi", _go_build_command("./driver"))
-CSI_PROVISIONER = Artifact(
-    "csi-provisioner",
-    "the CSI provisioner (once, about 7 min)",
-    "csi",
-    _go_build_command("github.com/kubernetes-csi/external-provisioner/v6/cmd/csi-provisioner"),
-    key_files=("go.mod", "go.sum"),
-)
-CSI_RESIZER = Artifact(
-    "csi-resizer",
-    "the CSI resizer (once, about 1 min)",
-    "csi",
-    _go_build_command("github.com/kubernetes-csi/external-resizer/v2/cmd/csi-resizer"),
-    key_files=("go.mod", "go.sum"),
-)
-CSI_SNAPSHOTTER = Artifact(
-    "csi-snapshotter",
-    "the CSI snapshotter (once, about 1 min)",
-    "csi",
-    _go_build_command("github.com/kubernetes-csi/external-snapshotter/v8/cmd/csi-snapshotter"),
-    key_files=("go.mod", "go.sum"),
-)
-SNAPSHOT_CONTROLLER = Artifact(
-    "snapshot-controller",
-    "the snapshot controller (once, about 1 min)",
-    "csi",
-    _go_build_command("github.com/kubernetes-csi/external-snapshotter/v8/cmd/snapshot-controller"),
-    key_files=("go.mod", "go.sum"),
-)
-SNAPSHOT_CRDS = Artifact(
-    "snapshot-crds",
-    "the snapshot CRDs",
-    "csi",
-    ("sh", "-euc", _CRDS_SCRIPT, "sh", "@OUT@"),
-    key_files=("go.mod", "go.sum"),
-)
+def _define_csi_sidecar(name: str, module: str, folder: str = "csi") -> Artifact:
+    return Artifact(name, folder, f"github.com/kubernetes-csi/{module}/cmd/{name}", key_files=_GO_PINS)
+
+
+def _define_crds(name: str, folder: str, script: str) -> Artifact:
+    return Artifact(name, folder, command=("sh", "-euc", script, "sh", f"@OUT@/{name}"), key_files=_GO_PINS)
+
+
+_KUBE_COMMAND = _go_build_command(_OPTIMIZED_GO_FLAGS, _KUBE_LINKER_FLAGS)
 RESTIC = Artifact(
     "restic",
-    f"restic {RESTIC_VERSION} (once, about 3 min)",
     "builds/restic",
-    _go_build_command("github.com/restic/restic/cmd/restic", "-tags=disable_grpc_modules"),
+    "github.com/restic/restic/cmd/restic",
+    _go_build_command((*_OPTIMIZED_GO_FLAGS, "-tags=disable_grpc_modules")),
 )
-RCLONE = Artifact(
-    "rclone",
-    f"rclone {RCLONE_VERSION} (once, about 1 min)",
-    "builds/rclone",
-    _go_build_command(linker_flags=_RCLONE_LINKER_FLAGS),
+# conda-forge has these programs too, so they are compiled only on request or if the download fails.
+DOWNLOADABLE_ARTIFACTS = (
+    Artifact("kube", "builds/kube", ".", _KUBE_COMMAND),
+    # kube also contains kubectl, but starts slowly because it initializes every Kubernetes component.
+    Artifact("kubectl", "builds/kube", "k8s.io/kubernetes/cmd/kubectl", _KUBE_COMMAND),
+    Artifact("coredns", "builds/coredns", ".", _go_build_command(_OPTIMIZED_GO_FLAGS)),
+    RESTIC,
+)
+RCLONE = Artifact("rclone", "builds/rclone", ".", _go_build_command(linker_flags=_RCLONE_LINKER_FLAGS))
+REFERENCE_MEMBER = Artifact(
+    "reference-member",
+    "member",
+    command=("cargo", "build", "--release", "--locked"),
+    output_path=str(_CARGO_TARGET / "x86_64-unknown-linux-gnu" / "release" / "reference-member"),
+)
+# Every cluster needs these.
+DEFAULT_ARTIFACTS = (
+    REFERENCE_MEMBER,
+    Artifact("csi-driver", "csi", "./driver", output_path="driver"),
+    _define_csi_sidecar("csi-provisioner", "external-provisioner/v6"),
+    _define_csi_sidecar("csi-resizer", "external-resizer/v2"),
+    _define_csi_sidecar("csi-snapshotter", "external-snapshotter/v8"),
+    _define_csi_sidecar("snapshot-controller", "external-snapshotter/v8"),
+    _define_crds("snapshot-crds", "csi", _CRDS_SCRIPT),
+    RCLONE,
+    Artifact("pause", "builds/pause", "."),
 )
 # Only a multi-node cluster needs these binaries.
 MULTI_NODE_ARTIFACTS = (
-    Artifact(
-        "policies",
-        "the NetworkPolicy firewall (once, about 4 min)",
-        "builds/nodes",
-        _go_build_command("./policies"),
-    ),
-    Artifact(
-        "registry", "the image registry (once, about 1 min)", "builds/nodes", _go_build_command("./registry")
-    ),
-    Artifact(
-        "csi-attacher",
-        "the CSI attacher (once, about 2 min)",
-        "builds/nodes",
-        _go_build_command("github.com/kubernetes-csi/external-attacher/v4/cmd/csi-attacher"),
-    ),
+    Artifact("policies", "builds/nodes", "./policies"),
+    Artifact("registry", "builds/nodes", "./registry"),
+    _define_csi_sidecar("csi-attacher", "external-attacher/v4", "builds/nodes"),
 )
 # Only the monitoring tests need these, and build them on demand.
-PUSHGATEWAY = Artifact(
-    "pushgateway",
-    "the Pushgateway (once, about 1 min)",
-    "builds/pushgateway",
-    _go_build_command("github.com/prometheus/pushgateway"),
-)
+PUSHGATEWAY = Artifact("pushgateway", "builds/pushgateway", "github.com/prometheus/pushgateway")
 KUBE_STATE_METRICS = Artifact(
-    "kube-state-metrics",
-    "kube-state-metrics (once, about 4 min)",
-    "builds/kube-state-metrics",
-    _go_build_command("k8s.io/kube-state-metrics/v2"),
+    "kube-state-metrics", "builds/kube-state-metrics", "k8s.io/kube-state-metrics/v2"
 )
 PROMETHEUS_OPERATOR = Artifact(
     "prometheus-operator",
-    "the Prometheus Operator, unoptimized (once, about 4 min)",
     "builds/prometheus-operator",
-    _go_build_command(
-        "github.com/prometheus-operator/prometheus-operator/cmd/operator", "-gcflags=all=-N -l -dwarf=false"
-    ),
+    "github.com/prometheus-operator/prometheus-operator/cmd/operator",
+    output_path="operator",
 )
-OPERATOR_CRDS = Artifact(
-    "operator-crds",
-    "the Prometheus Operator's CRDs",
-    "builds/prometheus-operator",
-    ("sh", "-euc", _OPERATOR_CRDS_SCRIPT, "sh", "@OUT@"),
-)
-_CARGO_TARGET = paths.CACHE_DIR / "cargo-target"
-REFERENCE_MEMBER = Artifact(
-    "reference-member",
-    "the reference member (once, about 15 min)",
-    "member",
-    ("cargo", "build", "--release", "--locked"),
-    env={"CARGO_TARGET_DIR": str(_CARGO_TARGET)},
-    output_path=_CARGO_TARGET / "x86_64-unknown-linux-gnu" / "release" / "reference-member",
-)
-# The demo writes little to its members, so it can use this build. A separate target directory keeps the build
-# from overwriting the optimized object files.
-_UNOPTIMIZED_TARGET = paths.CACHE_DIR / "cargo-target-unoptimized"
-UNOPTIMIZED_MEMBER = Artifact(
-    "unoptimized-member",
-    "the reference member, unoptimized (once, about 6 min)",
-    "member",
-    (*REFERENCE_MEMBER.command, "--config", "profile.release.opt-level=0"),
-    env={"CARGO_TARGET_DIR": str(_UNOPTIMIZED_TARGET)},
-    output_path=_UNOPTIMIZED_TARGET / "x86_64-unknown-linux-gnu" / "release" / "reference-member",
-)
+OPERATOR_CRDS = _define_crds("operator-crds", "builds/prometheus-operator", _OPERATOR_CRDS_SCRIPT)
 # These binaries are packed into images and run in pods.
 IMAGE_ARTIFACTS = (REFERENCE_MEMBER, RESTIC, RCLONE)
-# The slowest builds come first, so that the fast ones run in parallel with them.
-DEFAULT_ARTIFACTS = (
-    KUBE,
-    REFERENCE_MEMBER,
-    RESTIC,
-    CSI_PROVISIONER,
-    RCLONE,
-    CSI_RESIZER,
-    CSI_SNAPSHOTTER,
-    SNAPSHOT_CONTROLLER,
-    SNAPSHOT_CRDS,
-    COREDNS,
-    KUBECTL,
-    CSI_DRIVER,
-    PAUSE,
-)
 
 
 def list_source_files(folder: Path, only: Iterable[str] = ()) -> list[Path]:
@@ -263,59 +182,58 @@ def compute_content_key(folder: Path, files: Iterable[Path], *extra_inputs: str)
     return digest.hexdigest()[:16]
 
 
-@cache
-def _read_compiler_version(tool: str) -> str:
-    if shutil.which(tool) is None:
-        requirements = {
-            "go": "Go 1.26 or newer (https://go.dev/dl)",
-            "cargo": "Rust 1.95 or newer (https://rustup.rs)",
-        }
-        raise CommandError(f"{tool} is not installed. The testbed needs {requirements[tool]}.")
-    return run_command([tool, "version"] if tool == "go" else [tool, "--version"])
-
-
 def compute_cache_path(artifact: Artifact) -> Path:
     """Return the artifact's path in the cache, even if the artifact is not built yet."""
     files = list_source_files(artifact.source_dir, artifact.key_files)
-    build_inputs = (_read_compiler_version(artifact.compiler), *artifact.command, repr(sorted(artifact.env)))
+    build_inputs = (machine.read_compiler_version(artifact.compiler), *artifact.command, artifact.package)
     key = compute_content_key(artifact.source_dir, files, *build_inputs)
     return paths.CACHE_DIR / f"{artifact.name}-{key}" / artifact.name
 
 
-def is_cached(artifact: Artifact) -> bool:
-    """Return whether the cache has a binary that was built from the current sources."""
-    return compute_cache_path(artifact).exists()
+def ensure_built(artifacts: Iterable[Artifact]) -> dict[str, Path]:
+    """Build the artifacts that are not cached, and return all paths by artifact name.
 
+    Each compiler runs one build at a time, because parallel builds would both compile their common packages.
+    """
+    binaries = {artifact: compute_cache_path(artifact) for artifact in artifacts}
+    missing = [artifact for artifact, binary in binaries.items() if not binary.exists()]
 
-def ensure_built(artifacts: Iterable[Artifact] = DEFAULT_ARTIFACTS) -> dict[str, Path]:
-    """Build the artifacts that are not cached, two at a time, and return all paths by artifact name."""
-    requested = [(artifact, compute_cache_path(artifact)) for artifact in artifacts]
-    missing = [(artifact, binary) for artifact, binary in requested if not binary.exists()]
-    with ThreadPoolExecutor(max_workers=2) as pool:
-        for future in [pool.submit(_build_into_cache, artifact, binary) for artifact, binary in missing]:
-            future.result()
-    for artifact, binary in requested:
+    def build_with(compiler: str) -> None:
+        for batch in group_by_build(artifact for artifact in missing if artifact.compiler == compiler):
+            _build_into_cache(batch, binaries)
+
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(build_with, {artifact.compiler for artifact in missing}))
+    for artifact, binary in binaries.items():
         os.utime(binary.parent)
         _prune_cache(artifact.name)
-    return {artifact.name: binary for artifact, binary in requested}
+    return {artifact.name: binary for artifact, binary in binaries.items()}
 
 
-def _build_into_cache(artifact: Artifact, binary: Path) -> None:
-    """Build in a temporary directory and rename it, so that a killed build leaves no partial binary."""
+def group_by_build(artifacts: Iterable[Artifact]) -> list[list[Artifact]]:
+    """Return the groups of artifacts that one command can build."""
+    batches: dict[tuple[str, ...], list[Artifact]] = {}
+    for artifact in artifacts:
+        batches.setdefault((artifact.folder, *artifact.command), []).append(artifact)
+    return list(batches.values())
+
+
+def _build_into_cache(batch: Sequence[Artifact], binaries: Mapping[Artifact, Path]) -> None:
+    """Build in a temporary directory and rename the results, so that a killed build leaves no partial one."""
+    first, names = batch[0], ", ".join(artifact.name for artifact in batch)
     paths.CACHE_DIR.mkdir(parents=True, exist_ok=True)
-    staging_dir = Path(tempfile.mkdtemp(prefix=f".partial-{artifact.name}-", dir=paths.CACHE_DIR))
-    try:
-        output = staging_dir / artifact.name
-        command = [str(output) if word == "@OUT@" else word for word in artifact.command]
-        seconds = run_build(artifact.title, command, artifact.source_dir, _FAST_GO_BUILD_ENV | artifact.env)
-        if artifact.output_path:
-            shutil.copy2(artifact.output_path, output)
-        staging_dir.chmod(0o755)
-        if not binary.exists():
-            staging_dir.rename(binary.parent)
-        log_progress(f"built {artifact.name} in {seconds:.0f} s")
-    finally:
-        shutil.rmtree(staging_dir, ignore_errors=True)
+    with tempfile.TemporaryDirectory(prefix=f".partial-{first.name}-", dir=paths.CACHE_DIR) as output_dir:
+        command = [word.replace("@OUT@", output_dir) for word in first.command]
+        command += [artifact.package for artifact in batch if artifact.package]
+        seconds = run_build(names, command, first.source_dir, BUILD_ENV)
+        for artifact in batch:
+            binary = binaries[artifact]
+            staging_dir = Path(output_dir, binary.parent.name)
+            staging_dir.mkdir()
+            shutil.copy2(Path(output_dir, artifact.output_path or artifact.name), staging_dir / binary.name)
+            if not binary.exists():  # another checkout may have finished first
+                staging_dir.rename(binary.parent)
+    log_progress(f"built {names} in {seconds:.0f} s")
 
 
 def _prune_cache(name: str) -> None:

@@ -111,13 +111,13 @@ def _read_stored_fingerprint() -> str | None:
         return None
 
 
-def ensure_running(node_count: int = 1, binaries: Binaries | None = None) -> None:
+def ensure_running(node_count: int = 1, version: str | None = None) -> None:
     """Ensure that a healthy cluster with ``node_count`` nodes is running and matches this checkout.
 
-    :param binaries: a set of binaries from the ``programs`` module; None selects the complete cluster.
+    :param version: a minor version of Kubernetes; None selects the default.
     """
     packages.install_missing()
-    binaries = binaries or programs.ensure_all_binaries(node_count)
+    binaries = programs.ensure_all_binaries(node_count, version)
     nodes = topology.build_nodes(node_count)
     desired_fingerprint = compute_fingerprint(binaries, node_count)
     with lock_testbed():

@@ -1,21 +1,23 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Download and cache prebuilt conda-forge binaries with micromamba, as pinned in conda-packages.txt."""
+"""Download and cache prebuilt conda-forge binaries, as pinned in conda-packages.txt."""
 
-import json
-import shutil
+import os
+import subprocess
+import sys
 import tempfile
 import typing as t
 from collections.abc import Sequence
-from hashlib import sha256
+from concurrent.futures import ThreadPoolExecutor
+from hashlib import file_digest, sha256
 from pathlib import Path
 
 from testbed import paths
-from testbed.processes import run_command
 from testbed.progress import CommandError, log_progress
 
 _CHANNEL = "conda-forge"
+_MIRROR_VARIABLE = "PC_TESTBED_CONDA_MIRROR"
 _KUBERNETES_PACKAGES = ("kubernetes-client", "kubernetes-node", "kubernetes-server")
 _KUBERNETES_PROGRAMS = (
     "etcd",
@@ -29,13 +31,22 @@ _KUBERNETES_PROGRAMS = (
 )
 
 
+class DownloadFailed(CommandError):
+    """A package could not be downloaded."""
+
+
 class Package(t.NamedTuple):
     """One line of conda-packages.txt."""
 
     name: str
     version: str
-    build: str
+    build: str  # with the file's extension
     sha256: str
+
+    @property
+    def file_name(self) -> str:
+        """Return the name of the package's file in the channel."""
+        return f"{self.name}-{self.version}-{self.build}"
 
     @property
     def minor_version(self) -> str:
@@ -52,11 +63,6 @@ def list_kubernetes_versions() -> list[str]:
     """Return the pinned minor versions of Kubernetes, oldest first."""
     versions = {pin.minor_version for pin in _read_pins() if pin.name == "kubernetes-server"}
     return sorted(versions, key=lambda version: [int(number) for number in version.split(".")])
-
-
-def has_micromamba() -> bool:
-    """Check whether micromamba is on the PATH."""
-    return shutil.which("micromamba") is not None
 
 
 def install_kubernetes(version: str) -> Path:
@@ -78,18 +84,9 @@ def install_kube_proxy(version: str) -> Path:
     return _ensure_downloaded(f"kube-proxy-{version}", packages, ["kube-proxy"]) / "kube-proxy"
 
 
-def install_coredns() -> Path:
-    """Install CoreDNS and return its path."""
-    return (
-        _ensure_downloaded("coredns", [pin for pin in _read_pins() if pin.name == "coredns"], ["coredns"])
-        / "coredns"
-    )
-
-
-def install_prometheus() -> Path:
-    """Install the Prometheus server and return its path. Debian's build cannot discover Kubernetes pods."""
-    packages = [pin for pin in _read_pins() if pin.name == "prometheus"]
-    return _ensure_downloaded("prometheus", packages, ["prometheus"]) / "prometheus"
+def install_program(name: str) -> Path:
+    """Install the program that has the same name as its package, and return its path."""
+    return _ensure_downloaded(name, [pin for pin in _read_pins() if pin.name == name], [name]) / name
 
 
 def _ensure_downloaded(name: str, packages: Sequence[Package], programs: Sequence[str]) -> Path:
@@ -98,47 +95,51 @@ def _ensure_downloaded(name: str, packages: Sequence[Package], programs: Sequenc
     folder = paths.CACHE_DIR / _CHANNEL / f"{name}-{key}"
     if folder.exists():
         return folder
-    if not has_micromamba():
-        raise CommandError(f"Cannot download {name} from {_CHANNEL}: micromamba is not on the PATH.")
 
     log_progress(f"downloading {name} from {_CHANNEL} (once)")
     folder.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix=".partial-", dir=folder.parent) as temporary:
-        prefix, staged = Path(temporary, "prefix"), Path(temporary, "programs")
-        root = Path(temporary, "root")
-        _install(packages, prefix, root)
-        verify_checksums(packages, prefix)
+        staged = Path(temporary, "programs")
         staged.mkdir()
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(lambda package: _download_and_unpack(package, Path(temporary)), packages))
         for program in programs:
-            (prefix / "bin" / program).rename(staged / program)
-        # Otherwise micromamba would keep listing the temporary environment.
-        run_command(["micromamba", "env", "remove", "--yes", f"--root-prefix={root}", f"--prefix={prefix}"])
+            next(Path(temporary).glob(f"*/bin/{program}")).rename(staged / program)
         if not folder.exists():  # another checkout may have finished first
             staged.rename(folder)
     return folder
 
 
-def _install(packages: Sequence[Package], prefix: Path, root: Path) -> None:
-    """Install without dependencies: these Go programs need only the machine's C library."""
-    run_command(
-        [
-            "micromamba", "create", "--yes", "--quiet", "--no-deps",
-            "--override-channels", f"--channel={_CHANNEL}", f"--root-prefix={root}", f"--prefix={prefix}",
-            *(f"{package.name}={package.version}={package.build}" for package in packages),
-        ]
-    )  # fmt: skip
+def _download_and_unpack(package: Package, folder: Path) -> None:
+    """Unpack a package without its dependencies: these Go programs need only the machine's C library.
 
-
-def verify_checksums(packages: Sequence[Package], prefix: Path) -> None:
-    """Compare the pins with the checksums against which micromamba verified its downloads.
-
-    :raises CommandError: a package does not have its pinned checksum.
+    :raises DownloadFailed: the file did not arrive completely.
+    :raises CommandError: the file does not have its pinned checksum, or cannot be unpacked.
     """
-    for package in packages:
-        record = prefix / "conda-meta" / f"{package.name}-{package.version}-{package.build}.json"
-        installed = json.loads(record.read_text()).get("sha256")
-        if installed != package.sha256:
-            raise CommandError(
-                f"{package.name} {package.version} from {_CHANNEL} has the SHA-256 {installed}, but"
-                f" conda-packages.txt pins {package.sha256}. The package was discarded."
-            )
+    archive = folder / package.file_name
+    if error := _run_conda_client("download", os.environ.get(_MIRROR_VARIABLE) or _CHANNEL, archive):
+        raise DownloadFailed(
+            f"Cannot download {archive.name}: {error}. Check the network and run the command again, or set"
+            f" {_MIRROR_VARIABLE} to the URL of a mirror of {_CHANNEL}."
+        )
+    with archive.open("rb") as file:
+        checksum = file_digest(file, "sha256").hexdigest()
+    if checksum != package.sha256:
+        raise CommandError(
+            f"The downloaded {archive.name} has the SHA-256 {checksum}, but conda-packages.txt pins"
+            f" {package.sha256}. The file was discarded. Check your proxy or mirror and run the command"
+            " again, or set PC_TESTBED_COMPILE=1 to compile the default cluster from source."
+        )
+    if error := _run_conda_client("unpack", archive, folder / package.name):
+        raise CommandError(
+            f"Cannot unpack {archive.name}: {error}. Check the free space in {paths.CACHE_DIR}."
+        )
+
+
+def _run_conda_client(*arguments: str | Path) -> str:
+    """Run conda_client.py in the project's Python environment. Return its error; empty after a success."""
+    command = [sys.executable, "-m", "tools.environment", "run", "python", "-m", "testbed.conda_client"]
+    process = subprocess.run(
+        [*command, *arguments], cwd=paths.TESTBED_DIR.parent, stdout=subprocess.PIPE, text=True, check=False
+    )
+    return (process.stdout.strip() or f"exit code {process.returncode}") if process.returncode else ""

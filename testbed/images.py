@@ -124,13 +124,12 @@ def build_backup_tool_specs(binaries: Mapping[str, Path]) -> list[oci.ImageSpec]
     """Return the specs of the restic and rclone images. Like the published images, they include a shell."""
     shell = read_host_binaries("/bin/sh", "/bin/sync", "/bin/sleep")
     programs = {
-        f"docker.io/restic/restic:{RESTIC_VERSION}": ("usr/bin/restic", binaries.get("restic")),
-        f"docker.io/rclone/rclone:{RCLONE_VERSION}": ("usr/local/bin/rclone", binaries.get("rclone")),
+        f"docker.io/restic/restic:{RESTIC_VERSION}": ("usr/bin/restic", binaries["restic"]),
+        f"docker.io/rclone/rclone:{RCLONE_VERSION}": ("usr/local/bin/rclone", binaries["rclone"]),
     }
     return [
         oci.ImageSpec(name, oci.pack_layer({path: binary.read_bytes(), **shell}, {}), (f"/{path}",))
         for name, (path, binary) in programs.items()
-        if binary
     ]
 
 
@@ -143,7 +142,7 @@ def build_pushgateway_spec(binary: Path) -> oci.ImageSpec:
 
 
 def build_all_specs(binaries: Mapping[str, Path]) -> list[oci.ImageSpec]:
-    """Return the specs of all images that tests use. A minimal cluster has no restic image."""
+    """Return the specs of all images that tests use."""
     return [*build_release_specs(binaries["reference-member"]), *build_backup_tool_specs(binaries)]
 
 

@@ -93,9 +93,11 @@ def ensure_unpacked(package: str) -> Path:
             download = ["env", "--chdir", folder, "apt-get", "download", "-qq", package]
             try:
                 run_command(download)
-            except CommandError:  # the package lists are missing or outdated
-                run_command(["apt-get", "update", "-qq"])
-                run_command(download)
+            except CommandError:  # the system's package lists are outdated, and only root can update those
+                Path(folder, "lists/partial").mkdir(parents=True)
+                own_lists = [f"-oDir::State::Lists={folder}/lists", f"-oDir::Cache={folder}"]
+                run_command(["apt-get", "update", "-qq", *own_lists])
+                run_command([*download, *own_lists])
             (archive,) = Path(folder).glob("*.deb")
             run_command(["dpkg-deb", "--extract", archive, f"{folder}/root"])
             Path(folder, "root").rename(root)

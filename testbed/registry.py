@@ -7,7 +7,7 @@ import json
 from dataclasses import replace
 from pathlib import Path
 
-from testbed import artifacts, images, oci, paths, topology
+from testbed import images, oci, paths, programs, topology
 from testbed.processes import Daemon, run_command
 from testbed.settings import BRIDGE_ADDRESS, REGISTRY_ADDRESS
 
@@ -48,9 +48,7 @@ def push_private_copy(image: str, project: str) -> str:
     credentials for that image under every name.
     """
     (public,) = (
-        spec
-        for spec in images.build_all_specs(artifacts.ensure_built(artifacts.IMAGE_ARTIFACTS))
-        if spec.name == image
+        spec for spec in images.build_all_specs(programs.ensure_all_binaries()) if spec.name == image
     )
     name = f"{REGISTRY_ADDRESS}/{project}/{image.rpartition('/')[2]}"
     private = replace(public, name=name, env={**public.env, "PROJECT": project})

@@ -8,7 +8,8 @@ import os
 # A strict cluster uses Kubernetes' defaults instead of the settings that make tests faster.
 IS_STRICT = os.environ.get("PC_TESTBED_STRICT") == "1"
 
-KUBERNETES_VERSION = "1.37.2"
+KUBERNETES_VERSION = "1.37.2"  # of the compiled Kubernetes; conda-packages.txt has the downloaded versions
+COMPILES_EVERYTHING = os.environ.get("PC_TESTBED_COMPILE") == "1"
 RESTIC_VERSION = "0.18.1"
 RCLONE_VERSION = "1.76.0"
 

@@ -172,27 +172,9 @@ def create_environment(python: Interpreter, pins: Path, folder: Path) -> None:
     log_file = folder.parent / f"{folder.name}.log"
     run_quietly([python.path, "-m", "venv", str(folder)], "creating the virtual environment", log_file)
     run_module = [str(folder / "bin" / "python"), "-m"]
-    # Everything is pinned, so there is nothing to resolve. Most of the files belong to collections that are
-    # never used.
+    # Everything is pinned, so there is nothing to resolve. Python compiles the files that are really used.
     install = ["pip", "install", "--no-deps", "--no-compile", "--require-hashes", "-r", str(pins)]
     run_quietly([*run_module, *install], "installing Python packages", log_file)
-    (packages,) = folder.glob("lib/python3*/site-packages")
-    used_collections = [
-        path
-        for name in ("kubernetes", "ansible/posix")
-        if (path := packages / "ansible_collections" / name).is_dir()
-    ]
-    run_quietly(
-        [*run_module, "compileall", "-q", "-j", "0", "-x", "ansible_collections|/tests?/", str(packages)],
-        "compiling byte code",
-        log_file,
-    )
-    if used_collections:
-        run_quietly(
-            [*run_module, "compileall", "-q", *map(str, used_collections)],
-            "compiling the collections",
-            log_file,
-        )
     (folder / COMPLETE_MARKER).touch()
     remove_old_environments(folder)
     log_progress(f"the Python environment is ready in {folder}")

@@ -73,15 +73,10 @@ def main(arguments: Sequence[str]) -> int:
     runs = parser.parse_args(arguments).runs or DEFAULT_RUNS
     if unknown := [name for name in runs if name not in available_runs]:
         parser.error(f"unknown version {', '.join(unknown)}; choose from {', '.join(available_runs)}")
-    if not conda.has_micromamba():
-        raise CommandError(
-            "Cannot test older Kubernetes versions: they come from conda-forge, and micromamba is not on the"
-            " PATH. Install micromamba and run again."
-        )
 
     # Download and build before the tests start, because pytest would hide the progress.
     for version in sorted({version for name in runs for version in name.split("-")}):
-        programs.ensure_binaries_for_version(version)
+        programs.ensure_all_binaries(version=version)
     try:
         results = [_run_test(name) for name in runs]
     finally:

@@ -64,7 +64,7 @@ def read_generated_config(stack: Cluster) -> tuple[list[str], list[str]]:
 def list_alerts_in_prometheus(rule_file: str, folder: pathlib.Path) -> set[str]:
     (folder / "rules.yml").write_text(rule_file)
     (folder / "prometheus.yml").write_text("rule_files: [rules.yml]")
-    with run_server("prometheus", [str(conda.install_prometheus())], folder) as address:
+    with run_server("prometheus", [str(conda.install_program("prometheus"))], folder) as address:
         (group,) = urllib3.request("GET", f"http://{address}/api/v1/rules", timeout=30).json()["data"][
             "groups"
         ]

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from testbed import paths, settings
+from testbed import artifacts, paths, settings
 from testbed.artifacts import compute_content_key, list_source_files
 from testbed.building import is_compiled_package_line
 
@@ -74,3 +74,9 @@ def test_go_mod_pins_the_version_from_settings(folder_name: str, module: str, ve
 )
 def test_compiled_packages_are_recognized_in_build_output(line: str, expected: bool) -> None:
     assert is_compiled_package_line(line) is expected
+
+
+def test_each_go_module_is_built_by_one_command():
+    needed = artifacts.DEFAULT_ARTIFACTS + artifacts.DOWNLOADABLE_ARTIFACTS + artifacts.MULTI_NODE_ARTIFACTS
+    folders = [batch[0].folder for batch in artifacts.group_by_build(needed) if batch[0].package]
+    assert sorted(folders) == sorted({artifact.folder for artifact in needed if artifact.package})

@@ -3,12 +3,16 @@
 
 """Tests for the pinned conda-forge packages and the commands that start their binaries."""
 
-import json
+import hashlib
+import http.server
+import io
+import tarfile
+import threading
 from pathlib import Path
 
 import pytest
 
-from testbed import conda, kubernetes, paths
+from testbed import artifacts, conda, kubernetes, paths, programs, settings
 from testbed.progress import CommandError
 
 
@@ -22,17 +26,63 @@ def test_unpinned_version_error_lists_the_available_versions():
         conda.install_kubernetes("1.28")
 
 
-def test_a_download_without_micromamba_fails_and_leaves_no_files(tmp_path, monkeypatch):
+def test_the_downloaded_restic_has_the_version_of_its_image():
+    assert [pin.version for pin in conda._read_pins() if pin.name == "restic"] == [settings.RESTIC_VERSION]
+
+
+class Mirror(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(self.server.status if self.path == "/c/linux-64/tool-1.0-h0.tar.bz2" else 404)
+        self.send_header("Content-Length", str(len(self.server.package)))
+        self.end_headers()
+        self.wfile.write(self.server.damage(self.server.package))
+
+
+@pytest.fixture
+def mirror(tmp_path, monkeypatch):
+    """Serve a channel with the pinned package ``tool`` on the loopback address."""
+    package = io.BytesIO()
+    with tarfile.open(fileobj=package, mode="w:bz2") as archive:
+        archive.add(__file__, "bin/tool")
+    pin = conda.Package("tool", "1.0", "h0.tar.bz2", hashlib.sha256(package.getvalue()).hexdigest())
+    server = http.server.HTTPServer(("127.0.0.1", 0), Mirror)
+    server.package, server.status, server.damage = package.getvalue(), 200, bytes
+    monkeypatch.setattr(conda, "_read_pins", lambda: [pin])
     monkeypatch.setattr(paths, "CACHE_DIR", tmp_path)
-    monkeypatch.setenv("PATH", str(tmp_path))
-    with pytest.raises(CommandError, match="micromamba"):
-        conda.install_kubernetes("1.29")
-    assert list(tmp_path.iterdir()) == []
+    monkeypatch.setenv("PC_TESTBED_CONDA_MIRROR", f"http://127.0.0.1:{server.server_port}/c")
+    threading.Thread(target=server.serve_forever, args=[0.01]).start()
+    yield server
+    server.shutdown()
+    server.server_close()
 
 
-def test_a_package_must_have_the_pinned_checksum(tmp_path):
-    (tmp_path / "conda-meta").mkdir()
-    (tmp_path / "conda-meta" / "etcd-1.0-h0.json").write_text(json.dumps({"sha256": "abc"}))
-    conda.verify_checksums([conda.Package("etcd", "1.0", "h0", "abc")], tmp_path)
-    with pytest.raises(CommandError, match=r"abc.*def"):
-        conda.verify_checksums([conda.Package("etcd", "1.0", "h0", "def")], tmp_path)
+def test_a_package_is_downloaded_once(mirror):
+    program = conda.install_program("tool")
+    mirror.status = 404
+    assert conda.install_program("tool") == program and program.read_text() == Path(__file__).read_text()
+
+
+@pytest.mark.parametrize(
+    "status, damage, error_type, remedy",
+    [
+        pytest.param(404, bytes, conda.DownloadFailed, "PC_TESTBED_CONDA_MIRROR", id="missing"),
+        pytest.param(200, lambda data: data[:50], conda.DownloadFailed, "PC_TESTBED_CONDA_MIRROR", id="half"),
+        pytest.param(200, bytes.swapcase, CommandError, "SHA-256.*PC_TESTBED_COMPILE", id="wrong checksum"),
+    ],
+)
+def test_a_bad_download_leaves_no_files(mirror, tmp_path, status, damage, error_type, remedy):
+    mirror.status, mirror.damage = status, damage
+    with pytest.raises(CommandError, match=remedy) as error:
+        conda.install_program("tool")
+    assert error.type is error_type and not list(tmp_path.glob("*/*"))
+
+
+def test_a_failed_download_is_replaced_by_a_build(mirror, monkeypatch):
+    monkeypatch.setattr(
+        conda, "_read_pins", lambda: [conda.Package("kubernetes-server", "1.1.0", "h.conda", "")]
+    )
+    monkeypatch.setattr(programs, "COMPILES_EVERYTHING", False)
+    monkeypatch.setattr(artifacts, "ensure_built", lambda needed: {each.name: each for each in needed})
+    assert set(artifacts.DOWNLOADABLE_ARTIFACTS) <= set(programs.ensure_all_binaries().values())
+    with pytest.raises(conda.DownloadFailed):  # only one version can be compiled
+        programs.ensure_all_binaries(version="1.1")

@@ -7,7 +7,6 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import tested_versions
 
 from testbed import settings
-from testbed.progress import CommandError
 from tools import kubernetes_versions
 from tools.kubernetes_versions import read_result
 from tools.stages import FAILED, NOT_RUN, PASSED
@@ -36,12 +35,6 @@ def test_result_has_the_last_outcome_of_each_step(tmp_path, recorded, exit_code,
 
 def test_run_without_a_report_does_not_pass(tmp_path):
     assert read_result("1.29", tmp_path / "missing.xml", STEPS, 0).status == NOT_RUN
-
-
-def test_main_fails_without_micromamba(tmp_path, monkeypatch):
-    monkeypatch.setenv("PATH", str(tmp_path))
-    with pytest.raises(CommandError, match="micromamba"):
-        kubernetes_versions.main([])
 
 
 def test_an_unknown_version_is_rejected(capsys):

@@ -229,7 +229,9 @@ class Monitoring:
             "scrape_configs": [*jobs, self._build_kubelet_job()],
         }
         flags = ("--storage.tsdb.path=prometheus", "--rules.alert.resend-delay=5s")
-        self._prometheus = self._start_server("prometheus", [str(conda.install_prometheus()), *flags], config)
+        self._prometheus = self._start_server(
+            "prometheus", [str(conda.install_program("prometheus")), *flags], config
+        )
         for metric in ("kube_statefulset_replicas", "kubelet_volume_stats_available_bytes"):
             self.wait_for_series(metric)
 
