@@ -19,7 +19,10 @@ dependencies:
       - {name: configs/robustmq-placement_center.tar.gz, type: file}
 additional_build_files:
   - {src: robustmq-placement_center.tar.gz, dest: configs}
-  # The evidence playbook needs kubectl or oc. Put a binary that matches your cluster's version next to this file, and uncomment the next three lines.
+  # The evidence playbook needs kubectl or oc. Put a binary that matches your cluster's version next to this file, and uncomment the two lines with kubectl.
   # - {src: kubectl, dest: configs}
-# additional_build_steps:
-#   append_final: COPY _build/configs/kubectl /usr/local/bin/kubectl
+additional_build_steps:
+  append_final:
+    # Every job starts in a new container, and would otherwise compile the modules again.
+    - RUN $PYCMD -m compileall -q /usr/share/ansible/collections/ansible_collections/robustmq/placement_center/plugins
+    # - COPY _build/configs/kubectl /usr/local/bin/kubectl

@@ -35,7 +35,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.kube_con
 )
 
 
-class ActionModule(pc_variables.ActionModule):
+class ActionModule(module_start.LaunchingAction, pc_variables.ActionModule):
     """The action plugin of pc_fleet. It checks each host's variables as pc_variables does."""
 
     _requires_connection = True
@@ -59,7 +59,7 @@ class ActionModule(pc_variables.ActionModule):
 
         if not result.get("failed"):
             try:
-                with progress_reader.print_wait_reminders(self), module_start.speed_up(self):
+                with progress_reader.print_wait_reminders(self):
                     result.update(self._execute_module(module_args=args, task_vars=variables))
             finally:
                 self._remove_tmp_path(self._connection._shell.tmpdir)

@@ -18,14 +18,14 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.shared_outputs import separate_outputs
 
 
-class ActionModule(normal.ActionModule):
+class ActionModule(module_start.LaunchingAction, normal.ActionModule):
     """The action plugin for modules that report only long waits. It supports ``async`` tasks."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         """Run the module and return its result."""
         if failure := separate_outputs(self._task.action, self._task.args, task_vars or {}):
             return failure
-        with progress_reader.print_wait_reminders(self), module_start.speed_up(self):
+        with progress_reader.print_wait_reminders(self):
             result: dict[str, t.Any] = super().run(tmp, task_vars)
         if self._task.args.get("show"):
             for line in result.get("table", []):

@@ -180,10 +180,6 @@ refusals:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils import zip_imports
-
-zip_imports.speed_up_imports()
-
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.run import (

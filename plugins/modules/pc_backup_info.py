@@ -99,10 +99,6 @@ reason:
 """
 
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils import zip_imports
-
-zip_imports.speed_up_imports()
-
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.listing import (
     list_backups,
 )

@@ -105,10 +105,6 @@ reason:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils import zip_imports
-
-zip_imports.speed_up_imports()
-
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.destroy_run import (
     destroy_cluster,
 )

@@ -78,10 +78,6 @@ rounds:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils import zip_imports
-
-zip_imports.speed_up_imports()
-
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
     GATHER_SPEC,

@@ -34,6 +34,12 @@ options:
       requires a larger O(wait_timeout).
     type: int
     default: 0
+  assume_stable:
+    description: End at once if the first check finds a healthy cluster. O(stable_seconds) then applies only
+      after a problem.
+    type: bool
+    default: false
+    version_added: "0.4.0"
   wait_timeout:
     description: Seconds to wait for the cluster to become healthy. With V(0), the module checks once and does
       not wait.
@@ -351,10 +357,6 @@ reason:
   type: str
   returned: failure
 """
-
-from ansible_collections.robustmq.placement_center.plugins.module_utils import zip_imports
-
-zip_imports.speed_up_imports()
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.status.health import (

@@ -172,10 +172,6 @@ reasons:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils import zip_imports
-
-zip_imports.speed_up_imports()
-
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     LABELS_SPEC,
 )

@@ -14,6 +14,9 @@ from ansible.errors import AnsibleLookupError
 from ansible.release import __version__ as ansible_version
 
 VERSION = tuple(int(part) for part in ansible_version.split(".")[:2])
+# A newer ansible-core may work differently inside, so the collection then leaves its internals alone.
+NEWEST_TESTED_ANSIBLE = (2, 22)
+IS_ANSIBLE_TESTED = VERSION <= NEWEST_TESTED_ANSIBLE
 OMIT_PREFIX = "__omit_place_holder__"
 
 

@@ -28,13 +28,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import module_start, terminal
 
 
-class ProgressAction(ActionBase):
+class ProgressAction(module_start.LaunchingAction):
     """An action plugin that runs the task's module and prints the lines of its ``progress_file``."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         """Run the module with a progress file and return its result."""
         result: dict[str, t.Any] = super().run(tmp, task_vars)
-        with _print_progress_file() as path, module_start.speed_up(self):
+        with _print_progress_file() as path:
             args = {**self._task.args, **({"progress_file": path} if module_start.is_local(self) else {})}
             result.update(self._execute_module(module_args=args, task_vars=task_vars))
         if terminal.is_followed_by_summary(self._task, task_vars or {}):

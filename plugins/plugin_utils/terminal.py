@@ -19,9 +19,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_
     strip_backticks,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import sanitize_line
-from ansible_collections.robustmq.placement_center.plugins.module_utils.zip_imports import IS_ANSIBLE_TESTED
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import run_summary
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import (
+    IS_ANSIBLE_TESTED,
     require_supported_versions,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.commands import COLLECTION

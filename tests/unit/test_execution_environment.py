@@ -66,3 +66,6 @@ def test_it_takes_the_definition(tmp_path: pathlib.Path) -> None:
         tmp_path / "context/_build" / next(name for name in collections if name.endswith(".tar.gz"))
     ).is_file()
     assert "WORKDIR /build" in (tmp_path / "context/Containerfile").read_text()
+    final_stage = (tmp_path / "context/Containerfile").read_text().rpartition("\nFROM ")[2]
+    before, _command, _after = final_stage.rpartition("$PYCMD -m compileall")
+    assert "ARG PYCMD" in before and "/usr/share/ansible" in before

@@ -21,7 +21,7 @@ PACKAGE = "ansible_collections.robustmq.placement_center.plugins.module_utils"
 LAYERS = [
     "reasons version",
     "errors aliases redact untrusted",
-    "compat zip_imports wait local_files progress timing",
+    "compat wait local_files progress timing",
     "k8s",
     "server kubectl_commands",
     "cluster spelling",
@@ -226,7 +226,6 @@ IO_FILES = {
     "volumes.storage_timings",
     "wait",
     "wait_reminder",
-    "zip_imports",
 }
 # The standard library modules that a pure file may import.
 PURE_IMPORTS = {
@@ -377,7 +376,8 @@ def test_only_compat_imports_what_an_older_python_lacks() -> None:
 )
 def test_one_file_takes_the_lease_and_one_runs_the_loop_and_writes_the_receipt(call, caller):
     def has_call(path):
-        nodes = ast.walk(ast.parse(path.read_text()))
+        text = path.read_text()
+        nodes = ast.walk(ast.parse(text)) if call.rpartition(".")[2] in text else ()
         return any(isinstance(node, ast.Call) and ast.unparse(node.func) == call for node in nodes)
 
     assert {name for name, path in FILES.items() if has_call(path)} == {caller}

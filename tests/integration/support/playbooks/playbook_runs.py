@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Run ansible-playbook without repeating the work that is the same for every run.
 
-Each run is a fork of a process that has imported Ansible. All runs share the built modules and their byte
-code. Molecule, `make demo`, the AWX jobs and `test_stranger.py` run Ansible without these savings.
+Each run is a fork of a process that has imported Ansible. Molecule, `make demo`, the AWX jobs and
+`test_stranger.py` start Ansible as a user does.
 """
 
 from __future__ import annotations
@@ -21,21 +21,15 @@ import typing as t
 from multiprocessing import forkserver
 from unittest import mock
 
-from testbed.artifacts import compute_content_key
-
 HERE = pathlib.Path(__file__).parent
 ROOT = HERE.parents[3]
 TIMEOUT_SECONDS = 900  # seconds
 
 
 def make_environment(env: dict[str, str], *callbacks: str) -> dict[str, str]:
-    """Return the environment of a run: this process's own, the cache settings, and ``env``."""
-    if "ANSIBLE_COLLECTIONS_PATH" not in env:  # another release has other modules under the same names
-        callbacks += ("reuse_work",)
+    """Return the environment of a run: this process's own, the tests' settings, and ``env``."""
     return {
         **os.environ,
-        **_create_caches(),
-        "PYTHONPATH": os.pathsep.join(filter(None, [str(HERE / "startup"), os.environ.get("PYTHONPATH")])),
         "ANSIBLE_CALLBACKS_ENABLED": ",".join(callbacks),
         "ANSIBLE_CALLBACK_PLUGINS": str(HERE / "callback"),
         "ANSIBLE_CONFIG": str(HERE / "ansible.cfg"),
@@ -45,24 +39,16 @@ def make_environment(env: dict[str, str], *callbacks: str) -> dict[str, str]:
     }
 
 
-@functools.cache
-def _create_caches() -> dict[str, str]:
-    """Create the cache folders for this Python environment and this code; return them as variables."""
-    folder = ROOT / "tests/output/cache" / pathlib.Path(sys.prefix).name
-    digest = compute_content_key(ROOT, sorted((ROOT / "plugins").rglob("*.py")))
-    caches = {"TEST_BYTE_CODE": folder / "byte-code", "TEST_BUILT_MODULES": folder / f"modules-{digest}"}
-    for path in caches.values():
-        path.mkdir(parents=True, exist_ok=True)
-    return {name: str(path) for name, path in caches.items()}
-
-
-def run(command: list[str], env: dict[str, str], text: str = "") -> subprocess.CompletedProcess[str]:
+def run(
+    command: list[str], env: dict[str, str], text: str = "", cwd: pathlib.Path | None = None
+) -> subprocess.CompletedProcess[str]:
     """Run ``ansible-playbook`` and return its exit code and output.
 
     :param command: the command line, starting with the program name.
     :param env: extra environment variables. If one starts with ``ANSIBLE_``, the run uses a new process
         instead of a fork, because Ansible reads its settings on import.
     :param text: the standard input.
+    :param cwd: the working directory; None means that of this process.
     """
     environment = make_environment(env, "results_as_lines")
     if any(name.startswith("ANSIBLE_") for name in env):
@@ -72,6 +58,7 @@ def run(command: list[str], env: dict[str, str], text: str = "") -> subprocess.C
             input=text,
             capture_output=True,
             text=True,
+            cwd=cwd,
             env=environment,
             timeout=TIMEOUT_SECONDS,
         )
@@ -79,7 +66,7 @@ def run(command: list[str], env: dict[str, str], text: str = "") -> subprocess.C
         files = [pathlib.Path(folder, name) for name in ("in", "out", "err")]
         for file in files:
             file.write_text(text if file.name == "in" else "")
-        process = _start_fork_server().Process(target=_run_in_fork, args=(command, environment, files))
+        process = _start_fork_server().Process(target=_run_in_fork, args=(command, environment, files, cwd))
         process.start()
         process.join(TIMEOUT_SECONDS)
         if process.exitcode is None:
@@ -102,11 +89,15 @@ def _start_fork_server() -> t.Any:
     return context
 
 
-def _run_in_fork(command: list[str], env: dict[str, str], files: list[pathlib.Path]) -> None:
+def _run_in_fork(
+    command: list[str], env: dict[str, str], files: list[pathlib.Path], cwd: pathlib.Path | None
+) -> None:
     """Run ansible-playbook in the forked process, and exit with its exit code."""
     from ansible.cli.playbook import PlaybookCLI  # already imported by the fork server
 
     gc.freeze()  # garbage collection would copy every page that the fork shares
+    gc.set_threshold(100_000)  # a run is short, and leaves little garbage
+    os.chdir(cwd or os.curdir)
     os.environ.clear()
     os.environ.update(env)
     for descriptor, file in enumerate(files):

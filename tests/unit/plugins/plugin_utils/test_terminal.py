@@ -6,7 +6,7 @@ import os
 import subprocess
 import sys
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils import zip_imports
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ansible_compat
 
 from tests.unit.plugins.failures import find_failures
 from tools import matrix
@@ -14,10 +14,10 @@ from tools import matrix
 RUN_AS_NEWER_VERSION = """
 import sys
 from ansible.cli.playbook import main
-from ansible.module_utils import ansible_release
+from ansible import release
 from ansible.utils.display import Display
 
-ansible_release.__version__ = "3.0.0"
+release.__version__ = "3.0.0"
 try:
     main(["ansible-playbook", "robustmq.placement_center.status", "-e", "pc_kubeconfig=missing"])
 finally:
@@ -26,7 +26,7 @@ finally:
 
 
 def test_the_newest_tested_version_is_the_last_row_of_the_matrix():
-    assert ".".join(map(str, zip_imports.NEWEST_TESTED_ANSIBLE)) == matrix.ROWS[-1].ansible_core
+    assert ".".join(map(str, ansible_compat.NEWEST_TESTED_ANSIBLE)) == matrix.ROWS[-1].ansible_core
 
 
 def test_a_newer_version_prints_the_whole_failure_and_the_summary(tmp_path):
