@@ -232,15 +232,17 @@ def wait_until_stable(
     timeout_seconds: float,
     clock: Clock,
     should_give_up: t.Callable[[T, float], bool] = lambda last, elapsed: False,
+    was_stable: bool = False,
 ) -> WaitResult[T]:
     """Observe repeatedly until ``is_good`` has been true for ``stable_seconds`` without interruption.
 
     :param stable_seconds: 0 means that one good observation is enough.
     :param timeout_seconds: the limit for the whole wait; 0 means one observation and no waiting.
     :param should_give_up: called with a bad observation and the elapsed seconds; True ends the wait at once.
+    :param was_stable: count the time before the wait as good, so that a good first observation is enough.
     """
     start = clock.now()
-    good_since: float | None = None
+    good_since = float("-inf") if was_stable else None
     has_answered = False
     while True:
         try:

@@ -532,11 +532,14 @@ variables:
           description: Seconds that the restored cluster must stay healthy before clients are allowed to connect.
         - roles: [statefulset]
           default: 10
-          description: Seconds that the cluster must stay healthy before the role ends.
+          description: >-
+            Seconds that the cluster must stay healthy before the role ends. If nothing has changed and the cluster is healthy, the
+            role skips a wait of up to 10 seconds.
       page_description: >-
         Seconds that the cluster must stay healthy before the next step, such as the next restart, and before the playbook ends.
         ``restore`` waits this long before it lets clients connect. ``drill`` applies the time to its test cluster. ``drain`` skips
-        the wait after its last member, unless you set the variable explicitly.
+        the wait after its last member, unless you set the variable explicitly. ``deploy`` skips a wait of up to 10 seconds if
+        nothing has changed and the cluster is healthy.
     pc_step_timeout:
       roles: [backup, broker, drain, drill, expand, fence, gather, hibernate, recover, replace_member, restart, restore, rollback,
               scale, statefulset, upgrade, wake]

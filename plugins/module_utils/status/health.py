@@ -34,6 +34,7 @@ MAX_SHARDS_MEASURED = 64  # one request each; enough for the system topics
 HEALTH_SPEC: dict[str, t.Any] = {
     **MAX_LAG_SPEC,
     "stable_seconds": {"type": "int", "default": 0},
+    "assume_stable": {"type": "bool", "default": False},
     "wait_timeout": {"type": "int", "default": 0},
     "measure_timeout": {"type": "int", "default": 0},
     **STUCK_TIMEOUT_SPEC,
@@ -145,6 +146,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         is_good=lambda pair: pair[1].healthy,
         should_give_up=is_stuck if params["wait_timeout"] else is_volume_stats_wait_over,
         stable_seconds=params["stable_seconds"],
+        was_stable=params["assume_stable"],
         timeout_seconds=params["wait_timeout"] or params["measure_timeout"],
         clock=Clock(
             pause=lambda seconds: ctx.kube.wait_for_change("Pod", ctx.namespace, resource_version, seconds)

@@ -160,7 +160,9 @@ argument_specs:
         type: bool
         default: false
       statefulset_stable_seconds:
-        description: Seconds that the cluster must stay healthy before the role ends.
+        description: >-
+          Seconds that the cluster must stay healthy before the role ends. If nothing has changed and the cluster is healthy, the
+          role skips a wait of up to 10 seconds.
         type: raw
         default: 10
       statefulset_wait_timeout:

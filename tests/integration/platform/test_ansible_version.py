@@ -62,7 +62,7 @@ def test_text_from_the_cluster_and_from_a_survey_stays_text(cluster, tmp_path):
     kubectl("set", "image", "-n", cluster.namespace, f"pod/{NAME}-2", "*=image:{{31337*3}}")
     runs = [
         cluster.play(
-            "deploy", "-e", f"@{survey}", pc_env={"ROUND": "2"}, pc_stable_seconds=10, pc_wait_patience=1
+            "deploy", "-e", f"@{survey}", pc_env={"ROUND": "2"}, pc_stable_seconds=11, pc_wait_patience=1
         ),
         cluster.play("status", pc_status_format="json", pc_must_pass=True),
         cluster.play("fleet", pc_status_format="json"),

@@ -80,6 +80,13 @@ def test_until_stable(
     assert wait(state_at, stable, timeout) == pytest.approx(result)
 
 
+@pytest.mark.parametrize("good_from, seconds", [(0, 0), (2, 6)])
+def test_earlier_stability_counts_only_if_the_first_observation_is_good(good_from, seconds):
+    fake = FakeClock()
+    outcome = wait_until_stable(lambda: fake.time >= good_from, bool, 4, 20, fake.clock(), was_stable=True)
+    assert outcome.is_stable and outcome.elapsed_seconds == pytest.approx(seconds)
+
+
 def test_an_api_outage_is_tolerated_and_restarts_the_stable_period() -> None:
     fake = FakeClock()
 
