@@ -28,7 +28,11 @@ LINTERS: list[tuple[str, list[str], str]] = [
     ),
     ("mypy, tools and testbed", ["mypy", "tools", "testbed"], str(ROOT)),
     ("yamllint", ["yamllint", "--strict", "."], str(ROOT)),
-    ("ansible-lint", ["ansible-lint", "--offline", "--profile", "production", "-q"], str(ROOT)),
+    (
+        "ansible-lint",
+        [sys.executable, "-m", "tools.ansible_lint", "--offline", "--profile", "production", "-q"],
+        str(ROOT),
+    ),
     ("reuse", ["reuse", "lint", "--quiet"], str(ROOT)),
     ("changelog fragments", ["antsibull-changelog", "lint"], str(ROOT)),
 ]

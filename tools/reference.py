@@ -15,13 +15,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-import yaml
-
 from tools.environment import COLLECTION, ROOT
 from tools.options.files import render_option_files
 from tools.options.table import OptionTable
 from tools.role_options import (
     ROLES,
+    load_yaml,
     read_argument_spec,
     read_module_options,
     read_role_defaults,
@@ -286,13 +285,13 @@ def collect_used_variables() -> dict[str, set[str]]:
     plugin = importlib.import_module(
         f"ansible_collections.{COLLECTION}.plugins.plugin_utils.unused_variables"
     )
-    expressions = yaml.safe_load((ROOT / "playbooks/vars/names.yml").read_text())
+    expressions = load_yaml("playbooks/vars/names.yml")
     return {playbook: plugin.list_used_variables(playbook, expressions) for playbook in PLAYBOOKS}
 
 
 def collect_variable_meanings(table: OptionTable) -> dict[str, dict[Meaning, list[str]]]:
     """Map each playbook variable to its meanings, and each meaning to the playbooks where it applies."""
-    expressions: dict[str, str] = yaml.safe_load((ROOT / "playbooks/vars/names.yml").read_text())
+    expressions: dict[str, str] = load_yaml("playbooks/vars/names.yml")
     meanings: dict[str, dict[Meaning, list[str]]] = {}
     for role in ROLES:
         role_defaults = read_role_defaults(role)

@@ -12,6 +12,7 @@ import os
 import re
 import sys
 from collections.abc import Iterator, Mapping
+from pathlib import Path
 from typing import Any
 
 import yaml
@@ -75,9 +76,9 @@ def list_module_calls(role: str) -> Iterator[tuple[str, dict[str, Any]]]:
     References to variables in vars/main.yml are replaced by their values.
     """
     vars_file = ROOT / "roles" / role / "vars/main.yml"
-    role_vars = yaml.safe_load(vars_file.read_text()) if vars_file.exists() else {}
+    role_vars = load_yaml(vars_file) if vars_file.exists() else {}
     for path in sorted((ROOT / "roles" / role / "tasks").glob("*.yml")):
-        for task in walk_tasks(yaml.safe_load(path.read_text()) or []):
+        for task in walk_tasks(load_yaml(path) or []):
             for key, arguments in task.items():
                 if key.startswith(f"{COLLECTION}.pc_") and not key.endswith((".pc_summary", ".pc_variables")):
                     substitutions = {f"{{{{ {name} }}}}": value for name, value in role_vars.items()}
@@ -102,6 +103,6 @@ def read_module_options(name: str) -> dict[str, Any]:
     return {**shared, **importlib.import_module(f"{plugins}.modules.{name}").SPEC}
 
 
-def load_yaml(path: str) -> Any:
+def load_yaml(path: str | Path) -> Any:
     """Parse a YAML file whose path is relative to the collection's root."""
-    return yaml.safe_load((ROOT / path).read_text())
+    return yaml.load((ROOT / path).read_text(), yaml.CSafeLoader)

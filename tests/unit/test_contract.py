@@ -49,7 +49,7 @@ Spec = dict[str, t.Any]
 
 
 def load(path: pathlib.Path) -> t.Any:
-    return yaml.safe_load(path.read_text())
+    return yaml.load(path.read_text(), yaml.CSafeLoader)
 
 
 def test_connection_options_are_kubernetes_cores_own() -> None:

@@ -77,12 +77,14 @@ def trusted(value: t.Any) -> t.Any:
 
 
 @functools.cache
+def list_words(expression: str) -> frozenset[str]:
+    """Return the words of an expression, and of the mapped variables that it uses."""
+    words = frozenset(re.findall(r"\w+", str(EXPRESSIONS[expression])))
+    return words.union(*(list_words(name) for name in words & NAMES.keys()))
+
+
 def depends(expression: str, variable: str) -> bool:
-    """Does it name the variable, itself or by what it names?"""
-    text = str(EXPRESSIONS[expression])
-    return variable in re.findall(r"\w+", text) or any(
-        depends(name, variable) for name in re.findall(r"\w+", text) if name in NAMES
-    )
+    return variable in list_words(expression)
 
 
 TRUSTED_NAMES = trusted(NAMES)
@@ -107,7 +109,9 @@ def compile_each_template_once() -> t.Iterator[None]:
 
 def values(names: list[str], **given: t.Any) -> dict[str, t.Any]:
     """What they are with these variables; one that is omitted has the module's default, or is not there."""
-    templar = Templar(loader=DataLoader(), variables={**TRUSTED_NAMES, **BESIDE, **given})
+    # Ansible copies all variables for each template, so it gets only those that are used.
+    used = {word: TRUSTED_NAMES[word] for name in names for word in list_words(name) if word in NAMES}
+    templar = Templar(loader=DataLoader(), variables={**used, **BESIDE, **given})
     mapped = templar.template({name: trusted(EXPRESSIONS[name]) for name in names})
     omitted = {name: DEFAULTS[name] for name in names if name not in mapped and name in DEFAULTS}
     return {**mapped, **omitted}

@@ -27,7 +27,7 @@ class OptionTable:
 
         :raises ToolError: a variable has an unknown key or role.
         """
-        document = yaml.safe_load(path.read_text())
+        document = yaml.load(path.read_text(), yaml.CSafeLoader)
         self.topics: dict[str, dict[str, Entry]] = document["variables"]
         self.roles: dict[str, Entry] = document["roles"]
         self.variables = {name: entry for topic in self.topics.values() for name, entry in topic.items()}

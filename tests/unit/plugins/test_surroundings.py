@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import json
-import os
 import pathlib
 import subprocess
 import typing as t
@@ -17,6 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.filter.kubeconfig imp
 
 from tests.messages import mentions
 from tests.unit.plugins.failures import find_failures
+from tests.unit.plugins.playbooks import run_playbook
 
 ROOT = pathlib.Path(__file__).parents[3]
 PLAYBOOKS = sorted((ROOT / "playbooks").glob("*.yml"))
@@ -35,15 +35,10 @@ def play(
 ) -> subprocess.CompletedProcess[str]:
     """The playbook that needs the least, without a cluster."""
     (folder / "hosts.ini").write_text(INVENTORY)
-    clean = {name: value for name, value in os.environ.items() if name != "K8S_AUTH_KUBECONFIG"}
-    return subprocess.run(
-        ["ansible-playbook", "-v", playbook, *words],  # -v prints the result of a failure
-        cwd=folder,
-        env={**clean, "PWD": "/elsewhere", "ANSIBLE_NOCOLOR": "1", "KUBECONFIG": "./none", **env},
-        capture_output=True,
-        text=True,
-        check=False,
-        timeout=120,
+    return run_playbook(
+        folder,
+        ["-v", playbook, *words],  # -v prints the result of a failure
+        {"K8S_AUTH_KUBECONFIG": "", "PWD": "/elsewhere", "KUBECONFIG": "./none", **env},
     )
 
 

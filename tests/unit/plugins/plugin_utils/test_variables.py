@@ -17,6 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import v
 
 from tests.messages import mentions
 from tests.unit.plugins.failures import find_failures
+from tests.unit.plugins.playbooks import run_playbook
 
 ROOT = pathlib.Path(__file__).parents[4]
 KNOWN = {
@@ -150,11 +151,8 @@ def test_an_overridden_role_variable_is_rejected(variables: dict[str, t.Any], me
 
 def play(folder: pathlib.Path, *words: str) -> subprocess.CompletedProcess[str]:
     """The playbook that needs the least, without a cluster: what comes after our task is another failure."""
-    env = {**os.environ, "ANSIBLE_NOCOLOR": "1", "K8S_AUTH_KUBECONFIG": str(folder / "none")}
-    command = ["ansible-playbook", "robustmq.placement_center.pause", *words]
-    return subprocess.run(
-        command, cwd=folder, env=env, capture_output=True, text=True, check=False, timeout=120
-    )
+    env = {"K8S_AUTH_KUBECONFIG": str(folder / "none")}
+    return run_playbook(folder, ["robustmq.placement_center.pause", *words], env)
 
 
 RUNS: list[tuple[str, str, str, str]] = [

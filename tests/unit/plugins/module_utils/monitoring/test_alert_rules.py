@@ -5,13 +5,15 @@
 from __future__ import annotations
 
 import dataclasses
+import hashlib
+import json
+import os
 import pathlib
 import re
 import subprocess
 import typing as t
 
 import pytest
-import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils import reasons
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.monitoring import (
@@ -24,7 +26,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.monitori
     Target,
 )
 
+from testbed import paths
 from testbed.packages import ensure_program
+from tests.unit.examples import THOROUGH
 
 ROOT = pathlib.Path(__file__).parents[5]
 TARGET = Target(
@@ -255,12 +259,19 @@ def list_rules(target: Target = TARGET) -> list[dict[str, t.Any]]:
 
 
 def run_promtool(folder: pathlib.Path, *args: str, **documents: object) -> None:
+    """Assert that promtool accepts the documents. Its answer to the same input is cached, unless THOROUGH."""
+    promtool = ensure_program("promtool")
+    inputs = json.dumps([promtool.stat().st_size, promtool.stat().st_mtime, args, documents])
+    accepted = paths.CACHE_DIR / "promtool-accepted" / hashlib.sha256(inputs.encode()).hexdigest()
+    if accepted.exists() and not THOROUGH:
+        return
     for name, document in documents.items():
-        (folder / f"{name}.yml").write_text(yaml.safe_dump(document))
-    done = subprocess.run(
-        [ensure_program("promtool"), *args], cwd=folder, check=False, capture_output=True, text=True
-    )
+        (folder / f"{name}.yml").write_text(json.dumps(document))
+    env = {**os.environ, "GOGC": "800"}  # promtool otherwise spends much of its time on garbage collection
+    done = subprocess.run([promtool, *args], cwd=folder, env=env, check=False, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr
+    accepted.parent.mkdir(exist_ok=True)
+    accepted.touch()
 
 
 def format_samples(values: Values) -> str:
