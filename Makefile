@@ -8,19 +8,25 @@ INSIDE := $(PYTHON) -m tools.environment run
 # Integration tests use the oldest supported Python and ansible-core, and molecule the newest, so both run against a cluster.
 OLDEST := $(PYTHON) -m tools.environment oldest
 TESTBED := $(PYTHON) -m testbed
+SCENARIOS ?= $(if $(CORE),default)
 ONLY_CORE := $(if $(CORE),-m core)
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-all lint unit sanity package release docs reference matrix testbed-checks up down integration molecule nodes kubernetes bench bench-drain chaos real env pins clean
+.PHONY: help demo test test-changed test-all lint unit sanity package release docs reference matrix testbed-lint testbed-checks up down integration molecule nodes kubernetes bench bench-drain chaos real env pins clean
 
 help:  ## Show this list
 	@$(PYTHON) -m tools.make_help $(firstword $(MAKEFILE_LIST))
 
 demo:  ## Deploy, upgrade under a writer, back up, lose everything, restore and compare; runs the reference member
+	@$(TESTBED) build
 	@$(INSIDE) python -m tools.demo
 
 test:  ## Run the gate (the checks that every change must pass); logs are in tests/output
+	@$(TESTBED) check
 	@$(PYTHON) -m tools.gate
+
+test-changed:  ## Run the cluster tests of what has changed SINCE=COMMIT; LIST=1 only prints the commands
+	@$(PYTHON) -m tools.test_changed $(if $(LIST),--list) -- "$(SINCE)"
 
 test-all:  ## Run every check (takes hours); repeat to resume, with KEEP=1 after an edit; PARTS="NAME ..." selects parts
 	@$(PYTHON) -m tools.test_all $(PARTS)
@@ -28,8 +34,8 @@ test-all:  ## Run every check (takes hours); repeat to resume, with KEEP=1 after
 lint:  ## Run ruff, mypy, yamllint, ansible-lint, reuse and antsibull-changelog
 	@$(INSIDE) python -m tools.lint
 
-unit:  ## Run the unit tests of the collection, the testbed and the tools
-	@$(INSIDE) pytest -n auto -q tests/unit tests/field tests/compatibility
+unit:  ## Run the unit tests of the collection, the testbed and the tools; needs no root, Go or Rust
+	@$(INSIDE) pytest -n auto --dist loadfile -q tests/unit tests/field tests/compatibility
 
 sanity:  ## Run ansible-test sanity on the files that the collection ships
 	@$(INSIDE) python -m tools.sanity
@@ -49,8 +55,11 @@ reference:  ## Regenerate the reference tables from the code, without building t
 matrix: up  ## Test the archive with every supported ansible-core, with the oldest and newest kubernetes.core and client
 	@$(INSIDE) python -m tools.matrix
 
-testbed-checks:  ## Run the format checks, linters and tests of the CSI driver (Go) and the reference member (Rust)
-	@$(PYTHON) -m tools.testbed_checks
+testbed-lint:  ## Run the format checks and linters of the CSI driver (Go) and the reference member (Rust)
+	@$(PYTHON) -m tools.testbed_checks lint
+
+testbed-checks:  ## Run the tests of the CSI driver and the reference member
+	@$(PYTHON) -m tools.testbed_checks test
 
 up:  ## Start the test cluster, or repair it
 	@$(TESTBED) up
@@ -58,17 +67,17 @@ up:  ## Start the test cluster, or repair it
 down:  ## Remove the test cluster; the built binaries stay cached
 	@$(TESTBED) down
 
-integration: up  ## Test each module against the cluster; TESTS=PATH selects tests, CORE=1 runs only those of the gate
-	@$(OLDEST) pytest -q -n $(if $(CORE),4,3) --maxschedchunk 1 $(ONLY_CORE) $(or $(TESTS),tests/integration)
+integration: up  ## Test each module against the cluster; TESTS=PATH selects tests, GATE=1 those of the gate, CORE=1 one per mechanism
+	@$(OLDEST) pytest -q -n $(if $(GATE)$(CORE),4,3) --maxschedchunk 1 $(if $(GATE),-m gate,$(ONLY_CORE)) $(or $(TESTS),tests/integration)
 
-molecule: up  ## Test each role separately against the cluster; CORE=1 runs only the scenario of the gate
-	@$(INSIDE) molecule test $(if $(CORE),--scenario-name default,--all --workers 4)
+molecule: up  ## Test each role separately against the cluster; SCENARIOS="NAME ..." selects scenarios, CORE=1 that of the gate
+	@$(INSIDE) molecule test $(if $(SCENARIOS),$(addprefix --scenario-name=,$(SCENARIOS)),--all --workers 4)
 
-nodes:  ## Test drains, dead nodes and enforced policies on four nodes; SERVER=PATH adds a real broker, CORE=1 runs only the tests of the gate
+nodes:  ## Test drains, dead nodes and enforced policies on four nodes; SERVER=PATH adds a real broker, TESTS=PATH or CORE=1 selects tests
 	@$(TESTBED) up --nodes 4
-	@$(INSIDE) pytest -v -rP $(ONLY_CORE) $(if $(SERVER),,--ignore tests/nodes/test_broker.py) tests/nodes
+	@$(INSIDE) pytest -v -rP $(ONLY_CORE) $(if $(SERVER),,--ignore tests/nodes/test_broker.py) $(or $(TESTS),tests/nodes)
 
-kubernetes:  ## Test the main operations on older Kubernetes versions; needs micromamba
+kubernetes:  ## Test the main operations on older Kubernetes versions
 	@$(INSIDE) python -m tools.kubernetes_versions
 
 bench: up  ## Measure the time and memory that the collection's operations need; PARTS="NAME ..." selects benchmarks

@@ -24,18 +24,11 @@ Lane = tuple[Stage, ...]
 # The lanes of a phase run at the same time. A phase starts only if the one before has passed.
 PHASES: tuple[tuple[Lane, ...], ...] = (
     ((Stage("env"),),),  # alone, because it may install Python
-    ((Stage("unit"), Stage("testbed-checks")), (Stage("lint"),)),
+    ((Stage("unit"),), (Stage("lint"), Stage("testbed-lint"))),
     ((Stage("up"),),),
-    ((Stage("integration", "integration CORE=1"),),),
-    (
-        # molecule and nodes mostly wait, which leaves a core for the other lane.
-        # docs rewrites the generated pages, so the unit tests must have compared them first.
-        (Stage("molecule", "molecule CORE=1"), Stage("nodes", "nodes CORE=1"), Stage("docs")),
-        (Stage("sanity"), Stage("package")),
-    ),
+    ((Stage("integration", "integration GATE=1"),), (Stage("molecule", "molecule CORE=1"),)),
 )
-PLAYBOOK_LOG = OUTPUT / "playbooks.txt"  # the tests append the name of each playbook that they completed
-VARIABLES = {"PLAYBOOK_LOG": str(PLAYBOOK_LOG), "THOROUGH": ""}
+VARIABLES = {"THOROUGH": ""}
 
 
 def main() -> int:
@@ -44,8 +37,6 @@ def main() -> int:
     _clear_output()
     was_running = stages.is_cluster_running()
     results = run_phases(PHASES)
-    if have_passed(results):
-        results.append(check_playbooks(PLAYBOOK_LOG))
     if stages.is_cluster_running():
         if not have_passed(results):
             _collect_evidence()
@@ -54,6 +45,7 @@ def main() -> int:
 
     print("", *stages.format_table(results), "", sep="\n")
     print(f"Not in this gate, but in `make test-all`: {test_all.BEYOND_THE_GATE}.")
+    print("`make test-changed SINCE=COMMIT` runs the cluster tests of what you changed.")
     outcome = "passed" if have_passed(results) else f"FAILED; see {OUTPUT.relative_to(ROOT)}"
     print(f"make test {outcome} ({format_duration(time.monotonic() - started)})")
     return 0 if have_passed(results) else 1
@@ -79,14 +71,6 @@ def run_phases(phases: Sequence[Sequence[Lane]], folder: Path = OUTPUT) -> list[
         with ThreadPoolExecutor() as pool:
             results += [result for lane in pool.map(run_lane, lanes) for result in lane]
     return results
-
-
-def check_playbooks(log: Path) -> Result:
-    """Fail for each playbook that no test has run to its end against the cluster."""
-    completed = set(log.read_text().split()) if log.exists() else set()
-    playbooks = {path.stem for path in (ROOT / "playbooks").glob("*.yml")}
-    missing = [f"no test completed the playbook {name}" for name in sorted(playbooks - completed)]
-    return Result("every playbook", 0, passed=len(playbooks & completed), failed=missing)
 
 
 def _clear_output() -> None:

@@ -33,6 +33,7 @@ PATTERNS_BY_PART = {
     "sanity": (*SHIPPED, "tests/*", "tools/sanity.py"),
     "package": (*SHIPPED, "tools/package.py"),
     "docs": (*SHIPPED, "tools/docs.py", "tools/docsite/*", "tools/options/*"),
+    "testbed-lint": ("testbed/*", "tools/testbed_checks.py"),
     "testbed-checks": ("testbed/*", "tools/testbed_checks.py"),
     "matrix": (
         *PLAYBOOK_RUNS,
@@ -69,10 +70,10 @@ class Digests(t.NamedTuple):
 def hash_inputs(part: str, *settings: str) -> Digests:
     """Return the digests of a part's inputs. ``settings`` are further values that its result depends on."""
     files = list_checkout_files()
-    shared = _hash_files(_add_imports(_select(files, (*TOOLING, *PATTERNS_BY_PART[part]))), *settings)
+    shared = _hash_files(_add_imports(select_files(files, (*TOOLING, *PATTERNS_BY_PART[part]))), *settings)
     by_test_file = {
         name: _hash_files(list_test_inputs(name, files), shared)
-        for name in _select(files, TEST_FILES_BY_PART.get(part, ()))
+        for name in select_files(files, TEST_FILES_BY_PART.get(part, ()))
     }
     return Digests(_hash_files((), shared, *by_test_file.values()), by_test_file)
 
@@ -81,10 +82,10 @@ def list_test_inputs(test_file: str, files: Iterable[str]) -> set[str]:
     """Return a test file, its conftest files, everything that they import, and the pages that they read."""
     conftests = [str(folder / "conftest.py") for folder in PurePosixPath(test_file).parents]
     imported = _add_imports([test_file, *(name for name in conftests if (ROOT / name).is_file())])
-    return imported | set(_select(files, PAGES if PAGE_READER in imported else ()))
+    return imported | set(select_files(files, PAGES if PAGE_READER in imported else ()))
 
 
-def _select(files: Iterable[str], patterns: tuple[str, ...]) -> list[str]:
+def select_files(files: Iterable[str], patterns: tuple[str, ...]) -> list[str]:
     """Return the files that match a pattern. In a pattern, ``*`` also matches a slash."""
     return [name for name in files if any(fnmatch(name, pattern) for pattern in patterns)]
 

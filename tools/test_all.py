@@ -15,22 +15,24 @@ import sys
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-from testbed import conda
 from tools import inputs, stages
+from tools.environment import ROOT
 from tools.inputs import TEST_FILES_BY_PART, Digests
 from tools.resume import Record, write_atomically
 from tools.stages import FAILED, OUTPUT, PASSED, Result, Stage
 
 RESULTS = OUTPUT / "all"
 BEYOND_THE_GATE = (
-    "property tests with more examples and new seeds, the ansible-core matrix, the cluster tests without the"
-    " mark `core`, each role alone, older Kubernetes versions, random faults, and real servers"
+    "the other cluster tests, four nodes, each role alone, ansible-test sanity, the archive, the manual, the"
+    " testbed's own tests, more examples in property tests, other versions of ansible-core and Kubernetes,"
+    " random faults, and real servers"
 )
+PARTS_THAT_COMPLETE_EVERY_PLAYBOOK = ("integration", "nodes")
 
 
 def list_parts() -> list[Stage]:
     """Return all parts in the order in which they run."""
-    without_cluster = ("lint", "unit", "sanity", "package", "docs", "testbed-checks")
+    without_cluster = ("lint", "unit", "sanity", "package", "docs", "testbed-lint", "testbed-checks")
     with_cluster = ("matrix", "integration", "molecule", "chaos", "nodes", "kubernetes", "real")
     return list(map(Stage, without_cluster + with_cluster))
 
@@ -39,8 +41,6 @@ def find_missing_input(name: str) -> str:
     """Return why a part cannot run on this machine; empty if it can."""
     if name == "real" and not os.environ.get("SERVER"):
         return "it needs SERVER=PATH"
-    if name == "kubernetes" and not conda.has_micromamba():
-        return "it needs micromamba"
     return ""
 
 
@@ -84,8 +84,16 @@ def _read_result(record: Record) -> Result:
 def _run_part(part: Stage, record: Record) -> Result:
     path = record.stem.with_suffix(".json")
     path.unlink(missing_ok=True)  # a killed run must not leave the result of the run before it
-    variables = {"THOROUGH": "1", "KILLS": "10"}
+    variables = {
+        "THOROUGH": "1",
+        "KILLS": "10",
+        "PC_TESTBED_COMPILE": os.environ.get("PC_TESTBED_COMPILE", "1"),
+    }
     if part.name in TEST_FILES_BY_PART:
+        playbook_log = record.stem.with_suffix(".playbooks")  # the tests add each playbook that they complete
+        if not record.read_passes():
+            playbook_log.unlink(missing_ok=True)
+        variables["PLAYBOOK_LOG"] = str(playbook_log)
         # The user's pytest options may select tests here, because the record counts the others as not run.
         variables |= record.to_environment() | {"PYTEST_ADDOPTS": os.environ.get("PYTEST_ADDOPTS", "")}
     result = _count_recorded_tests(stages.run(part, path.parent, variables), record)
@@ -110,6 +118,14 @@ def _count_recorded_tests(result: Result, record: Record) -> Result:
     )
 
 
+def check_playbooks(folder: Path) -> Result:
+    """Fail for each playbook that no test has run to its end against the cluster."""
+    completed = {name for log in folder.glob("*.playbooks") for name in log.read_text().split()}
+    playbooks = {path.stem for path in (ROOT / "playbooks").glob("*.yml")}
+    missing = [f"no test completed the playbook {name}" for name in sorted(playbooks - completed)]
+    return Result("every playbook", 0, passed=len(playbooks & completed), failed=missing)
+
+
 def choose_exit_code(results: Sequence[Result], requested: Sequence[str]) -> int:
     """Return 0 only if every requested part has passed."""
     statuses = {result.status for result in results if result.name in requested}
@@ -130,6 +146,11 @@ def main(arguments: list[str]) -> int:
     requested = arguments or names
     was_running = stages.is_cluster_running()
     results = run_parts(parts, requested, RESULTS, hash_part, bool(os.environ.get("KEEP")))
+    if all(
+        result.status == PASSED for result in results if result.name in PARTS_THAT_COMPLETE_EVERY_PLAYBOOK
+    ):
+        results.append(check_playbooks(RESULTS))
+        requested = [*requested, results[-1].name]
     if not was_running and stages.is_cluster_running():
         stages.run(Stage("down"), RESULTS, {})
     print("", *stages.format_table(results), sep="\n")

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The gate's test on several nodes: an enforced NetworkPolicy and a drain, on one deployment."""
+"""The core test on several nodes: an enforced NetworkPolicy and a drain, on one deployment."""
 
 from __future__ import annotations
 

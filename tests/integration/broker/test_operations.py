@@ -48,6 +48,7 @@ def find_saved_shard(members, leader):
 
 
 @pytest.mark.core
+@pytest.mark.gate
 def test_a_lost_namespace_comes_back_with_the_broker_its_messages_and_its_password(members, tmp_path):
     broker, key = deploy_with_messages(members), create_key_file(tmp_path)
     superuser, host = broker.superuser, read_member_ip(members, 1)

@@ -55,6 +55,7 @@ class LeaderWatch(threading.Thread):
 
 
 @pytest.mark.core
+@pytest.mark.gate
 def test_members_start_in_order_as_planned_and_a_second_deploy_writes_nothing(cluster: Cluster) -> None:
     plan = cluster.play_successfully("deploy", "--check", "--diff")
     assert kubectl("get", "namespace", cluster.namespace, "--ignore-not-found") == ""
@@ -79,7 +80,9 @@ def test_members_start_in_order_as_planned_and_a_second_deploy_writes_nothing(cl
     assert plan.last_result("pc_apply")["actions"] == [each for task in applies for each in task["actions"]]
 
     before = cluster.read_resource_versions()
-    assert cluster.play_successfully("deploy").changed == 0
+    unchanged = cluster.play_successfully("deploy", pc_stable_seconds="")
+    assert health["waited_seconds"] >= 1 and unchanged.last_result("pc_health")["waited_seconds"] < 10
+    assert unchanged.changed == 0
     assert cluster.read_resource_versions() == before
     assert cluster.play("deploy", "--check").changed == 0
 
@@ -108,6 +111,7 @@ def test_a_deleted_pod_meets_its_claim_again_and_follows(running: Cluster) -> No
 
 
 @pytest.mark.core
+@pytest.mark.gate
 def test_all_pods_deleted_at_once_come_back_with_their_data_and_one_leader(running: Cluster) -> None:
     key = write(running, "all-at-once")
     bound = volumes(running)

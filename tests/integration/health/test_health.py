@@ -39,6 +39,7 @@ def test_a_wait_that_fails_says_why(cluster: Cluster) -> None:
 
 
 @pytest.mark.core
+@pytest.mark.gate
 def test_what_hurts_has_a_name(running: Cluster) -> None:
     """The five cases in which a running process is not a working service, one after the other on one
     cluster.

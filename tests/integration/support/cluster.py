@@ -149,7 +149,7 @@ class Cluster:
         run = self.run_ansible(
             ["ansible-playbook", f"{COLLECTION}.{playbook}", "-e", json.dumps(extra_vars), *flags]
         )
-        # `make test` reads this file to check that every playbook was tested.
+        # `make test-all` reads this file to check that every playbook was tested.
         if run.exit_code == 0 and "--check" not in flags and (path := os.environ.get("PLAYBOOK_LOG")):
             with open(path, "a", encoding="utf-8") as log:
                 log.write(f"{playbook}\n")

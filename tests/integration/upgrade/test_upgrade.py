@@ -26,6 +26,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
 
 @pytest.mark.core
 @pytest.mark.long
+@pytest.mark.gate
 def test_an_update_moves_one_member_at_a_time_and_comes_back_with_its_config(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
@@ -79,6 +80,7 @@ def test_an_update_moves_one_member_at_a_time_and_comes_back_with_its_config(clu
 
 
 @pytest.mark.long
+@pytest.mark.gate
 def test_rejected_broken_canary_and_leader_last_upgrades(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     check_impossible_upgrades_change_nothing(cluster)

@@ -9,12 +9,13 @@ packages' commands.
 import os
 import shutil
 import subprocess
+import types
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 
-from testbed import cleanup, cluster, packages, paths, programs
+from testbed import cleanup, cluster, machine, packages, paths, programs
 from testbed.progress import CommandError
 from tools import apt, environment, testbed_checks
 
@@ -57,13 +58,12 @@ def bin_folder(tmp_path, monkeypatch):
     return folder
 
 
-def test_testbed_checks_installs_what_the_go_and_rust_tests_run(bin_folder, tmp_path, monkeypatch):
-    monkeypatch.setattr(testbed_checks, "PASSED_DIGEST_FILE", tmp_path / "passed")
+def test_testbed_checks_installs_what_the_go_and_rust_tests_run(bin_folder):
     write_script(bin_folder / "gofmt")
     write_script(bin_folder / "go", '[ "$1" != test ] || { mkfs.xfs && mkfs.ext4 && losetup; }')
     write_script(bin_folder / "cargo", '[ "$1" != test ] || env kill')
-    testbed_checks.main()
-    assert (tmp_path / "passed").exists()
+    testbed_checks.main("test")
+    assert (paths.CACHE_DIR / "testbed-test.passed").exists()
 
 
 @pytest.mark.parametrize(
@@ -116,3 +116,23 @@ def test_without_root_the_error_names_the_missing_packages(bin_folder, monkeypat
     with pytest.raises(CommandError, match="xfsprogs"):
         packages.install_missing()
     assert not (bin_folder / "apt.log").exists()
+
+
+def test_one_error_at_the_start_lists_everything_that_the_machine_is_missing(bin_folder, monkeypatch):
+    monkeypatch.setattr(machine, "read_compiler_version", machine.read_compiler_version.__wrapped__)
+    monkeypatch.setattr(os, "geteuid", lambda: 1000)
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=10**9))
+    write_script(bin_folder / "go", "echo go version go1.19.8 linux/amd64")
+    with pytest.raises(CommandError) as error:
+        machine.check_requirements()
+    remedies = (
+        "as root",
+        "go1.19.8",
+        "go.dev",
+        "rustup.rs",
+        "XDG_CACHE_HOME",
+        "PC_TESTBED_STATE",
+        "make unit",
+    )
+    assert [remedy for remedy in remedies if remedy not in str(error.value)] == []
+    assert not paths.CACHE_DIR.exists()

@@ -150,10 +150,10 @@ def test_a_part_without_its_input_does_not_pass(folder, monkeypatch):
     assert test_all.choose_exit_code(results, ["real"]) == 2 and not (folder / "ran").exists()
 
 
-def test_the_gate_names_a_playbook_that_no_test_completed(tmp_path):
+def test_a_playbook_that_no_test_completed_is_named(tmp_path):
     names = {path.stem for path in (ROOT / "playbooks").glob("*.yml")}
-    (log := tmp_path / "log").write_text("\n".join(names - {"wake"}))
-    result = gate.check_playbooks(log)
+    (tmp_path / "integration.playbooks").write_text("\n".join(names - {"wake"}))
+    result = test_all.check_playbooks(tmp_path)
     assert result.status == FAILED and [line.split()[-1] for line in result.failed] == ["wake"]
 
 

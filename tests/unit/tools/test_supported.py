@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tools import gate, interpreters, matrix
+from tools import gate, interpreters, matrix, test_all
 
 ROOT = Path(__file__).resolve().parents[3]
 REQUIREMENTS = ROOT / "requirements"
@@ -89,10 +89,10 @@ def test_newest_rows_use_the_same_versions_as_the_main_environment() -> None:
         ) == matrix.read_pinned_version(main_pins, "kubernetes")
 
 
-def test_gate_runs_package_but_not_matrix() -> None:
-    """The matrix is too slow for the gate, because it creates an environment for each row."""
+def test_only_test_all_runs_package_and_matrix() -> None:
+    """Both are too slow for the gate, because they create environments of their own."""
     names = {stage.name for lanes in gate.PHASES for lane in lanes for stage in lane}
-    assert "matrix" not in names and "package" in names
+    assert {"matrix", "package"} <= {part.name for part in test_all.list_parts()} - names
 
 
 def test_only_kubernetes_core_is_extracted_from_the_ansible_wheel(tmp_path: Path) -> None:
