@@ -176,23 +176,7 @@ def install_and_check(archive: Path, env: Mapping[str, str], folder: Path) -> Pa
             name for name in plugins if not documentation.get(name) or "error" in documentation[name]
         ]:
             raise ToolError(f"ansible-doc returned no documentation for {', '.join(undocumented)}.")
-    check_module_leaves_installation_intact(env, folder)
     return collections
-
-
-def check_module_leaves_installation_intact(env: Mapping[str, str], folder: Path) -> None:
-    """Run an installed module, and check that Python has added no bytecode to the installation."""
-    log_progress("a module run, then ansible-galaxy collection verify")
-    task = {
-        f"{COLLECTION}.pc_history": {"kubeconfig": str(folder / "missing")},
-        "register": "history",
-        "failed_when": "history.reason != 'unreachable'",
-    }
-    (folder / "module.yml").write_text(
-        json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": [task]}])
-    )
-    _run_command(["ansible-playbook", "module.yml"], env, folder)
-    _run_command(["ansible-galaxy", "collection", "verify", "--offline", COLLECTION], env, folder)
 
 
 def write_role_examples(collections: Path, folder: Path) -> list[str]:

@@ -89,13 +89,9 @@ def _locate_packages() -> dict[str, str]:
 
 
 def _choose_bytecode_folder() -> str | None:
-    """Return a folder for compiled files. None means that they are kept next to the source files.
-
-    An installed collection may be read-only, and ``ansible-galaxy collection verify`` rejects added folders.
-    """
-    is_installed = (PLUGINS_FOLDER.parent / "MANIFEST.json").exists()
+    """Return a folder for the compiled files of a read-only collection; None if no such folder is needed."""
     is_precompiled = (PLUGINS_FOLDER / "modules" / "__pycache__").exists()
-    if not is_installed or is_precompiled or sys.dont_write_bytecode:
+    if os.access(PLUGINS_FOLDER, os.W_OK) or is_precompiled or sys.dont_write_bytecode:
         return None
     folder = os.path.join(os.path.dirname(constants.DEFAULT_LOCAL_TMP), "placement-center-bytecode")
     with contextlib.suppress(OSError):

@@ -39,7 +39,7 @@ def edit(monkeypatch):
 
 def test_product_code_repeats_everything_that_runs_it(edit):
     parts, tests = edit("plugins/module_utils/errors.py")
-    assert parts == PARTS - {"lint", "unit", "testbed-checks"} and tests >= {GATHER, TUTORIAL}
+    assert parts == PARTS - {"lint", "unit", "testbed-lint", "testbed-checks"} and tests >= {GATHER, TUTORIAL}
 
 
 def test_a_page_repeats_only_the_cluster_tests_that_read_pages(edit):

@@ -135,13 +135,14 @@ def test_the_options_leave_the_disk_before_the_module_runs(tmp_path):
     assert b"No module named 'missing'" in run.stderr and not list(tmp_path.iterdir())
 
 
-def test_an_installed_collection_keeps_its_bytecode_in_a_private_folder(tmp_path, monkeypatch):
+def test_a_read_only_collection_keeps_its_bytecode_in_a_private_folder(tmp_path, monkeypatch):
     monkeypatch.setattr(module_start, "PLUGINS_FOLDER", tmp_path / "plugins")
     monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path / "tmp/run"))
     monkeypatch.setattr(sys, "dont_write_bytecode", False)
-    assert module_start._choose_bytecode_folder() is None  # a clone
+    (tmp_path / "plugins").mkdir()
+    assert module_start._choose_bytecode_folder() is None
 
-    (tmp_path / "MANIFEST.json").touch()
+    monkeypatch.setattr(os, "access", lambda _path, _mode: False)  # root may write anywhere
     lasting, temporary = pathlib.Path(module_start._choose_bytecode_folder()), f"{tmp_path}/tmp/run/bytecode"
     assert lasting.parent == tmp_path / "tmp"
     with monkeypatch.context() as other_user:
