@@ -685,7 +685,8 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "budget_closed": Rule(
         "Wait for the running operation to end; it blocks evictions until then. If the operation was killed,"
-        " run it again or run the ``deploy`` playbook. Either one allows evictions again."
+        " run it again or run the ``deploy`` playbook. Either one allows evictions again, but only once the"
+        " cluster is healthy."
     ),
     "voters_together": Rule(
         "Add a node, and move one of these members to it. If the new node can attach the member's volume, run"

@@ -25,7 +25,7 @@ description:
     stored, it also measures a volume move with a temporary PVC. If the write rate is too high for such a
     move, the task fails with V(log_window) before any node is cordoned.
   - During the run, the cluster's PodDisruptionBudget blocks all other evictions of members. If the run is
-    interrupted, the next operation allows evictions again.
+    interrupted, the next operation allows evictions again once the cluster is healthy.
   - The StatefulSet's update strategy stays unchanged, unless O(rest_partition) sets a different partition.
 extends_documentation_fragment:
   - robustmq.placement_center.auth

@@ -28,6 +28,7 @@ from ..k8s.client import Kube, require_statefulset
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.statefulset_patch import patch_without_restart
 from ..operation import downtime_estimates
+from ..operation.run_context import RunContext
 from ..server.profiles import RaftSnapshotBehavior
 from ..untrusted import parse_non_negative_int
 from ..wait import Waiter, describe_wait, wait_scope
@@ -133,6 +134,25 @@ def compute_max_log_growth(earlier: LogIndexByGroup, current: LogIndexByGroup) -
     return max(growth, default=0)
 
 
+@contextlib.contextmanager
+def block_evictions_until_healthy(run: RunContext, raft_monitor: RaftMonitor) -> t.Iterator[None]:
+    """Block evictions during a ``with`` block that stops a member, and until the member has rejoined.
+
+    The PodDisruptionBudget would allow an eviction while the StatefulSet is scaled down. It would also
+    allow one once the restarted member is Ready, which can be before the leader reaches that member.
+
+    :raises TimedOut: the block succeeded, but the cluster did not become healthy.
+    """
+    with run.block_evictions():
+        try:
+            yield
+        except PcError:
+            with contextlib.suppress(PcError):  # the user needs the first error
+                raft_monitor.wait_until_healthy()
+            raise
+        raft_monitor.wait_until_healthy()
+
+
 @dataclass(frozen=True)
 class ColdBackupScaler:
     """Stops one member by scaling the StatefulSet down, so that its volume can be copied (a cold copy).
@@ -145,30 +165,11 @@ class ColdBackupScaler:
     name: str
     log: t.Callable[[str], None]
     waiter: Waiter
-    block_evictions: t.Callable[[], contextlib.AbstractContextManager[None]]
 
     def has_stopped_member(self) -> bool:
         """Return whether an earlier run stopped a member for a cold copy and did not restart it."""
         statefulset = self.kube.get("StatefulSet", self.name, self.namespace) or {}
         return COLD_REPLICAS_ANNOTATION in statefulset.get("metadata", {}).get("annotations", {})
-
-    @contextlib.contextmanager
-    def block_evictions_until_healthy(self, raft_monitor: RaftMonitor) -> t.Iterator[None]:
-        """Block evictions during a ``with`` block that stops a member, and until the member has rejoined.
-
-        The PodDisruptionBudget would allow an eviction while the StatefulSet is scaled down. It would also
-        allow one once the restarted member is Ready, which can be before the leader reaches that member.
-
-        :raises TimedOut: the block succeeded, but the cluster did not become healthy.
-        """
-        with self.block_evictions():
-            try:
-                yield
-            except PcError:
-                with contextlib.suppress(PcError):  # the user needs the first error
-                    raft_monitor.wait_until_healthy()
-                raise
-            raft_monitor.wait_until_healthy()
 
     def stop_last_member(self, statefulset: Object) -> None:
         """Scale the StatefulSet down by one, and wait until the pod is deleted and its volume is free.

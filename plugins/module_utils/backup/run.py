@@ -31,7 +31,7 @@ from .all_volumes import build_all_volumes_manifest
 from .broker_volume import plan_broker_copy
 from .capture import capture_volumes, verify_volumes
 from .catalog import RetentionPolicy
-from .cold import ColdBackupScaler
+from .cold import ColdBackupScaler, block_evictions_until_healthy
 from .gaps import format_member_list
 from .kept_run import list_or_delete_kept_storage
 from .manifests import SigningKeys, StoredBackup
@@ -100,7 +100,7 @@ def parse_options(params: Options) -> BackupOptions:
 
 
 def create_backup(
-    backup_run: BackupRun, signing_keys: SigningKeys, existing: t.Sequence[StoredBackup]
+    run: RunContext, backup_run: BackupRun, signing_keys: SigningKeys, existing: t.Sequence[StoredBackup]
 ) -> Object:
     """Copy and verify the volumes, then sign, store and return the manifest.
 
@@ -130,7 +130,7 @@ def create_backup(
         else {}
     )
     if backup_run.options.source == "cold":
-        with backup_run.scaler.block_evictions_until_healthy(backup_run.raft_monitor):
+        with block_evictions_until_healthy(run, backup_run.raft_monitor):
             captured = capture_volumes(backup_run, previous_bytes)
     else:
         captured = capture_volumes(backup_run, previous_bytes)
@@ -223,7 +223,7 @@ def build_backup_run(
         options=options,
         runner=JobRunner(ctx.kube, mover, run.log, run.waiter),
         snapshots=VolumeSnapshotClient(ctx.kube, ctx.namespace, run.waiter, run.log),
-        scaler=ColdBackupScaler(ctx.kube, ctx.namespace, ctx.name, run.log, run.waiter, run.block_evictions),
+        scaler=ColdBackupScaler(ctx.kube, ctx.namespace, ctx.name, run.log, run.waiter),
         kv_client=KeyValueClient(ctx.kube, ctx.namespace, ctx.profile),
         log=run.log,
         waiter=run.waiter,
@@ -288,7 +288,7 @@ def build_check_mode_result(backup_run: BackupRun, main_ordinal: int) -> Object:
     }
 
 
-def back_up_and_apply_retention(backup_run: BackupRun, base_result: Object) -> Object:
+def back_up_and_apply_retention(run: RunContext, backup_run: BackupRun, base_result: Object) -> Object:
     """Create a backup, delete expired backups, and return the module result.
 
     :param base_result: the result keys that were determined before the backup started.
@@ -301,7 +301,7 @@ def back_up_and_apply_retention(backup_run: BackupRun, base_result: Object) -> O
     signing_keys = backup_run.signing_keys
     backup_run.warnings += catalog.warn_about_legacy_signatures(existing, signing_keys)
     try:
-        manifest = create_backup(backup_run, signing_keys, existing)
+        manifest = create_backup(run, backup_run, signing_keys, existing)
     except PcError as exc:
         exc.partial_result["changed"] = True
         raise
@@ -370,7 +370,7 @@ def _clean_up_and_back_up(run: RunContext, options: BackupOptions) -> dict[str, 
     leftovers = _list_deletable_leftovers(store, signing_keys)
     had_stopped_member = backup_run.scaler.has_stopped_member()
     if (leftovers or had_stopped_member) and not ctx.check_mode:
-        run.take_lease(keeps_evictions_blocked=had_stopped_member)
+        run.take_lease()
         # List again: another run may have finished its backup before this run took the Lease.
         leftovers = _list_deletable_leftovers(store, signing_keys)
         backup_run.snapshots.delete_objects_and_their_data(leftovers)
@@ -398,12 +398,12 @@ def _clean_up_and_back_up(run: RunContext, options: BackupOptions) -> dict[str, 
 
     def attempt_backup(disk_sync_seconds: int) -> dict[str, t.Any]:
         if not disk_sync_seconds:
-            return back_up_and_apply_retention(backup_run, base_result)
+            return back_up_and_apply_retention(run, backup_run, base_result)
         retry_run = build_backup_run(run, options, store, backup_run.signing_keys, disk_sync_seconds)
         refusals, member = retry_run.check_preconditions()
         raise_first(refusals)
         return back_up_and_apply_retention(
-            retry_run, {**base_result, "member": member.ordinal if member else None}
+            run, retry_run, {**base_result, "member": member.ordinal if member else None}
         )
 
     return retry_after_disk_sync(attempt_backup, options.max_unsynced_seconds(ctx.profile), run.log)

@@ -145,6 +145,12 @@ def find_persistent_problem_code(health: Health) -> str:
     return next((reason.code for reason in stuck), "")
 
 
+def can_problems_clear_by_themselves(reasons: t.Iterable[Reason]) -> bool:
+    """Return whether all of these problems can clear without intervention."""
+    rules = [get_rule(reason.code) for reason in reasons]
+    return not any(rule.is_stuck or rule.needs_intervention for rule in rules)
+
+
 def is_only_waiting_for_volume_stats(observation: Observation, health: Health) -> bool:
     """Return whether the only problem is that the kubelets have not measured some volumes yet."""
     if not health.reasons:

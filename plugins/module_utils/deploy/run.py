@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import functools
 import typing as t
 from dataclasses import dataclass, field, replace
@@ -16,12 +15,12 @@ from ..cluster.observe import COMPARE_IF_LOG_PURGED
 from ..cluster.views import is_blocking_evictions
 from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages_option
-from ..errors import Forbidden, PcError, raise_first, report_changed_on_error
+from ..errors import Forbidden, raise_first, report_changed_on_error
 from ..k8s.lookups import drop_node_size_error_if_autoscaled
 from ..k8s.openshift import wait_for_uid_range
 from ..k8s.tested_versions import warn_if_kubernetes_too_old
 from ..nodes.observe import check_network_policy_enforcement
-from ..operation.run_context import run_with_lease
+from ..operation.run_context import lift_block_of_killed_run
 from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act
 from ..volumes.pvc_record import PvcRecordUpdateResult
 from ..volumes.pvc_writes import record_guard_choice
@@ -48,6 +47,8 @@ from . import (
 from .broker import lifecycle
 from .startup import bootstrap, bootstrap_run, member_startup
 from .storage import storage_class
+
+MEMBER_RETURN_SECONDS = 90.0  # for a member that a killed run left stopped to start and catch up
 
 
 @dataclass
@@ -89,6 +90,7 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
     ):
         started = _should_continue_bootstrap(ctx, deploy_plan) and bootstrap_run.start_members(ctx)
     result = _finish_deployment_and_build_result(ctx, deploy_plan, revive_actions)
+    result["warnings"] += _lift_eviction_block(ctx, deploy_plan)
     if options := ctx.params["statefulset"]:
         result["changed"] |= record_guard_choice(
             ctx.kube, ctx.namespace, ctx.name, options["guard_claims"], ctx.check_mode
@@ -97,6 +99,22 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
             f"{each.code}: {each.message}" for each in schedules.warn_about_suspended_schedules(ctx)
         ]
     return {**result, "changed": result["changed"] or started}
+
+
+def _lift_eviction_block(ctx: ModuleContext, deploy_plan: DeployPlan) -> list[str]:
+    """Allow evictions again after a killed operation. Return a warning if they stay blocked."""
+    is_blocked = any(each.current and is_blocking_evictions(each.current) for each in deploy_plan.changes)
+    if not is_blocked or ctx.check_mode:
+        return []
+    if deploy_plan.deferred_template_change:  # the rolling update that follows inherits the block
+        return []
+    if lift_block_of_killed_run(ctx, "deploy", MEMBER_RETURN_SECONDS):
+        return []
+    text = (
+        f"budget_closed: PodDisruptionBudget {ctx.name} still blocks all evictions. Run the deploy playbook"
+        " again when the cluster is healthy and no other operation is running."
+    )
+    return [text]
 
 
 def _should_continue_bootstrap(ctx: ModuleContext, deploy_plan: DeployPlan) -> bool:
@@ -224,11 +242,6 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
                 ctx, cluster.profile, change.desired, current
             )
     apply.apply_changes(ctx.kube, sts_changes, deploy_plan.force_conflicts)
-    if any(change.current and is_blocking_evictions(change.current) for change in deploy_plan.changes):
-        # Taking the Lease allows evictions again after a killed operation. A running operation does that
-        # itself.
-        with contextlib.suppress(PcError), run_with_lease(ctx, "deploy"):
-            pass
     if (
         staged_change
         and staged_change.current

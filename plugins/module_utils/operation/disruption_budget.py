@@ -4,7 +4,7 @@
 
 Kubernetes counts a member as available once its pod is Ready, even if the member has not caught up. It would
 then allow another member to be evicted. The PDB's previous limit is saved in an annotation on the PDB. If a
-run leaves evictions blocked, the next run that takes the Lease restores the limit.
+run leaves evictions blocked, a later run inherits the block, and lifts it once the cluster is healthy.
 """
 
 from __future__ import annotations
@@ -14,7 +14,8 @@ import json
 import typing as t
 
 from ..aliases import Log, Object
-from ..cluster.names import EVICTIONS_BLOCKED_ANNOTATION
+from ..cluster.model import Health, Observation, Reason
+from ..cluster.names import EVICTIONS_BLOCKED_ANNOTATION, HIBERNATION_ANNOTATION
 from ..cluster.views import BLOCKING_PDB_LIMITS, is_blocking_evictions
 from ..errors import Forbidden, PcError
 from ..k8s.client import Kube
@@ -25,18 +26,32 @@ PDB_LIMIT_FIELDS = tuple(BLOCKING_PDB_LIMITS)
 DEFAULT_PDB_LIMIT = {"maxUnavailable": 1}  # the limit that ``deploy`` sets
 
 
+def list_reasons_to_keep_block(observation: Observation, health: Health) -> tuple[Reason, ...]:
+    """Return why an inherited block must stay; empty if the cluster is healthy or has been hibernated."""
+    sts = observation.sts
+    is_hibernated = sts is not None and not sts.replicas and HIBERNATION_ANNOTATION in sts.annotations
+    return () if is_hibernated else health.reasons
+
+
 @contextlib.contextmanager
 def block_evictions_temporarily(
-    kube: Kube, namespace: str, name: str, log: Log, has_lease: t.Callable[[], bool] = lambda: True
+    kube: Kube,
+    namespace: str,
+    name: str,
+    log: Log,
+    has_lease: t.Callable[[], bool] = lambda: True,
+    can_lift_inherited_block: t.Callable[[], bool] = lambda: False,
 ) -> t.Iterator[None]:
     """Block evictions of members during a ``with`` block. A failure to patch the PDB is only logged.
 
     :param has_lease: returns whether this run still holds the Lease. If it does not, the PDB is left for the
         next holder to restore.
+    :param can_lift_inherited_block: called at the end, if an earlier run had already blocked evictions.
     """
     may_be_blocked = True  # also after a timeout, because the patch may have arrived
+    is_own_block = False
     try:
-        block_evictions(kube, namespace, name)
+        is_own_block = block_evictions(kube, namespace, name)
     except PcError as error:
         may_be_blocked = not isinstance(error, Forbidden)
         log(
@@ -48,7 +63,7 @@ def block_evictions_temporarily(
     finally:
         if may_be_blocked and has_lease():
             try:
-                allow_evictions(kube, namespace, name)
+                allow_evictions(kube, namespace, name, None if is_own_block else can_lift_inherited_block)
             except PcError as error:
                 log(
                     f"warning: Evictions stay blocked until the next operation, because PodDisruptionBudget"
@@ -56,8 +71,16 @@ def block_evictions_temporarily(
                 )
 
 
-def block_evictions(kube: Kube, namespace: str, name: str) -> None:
-    """Make the PDB allow no eviction, and save its previous limit. Do nothing if there is no PDB.
+def are_evictions_blocked(kube: Kube, namespace: str, name: str) -> bool:
+    """Return whether a running or killed operation blocks evictions."""
+    pdb = kube.get(PDB_KIND, name, namespace)
+    return pdb is not None and is_blocking_evictions(pdb)
+
+
+def block_evictions(kube: Kube, namespace: str, name: str) -> bool:
+    """Make the PDB allow no eviction, and save its previous limit.
+
+    Return False, and change nothing, if there is no PDB or evictions are already blocked.
 
     The PDB keeps its limit field. With the other field set, a GitOps tool's manifest would no longer apply.
 
@@ -65,25 +88,35 @@ def block_evictions(kube: Kube, namespace: str, name: str) -> None:
     """
     pdb = kube.get(PDB_KIND, name, namespace)
     if pdb is None or is_blocking_evictions(pdb):
-        return
+        return False
     previous_limit = {
         field: pdb["spec"][field] for field in PDB_LIMIT_FIELDS if pdb["spec"].get(field) is not None
     }
     field = next(iter(previous_limit or DEFAULT_PDB_LIMIT))
     _patch_pdb(kube, pdb, json.dumps(previous_limit), {field: BLOCKING_PDB_LIMITS[field]})
+    return True
 
 
-def allow_evictions(kube: Kube, namespace: str, name: str) -> None:
+def allow_evictions(
+    kube: Kube, namespace: str, name: str, can_lift_block: t.Callable[[], bool] | None = None
+) -> bool:
     """Restore the PDB's saved limit. If an administrator has already raised the limit, keep that value.
+
+    Return False if evictions stay blocked because ``can_lift_block`` returned False.
 
     :raises PcError: the PDB could not be read or patched.
     """
     pdb = kube.get(PDB_KIND, name, namespace)
+    if pdb and is_blocking_evictions(pdb) and can_lift_block:
+        if not can_lift_block():
+            return False
+        pdb = kube.get(PDB_KIND, name, namespace)  # the check took time
     annotation = (pdb["metadata"].get("annotations") or {}).get(EVICTIONS_BLOCKED_ANNOTATION) if pdb else None
     if pdb and annotation is not None:
         _patch_pdb(
             kube, pdb, None, _parse_saved_pdb_limit(annotation) if is_blocking_evictions(pdb) else pdb["spec"]
         )
+    return True
 
 
 def _parse_saved_pdb_limit(annotation: str) -> Object:

@@ -6,10 +6,12 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+from dataclasses import replace
 from functools import cached_property
 
 from ..aliases import Log
-from ..cluster import members
+from ..cluster import evaluation, members
+from ..cluster.model import Reason
 from ..cluster.names import MOUNT_ROLE
 from ..cluster.observe import Observer
 from ..cluster.raft import MAX_LAG_SPEC
@@ -17,10 +19,13 @@ from ..context import ModuleContext
 from ..errors import PcError, Refused, raise_first
 from ..k8s.client import Kube
 from ..timing import STABLE_SECONDS_SPEC, STEP_TIMEOUT_SPEC, STUCK_TIMEOUT_SPEC
-from ..wait import Waiter
+from ..wait import Clock, Waiter, describe_wait_by_reasons, wait_until_stable
 from . import disruption_budget, helper_pods, pod_specs, service_removal
 from .lease import STALE_LEASE_WAIT_SECONDS, Lease, check_for_unfinished_restore
 from .lease_rules import find_reason_to_abort
+
+# How long a run that has restarted members waits for a healthy cluster before it leaves an inherited block.
+SETTLE_SECONDS = 10.0
 
 # The module options of every operation that waits for members and writes a receipt.
 WAIT_SPEC: dict[str, t.Any] = {
@@ -38,6 +43,9 @@ class RunContext(contextlib.ExitStack):
 
     Use it as a context manager. On exit, it allows pod evictions again and releases the Lease. The Lease is
     taken only when a write is needed, so a run that has nothing to do writes nothing.
+
+    A killed run may have left evictions blocked, and a member down. The next run that takes the Lease
+    inherits that block, and lifts it only when the cluster is healthy.
     """
 
     def __init__(
@@ -95,13 +103,9 @@ class RunContext(contextlib.ExitStack):
             check_for_unfinished_restore(self.kube, self.ctx.namespace, self.ctx.name, self.operation)
         )
 
-    def take_lease(self, keeps_evictions_blocked: bool = False) -> None:
+    def take_lease(self) -> None:
         """Take the Lease, unless this run already has it.
 
-        A killed run may have left evictions blocked, and a member down. A run that blocks evictions itself
-        continues that block without a gap. Any other run allows evictions again.
-
-        :param keeps_evictions_blocked: the caller will continue the block with ``block_evictions``.
         :raises Refused: another operation has the Lease, or a restore is unfinished.
         """
         if self._lease is not None:
@@ -113,9 +117,8 @@ class RunContext(contextlib.ExitStack):
         self._lease = self.enter_context(lease)
         if self._blocks_evictions:
             self.enter_context(self.block_evictions())
-        elif not keeps_evictions_blocked:
-            with contextlib.suppress(PcError):  # ``status`` reports a block that stays
-                disruption_budget.allow_evictions(self.kube, namespace, self._lease_scope)
+        elif self._lease_scope == self.ctx.name and not self.lift_inherited_block():
+            self.callback(self.lift_inherited_block)  # the cluster may be healthy when this run ends
         if self._stops_members:
             self.enter_context(service_removal.remove_terminating_pods_from_services(self.ctx))
         if self._lease_scope == self.ctx.name:
@@ -124,8 +127,51 @@ class RunContext(contextlib.ExitStack):
     def block_evictions(self) -> contextlib.AbstractContextManager[None]:
         """Block evictions of members during a ``with`` block. The run must have taken the Lease."""
         return disruption_budget.block_evictions_temporarily(
-            self.kube, self.ctx.namespace, self.ctx.name, self.log, lambda: self.has_lease
+            self.kube,
+            self.ctx.namespace,
+            self.ctx.name,
+            self.log,
+            lambda: self.has_lease,
+            lambda: self._can_lift_inherited_block(SETTLE_SECONDS),
         )
+
+    def lift_inherited_block(self, wait_seconds: float = 0.0) -> bool:
+        """Allow evictions if the cluster is healthy within this time. Return False if a block may remain."""
+        try:
+            return disruption_budget.allow_evictions(
+                self.kube,
+                self.ctx.namespace,
+                self.ctx.name,
+                lambda: self._can_lift_inherited_block(wait_seconds),
+            )
+        except PcError:  # ``status`` reports a block that stays
+            return False
+
+    def _can_lift_inherited_block(self, wait_seconds: float) -> bool:
+        def should_give_up(reasons: t.Sequence[Reason], _elapsed_seconds: float) -> bool:
+            describe_wait_by_reasons(reasons)
+            must_stop = not self.has_lease or self.ctx.progress.abandoned
+            return must_stop or not evaluation.can_problems_clear_by_themselves(reasons)
+
+        reasons = wait_until_stable(
+            self.read_reasons_to_keep_block, lambda found: not found, 0, wait_seconds, Clock(), should_give_up
+        ).last_observation
+        if reasons:
+            self.log(
+                f"PodDisruptionBudget {self.ctx.name} still blocks evictions after an interrupted run, because"
+                f" the cluster is not healthy: {reasons[0].code}: {reasons[0].message}"
+            )
+        return not reasons and self.has_lease
+
+    def read_reasons_to_keep_block(self) -> tuple[Reason, ...]:
+        """Observe the cluster, and return why an inherited block must stay. A failed read is such a reason."""
+        try:
+            observation = self.ctx.create_observer().observe()
+            limits = replace(self.ctx.build_health_limits(), min_free_percent=0)
+        except PcError as error:
+            return (Reason(error.reason, str(error)),)
+        health = evaluation.evaluate_health(observation, limits)
+        return disruption_budget.list_reasons_to_keep_block(observation, health)
 
     def _release_volumes_of_killed_run(self) -> None:
         """Delete helper pods that keep a volume mounted. Even a terminated one blocks the PVC's deletion."""
@@ -163,3 +209,19 @@ def run_with_lease(ctx: ModuleContext, operation: str, **settings: t.Any) -> t.I
     with RunContext(ctx, operation, **settings) as run:
         run.take_lease()
         yield run
+
+
+def lift_block_of_killed_run(
+    ctx: ModuleContext, operation: str, wait_seconds: float = SETTLE_SECONDS
+) -> bool:
+    """Allow evictions once the cluster is healthy, for an operation that ends without holding the Lease.
+
+    Return False if a block may remain. A running operation keeps its Lease, and therefore its block.
+    """
+    try:
+        if not disruption_budget.are_evictions_blocked(ctx.kube, ctx.namespace, ctx.name):
+            return True
+        with run_with_lease(ctx, operation) as run:
+            return run.lift_inherited_block(wait_seconds)
+    except PcError:
+        return False

@@ -171,11 +171,13 @@ def _prepare_loop(procedure: Procedure[S], plan: Plan) -> bool:
     if run.ctx.check_mode:
         return False
 
-    # Taking the Lease also repairs a PodDisruptionBudget that a killed run left at 0.
-    if plan.evictions_blocked or (plan.has_changes and not procedure.always_loops):
+    must_loop = plan.has_changes or procedure.always_loops
+    # A run that has nothing else to do takes the Lease only if it can lift a killed run's eviction block.
+    inherits_block = plan.evictions_blocked and (must_loop or not run.read_reasons_to_keep_block())
+    if inherits_block or (plan.has_changes and not procedure.always_loops):
         procedure.prepare()
         run.take_lease()
-    return plan.has_changes or procedure.always_loops
+    return must_loop
 
 
 def _run_loop(procedure: Procedure[S], loop: ReconcileLoop[S]) -> LoopResult[S]:

@@ -39,6 +39,7 @@ from ..k8s.quantities import parse_quantity
 from ..membership import peers, sleep
 from ..membership.gather_run import run_after_moving_leaders_if_needed
 from ..operation.lease import check_for_unfinished_restore
+from ..operation.run_context import lift_block_of_killed_run
 from ..operation.steps import PV_KIND, PVC_KIND, Action, StepState
 from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
 from ..replace.run import build_replace_options, replace_member
@@ -106,6 +107,8 @@ def recover_cluster(ctx: ModuleContext) -> Object:
         result = _recover_with_statefulset(effective_ctx, options, may_copy=not ctx.check_mode)
         if not result.get("then"):
             result = lifecycle.finish_restart(effective_ctx, result)
+            if not effective_ctx.check_mode:
+                lift_block_of_killed_run(effective_ctx, "recover")
 
     if effective_ctx.check_mode and result["plan"]:
         summary = f"Nothing was changed. Set pc_confirm={ctx.name} to carry out this plan."

@@ -296,8 +296,10 @@ class _RolloutProcedure(Procedure[UpgradeState]):
             self._move_preparation.record_completed_moves(changes.costs, observation)
         if self._move_preparation.warnings:
             self.result["warnings"] = self._move_preparation.warnings
-        # This run blocked evictions itself, and allows them again before it returns.
-        health = evaluation.remove_health_warning(ended.state.health, "budget_closed")
+        health = ended.state.health
+        if health.healthy or not self._first_observation.evictions_blocked:
+            # This run allows evictions again before it returns.
+            health = evaluation.remove_health_warning(health, "budget_closed")
         self.result |= {
             "summary": report.format_health_summary(observation, health),
             "healthy": health.healthy,

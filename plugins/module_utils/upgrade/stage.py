@@ -26,7 +26,6 @@ from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.statefulset_patch import patch_unless_edited
 from ..server import versions
 from ..server.profiles import Profile
-from ..volumes.pvc_record import can_problems_clear_by_themselves
 from ..wait import Clock, wait_until_stable
 from . import checks, storage_format
 from . import template as upgrade_template
@@ -220,7 +219,9 @@ def observe_health_after_transient_problems(
 
     return wait_until_stable(
         observe=observe_health,
-        is_good=lambda latest: latest[1].healthy or not can_problems_clear_by_themselves(latest[1].reasons),
+        is_good=lambda latest: (
+            latest[1].healthy or not evaluation.can_problems_clear_by_themselves(latest[1].reasons)
+        ),
         stable_seconds=0,
         timeout_seconds=HEALTH_TIMEOUT_SECONDS,
         clock=Clock(),

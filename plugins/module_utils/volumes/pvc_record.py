@@ -14,7 +14,6 @@ from ..cluster import content, pvc_findings, shard_loss
 from ..cluster.model import Health, Observation, Pvc, Reason, StatefulSetView
 from ..cluster.pvc_findings import PvcBinding
 from ..cluster.shard_loss import MessageLoss
-from ..reasons import get_rule
 from ..server.shards import format_topics
 
 UNKNOWN_PVC_CODE = "claim_unknown"
@@ -53,12 +52,6 @@ def has_replaced_pvc(pvcs: t.Iterable[Pvc], annotations: t.Mapping[str, str]) ->
         pvc.name in recorded_bindings and pvc.uid != recorded_bindings[pvc.name].uid and not pvc.terminating
         for pvc in pvcs
     )
-
-
-def can_problems_clear_by_themselves(reasons: t.Iterable[Reason]) -> bool:
-    """Return whether all of these problems can clear without intervention."""
-    rules = [get_rule(reason.code) for reason in reasons]
-    return not any(rule.is_stuck or rule.needs_intervention for rule in rules)
 
 
 def find_reasons_not_to_record_pvcs(

@@ -123,7 +123,7 @@ def _try_to_record_pvcs_once(
             return PvcRecordUpdateResult(changed=True, message_loss=loss), False
     return (
         PvcRecordUpdateResult(unrecorded_pvcs=unrecorded_names, blockers=blockers),
-        should_wait and pvc_record.can_problems_clear_by_themselves(blockers),
+        should_wait and evaluation.can_problems_clear_by_themselves(blockers),
     )
 
 

@@ -206,6 +206,19 @@ def check_snapshot_backup_repairs_a_killed_cold_backup(cluster: Cluster) -> None
     assert restored["metadata"]["generation"] == blocked["metadata"]["generation"] + 1, "the block had a gap"
 
 
+def check_refused_runs_keep_a_killed_backups_block_and_deploy_lifts_it(cluster: Cluster) -> None:
+    killed(cluster, COLD_MOMENTS[1], **COLD, **SLOW_MOVER)
+    generation = cluster.get("pdb", NAME)["metadata"]["generation"]
+    assert cluster.play("restart").failure()["reason"] != "operation_running"
+    assert cluster.get("pdb", NAME)["spec"]["maxUnavailable"] == 0
+    assert try_to_evict(cluster, f"{NAME}-0") != ""
+
+    deploy_cluster(cluster)
+    restored = cluster.get("pdb", NAME)
+    assert list_unready_members(cluster) == []
+    assert (restored["spec"]["maxUnavailable"], restored["metadata"]["generation"]) == (1, generation + 1)
+
+
 def check_failed_cold_backup_blocks_evictions_until_the_member_is_back(cluster: Cluster) -> None:
     add_random_data(cluster, 0)  # the backup notices the shrunken volume only after the member has stopped
     run = start_upgrade(cluster, playbook="backup", **COLD)
@@ -222,4 +235,5 @@ def test_backups_recover_from_an_evicted_mover_and_from_a_killed_cold_copy(clust
     create_repository(cluster)
     check_backup_continues_after_restics_pod_is_evicted(cluster)
     check_snapshot_backup_repairs_a_killed_cold_backup(cluster)
+    check_refused_runs_keep_a_killed_backups_block_and_deploy_lifts_it(cluster)
     check_failed_cold_backup_blocks_evictions_until_the_member_is_back(cluster)

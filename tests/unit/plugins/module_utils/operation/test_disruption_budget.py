@@ -6,22 +6,34 @@ from __future__ import annotations
 
 import copy
 import typing as t
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     EVICTIONS_BLOCKED_ANNOTATION,
+    HIBERNATION_ANNOTATION,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.views import (
     parse_matching_pdbs,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import disruption_budget
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import (
+    disruption_budget,
+    run_context,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.run_context import (
     RunContext,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
+from ..cluster.test_evaluation import LIMITS, three
+
+HEALTHY = three()
+SCALED_DOWN = replace(HEALTHY, sts=replace(HEALTHY.sts, replicas=2), members=HEALTHY.members[:2])
+MEMBER_STARTING = replace(
+    HEALTHY, members=(*HEALTHY.members[:2], replace(HEALTHY.members[2], pod=None, raft=None))
+)
 Object = dict[str, t.Any]
 LABELS = {"app": "robustmq"}
 
@@ -45,6 +57,7 @@ class Cluster:
     def __init__(self, allows: Object | None = None, writable: bool = True) -> None:
         self.kept: dict[str, Object] = {}
         self.writable = writable
+        self.observations: list[t.Any] = [HEALTHY]  # the last one is repeated
         self.patched_limits: list[Object] = []
         if allows is not None:
             spec = {"selector": {"matchLabels": LABELS}, **allows}
@@ -55,6 +68,12 @@ class Cluster:
 
     def get(self, kind: str, _name: str, _namespace: str) -> Object | None:
         return copy.deepcopy(self.kept.get(kind))
+
+    def observe(self) -> t.Any:
+        found = self.observations.pop(0) if len(self.observations) > 1 else self.observations[0]
+        if isinstance(found, Exception):
+            raise found
+        return found
 
     def list_objects(self, *_arguments):
         return SimpleNamespace(items=[])
@@ -85,12 +104,22 @@ class Cluster:
         return seen.evictions_blocked
 
 
+def build_context(cluster: Cluster, lines: list[str]) -> t.Any:
+    return SimpleNamespace(
+        kube=cluster,
+        namespace="ns",
+        name="pc",
+        profile=PROFILES["contract"],
+        progress=SimpleNamespace(log=lines.append, abandoned=False),
+        create_observer=lambda: cluster,
+        build_health_limits=lambda: LIMITS,
+    )
+
+
 def run(cluster: Cluster, closes: bool = True) -> list[str]:
     """An operation that writes; what it says."""
     said: list[str] = []
-    job = t.cast(t.Any, SimpleNamespace(kube=cluster, namespace="ns", name="pc"))
-    job.profile = PROFILES["contract"]
-    job.progress = SimpleNamespace(log=said.append)
+    job = build_context(cluster, said)
     with RunContext(job, "restart", blocks_evictions=closes) as lease:
         lease.take_lease()
         if disruption_budget.PDB_KIND in cluster.kept and cluster.writable:
@@ -179,3 +208,56 @@ def test_an_account_that_may_not_read_the_pdb_is_not_told_that_evictions_stay_bl
     ):
         assert len(lines) == 1
     assert len(lines) == 1
+
+
+def build_blocked_cluster(*observations: t.Any) -> Cluster:
+    cluster = Cluster({"maxUnavailable": 1})
+    disruption_budget.block_evictions(t.cast(t.Any, cluster), "ns", "pc")
+    cluster.observations = list(observations)
+    return cluster
+
+
+@pytest.mark.parametrize("blocks_evictions", [True, False])
+@pytest.mark.parametrize("becomes_healthy", [True, False])
+@pytest.mark.parametrize("observation", [SCALED_DOWN, MEMBER_STARTING, Forbidden("may not list pods")])
+def test_an_inherited_block_stays_until_the_cluster_is_healthy(
+    monkeypatch, observation, becomes_healthy, blocks_evictions
+):
+    monkeypatch.setattr(run_context, "SETTLE_SECONDS", 0)
+    cluster, lines = build_blocked_cluster(observation), []
+    with run_context.run_with_lease(
+        build_context(cluster, lines), "restart", blocks_evictions=blocks_evictions
+    ):
+        assert cluster.closed
+        if becomes_healthy:
+            cluster.observations = [HEALTHY]
+    assert cluster.patched_limits == [{"maxUnavailable": 0}] + [{"maxUnavailable": 1}] * becomes_healthy
+    assert becomes_healthy or "PodDisruptionBudget pc" in lines[-1]
+
+
+def test_a_run_lifts_its_own_block_without_a_health_check():
+    cluster = Cluster({"maxUnavailable": 1})
+    cluster.observations = [AssertionError("the cluster was observed")]
+    run(cluster)
+    assert not cluster.closed
+
+
+@pytest.mark.parametrize("replicas, stays", [(0, False), (3, True)])
+def test_a_hibernated_cluster_needs_no_block_but_a_waking_cluster_does(replicas, stays):
+    sts = replace(HEALTHY.sts, replicas=replicas, annotations={HIBERNATION_ANNOTATION: "{}"})
+    cluster = build_blocked_cluster(replace(HEALTHY, sts=sts, members=HEALTHY.members[:replicas]))
+    assert run_context.lift_block_of_killed_run(build_context(cluster, []), "deploy", 0) is not stays
+    assert cluster.closed is stays
+
+
+def test_the_block_is_lifted_when_the_member_returns_and_a_second_run_takes_no_lease():
+    cluster = build_blocked_cluster(MEMBER_STARTING, MEMBER_STARTING, HEALTHY)
+    assert run_context.lift_block_of_killed_run(build_context(cluster, []), "deploy") and not cluster.closed
+    del cluster.kept["Lease"]
+    assert run_context.lift_block_of_killed_run(build_context(cluster, []), "deploy")
+    assert "Lease" not in cluster.kept
+
+
+def test_a_run_without_the_lease_lifts_no_block():
+    cluster = build_blocked_cluster(HEALTHY)
+    assert not RunContext(build_context(cluster, []), "restart").lift_inherited_block() and cluster.closed

@@ -165,10 +165,12 @@ def test_a_failed_precondition_writes_nothing(check_mode):
     assert (error.reason, error.partial_result, kube.created) == ("lagging", {}, {})
 
 
-def test_an_empty_plan_takes_the_lease_if_a_killed_run_left_evictions_blocked():
+@pytest.mark.parametrize("problems, created", [((), {"Lease"}), (STOP.reasons, set())])
+def test_an_empty_plan_takes_the_lease_if_it_can_lift_a_killed_runs_block(monkeypatch, problems, created):
+    monkeypatch.setattr(RunContext, "read_reasons_to_keep_block", lambda _run: problems)
     kube = FakeKube()
     assert not run_procedure(Scripted(kube, [], evictions_blocked=True))["changed"]
-    assert kube.created.keys() == {"Lease"}
+    assert kube.created.keys() == created
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,7 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+bugfixes:
+  - >-
+    Evictions that a killed run has blocked stay blocked until the cluster is healthy. A refused ``restart`` or ``drain``, or any other run that took the Lease,
+    allowed evictions while a member was still down.
