@@ -5,3 +5,6 @@ bugfixes:
   - >-
     Evictions that a killed run has blocked stay blocked until the cluster is healthy. A refused ``restart`` or ``drain``, or any other run that took the Lease,
     allowed evictions while a member was still down.
+  - >-
+    backup - retention no longer deletes the last backup of the managed broker's messages. A backup counts as incomplete if the broker's StatefulSet is missing,
+    or if its PVC is missing, unbound or Terminating.

@@ -783,7 +783,7 @@ RULES: t.Mapping[str, Rule] = {
     "messages_not_covered": Rule(
         "To back up the MQTT messages that the members store, take a new backup while all members are"
         " healthy, so that it contains every member's volume. MQTT messages on a broker's own volume are"
-        " backed up only if this collection manages that broker."
+        " backed up only if this collection manages that broker, and its StatefulSet and PVC exist."
     ),
     "clock_off": Rule("Correct the clock of the host that runs the module."),
     "mover_stuck": Rule(

@@ -67,6 +67,7 @@ def build_all_volumes_manifest(captured: CapturedVolumes, main_manifest: Object)
         **main_manifest,
         **({"broker": broker.settings._asdict()} if broker else {}),
         **({"broker_omitted": captured.broker.unusable_reason} if captured.broker and not broker else {}),
+        **({"broker_omitted": captured.broker_omission} if captured.broker_omission else {}),
         "schema": manifests.SCHEMA_WITH_BROKER if broker else manifests.SCHEMA_ALL_VOLUMES,
         "level": main_manifest["level"] if are_all_opened else min(main_manifest["level"], 1),
         "content": _add_log_difference_to_unapplied_count(

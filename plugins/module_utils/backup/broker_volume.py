@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from ..aliases import Object
 from ..cluster import broker_names, views
 from ..cluster.broker_names import BROKER_ID, CONTAINER, BrokerSettings
-from ..cluster.managed_broker import find_managed_broker, read_settings
+from ..cluster.managed_broker import find_managed_broker, find_name_of_lost_broker, read_settings
 from ..cluster.model import Member, Pvc, Reason
 from ..copies import commit_index
 from ..errors import end_sentence
@@ -49,24 +49,27 @@ class BrokerVolumeCopy(VolumeCopy):
             run.log("a test server opened the copy")
 
 
-def plan_broker_copy(run: BackupRun, any_member: Member) -> BrokerVolumeCopy | None:
-    """Return the copy to make, or None if there is no managed broker with a usable volume."""
+def plan_broker_copy(run: BackupRun, any_member: Member) -> tuple[BrokerVolumeCopy | None, str]:
+    """Return the copy to make, or else why the backup must omit the broker's volume.
+
+    Both values are empty only if the cluster has no managed broker.
+    """
     namespace = run.store.namespace
     broker = find_managed_broker(run.kube, namespace, run.store.name)
-    claim = (
-        run.kube.get("PersistentVolumeClaim", broker_names.get_pvc_name(broker.name), namespace)
-        if broker
-        else None
-    )
-    if broker is None or claim is None:
-        return None
+    if broker is None:
+        name = find_name_of_lost_broker(run.kube, namespace, run.store.name)
+        return None, f"StatefulSet {name} is missing, or this account may not read it." if name else ""
+    pvc_name = broker_names.get_pvc_name(broker.name)
+    claim = run.kube.get("PersistentVolumeClaim", pvc_name, namespace)
+    if claim is None:
+        return None, f"PVC {pvc_name} is missing."
     pvc, pod = (
         views.parse_pvc(claim, BROKER_ID),
         views.parse_pod(broker.pod, CONTAINER) if broker.pod else None,
     )
     node = replace(any_member, ordinal=BROKER_ID, id=BROKER_ID, pod=pod, pvc=pvc, raft=None)
     if not commit_index.has_usable_pvc(node):
-        return None
+        return None, f"PVC {pvc_name} is {'Terminating' if pvc.terminating else 'not bound'}."
     broker_run = replace(
         run,
         name_suffix="-b",
@@ -75,7 +78,7 @@ def plan_broker_copy(run: BackupRun, any_member: Member) -> BrokerVolumeCopy | N
         disk_sync_seconds=run.options.max_unsynced_seconds(run.raft_monitor.observer.profile),
     )
     source = "snapshot" if run.options.source == "snapshot" else "live"
-    return BrokerVolumeCopy(
+    copy = BrokerVolumeCopy(
         broker_run,
         node,
         source,
@@ -84,3 +87,4 @@ def plan_broker_copy(run: BackupRun, any_member: Member) -> BrokerVolumeCopy | N
         settings=read_settings(run.kube, namespace, broker.name),
         pvc=pvc,
     )
+    return copy, ""

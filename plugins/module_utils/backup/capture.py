@@ -43,6 +43,7 @@ class CapturedVolumes:
     log_indexes_before: LogIndexes = field(default_factory=dict)  # read just before each member was copied
     log_indexes_after: LogIndexes = field(default_factory=dict)  # upper bound for each copy's last index
     broker: BrokerVolumeCopy | None = None
+    broker_omission: str = ""  # why no copy of the managed broker's volume could be started
 
     def build_copy_set(self, log_ends: t.Mapping[int, LogEndsByGroup]) -> VolumeCopySet:
         """Return the facts needed to choose which volume copy each member is restored from.
@@ -171,10 +172,11 @@ def _try_capture_volumes(
 
     captured.main_copy.state_after = run.raft_monitor.observe()
     run.record_checker.read_records_after_copy(main_member)
-    if has_message_storage(observer.profile) and (broker := plan_broker_copy(run, main_member)):
+    if has_message_storage(observer.profile):
+        captured.broker, captured.broker_omission = plan_broker_copy(run, main_member)
+    if captured.broker:
         # This comes last, so that no restored consumer offset points beyond the broker's messages.
-        captured.broker = broker
-        _run_in_parallel(lambda volume: volume.capture(attempt), [broker])
+        _run_in_parallel(lambda volume: volume.capture(attempt), [captured.broker])
     return captured
 
 

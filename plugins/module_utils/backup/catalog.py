@@ -28,6 +28,8 @@ class RetentionCandidate(t.NamedTuple):
     is_verified: bool
     restores_every_member: bool = True  # a restore brings back the data of every member
     sequence: int = 0  # see ``lineage.get_sequence``
+    has_broker_volume: bool = False
+    may_lack_broker_messages: bool = False
 
     @property
     def position(self) -> tuple[int, str]:
@@ -53,7 +55,8 @@ def select_expired_backup_ids(backups: t.Sequence[RetentionCandidate], policy: R
     """Return the IDs of the backups that the policy allows deleting, oldest first.
 
     Only verified backups count towards the policy's limits. An unverified backup expires once a newer
-    verified backup is kept. The newest backup that restores every member is always kept.
+    verified backup is kept. The newest backup that restores every member is always kept. So is the newest
+    backup of the broker's volume, until a backup shows that no messages are stored on that broker.
     """
     verified = [backup for backup in backups if backup.is_verified]
     if not policy.is_enabled or not verified:
@@ -63,6 +66,8 @@ def select_expired_backup_ids(backups: t.Sequence[RetentionCandidate], policy: R
     keep_count = max(policy.keep_last, 1)  # the newest verified backup is always kept
     kept_ids = {backup.id for backup in newest_first[:keep_count]}
     kept_ids.update([backup.id for backup in newest_first if backup.restores_every_member][:1])
+    if newest_first[0].may_lack_broker_messages:
+        kept_ids.update([backup.id for backup in newest_first if backup.has_broker_volume][:1])
     kept_ids |= _select_newest_per_period(
         newest_first, policy.keep_daily, lambda created: created.strftime("%Y-%m-%d")
     )

@@ -27,8 +27,7 @@ def list_message_loss_warnings(manifest: Object) -> list[Reason]:
     if manifests.has_all_volumes(manifest):
         warnings = _warn_about_inconsistent_copies(manifest)
         if "broker_omitted" in manifest:
-            text = f"The broker's volume could not be copied. {sanitize_line(manifest['broker_omitted'])}"
-            warnings.append(Reason("messages_not_covered", text))
+            warnings.append(warn_about_omitted_broker(manifest["broker_omitted"]))
         return warnings + warn_about_uncovered_shards(manifest["shards"])
     if manifests.restores_every_member(manifest):
         return []
@@ -38,6 +37,26 @@ def list_message_loss_warnings(manifest: Object) -> list[Reason]:
         " backed up."
     )
     return [Reason("messages_not_covered", text)]
+
+
+def warn_about_omitted_broker(cause: str) -> Reason:
+    """Return the warning for a backup that does not contain the managed broker's volume."""
+    return Reason("messages_not_covered", f"The broker's volume could not be copied. {sanitize_line(cause)}")
+
+
+def may_lack_broker_messages(manifest: Object) -> bool:
+    """Return whether the cluster may have had messages on a broker's volume that this backup omits.
+
+    The shards show that even if every object of the broker was deleted, or the manifest records no omission.
+    """
+    if "broker" in manifest:
+        return False
+    shards = manifest.get("shards")
+    if "broker_omitted" in manifest or shards is None:
+        return True
+    return any(
+        (row["node"], row["reason"]) == (BROKER_ID, coverage.ON_BROKER) for row in shards["not_covered"]
+    )
 
 
 def warn_about_uncovered_shards(summary: Object | None) -> list[Reason]:

@@ -8,7 +8,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.model import Reason
-from . import catalog, lineage, manifests
+from . import catalog, gaps, lineage, manifests
 from .catalog import RetentionCandidate, RetentionPolicy
 from .manifests import StoredBackup
 
@@ -40,6 +40,8 @@ def select_expired_backups(
                     manifest["level"] >= catalog.MIN_VERIFIED_LEVEL,
                     manifests.restores_every_member(manifest),
                     lineage.get_sequence(manifest),
+                    has_broker_volume="broker" in manifest,
+                    may_lack_broker_messages=gaps.may_lack_broker_messages(manifest),
                 )
             )
         elif not backup.is_data_lost:

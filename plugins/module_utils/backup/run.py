@@ -258,12 +258,16 @@ def build_check_mode_result(backup_run: BackupRun, main_ordinal: int) -> Object:
     """Return what check mode reports: the members that would be copied, and the shards on their volumes."""
     observer = backup_run.raft_monitor.observer
     ordinals, broker = [main_ordinal], None
+    warnings = _warn_about_settings(backup_run)
     shards: Object | None = coverage.summarize_shard_coverage((), (), ())
     if has_message_storage(observer.profile):
         observation, _health = backup_run.raft_monitor.observe()
         copied_members = [member for member in observation.members if has_usable_pvc(member)]
         ordinals = [member.ordinal for member in copied_members]
-        if broker := plan_broker_copy(backup_run, observation.members[0]):
+        broker, omission = plan_broker_copy(backup_run, observation.members[0])
+        if omission:
+            warnings.append(gaps.warn_about_omitted_broker(omission))
+        if broker:
             copied_members.append(broker.member)
         listed_shards = read_shards(
             backup_run.kube, observer.namespace, f"{observer.name}-{main_ordinal}", observer.profile
@@ -283,7 +287,7 @@ def build_check_mode_result(backup_run: BackupRun, main_ordinal: int) -> Object:
         "shards": shards,
         "concerns": [
             warning.to_dict("code", "message")
-            for warning in (*_warn_about_settings(backup_run), *gaps.warn_about_uncovered_shards(shards))
+            for warning in (*warnings, *gaps.warn_about_uncovered_shards(shards))
         ],
     }
 

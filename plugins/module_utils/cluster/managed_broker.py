@@ -86,6 +86,18 @@ def find_managed_broker(kube: Kube, namespace: str, cluster_name: str) -> Broker
     return None
 
 
+def find_name_of_lost_broker(kube: Kube, namespace: str, cluster_name: str) -> str:
+    """Return a managed broker's name from its objects other than the StatefulSet; empty if none is left."""
+    for name in broker_names.list_possible_names(cluster_name):
+        pvc = ("PersistentVolumeClaim", broker_names.get_pvc_name(name))
+        for kind, object_name in (pvc, ("ConfigMap", name)):
+            with contextlib.suppress(Forbidden):
+                obj = kube.get(kind, object_name, namespace)
+                if obj and is_managed(obj, cluster_name):
+                    return name
+    return ""
+
+
 def read_settings(kube: Kube, namespace: str, name: str) -> BrokerSettings:
     """Return the settings in those of a broker's objects that exist."""
     config_map, service, policy, statefulset = (

@@ -212,11 +212,21 @@ def test_the_messages_of_a_lost_volume_are_discarded_only_on_request(members):
     check_deploy_marks_the_broker_as_outdated_when_it_accepts_lost_messages(members)
 
 
+def check_a_backup_without_the_broker_keeps_the_complete_backup(members, complete_id, lost_object):
+    backup = create_backup(members, pc_keep_last=1)
+    assert not backup["complete"] and complete_id not in backup["removed"]
+    assert any(lost_object in warning["message"] for warning in backup["concerns"])
+
+
 def check_a_broker_gets_its_volume_back_and_never_starts_empty_unasked(members, broker):
     doomed = ("statefulset/broker", f"pvc/data-{POD}", "-n", members.namespace)
     volume = members.get("pvc", f"data-{POD}")["spec"]["volumeName"]
     kubectl("patch", "service/broker", "-n", members.namespace, "-p", '{"spec": {"type": "NodePort"}}')
+    complete_id = create_backup(members)["id"]
+    kubectl("delete", *doomed[1:], "--wait=false")
+    check_a_backup_without_the_broker_keeps_the_complete_backup(members, complete_id, f"PVC data-{POD}")
     kubectl("delete", *doomed)
+    check_a_backup_without_the_broker_keeps_the_complete_backup(members, complete_id, "StatefulSet broker")
     assert_messages_kept(ManagedBroker.deploy(members))
     assert members.get("service", "broker")["spec"]["type"] == "NodePort"
 

@@ -1,0 +1,98 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A backup records that it omits the broker's volume, and retention keeps that volume's last backup."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import (
+    broker_volume,
+    manifests,
+    retention,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.catalog import RetentionPolicy
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
+    BROKER_LABEL,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
+
+from tests.messages import mentions
+
+from ..cluster.test_evaluation import three
+
+PVC = "PersistentVolumeClaim"
+
+
+def build_object(cluster="placement-center", phase="Bound", **metadata):
+    metadata |= {"name": "broker", "uid": "1", "labels": {BROKER_LABEL: cluster}}
+    return {
+        "metadata": metadata,
+        "spec": {"resources": {"requests": {"storage": "1Gi"}}},
+        "status": {"phase": phase},
+    }
+
+
+OWN = build_object()
+
+
+@pytest.mark.parametrize(
+    "objects, named",
+    [
+        ({}, ""),
+        (dict.fromkeys(("StatefulSet", "ConfigMap", PVC), build_object("other")), ""),
+        (dict.fromkeys(("StatefulSet", "ConfigMap", PVC), Forbidden), ""),
+        ({"StatefulSet": OWN}, "data-broker-101"),
+        ({"StatefulSet": OWN, PVC: build_object(phase="Lost")}, "data-broker-101"),
+        ({"StatefulSet": OWN, PVC: build_object(deletionTimestamp="2026-01-01T00:00:00Z")}, "Terminating"),
+        ({PVC: OWN}, "StatefulSet broker"),
+        ({"ConfigMap": OWN}, "StatefulSet broker"),
+        ({"StatefulSet": Forbidden, PVC: OWN}, "StatefulSet broker"),
+    ],
+)
+def test_a_managed_broker_that_cannot_be_copied_is_an_omission(objects, named):
+    def get(kind, _name, _namespace):
+        if objects.get(kind) is Forbidden:
+            raise Forbidden("Not allowed.")
+        return objects.get(kind)
+
+    kube = SimpleNamespace(get=get, list_objects=lambda *_args, **_options: SimpleNamespace(items=[]))
+    run = SimpleNamespace(kube=kube, store=SimpleNamespace(namespace="ns", name="placement-center"))
+    copy, omission = broker_volume.plan_broker_copy(run, three().members[0])
+    assert copy is None
+    assert mentions(omission, named) if named else not omission
+
+
+def build_backup(day, fields):
+    manifest = {
+        "id": str(day),
+        "schema": 1,
+        "created": f"2026-01-0{day}T00:00:00Z",
+        "level": 2,
+        "data": {"snapshot": {}},
+        "cluster": {"profile": "v0_4", "replicas": 1},
+        "lineage": {"id": "1", "sequence": day},
+        "shards": {"not_covered": []},
+        **fields,
+    }
+    return manifests.StoredBackup(str(day), "cluster", manifest, manifests.Signature("", ""))
+
+
+@pytest.mark.parametrize(
+    "later, expired",
+    [
+        ({"broker_omitted": "The PVC is missing."}, "13"),
+        ({"shards": {"not_covered": [{"node": 101, "reason": "on_broker"}]}}, "13"),
+        ({"shards": None}, "13"),
+        ({"shards": {"not_covered": [{"node": 102, "reason": "on_broker"}]}}, "123"),
+        ({"broker": {}, "shards": None}, "123"),
+        ({}, "123"),  # the broker was removed with its topics
+    ],
+)
+def test_the_last_backup_of_the_brokers_messages_does_not_expire(later, expired):
+    backups = [build_backup(day, {"broker": {}} if day < 3 else later) for day in (4, 3, 2, 1)]
+    found, _warnings = retention.select_expired_backups(
+        backups, backups[0].manifest, RetentionPolicy(1, 0, 0)
+    )
+    assert [each["id"] for each in found] == list(expired)
