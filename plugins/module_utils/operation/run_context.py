@@ -158,13 +158,13 @@ class RunContext(contextlib.ExitStack):
         ).last_observation
         if reasons:
             self.log(
-                f"PodDisruptionBudget {self.ctx.name} still blocks evictions after an interrupted run, because"
-                f" the cluster is not healthy: {reasons[0].code}: {reasons[0].message}"
+                f"PodDisruptionBudget {self.ctx.name} still blocks evictions after an interrupted run,"
+                f" because the cluster is not healthy: {reasons[0].code}: {reasons[0].message}"
             )
         return not reasons and self.has_lease
 
     def read_reasons_to_keep_block(self) -> tuple[Reason, ...]:
-        """Observe the cluster, and return why an inherited block must stay. A failed read is such a reason."""
+        """Return why an inherited eviction block must stay now. A failed read is such a reason."""
         try:
             observation = self.ctx.create_observer().observe()
             limits = replace(self.ctx.build_health_limits(), min_free_percent=0)
