@@ -8,3 +8,6 @@ bugfixes:
   - >-
     backup - retention no longer deletes the last backup of the managed broker's messages. A backup counts as incomplete if the broker's StatefulSet is missing,
     or if its PVC is missing, unbound or Terminating.
+  - >-
+    recover - refuse a mixture of the volumes of two destroyed clusters. ``destroy`` records which volumes belong together, and warns if it may not patch
+    PersistentVolumes. Volumes without that record can still be recovered.

@@ -17,6 +17,7 @@ from dataclasses import dataclass, field
 from ..aliases import Object
 from ..cluster import broker_names, members, names
 from ..cluster.names import DEFAULT_PVC_TEMPLATE
+from ..cluster.pvc_findings import PvcBinding
 from ..context import ModuleContext
 from ..errors import (
     Conflict,
@@ -35,7 +36,7 @@ from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..k8s.storage.volume_commands import format_retain_pv_command
 from ..k8s.storage.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..server.profiles import PROFILES, detect_profile_from_container, find_server_container
-from ..volumes import data_annotations, protection
+from ..volumes import data_annotations, protection, used_together
 from ..volumes.data_annotations import DataAnnotation
 from ..volumes.pvc_writes import delete_pvc, set_pvc_retention_to_retain, write_data_annotations
 from ..wait import Clock, Waiter, describe_wait, wait_until_stable
@@ -450,6 +451,39 @@ def mark_volumes_no_longer_needed(
     return marked
 
 
+def record_volumes_used_together(
+    kube: Kube, namespace: str, pvcs: t.Iterable[Object], dry_run: bool
+) -> list[str]:
+    """List these PVCs and their volumes on each retained volume. Return a warning if that failed.
+
+    Call this before the first PVC is deleted. Afterwards, nothing else shows which volumes formed a cluster.
+    """
+    bindings = {
+        pvc["metadata"]["name"]: PvcBinding(pvc["metadata"]["uid"], pvc["spec"]["volumeName"])
+        for pvc in pvcs
+        if pvc["spec"].get("volumeName")
+    }
+
+    def annotate_volume(pvc_name: str) -> None:
+        uid, name = bindings[pvc_name]
+        volume = kube.get("PersistentVolume", name)
+        if volume and (patch := used_together.build_record_patch(volume, bindings)):
+            is_own_pvc = make_claim_ref_matcher(ClaimRef(namespace, pvc_name, uid))
+            patch_pv_after_owner_check(kube, name, patch, is_own_pvc, dry_run)
+
+    warnings = []
+    for pvc_name in bindings:
+        try:
+            retry_on_conflict(functools.partial(annotate_volume, pvc_name))
+        except PcError as error:
+            listing = ", ".join(each.volume for each in bindings.values())
+            warnings.append(
+                f"Could not record that PersistentVolumes {listing} belong together."
+                f" Note their names if you may want to recover this cluster. {error}"
+            )
+    return warnings[:1]
+
+
 def delete_cluster_resources(
     ctx: ModuleContext, resources: ClusterResources, broker_pvcs: list[Object]
 ) -> dict[str, t.Any]:
@@ -487,6 +521,10 @@ def delete_cluster_resources(
         ctx.kube.delete(obj, dry_run=True)
     for pvc in pvcs:
         delete_pvc(ctx.kube, pvc, dry_run=True)
+    if pvcs:
+        result["warnings"] = record_volumes_used_together(
+            ctx.kube, ctx.namespace, [*pvcs, *broker_pvcs], ctx.check_mode
+        )
     if ctx.check_mode:
         return _mark_retained_volumes_no_longer_needed(ctx, resources, result)
 

@@ -49,7 +49,7 @@ def destroy_cluster(ctx: ModuleContext) -> dict[str, t.Any]:
         broker_pvcs = removal.find_pvcs(ctx)
         result = destroy.delete_cluster_resources(ctx, resources, broker_pvcs)
         result = _delete_broker(ctx, broker_pvcs, result)
-        return _suspend_schedules(ctx, {**result, "warnings": warnings})
+        return _suspend_schedules(ctx, {**result, "warnings": [*warnings, *result.get("warnings", ())]})
 
 
 def _suspend_schedules(ctx: ModuleContext, result: Object) -> Object:

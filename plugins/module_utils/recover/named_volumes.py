@@ -8,6 +8,7 @@ import typing as t
 
 from ..cluster.broker_names import BROKER_ID
 from ..errors import Refused
+from ..volumes import used_together
 from ..volumes.kept import ClusterVolume
 from ..volumes.model import parse_persistent_volume
 
@@ -43,7 +44,26 @@ def select_named_volumes(
             f"the volumes can be used only together with {', '.join(missing)}, because all of them were"
             " replaced at the same time"
         )
+    volume_names = {pvc: volume.name for pvc, volume in chosen.items()}
+    if mixture := used_together.explain_mixture(
+        volume_names, [each.raw for each in volumes.values()], member_pvcs
+    ):
+        raise _build_error(mixture)
     return chosen
+
+
+def describe_unverified_volumes(chosen: t.Mapping[str, ClusterVolume]) -> list[str]:
+    """Return a plan line if no record shows that the named volumes belong together."""
+    unverified = [
+        each.name
+        for each in chosen.values()
+        if each.is_kept and not each.replaced_at and not used_together.read_record(each.raw)
+    ]
+    line = (
+        f"nothing records which cluster last used {', '.join(unverified)}: make sure that all volumes in"
+        " pc_volumes belong to one cluster"
+    )
+    return [line] if unverified and len(chosen) > 1 else []
 
 
 def check_one_history(

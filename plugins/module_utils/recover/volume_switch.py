@@ -131,6 +131,7 @@ class _VolumeSwitch:
         return [
             "all members stop, and start again once the volumes are switched",
             *(f"return to {volume.describe()}" for volume in self._pending.values()),
+            *named_volumes.describe_unverified_volumes(self._pending),
             *(
                 f"volume {each.name} is kept, but the cluster loses the data that only this volume has"
                 for each in self._list_old_volumes()

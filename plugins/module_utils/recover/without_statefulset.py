@@ -23,7 +23,7 @@ from ..operation.steps import PV_KIND, PVC_KIND
 from ..server import versions
 from ..server.profiles import PROFILES, Profile
 from ..server.shards import has_message_storage
-from ..volumes import data_annotations
+from ..volumes import data_annotations, used_together
 from ..volumes.kept import ClusterVolume
 from ..volumes.kept_reader import read_cluster_volumes
 from . import named_volumes, terminating
@@ -80,6 +80,8 @@ def prepare_volumes_for_deployment(
     if refusals:
         raise_first(check_for_unused_volumes(spec, {*pvcs, *leftovers}, all_volumes) or refusals)
 
+    raise_first(check_volumes_belong_together(spec, pvcs, reserved, all_volumes))
+
     to_reserve = {
         name: leftover.pv_name for name, leftover in leftovers.items() if not leftover.awaits_new_pvc
     }
@@ -90,6 +92,7 @@ def prepare_volumes_for_deployment(
     plan = ["the StatefulSet no longer exists, so it will be deployed again with the remaining volumes"]
     plan += _describe_deletions(ctx.namespace, terminating_pvcs, is_namespace_terminating)
     plan += [f"PVC {name} gets its PersistentVolume {volume} back" for name, volume in to_reserve.items()]
+    plan += named_volumes.describe_unverified_volumes(chosen)
     lost_ordinals = tuple(
         profile.first_ordinal + index for index, name in enumerate(spec.pvcs) if name not in bound_pvc_names
     )
@@ -278,6 +281,26 @@ def _describe_deletions(
         for image in sorted({annotation.image for annotation in annotations})
     ]
     return lines
+
+
+def check_volumes_belong_together(
+    spec: settings.ClusterSpec,
+    pvcs: t.Mapping[str, Object],
+    reserved: t.Mapping[str, leftover_volumes.LeftoverVolume],
+    volumes: t.Sequence[Object],
+) -> list[Refused]:
+    """Return an error if the members would start on volumes of different clusters, named or not."""
+    chosen = {
+        pvc["metadata"]["name"]: pvc["spec"]["volumeName"]
+        for pvc in leftover_volumes.list_reusable_pvcs(spec, pvcs, reserved)
+        if pvc["spec"].get("volumeName")
+    }
+    own_volumes = [each for each in volumes if get_claim_ref(each).namespace == spec.namespace]
+    mixture = used_together.explain_mixture(chosen, own_volumes, spec.pvcs)
+    hint = f"Name the volumes of one cluster in ``pc_volumes``. {named_volumes.LIST_HINT}"
+    return (
+        [Refused("volumes_left", f"Cannot recover cluster {spec.name}: {mixture}.", hint)] if mixture else []
+    )
 
 
 def check_for_unused_volumes(

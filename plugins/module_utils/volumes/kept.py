@@ -10,6 +10,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster import broker_names, names
 from ..untrusted import parse_json_object
+from . import used_together
 from .model import parse_persistent_volume
 
 
@@ -29,6 +30,9 @@ class ClusterVolume(t.NamedTuple):
         facts = [f"PVC {self.pvc}", self.size, f"created {self.raw['metadata'].get('creationTimestamp')}"]
         facts += [f"replaced {self.replaced_at}"] if self.replaced_at else []
         facts += ["its member has left the raft groups"] if self.has_left_raft else []
+        recorded = [each.volume for each in used_together.read_record(self.raw).values()]
+        if others := [name for name in recorded if name != self.name]:
+            facts.append(f"last used together with {' and '.join(others)}")
         return f"volume {self.name}: {', '.join(facts)}"
 
 

@@ -237,6 +237,30 @@ def test_the_volumes_of_deleted_pvcs_are_bound_again(cluster: Cluster, tmp_path:
     assert list_pv_names(three) == volumes and count_missing_values(three, old) == {}
 
 
+def test_the_volumes_of_two_destroyed_clusters_are_not_mixed(cluster: Cluster) -> None:
+    volumes = []
+    for value in ("first", "second"):
+        three = deploy_generation(cluster, "contract")
+        three.write_key("cluster", value)
+        volumes.append(list_pv_names(three))
+        run_successfully(three, "destroy", pc_confirm=NAME, pc_destroy_claims=True)
+    first, second = volumes
+    wait_until(lambda: all(three.get("pv", name)["status"]["phase"] == "Released" for name in second))
+    mixture = {"pc_volumes": [second[0], *first[1:]], "pc_confirm": NAME}
+    assert run_expecting_refusal(three, "recover", **mixture) == "bad_input"
+
+    three.play_successfully("deploy")
+    assert run_expecting_refusal(three, "recover", **mixture) == "bad_input"
+
+    # Earlier releases recorded nothing on the volumes.
+    record = "placement-center.robustmq.io/claims"
+    assert mentions(three.get("pv", first[0])["metadata"]["annotations"][record], *first)
+    kubectl("annotate", "pv", *first, *second, f"{record}-")
+    assert run_expecting_refusal(three, "recover", **mixture) == "bad_input"
+    run_successfully(three, "recover", pc_volumes=first, pc_confirm=NAME)
+    assert list_pv_names(three) == first and three.list_values(2, "cluster") == ["first"]
+
+
 def start_namespace_deletion(cluster: Cluster) -> None:
     """Delete the namespace, and wait until the StatefulSet and the pods are gone. Guarded PVCs remain."""
     kubectl("delete", "namespace", cluster.namespace, "--wait=false")

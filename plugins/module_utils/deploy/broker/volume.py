@@ -10,6 +10,7 @@ from dataclasses import replace
 from ...cluster.broker_names import BROKER_ID, get_pvc_name
 from ...context import ModuleContext
 from ...errors import Forbidden, Refused
+from ...volumes import used_together
 from ..storage import leftover_volumes
 from .members import Members
 from .removal import describe_topics
@@ -28,6 +29,7 @@ def find_earlier_volume(ctx: ModuleContext, members: Members, name: str) -> str:
     )
     with contextlib.suppress(Forbidden):
         volumes = leftover_volumes.drop_replaced_volumes(ctx.kube.list_objects("PersistentVolume").items)
+        volumes = used_together.prefer_volume_of_running_cluster(volumes, ctx.namespace, get_pvc_name(name))
         for leftover in leftover_volumes.find_leftover_volumes(
             spec, (), volumes, include_given_up=True
         ).values():
