@@ -118,9 +118,12 @@ def test_each_is_killed_at_every_action(cluster: Cluster) -> None:
     with expect_no_lost_writes(three):
         died = rerun_until_complete(three, "pc_fence", ordinal=0, **KILLED_RUN_OPTIONS)
         died += rerun_until_complete(three, "pc_fence", ordinal=0, fenced=False, **KILLED_RUN_OPTIONS)
+        assert three.get("pdb", NAME)["spec"]["maxUnavailable"] == 1
         three.wait_until_healthy()
         died += rerun_until_complete(three, "pc_hibernate", **KILLED_RUN_OPTIONS)
+        assert three.get("pdb", NAME)["spec"]["maxUnavailable"] == 1
         assert not three.get("pods")["items"]
         died += rerun_until_complete(three, "pc_hibernate", state="awake", **KILLED_RUN_OPTIONS)
+        assert three.get("pdb", NAME)["spec"]["maxUnavailable"] == 1
     print(f"killed {len(died)} times")
     assert len(died) > 10 and three.play_successfully("deploy").changed == 0
