@@ -9,10 +9,10 @@ import tempfile
 import time
 import typing as t
 
-from tests.integration.support.cluster import GENERATIONS, Cluster
+from tests.integration.support.cluster import Cluster
 from tests.integration.support.playbooks import backup_runs, releases
 from tests.integration.support.playbooks.restore_runs import run_restore
-from tools.bench.deploy import delete_namespace
+from tools.bench.deploy import REFERENCE_V0_4_IMAGE, delete_namespace, deploy_test_cluster
 from tools.bench.report import report_ratio
 
 EARLIER_NAMESPACE = "bench-one-volume"
@@ -30,7 +30,9 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
         earlier = releases.install_release(releases.SINGLE_VOLUME_BACKUP_COMMIT, pathlib.Path(folder))
         delete_namespace(EARLIER_NAMESPACE)
         try:
-            clusters = _deploy(namespace, current), _deploy(EARLIER_NAMESPACE, earlier)
+            clusters = Cluster(namespace, current), Cluster(EARLIER_NAMESPACE, earlier)
+            for cluster in clusters:
+                deploy_test_cluster(cluster, pc_profile="v0_4", pc_image=REFERENCE_V0_4_IMAGE)
             pairs = [list(map(_time_backup_and_restore, clusters)) for _ in range(rounds)]
         finally:
             delete_namespace(EARLIER_NAMESPACE)
@@ -42,14 +44,6 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
         yield report_ratio(
             f"{operation} of all volumes", current_seconds, earlier_seconds, "one volume", limit
         )
-
-
-def _deploy(namespace: str, env: dict[str, str]) -> Cluster:
-    profile, image, _groups = GENERATIONS[2]
-    cluster = Cluster(namespace, env)
-    run = cluster.play("deploy", pc_profile=profile, pc_image=image)
-    assert run.exit_code == 0, run.output
-    return cluster
 
 
 def _time_backup_and_restore(cluster: Cluster) -> dict[str, float]:

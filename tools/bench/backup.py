@@ -14,6 +14,7 @@ from testbed import topology
 from tests.integration.support.background import PeakMemory
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.playbooks import backup_runs
+from tools.bench.deploy import deploy_test_cluster
 from tools.bench.report import report_ratio, report_result
 
 COPIED_ORDINAL = 2  # the member that a backup copies, as long as it leads no raft group
@@ -27,8 +28,7 @@ MODULE_PROCESS_PATTERNS = (b"AnsiballZ_pc_backup", b"pc_backup.py")
 def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
     """Run the backup benchmarks, and yield whether each result is within its limit."""
     cluster = Cluster(namespace)
-    run = cluster.play("deploy", pc_storage_size=VOLUME_SIZE)
-    assert run.exit_code == 0, run.output
+    deploy_test_cluster(cluster, pc_storage_size=VOLUME_SIZE)
     backup_runs.create_repository(cluster, "40Gi")
     with PeakMemory(*MODULE_PROCESS_PATTERNS, field="VmHWM") as empty_peak:
         backup_runs.create_backup(cluster)

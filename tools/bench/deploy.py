@@ -69,6 +69,11 @@ def deploy_with_playbook(namespace: str, **extra_variables: object) -> None:
     )
 
 
+def deploy_test_cluster(cluster: Cluster, **variables: t.Any) -> None:
+    """Deploy three members with the tests' settings and no stability window. Use it for untimed setup."""
+    cluster.play_successfully("deploy", pc_stable_seconds=0, **variables)
+
+
 def export_manifests(namespace: str, folder: pathlib.Path) -> pathlib.Path:
     """Write the deployed objects to a file for ``kubectl apply``, and return its path."""
     kinds = "configmap,service,pdb,networkpolicy,statefulset"

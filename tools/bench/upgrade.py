@@ -17,7 +17,7 @@ import typing as t
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.faults import set_fault
-from tools.bench.deploy import run_command
+from tools.bench.deploy import deploy_test_cluster, run_command
 from tools.bench.report import report_result
 
 IMAGES = ("robustmq/placement-center:0.4.0", "robustmq/placement-center:0.4.1")
@@ -177,16 +177,10 @@ def force_leader(cluster: Cluster, ordinal: int) -> None:
         time.sleep(6)
 
 
-def deploy(cluster: Cluster, **variables: t.Any) -> None:
-    """Deploy three members without a stability window."""
-    run = cluster.play("deploy", pc_stable_seconds=0, **variables)
-    assert run.exit_code == 0, run.output
-
-
 def benchmark_write_gaps(namespace: str, rounds: int) -> t.Iterator[bool]:
     """Measure write gaps with real and short election timeouts. Yield whether each limit is met."""
     cluster = Cluster(namespace)
-    deploy(cluster, pc_config={"raft": REAL_RAFT_TIMEOUTS})
+    deploy_test_cluster(cluster, pc_config={"raft": REAL_RAFT_TIMEOUTS})
     for _ in range(WARM_UP_UPGRADES):
         measure_upgrade(cluster, build_playbook_upgrade("ordinal"))
     for order in ("ordinal", "leader_last"):
@@ -205,7 +199,7 @@ def benchmark_write_gaps(namespace: str, rounds: int) -> t.Iterator[bool]:
         yield _report_lost_writes(runs)
     cluster.remove()
     kubectl("wait", "--for=delete", f"namespace/{namespace}", "--timeout=110s")
-    deploy(cluster, pc_config={"raft": SHORT_RAFT_TIMEOUTS}, pc_env=SLOW_START)
+    deploy_test_cluster(cluster, pc_config={"raft": SHORT_RAFT_TIMEOUTS}, pc_env=SLOW_START)
     measure_upgrade(cluster, build_playbook_upgrade("ordinal"))
     yield from _benchmark_short_elections(cluster, rounds)
 
@@ -253,7 +247,7 @@ def _report_lost_writes(runs: list[UpgradeMeasurement]) -> bool:
 def benchmark_upgrade_cost(namespace: str, rounds: int) -> t.Iterator[bool]:
     """Measure duration, API requests and the delay between members. Yield whether each limit is met."""
     cluster = Cluster(namespace)
-    deploy(cluster, pc_probes=PROBES)
+    deploy_test_cluster(cluster, pc_probes=PROBES)
     playbook_runs: list[UpgradeMeasurement] = []
     kubectl_runs: list[UpgradeMeasurement] = []
     for _ in range(rounds):
