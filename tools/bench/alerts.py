@@ -19,7 +19,7 @@ from tests.integration.support.members import faults
 from tests.integration.support.playbooks.monitoring_runs import set_up_monitoring
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, list_unready_members
 from tests.integration.support.services.monitoring import SCRAPE_SECONDS, Monitoring
-from tools.bench.report import report_result
+from tools.bench.report import check_at_most, report_result
 
 NAMESPACE = "bench-alerts"
 ALERT = "MemberDown"
@@ -56,5 +56,5 @@ def measure(rounds: int) -> t.Iterator[bool]:
     yield report_result(
         f"alert for a lost member: {seconds / limit:.2f}x of the rule's time and two scrapes (limit 1x;"
         f" here {seconds:.1f} s and {limit} s, after {probe_seconds:.1f} s for the readiness probe)",
-        seconds <= limit,
+        check_at_most(seconds, limit),
     )

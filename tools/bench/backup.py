@@ -15,7 +15,12 @@ from tests.integration.support.background import PeakMemory
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.playbooks import backup_runs
 from tools.bench.deploy import deploy_test_cluster
-from tools.bench.report import report_ratio, report_result
+from tools.bench.report import (
+    check_at_least,
+    check_at_most,
+    report_ratio,
+    report_result,
+)
 
 COPIED_ORDINAL = 2  # the member that a backup copies, as long as it leads no raft group
 DATA_MIB = 1024
@@ -54,7 +59,7 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
         f"restic backup: {ours / manual:.2f}x of the manual speed (at least {MIN_SPEED_RATIO}x;"
         f" {ours:.0f} and {manual:.0f}"
         " MiB/s)",
-        ours >= MIN_SPEED_RATIO * manual,
+        check_at_least(ours / manual, MIN_SPEED_RATIO),
     )
     speeds = [
         (
@@ -68,14 +73,14 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
         f"restic restore: {ours / manual:.2f}x of the manual speed (at least {MIN_SPEED_RATIO}x;"
         f" {ours:.0f} and"
         f" {manual:.0f} MiB/s)",
-        ours >= MIN_SPEED_RATIO * manual,
+        check_at_least(ours / manual, MIN_SPEED_RATIO),
     )
     growth_mib = filled_peak.mib - empty_peak.mib
     yield report_result(
         f"memory of the module: {empty_peak.mib:.0f} MiB with an empty volume,"
         f" {filled_peak.mib:.0f} MiB with 1 GiB"
         f" (limit +{MAX_MEMORY_GROWTH_MIB} MiB)",
-        growth_mib < MAX_MEMORY_GROWTH_MIB,
+        check_at_most(growth_mib, MAX_MEMORY_GROWTH_MIB),
     )
 
 
@@ -90,7 +95,7 @@ def measure_growth(cluster: Cluster) -> t.Iterator[bool]:
     yield report_ratio("backup of 1 GiB", seconds[1], seconds[0], "a tenth of the data", 10)
     yield report_result(
         f"memory for ten times the data: {memory[1] / memory[0]:.2f}x (at most 1.1x)",
-        memory[1] <= 1.1 * memory[0],
+        check_at_most(memory[1] / memory[0], 1.1),
     )
 
 

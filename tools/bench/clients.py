@@ -30,7 +30,13 @@ from tests.real.support.sensors import Sensors
 from tests.real.support.servers import Server
 from tools import real
 from tools.bench import deploy
-from tools.bench.report import report_ratio, report_result
+from tools.bench.report import (
+    Outcome,
+    check_at_most,
+    check_strictly,
+    report_ratio,
+    report_result,
+)
 from tools.environment import ROOT
 
 Change = t.Literal["image", "configuration"]
@@ -135,8 +141,11 @@ def _measure_kubectl_rollout() -> SensorFigures:
 
 
 def _report_limit(name: str, seconds: float, limit: float, upgrades: list[Upgrade]) -> bool:
-    is_met = seconds <= limit and all(upgrade.is_intact for upgrade in upgrades)
-    return report_result(f"{name}: {seconds:.1f} s (limit {limit} s, without a failure or loss)", is_met)
+    return report_result(
+        f"{name}: {seconds:.1f} s (limit {limit} s, without a failure or loss)",
+        check_at_most(seconds, limit),
+        check_strictly(all(upgrade.is_intact for upgrade in upgrades)),
+    )
 
 
 def measure_gap(change: Change, rounds: int) -> t.Iterator[bool]:
@@ -163,7 +172,9 @@ def measure_reported_gap(rounds: int) -> t.Iterator[bool]:
         yield report_result(
             f"reported gap: {'none' if reported is None else f'{reported:.1f} s'} against the sensors'"
             f" {observed:.1f} s (limit {MAX_REPORT_ERROR_SECONDS} s apart)",
-            reported is not None and abs(reported - observed) <= MAX_REPORT_ERROR_SECONDS,
+            Outcome.MISSED
+            if reported is None
+            else check_at_most(abs(reported - observed), MAX_REPORT_ERROR_SECONDS),
         )
 
 
@@ -180,9 +191,9 @@ def measure_loss() -> t.Iterator[bool]:
     yield report_result(
         f"{sum(upgrade.has_succeeded for upgrade in upgrades)} of {count} upgrades succeeded;"
         f" {lost_messages} messages and {lost_records} records missing",
-        not lost_records and all(upgrade.is_intact for upgrade in upgrades),
+        check_strictly(not lost_records and all(upgrade.is_intact for upgrade in upgrades)),
     )
     yield report_result(
         f"key-value writes outside write gaps: {rate:.0f} a second (target {WRITES_PER_SECOND})",
-        rate >= 0.95 * WRITES_PER_SECOND,
+        check_strictly(rate >= 0.95 * WRITES_PER_SECOND),  # the loss count is valid only at this rate
     )

@@ -18,7 +18,12 @@ import typing as t
 from tests.integration.support.background import Background, PeakMemory
 from tests.integration.support.playbooks.fleet_runs import TINY_CLUSTER_VARIABLES, Fleet
 from tools.bench.process_cost import Cost, measure_command
-from tools.bench.report import report_ratio, report_result
+from tools.bench.report import (
+    check_at_most,
+    check_strictly,
+    report_ratio,
+    report_result,
+)
 
 CLUSTER_COUNT = 25  # their pods leave no capacity for other tests on the node
 MAX_TIME_RATIO = 12
@@ -42,7 +47,7 @@ def measure(rounds: int) -> t.Iterator[bool]:
     yield report_ratio(f"status of {CLUSTER_COUNT} clusters", all_seconds, one_seconds, "one", MAX_TIME_RATIO)
     yield report_result(
         f"status of {CLUSTER_COUNT} clusters: {peak.mib:.0f} MiB per process (limit {MEMORY_LIMIT_MIB})",
-        peak.mib < MEMORY_LIMIT_MIB,
+        check_at_most(peak.mib, MEMORY_LIMIT_MIB),
     )
 
 
@@ -127,7 +132,7 @@ def compare_with_status(folder: pathlib.Path, namespaces: t.Sequence[str], round
             f"fleet of {count} clusters: {many.seconds / one.seconds:.1f}x of one status (limit {limit}x;"
             f" {many.seconds:.1f} s and {one.seconds:.1f} s; processor time {many.cpu_seconds:.1f} s and"
             f" {one.cpu_seconds:.1f} s)",
-            many.seconds <= limit * one.seconds,
+            check_at_most(many.seconds / one.seconds, limit),
         )
 
     with PeakTotalMemory() as peak:  # a run of its own, because sampling takes processor time
@@ -135,5 +140,6 @@ def compare_with_status(folder: pathlib.Path, namespaces: t.Sequence[str], round
     yield report_result(
         f"fleet of {max(medians)} clusters: {peak.mib:.0f} MiB in all processes together"
         f" (limit {FLEET_MEMORY_LIMIT_MIB}; the largest process has {largest.mib:.0f} MiB)",
-        0 < peak.mib <= FLEET_MEMORY_LIMIT_MIB,
+        check_strictly(peak.mib > 0),
+        check_at_most(peak.mib, FLEET_MEMORY_LIMIT_MIB),
     )

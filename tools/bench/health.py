@@ -19,7 +19,11 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
 from tools.bench import baseline, large_cluster
 from tools.bench.deploy import delete_namespace, deploy_with_playbook, run_command
-from tools.bench.report import report_ratio, report_result
+from tools.bench.report import (
+    check_at_least,
+    report_ratio,
+    report_result,
+)
 
 SEVEN_NAMESPACE = "bench-seven"
 HEALTH_MODULE = "robustmq.placement_center.pc_health"
@@ -98,7 +102,7 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
     yield report_result(
         f"equivalent manual tasks: {ratio:.1f}x of pc_health (at least {MIN_MANUAL_RATIO}x;"
         f" {seconds['manual']:.2f} s and {seconds['pc_health']:.2f} s)",
-        ratio >= MIN_MANUAL_RATIO,
+        check_at_least(ratio, MIN_MANUAL_RATIO),
     )
 
     try:

@@ -12,7 +12,7 @@ import sys
 import typing as t
 
 from tools.bench.process_cost import Cost, measure_command
-from tools.bench.report import report_result
+from tools.bench.report import check_at_least, report_result
 
 MIN_CPU_RATIO = 1.5  # with a smaller gain, a reader of our own would not be worth keeping
 # Every module imports these, whichever reader it uses.
@@ -44,5 +44,5 @@ def measure(rounds: int) -> t.Iterator[bool]:
         f"connecting through kubernetes.core: {ratio:.1f}x the processor time of our reader (at least"
         f" {MIN_CPU_RATIO}x; {theirs.cpu_seconds:.2f} s and {ours.cpu_seconds:.2f} s, {theirs.mib:.0f} MiB"
         f" and {ours.mib:.0f} MiB)",
-        ratio >= MIN_CPU_RATIO,
+        check_at_least(ratio, MIN_CPU_RATIO),
     )

@@ -10,7 +10,7 @@ import typing as t
 
 from tests.integration.support.access.large_cluster_proxy import ClusterSize, large_cluster_proxy
 from tools.bench.process_cost import Cost, measure_command
-from tools.bench.report import report_result
+from tools.bench.report import check_at_most, report_result
 
 SMALL_NODE_COUNT, LARGE_NODE_COUNT, OBJECT_FACTOR = 4, 5000, 10
 MAX_TIME_RATIO = 2.0
@@ -41,7 +41,8 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
             f"{name} on {LARGE_NODE_COUNT} nodes: {ratio:.2f}x the time on {SMALL_NODE_COUNT} (limit"
             f" {MAX_TIME_RATIO}x), {inflated.cpu_seconds / usual.cpu_seconds:.2f}x the processor time,"
             f" {peak_mib:.0f} MiB (limit {MEMORY_LIMIT_MIB}), {size.listed_nodes} nodes listed",
-            ratio <= MAX_TIME_RATIO and peak_mib <= MEMORY_LIMIT_MIB,
+            check_at_most(ratio, MAX_TIME_RATIO),
+            check_at_most(peak_mib, MEMORY_LIMIT_MIB),
         )
 
 

@@ -14,7 +14,7 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.raw_grpc import MemberConnection
 from tests.integration.support.playbooks.call_health import probe_health
 from tests.integration.support.playbooks.health_cases import read_member_ip
-from tools.bench.report import report_result
+from tools.bench.report import check_at_most, report_result
 
 RECORD_COUNT, WRITER_COUNT, ROUNDS = 25_000, 32, 7
 MAX_ADDED_SECONDS = 0.5
@@ -34,7 +34,7 @@ def measure(namespace: str) -> bool:
     return report_result(
         f"comparing {RECORD_COUNT:,} records: {auto / without:.1f}x of a check without comparison,"
         f" {auto - without:.2f} s more (limit {MAX_ADDED_SECONDS} s)",
-        auto - without <= MAX_ADDED_SECONDS,
+        check_at_most(auto - without, MAX_ADDED_SECONDS),
     )
 
 
