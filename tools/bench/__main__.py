@@ -3,13 +3,14 @@
 """`make bench [PARTS="NAME ..."] [ROUNDS=N] [SERVER=PATH]`: measure the cost of the collection's operations.
 
 Times are compared as ratios of two measurements from the same run, never as absolute values. The
-exceptions are the time that comparing records adds to a health check, and the waits of MQTT clients.
+exceptions are the waits of clients and the delay between two restarts.
 """
 
 from __future__ import annotations
 
 import os
 import sys
+import traceback
 import typing as t
 
 from tools.bench import (
@@ -63,8 +64,30 @@ def run_benchmark(name: str, rounds: int) -> bool:
         deploy.delete_namespace(namespace)
 
 
+def run_benchmarks(names: list[str], rounds: int) -> int:
+    """Run each benchmark, even after an error in an earlier one. Print a summary and return the exit code."""
+    missed, failed = [], []
+    for name in names:
+        try:
+            if not run_benchmark(name, rounds):
+                missed.append(name)
+        except KeyboardInterrupt:
+            raise
+        except BaseException:  # helpers also call sys.exit and pytest.fail, which raise no Exception
+            traceback.print_exc()
+            failed.append(name)
+    if missed:
+        print(f"Missed a target: {' '.join(missed)}")
+    if failed:
+        print(f"Ended with an error: {' '.join(failed)}")
+    if missed or failed:
+        return 1
+    print("No target is missed.")
+    return 0
+
+
 def main(names: list[str]) -> int:
-    """Run the named benchmarks, or all of them. Return 1 if any misses a target."""
+    """Run the named benchmarks, or all of them. Return 1 if any misses a target or ends with an error."""
     if unknown := [name for name in names if name not in BENCHMARKS]:
         sys.exit(f"bench: unknown part {', '.join(unknown)}. The parts are: {' '.join(BENCHMARKS)}")
     selected = names or list(BENCHMARKS)
@@ -77,9 +100,7 @@ def main(names: list[str]) -> int:
         print(message)
         selected = [name for name in selected if name not in omitted]
     rounds = int(os.environ.get("ROUNDS", "3"))
-    missed = [name for name in selected if not run_benchmark(name, rounds)]
-    print(f"Missed a target: {' '.join(missed)}" if missed else "All targets are met.")
-    return int(bool(missed))
+    return run_benchmarks(selected, rounds)
 
 
 if __name__ == "__main__":
