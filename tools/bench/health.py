@@ -5,19 +5,16 @@
 from __future__ import annotations
 
 import json
-import os
 import pathlib
 import re
 import statistics
-import subprocess
-import sys
 import tempfile
 import typing as t
 
 from tests.integration.support.cluster import GENERATIONS, Cluster
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
-from tools.bench import baseline, large_cluster
+from tools.bench import baseline, large_cluster, record_comparison
 from tools.bench.deploy import delete_namespace, deploy_with_playbook, run_command
 from tools.bench.report import (
     check_at_least,
@@ -122,7 +119,7 @@ def measure_on_large_cluster(namespace: str, rounds: int) -> t.Iterator[bool]:
 
 
 def measure_record_comparison(namespace: str) -> t.Iterator[bool]:
-    """Yield whether comparing records is fast enough: few records relative to ping, then 25,000 records."""
+    """Yield whether comparing records is fast enough: few records relative to ping, then the growth."""
     profile, image, _groups = GENERATIONS[-1]
     deploy_with_playbook(namespace, pc_profile=profile, pc_image=image)
     with Writer(Cluster(namespace), 0) as writer:
@@ -137,7 +134,4 @@ def measure_record_comparison(namespace: str) -> t.Iterator[bool]:
         "a ping task",
         MAX_PING_RATIO_WITH_RECORDS,
     )
-    # This benchmark imports the collection, so the collections path must be on its Python path.
-    command = [sys.executable, "-m", "tools.bench.record_comparison", namespace]
-    env = {**os.environ, "PYTHONPATH": os.environ["ANSIBLE_COLLECTIONS_PATH"]}
-    yield subprocess.run(command, env=env, check=False).returncode == 0
+    yield record_comparison.measure(namespace, len(writer.acknowledged))
