@@ -268,7 +268,7 @@ def benchmark_upgrade_cost(namespace: str, rounds: int) -> t.Iterator[bool]:
     )
     requests = statistics.median(run.receipt["requests"] / len(run.receipt["steps"]) for run in playbook_runs)
     yield report_result(
-        f"API requests per member: {requests:.0f} (limit {MAX_REQUESTS_PER_MEMBER}; excludes the write probe)",
+        f"API requests per member: {requests:.0f} without test writes (limit {MAX_REQUESTS_PER_MEMBER})",
         check_at_most(requests, MAX_REQUESTS_PER_MEMBER),
     )
     delay_seconds = statistics.median(run.pods.max_seconds_between_members() for run in playbook_runs)

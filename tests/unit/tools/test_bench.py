@@ -1,0 +1,115 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The rules by which `make bench` passes or fails. No test here measures anything."""
+
+from __future__ import annotations
+
+import math
+import typing as t
+from types import SimpleNamespace
+
+import pytest
+
+from tools.bench import __main__ as bench
+from tools.bench import deploy, record_comparison, status, upgrade
+from tools.bench.process_cost import Cost
+from tools.bench.report import Outcome, check_at_least, check_at_most, report_result
+
+MET, AT_TARGET, MISSED = Outcome.MET, Outcome.AT_TARGET, Outcome.MISSED
+
+
+@pytest.mark.parametrize(
+    "value, as_maximum, as_minimum",
+    [
+        (1.16, MET, MISSED),
+        (1.17, AT_TARGET, AT_TARGET),
+        (1.3, AT_TARGET, AT_TARGET),
+        (1.43, AT_TARGET, AT_TARGET),
+        (1.44, MISSED, MET),
+        (math.nan, MISSED, MISSED),
+    ],
+)
+def test_a_result_within_ten_percent_is_at_the_target(
+    value: float, as_maximum: Outcome, as_minimum: Outcome
+) -> None:
+    assert (check_at_most(value, 1.3), check_at_least(value, 1.3)) == (as_maximum, as_minimum)
+
+
+@pytest.mark.parametrize(
+    "outcomes, line, passes",
+    [
+        ([MET], "x", True),
+        ([MET, AT_TARGET], "x  at the target", True),
+        ([MISSED, AT_TARGET], "x  MISSED", False),
+    ],
+)
+def test_a_line_shows_its_worst_outcome(
+    outcomes: list[Outcome], line: str, passes: bool, capsys: pytest.CaptureFixture[str]
+) -> None:
+    assert report_result("x", *outcomes) is passes
+    assert capsys.readouterr().out == f"{line}\n"
+
+
+@pytest.mark.parametrize("lost, passes", [(0, True), (1, False)])
+def test_lost_writes_have_no_tolerance(lost: int, passes: bool) -> None:
+    runs: list[t.Any] = [SimpleNamespace(lost_writes=count) for count in (0, lost, 0)]
+    assert upgrade._report_lost_writes(runs) is passes
+
+
+@pytest.mark.parametrize("few_seconds, many_seconds, passes", [(5, 60, True), (0.01, 0.14, False)])
+def test_only_the_growth_of_the_record_comparison_counts(
+    few_seconds: float, many_seconds: float, passes: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    records = set(range(1200))
+    seconds_by_count = {2_500: few_seconds, 25_000: many_seconds}
+    monkeypatch.setattr(record_comparison, "_write_records", lambda _namespace, new: records.update(new))
+    monkeypatch.setattr(record_comparison, "_time_comparison", lambda *_: seconds_by_count[len(records)])
+    assert record_comparison.measure("ns", len(records)) is passes
+
+
+def test_status_and_deploy_each_have_a_target_for_processor_time(monkeypatch: pytest.MonkeyPatch) -> None:
+    def measure_command(_program: str, playbook: str, *_options: str) -> Cost:
+        return Cost(seconds=100, cpu_seconds=1 if playbook.endswith(".yml") else 5, mib=0)
+
+    monkeypatch.setattr(status, "run_command", lambda *_command: "")
+    monkeypatch.setattr(status, "measure_command", measure_command)
+    assert list(status.measure("ns", 3)) == [False, True]
+
+
+@pytest.fixture(name="deleted_namespaces")
+def replace_benchmarks(monkeypatch: pytest.MonkeyPatch) -> list[str]:
+    deleted: list[str] = []
+    monkeypatch.setattr(deploy, "delete_namespace", deleted.append)
+    monkeypatch.setattr(bench, "BENCHMARKS", {"good": lambda *_: [True], "slow": lambda *_: [False, True]})
+    return deleted
+
+
+def add_broken_benchmark(error: BaseException) -> None:
+    def measure(_namespace: str, _rounds: int) -> t.Iterator[bool]:
+        yield True
+        raise error
+
+    bench.BENCHMARKS["broken"] = measure
+
+
+@pytest.mark.usefixtures("deleted_namespaces")
+def test_a_missed_target_fails_the_command() -> None:
+    assert (bench.main(["good"]), bench.main(["slow", "good"])) == (0, 1)
+
+
+@pytest.mark.parametrize("error_type", [AssertionError, SystemExit, pytest.fail.Exception])
+def test_an_error_fails_the_command_after_the_other_benchmarks(
+    error_type: type[BaseException], deleted_namespaces: list[str], capsys: pytest.CaptureFixture[str]
+) -> None:
+    add_broken_benchmark(error_type("the cause"))
+    assert bench.main(["broken", "good"]) == 1
+    assert deleted_namespaces == ["bench-broken", "bench-broken", "bench-good", "bench-good"]
+    output = capsys.readouterr()
+    assert "the cause" in output.err and output.out.endswith(": broken\n")
+
+
+def test_ctrl_c_ends_all_benchmarks(deleted_namespaces: list[str]) -> None:
+    add_broken_benchmark(KeyboardInterrupt())
+    with pytest.raises(KeyboardInterrupt):
+        bench.main(["broken", "good"])
+    assert deleted_namespaces == ["bench-broken", "bench-broken"]
