@@ -27,7 +27,7 @@ DATA_MIB = 1024
 VOLUME_SIZE = "3Gi"
 RESTIC_IMAGE = "restic/restic:0.18.1"
 MAX_SNAPSHOT_TIME_RATIO, MIN_SPEED_RATIO, MAX_MEMORY_GROWTH_MIB = 1.3, 0.9, 64
-MODULE_PROCESS_PATTERNS = (b"AnsiballZ_pc_backup", b"pc_backup.py")
+MODULE_PROCESS_PATTERNS = (b"AnsiballZ_pc_backup", b"pc_backup.py", b"pc_launch_")
 
 
 def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
