@@ -26,7 +26,7 @@ from . import content, node_search, scheduling
 from . import views as cluster_views
 from .content import ComparableMembers
 from .held_logs import compute_room_by_group
-from .members import find_orphaned_pods
+from .members import find_member, find_orphaned_pods
 from .model import Member, Observation, Pod, Pvc, PvcMount, Reason, StatefulSetView, VolumeUsage
 from .policy_reader import diagnose_silent_members
 from .related_objects import (
@@ -146,8 +146,8 @@ class Observer:
         )
         return replace(observation, sts=sts)
 
-    def refresh_pods(self, previous: Observation, query_raft: bool) -> Observation:
-        """Return the previous observation with a fresh StatefulSet, fresh pods and optionally raft status.
+    def refresh_pods(self, previous: Observation) -> Observation:
+        """Return the previous observation with a fresh StatefulSet and fresh pods.
 
         All other fields are stale. Use the result to report progress, never to make a decision.
         """
@@ -158,18 +158,7 @@ class Observer:
             owned_pods = cluster_views.find_owned_pods(pod_list.items, statefulset)
             pods = self._build_pod_views(owned_pods, [member.ordinal for member in previous.members])
 
-            raft_futures = {}
-            for ordinal, pod in pods.items():
-                if query_raft and pod and pod.container_running:
-                    raft_futures[ordinal] = pool.submit(
-                        self.read_raft_status, pod.name, SHORT_TIMEOUT_SECONDS
-                    )
-
-            members = []
-            for member in previous.members:
-                raft = raft_futures[member.ordinal].result() if member.ordinal in raft_futures else None
-                members.append(_refresh_member(member, pods[member.ordinal], raft))
-
+        members = [_refresh_member(member, pods[member.ordinal], None) for member in previous.members]
         sts = self._parse_statefulset(statefulset)
         return replace(
             previous,
@@ -178,6 +167,35 @@ class Observer:
             members=tuple(members),
             pods_resource_version=pod_list.resource_version,
         )
+
+    def has_statefulset_changed(self, previous: Observation) -> bool:
+        """Return whether the StatefulSet or its status, which counts the Ready pods, has changed."""
+        sts = self._parse_statefulset(self.kube.get("StatefulSet", self.name, self.namespace))
+        return not (sts and previous.sts and sts.resource_version == previous.sts.resource_version)
+
+    def refresh_raft_progress(self, previous: Observation, ordinal: int) -> Observation:
+        """Return the previous observation with one member's fresh raft status.
+
+        If that status has changed, the leaders are queried afterwards, so that the member's progress is never
+        compared with an older log of a leader. All other fields are stale, as in ``refresh_pods``.
+        """
+        before = find_member(previous, ordinal)
+        if before is None:
+            return previous
+        member = self._refresh_raft_status(before)
+        refreshed = {ordinal: member}
+        if member.raft and member.raft != before.raft:
+            with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
+                peers = pool.map(self._refresh_raft_status, _list_peers_to_query(member, previous.members))
+                refreshed |= {peer.ordinal: peer for peer in peers}
+        members = tuple(refreshed.get(each.ordinal, each) for each in previous.members)
+        return replace(previous, timestamp=self.kube.now(), members=members)
+
+    def _refresh_raft_status(self, member: Member) -> Member:
+        pod = member.pod
+        if pod is None or not pod.container_running:
+            return member
+        return _refresh_member(member, pod, self.read_raft_status(pod.name, SHORT_TIMEOUT_SECONDS))
 
     def _parse_statefulset(self, statefulset: Object | None) -> StatefulSetView | None:
         if statefulset is None:
@@ -531,6 +549,20 @@ def _find_other_pods_writing_to_pvcs(
     for pvc_name, ordinal in ordinals_by_pvc.items():
         for pod_name in cluster_views.list_other_pods_writing_to_pvc(mounts.get(pvc_name, ()), ordinal):
             yield pod_name, ordinal
+
+
+def _list_peers_to_query(member: Member, members: t.Iterable[Member]) -> list[Member]:
+    """Return the other members that lead a raft group, or all of them if the leadership may have changed."""
+    peers = [peer for peer in members if peer.ordinal != member.ordinal]
+    leadership = _get_leader_and_term_by_group(member)
+    leader_ids = {leader for leader, _term in leadership.values()}
+    if None in leader_ids or any(_get_leader_and_term_by_group(peer) != leadership for peer in peers):
+        return peers
+    return [peer for peer in peers if peer.id in leader_ids]
+
+
+def _get_leader_and_term_by_group(member: Member) -> dict[str, tuple[int | None, int | None]]:
+    return {group: (view.leader, view.term) for group, view in (member.raft or {}).items()}
 
 
 def _refresh_member(

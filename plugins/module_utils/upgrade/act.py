@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..cluster import evaluation, members
-from ..cluster.model import Observation, Reason, StatefulSetView
+from ..cluster.model import Member, Observation, Reason, StatefulSetView
 from ..cluster.names import (
     CLIENTS_FLOWED_ANNOTATION,
     FINISHED_ANNOTATION,
@@ -55,10 +55,9 @@ RESTART_POLL_SECONDS = 0.7  # the poll interval for a member that is restarting
 # During a restart, the whole cluster is observed at this interval, or earlier if a timeout expires.
 FULL_OBSERVATION_SECONDS = 15.0
 CONTROLLER_RECHECK_SECONDS = 1.0  # the interval until the StatefulSet controller has deleted the old pod
-POD_EVENT_DEBOUNCE_SECONDS = 0.15  # pod changes arrive in bursts
+POD_EVENT_DEBOUNCE_SECONDS = 0.15  # pod changes arrive in bursts, and Service endpoints follow them
 MAX_PATCH_ATTEMPTS = 5  # for a patch that conflicts only with updates of the StatefulSet's status
 NEW_POD_TIMEOUT_SECONDS = 30.0  # for a pod to terminate and its replacement to be created
-ENDPOINT_DELAY_SECONDS = 0.07  # Service endpoints lag slightly behind a pod's readiness
 
 
 class RollingUpdateListener(LoopListener[UpgradeState], t.Protocol):
@@ -148,13 +147,11 @@ class RollingUpdate(Operation[UpgradeState]):
         state = iteration.state
         ordinal = self._find_restarting_ordinal(iteration)
         if ordinal is not None:
-            stability = self._watch_member_restart(state, ordinal)
+            stability = self._watch_member_restart(state, ordinal, iteration.did_write)
             return iteration._replace(state=replace(state, stability=stability))
 
         if not iteration.did_write:
-            self.kube.wait_for_change(
-                "Pod", self.observer.namespace, state.observation.pods_resource_version, POLL_SECONDS
-            )
+            self._wait_for_pod_change(state.observation, POLL_SECONDS)
         return iteration
 
     def _find_restarting_ordinal(self, iteration: Iteration[UpgradeState]) -> int | None:
@@ -172,7 +169,7 @@ class RollingUpdate(Operation[UpgradeState]):
             return None
         return restarting[0].ordinal
 
-    def _watch_member_restart(self, state: UpgradeState, ordinal: int) -> Stability:
+    def _watch_member_restart(self, state: UpgradeState, ordinal: int, did_write: bool) -> Stability:
         """Log a restarting member's progress until the next decision is due.
 
         Return the updated ``Stability``, which tracks how long the members have been healthy. To save API
@@ -182,8 +179,8 @@ class RollingUpdate(Operation[UpgradeState]):
         stability = state.stability
         observation = state.observation
         started_at = time.monotonic()
-        baseline: Observation | None = None
-        query_raft = ordinal in stability.lagging_ordinals
+        baseline = None if did_write else observation  # this run's own write must not count as a change
+        is_catching_up = _is_catching_up(state, ordinal)
         seconds_until_decision = _compute_seconds_until_next_observation(stability, self.options)
 
         while not self.progress.abandoned:
@@ -196,34 +193,73 @@ class RollingUpdate(Operation[UpgradeState]):
             if remaining_seconds <= 0:
                 break
 
-            wait_seconds = min(remaining_seconds, RESTART_POLL_SECONDS) if query_raft else remaining_seconds
-            self.kube.wait_for_change(
-                "Pod", self.observer.namespace, observation.pods_resource_version, wait_seconds
-            )
-            if baseline and members.is_pod_running_at_ordinal(observation, ordinal) and not query_raft:
-                time.sleep(ENDPOINT_DELAY_SECONDS)
-                break  # the member had already caught up, so either its pod became Ready or the time is up
-
-            time.sleep(POD_EVENT_DEBOUNCE_SECONDS)
             try:
-                observation = self.observer.refresh_pods(observation, query_raft)
+                refreshed = self._wait_and_refresh(observation, ordinal, is_catching_up, remaining_seconds)
             except Unreachable:
                 break
+            if refreshed is None:
+                break
+            observation = refreshed
 
             self._release_unneeded_volumes(observation)
             health = evaluation.evaluate_health(observation, self.limits)
-            latest_stability = model.update_stability(stability, observation, health)
-            if query_raft:
-                stability = replace(stability, catch_up_targets=latest_stability.catch_up_targets)
-            self._report_progress(UpgradeState(observation, health, latest_stability))
+            latest = UpgradeState(observation, health, model.update_stability(stability, observation, health))
+            if is_catching_up:
+                stability = replace(stability, catch_up_targets=latest.stability.catch_up_targets)
+            self._report_progress(latest)
 
             baseline = baseline or observation
             if not candidates.can_keep_waiting_for_restart(baseline, observation, ordinal):
                 break
-            query_raft = ordinal in latest_stability.lagging_ordinals and members.is_pod_running_at_ordinal(
-                observation, ordinal
-            )
+            is_catching_up = _is_catching_up(latest, ordinal)
         return stability
+
+    def _wait_and_refresh(
+        self, observation: Observation, ordinal: int, is_catching_up: bool, timeout_seconds: float
+    ) -> Observation | None:
+        """Wait until the restart may have advanced, and read only what may have changed.
+
+        Return the partial observation, or None if a full observation is due.
+        """
+        member = members.find_member(observation, ordinal)
+        if member is None:
+            return None
+        poll_seconds = min(timeout_seconds, RESTART_POLL_SECONDS)
+        if is_catching_up:
+            return self._poll_catch_up(observation, member, poll_seconds)
+
+        deadline = time.monotonic() + timeout_seconds
+        self._wait_for_pod_change(observation, timeout_seconds)
+        if time.monotonic() >= deadline:
+            return None
+        # A terminating pod changes several times before its replacement can start.
+        time.sleep(poll_seconds if member.pod and member.pod.terminating else POD_EVENT_DEBOUNCE_SECONDS)
+        is_running = members.is_pod_running_at_ordinal(observation, ordinal)
+        if (
+            is_running
+            and not members.is_serving(member)
+            and self.observer.has_statefulset_changed(observation)
+        ):
+            return None  # the member had already caught up, so its pod has probably become Ready
+        return self.observer.refresh_pods(observation)
+
+    def _poll_catch_up(self, observation: Observation, member: Member, poll_seconds: float) -> Observation:
+        """Wait for one poll interval, and return the observation with the member's fresh raft status."""
+        if member.raft:
+            # The pods need no watch now. The StatefulSet's status shows a change of any pod's readiness, and
+            # the raft query shows a crash of this member.
+            time.sleep(poll_seconds)
+        else:
+            self._wait_for_pod_change(observation, poll_seconds)
+        time.sleep(POD_EVENT_DEBOUNCE_SECONDS)
+        if not member.raft or self.observer.has_statefulset_changed(observation):
+            observation = self.observer.refresh_pods(observation)
+        return self.observer.refresh_raft_progress(observation, member.ordinal)
+
+    def _wait_for_pod_change(self, observation: Observation, timeout_seconds: float) -> None:
+        self.kube.wait_for_change(
+            "Pod", self.observer.namespace, observation.pods_resource_version, timeout_seconds
+        )
 
     def _report_progress(self, state: UpgradeState) -> None:
         no_action = Wait(())
@@ -379,7 +415,7 @@ class RollingUpdate(Operation[UpgradeState]):
 
         Return None on a timeout, or if anything else in the cluster changes first.
         """
-        baseline = observation = self.observer.refresh_pods(observation, query_raft=False)
+        baseline = observation = self.observer.refresh_pods(observation)
         deadline = time.monotonic() + NEW_POD_TIMEOUT_SECONDS
         while time.monotonic() < deadline and candidates.can_keep_waiting_for_restart(
             baseline, observation, ordinal
@@ -387,10 +423,8 @@ class RollingUpdate(Operation[UpgradeState]):
             member = members.find_member(observation, ordinal)
             if member and member.pod and member.pod.uid != old_uid:
                 return observation.sts
-            self.kube.wait_for_change(
-                "Pod", self.observer.namespace, observation.pods_resource_version, RESTART_POLL_SECONDS
-            )
-            observation = self.observer.refresh_pods(observation, query_raft=False)
+            self._wait_for_pod_change(observation, RESTART_POLL_SECONDS)
+            observation = self.observer.refresh_pods(observation)
         return None
 
     def record_final_state(self, action: Action) -> str:
@@ -451,6 +485,12 @@ class RollingUpdate(Operation[UpgradeState]):
 
     def _patch_statefulset(self, patch: Object) -> None:
         self.kube.merge_patch("StatefulSet", self.observer.namespace, self.observer.name, patch)
+
+
+def _is_catching_up(state: UpgradeState, ordinal: int) -> bool:
+    """Return whether the member's server is running, but is not known to have caught up."""
+    is_running = members.is_pod_running_at_ordinal(state.observation, ordinal)
+    return is_running and ordinal in state.stability.lagging_ordinals
 
 
 def _compute_seconds_until_next_observation(stability: Stability, options: UpgradeOptions) -> float:

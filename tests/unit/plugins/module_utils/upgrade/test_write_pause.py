@@ -184,7 +184,7 @@ class Cluster:
         members = tuple(anew if m.ordinal == ordinal else m for m in self.seen.members)
         self.seen = dataclasses.replace(self.seen, members=members)
 
-    def refresh_pods(self, _before: Observation, query_raft: bool) -> Observation:
+    def refresh_pods(self, _before: Observation) -> Observation:
         return self.seen
 
     def wait_for_change(self, *_what: t.Any) -> None:
