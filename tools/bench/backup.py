@@ -12,7 +12,7 @@ import typing as t
 
 from testbed import topology
 from tests.integration.support.background import PeakMemory
-from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
+from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Object, kubectl
 from tests.integration.support.playbooks import backup_runs
 from tools.bench.deploy import deploy_test_cluster
 from tools.bench.report import (
@@ -26,6 +26,12 @@ COPIED_ORDINAL = 2  # the member that a backup copies, as long as it leads no ra
 DATA_MIB = 1024
 VOLUME_SIZE = "3Gi"
 RESTIC_IMAGE = "restic/restic:0.18.1"
+# The Job and the manual pod need the same limits, because restic uses every core that it may use. These are
+# the resources that the Job inherits from the members.
+RESTIC_RESOURCES = {
+    "requests": {"cpu": "1m", "memory": "16Mi"},
+    "limits": {"cpu": QUICK_VARIABLES["pc_resources"]["limits"]["cpu"], "memory": "1Gi"},
+}
 MAX_SNAPSHOT_TIME_RATIO, MIN_SPEED_RATIO, MAX_MEMORY_GROWTH_MIB = 1.3, 0.9, 64
 MODULE_PROCESS_PATTERNS = (b"AnsiballZ_pc_backup", b"pc_backup.py", b"pc_launch_")
 
@@ -227,6 +233,7 @@ def time_restic_pod(cluster: Cluster, name: str, round_number: int, data_pvc: st
         "image": RESTIC_IMAGE,
         "imagePullPolicy": "IfNotPresent",
         "args": list(arguments),
+        "resources": RESTIC_RESOURCES,
         "env": [{"name": k, "value": v} for k, v in env.items()],
         "envFrom": [{"secretRef": {"name": f"{NAME}-backup"}}],
         "volumeMounts": [{"name": volume, "mountPath": f"/{volume}"} for volume in pvcs],
