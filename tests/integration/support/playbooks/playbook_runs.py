@@ -30,7 +30,7 @@ def make_environment(env: dict[str, str], *callbacks: str) -> dict[str, str]:
     """Return the environment of a run: this process's own, the tests' settings, and ``env``."""
     return {
         **os.environ,
-        "ANSIBLE_CALLBACKS_ENABLED": ",".join(callbacks),
+        **({"ANSIBLE_CALLBACKS_ENABLED": ",".join(callbacks)} if callbacks else {}),
         "ANSIBLE_CALLBACK_PLUGINS": str(HERE / "callback"),
         "ANSIBLE_CONFIG": str(HERE / "ansible.cfg"),
         "ANSIBLE_NOCOLOR": "1",
