@@ -141,6 +141,8 @@ def check_messages_come_back_after_destroy_has_deleted_the_pvcs(members, broker,
     assert run_expecting_refusal(members, "recover", pc_confirm=NAME, pc_profile="") == "profile_unknown"
     profile = members.profile if REAL_SERVER else ""  # the name of a locally built image shows no version
     members.play_successfully("recover", pc_confirm=NAME, pc_profile=profile, pc_image=image)
+    # The recovered members have the server's default heartbeat timeout, which unregisters the absent broker.
+    wait_until(lambda: 101 not in Messages(members).read_registered_hosts(), seconds=120)
     members.play_successfully("broker")
     assert read_data_pvcs(members, "volumeName") == volumes
     assert_messages_kept(broker)

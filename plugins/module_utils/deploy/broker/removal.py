@@ -100,21 +100,26 @@ def remove_brokers(run: RunContext, members: Members) -> list[str]:
 
 def _delete_topics(members: Members, node_ids: set[int]) -> None:
     """Delete the topics that only these nodes store. They would otherwise refuse messages forever."""
+    for topic in list_topics_stored_only_on(members, node_ids):
+        members.mqtt.write(mqtt_records.build_request("DeleteTopic", topic.tenant, topic.name))
+
+
+def list_topics_stored_only_on(members: Members, node_ids: set[int]) -> list[mqtt_records.Topic]:
+    """Return the topics that no other node stores, except those that are being deleted."""
     mqtt = members.mqtt
     listed = read_all_shards(mqtt.kube, mqtt.namespace, mqtt.pods[0], mqtt.profile)
     if listed is None:
         raise Refused(
             "unknown_fact",
-            f"Cannot unregister a broker: the topics that it stores are unknown. Pod {mqtt.pods[0]} did not"
+            f"Cannot tell which topics the broker stores. Pod {mqtt.pods[0]} did not"
             " return the list of message shards, which shows where each topic is stored.",
         )
     nodes_by_topic_id: dict[str, set[int]] = {}
     for shard in listed:
         nodes_by_topic_id.setdefault(shard.name.rpartition("-")[0], set()).update(shard.replicas)
-    for topic in mqtt.read_list(mqtt_records.build_request("ListTopic"), mqtt_records.decode_topic):
-        nodes = nodes_by_topic_id.get(topic.id)
-        if nodes and nodes <= node_ids and not topic.is_being_deleted:
-            mqtt.write(mqtt_records.build_request("DeleteTopic", topic.tenant, topic.name))
+    topic_ids = {topic_id for topic_id, nodes in nodes_by_topic_id.items() if nodes and nodes <= node_ids}
+    topics = mqtt.read_list(mqtt_records.build_request("ListTopic"), mqtt_records.decode_topic)
+    return [topic for topic in topics if topic.id in topic_ids and not topic.is_being_deleted]
 
 
 def describe_topics(members: Members, broker: RegisteredBroker) -> str:

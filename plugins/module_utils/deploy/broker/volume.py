@@ -10,19 +10,25 @@ from dataclasses import replace
 from ...cluster.broker_names import BROKER_ID, get_pvc_name
 from ...context import ModuleContext
 from ...errors import Forbidden, Refused
+from ...server.shards import format_topics
 from ...volumes import used_together
 from ..storage import leftover_volumes
 from .members import Members
-from .removal import describe_topics
+from .removal import describe_topics, list_topics_stored_only_on
 
 
 def find_earlier_volume(ctx: ModuleContext, members: Members, name: str) -> str:
     """Return the PersistentVolume that the broker's missing PVC must get; empty for a new volume.
 
-    :raises Refused: the messages of a registered broker are gone, and the user has not accepted that.
+    :raises Refused: the messages of an earlier broker are gone, and the user has not accepted that.
     """
     registered = next((each for each in members.mqtt.list_brokers() if each.id == BROKER_ID), None)
-    if registered is None:
+    if registered:
+        at_risk = describe_topics(members, registered)
+    elif topics := list_topics_stored_only_on(members, {BROKER_ID}):
+        # The heartbeat timeout ends a stopped broker's registration, but its topics stay.
+        at_risk = f"broker-{BROKER_ID} stores these topics: {format_topics(each.name for each in topics)}"
+    else:
         return ""
     spec = replace(
         members.spec, name=name, replicas=1, profile=replace(members.spec.profile, first_ordinal=BROKER_ID)
@@ -39,7 +45,7 @@ def find_earlier_volume(ctx: ModuleContext, members: Members, name: str) -> str:
     raise Refused(
         "messages_at_risk",
         f"PVC {get_pvc_name(name)} is gone, and its PersistentVolume was either deleted or is not visible to"
-        f" this account. MQTT messages are at risk: {describe_topics(members, registered)}.",
+        f" this account. MQTT messages are at risk: {at_risk}.",
         "Restore a backup. To start the broker without the MQTT messages of its lost volume, set"
         f" ``pc_discard_messages`` to broker-{BROKER_ID}.",
     )
