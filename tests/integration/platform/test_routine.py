@@ -17,7 +17,6 @@ OLD, NEW = "ghcr.io/robustmq/robustmq:v0.4.11", "ghcr.io/robustmq/robustmq:v0.4.
 
 @pytest.mark.core
 @pytest.mark.long
-@pytest.mark.gate
 def test_routine_operations_keep_every_message(cluster):
     def play(playbook, **variables):
         run = cluster.play(playbook, quick=playbook == "deploy", **STEP_TIMEOUTS | variables)

@@ -26,7 +26,6 @@ from tests.integration.support.playbooks.upgrade_runs import (
 
 @pytest.mark.core
 @pytest.mark.long
-@pytest.mark.gate
 def test_an_update_moves_one_member_at_a_time_and_comes_back_with_its_config(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
@@ -79,12 +78,20 @@ def test_an_update_moves_one_member_at_a_time_and_comes_back_with_its_config(clu
     assert writer.acknowledged and writer.find_lost_writes() == []
 
 
-@pytest.mark.long
 @pytest.mark.gate
+@pytest.mark.long
+def test_a_crashing_version_is_rolled_back_and_a_staged_upgrade_loses_no_write(cluster: Cluster) -> None:
+    deploy_cluster(cluster)
+    check_broken_version_is_rolled_back(cluster, "0.4.2-exit-at-start", "pod_crashing")
+    with Writer(cluster) as writer:
+        check_canary_and_pause_stop_after_one_member(cluster)
+    assert writer.acknowledged and writer.find_lost_writes() == []
+
+
+@pytest.mark.long
 def test_rejected_broken_canary_and_leader_last_upgrades(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     check_impossible_upgrades_change_nothing(cluster)
-    check_broken_version_is_rolled_back(cluster, "0.4.2-exit-at-start", "pod_crashing")
     check_broken_version_is_rolled_back(cluster, "0.4.2-never-ready", "step_timeout", pc_step_timeout=12)
     check_canary_and_pause_stop_after_one_member(cluster)
     check_leader_is_upgraded_last(cluster)
@@ -169,7 +176,7 @@ def test_what_others_do_meanwhile(cluster: Cluster) -> None:
     """A second update, and at last a template that somebody changes by hand."""
     deploy_cluster(cluster)
     with Writer(cluster) as writer:
-        run = start_upgrade(cluster, "0.4.0")
+        run = start_upgrade(cluster, "0.4.0", pc_stable_seconds=15)  # must outlast the second run's start
         wait_for_pod_deletion(cluster, run, 2)
         second = run_upgrade(cluster, "0.4.1").failure()
         assert second["reason"] in ("operation_running", "changed_meanwhile") or second["refusals"], second

@@ -119,8 +119,8 @@ def build_context(cluster: Cluster, lines: list[str]) -> t.Any:
 def run(cluster: Cluster, closes: bool = True) -> list[str]:
     """An operation that writes; what it says."""
     said: list[str] = []
-    job = build_context(cluster, said)
-    with RunContext(job, "restart", blocks_evictions=closes) as lease:
+    ctx = build_context(cluster, said)
+    with RunContext(ctx, "restart", blocks_evictions=closes) as lease:
         lease.take_lease()
         if disruption_budget.PDB_KIND in cluster.kept and cluster.writable:
             assert cluster.closed is closes
