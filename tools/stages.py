@@ -152,4 +152,5 @@ def is_cluster_running() -> bool:
 
 def announce(text: str) -> None:
     """Print a highlighted progress line with the time since the start."""
-    print(f"=== {format_duration(time.monotonic() - STARTED)}  {text}", flush=True)
+    # One write, because stages that run at the same time would mix their lines.
+    print(f"=== {format_duration(time.monotonic() - STARTED)}  {text}\n", end="", flush=True)

@@ -73,7 +73,6 @@ def test_a_snapshot_is_kept_and_proven_while_the_cluster_is_written_to(cluster: 
 
 
 @pytest.mark.core
-@pytest.mark.gate
 def test_restic_stores_a_snapshot_or_a_stopped_member_and_gives_every_file_back(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)

@@ -92,7 +92,6 @@ def restore_and_check(cluster: Cluster, backup_id: str, **variables):
 
 
 @pytest.mark.core
-@pytest.mark.gate
 def test_every_message_survives_a_backup_under_writes_with_the_leader_on_the_last_member(cluster: Cluster):
     messages = deploy_with_messages(cluster, pc_env=QUICK_ELECTIONS)
     move_leadership_to_last_member(cluster)
