@@ -71,7 +71,7 @@ def build_health_task(name: str, namespace: str) -> baseline.Task:
 def _compare_with_ping(namespace: str) -> t.Iterator[bool]:
     """Yield whether a pc_health task is fast enough, relative to ping.
 
-    Also print the ratio for the first task of a run, in which Ansible packages the module. It has no limit.
+    Also print the ratio for the first task of a run. It has no limit.
     """
     tasks = [{"name": "ping", "ansible.builtin.ping": {}}, build_health_task("pc_health", namespace)]
     task_seconds = measure_task_seconds(10, tasks)
