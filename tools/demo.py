@@ -100,7 +100,7 @@ def run_playbook(folder: Path, playbook: str, **variables: str) -> str:
 
 def write_upgrade_and_back_up(cluster: Cluster, folder: Path) -> tuple[str, set[str]]:
     """Upgrade and back up under a writer. Return the backup's id and the values acknowledged before it."""
-    start_step("Start a client that writes up to ten values a second")
+    start_step("Start a client that writes up to 50 values a second")
     with Writer(cluster) as writer:
         wait_until(lambda: len(writer.acknowledged) >= FIRST_WRITE_COUNT, message="Cannot write any data.")
         show(f"{len(writer.acknowledged)} writes are acknowledged. The client keeps writing.")
