@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the broker that the ``broker`` playbook manages, and reads its settings."""
+"""Finds the broker that the ``broker`` playbook manages, reads its settings, and requests restarts."""
 
 from __future__ import annotations
 
@@ -113,3 +113,16 @@ def read_settings(kube: Kube, namespace: str, name: str) -> BrokerSettings:
         service["spec"]["type"] if service else "ClusterIP",
         {"ingress": policy["spec"].get("ingress", [])} if policy else {},
     )
+
+
+def request_restart(kube: Kube, broker: Broker, **spec: int) -> None:
+    """Record that the broker's current pod must be replaced, and set these fields of its StatefulSet."""
+    pod_uid = broker.pod["metadata"]["uid"] if broker.pod else ""
+    patch_statefulset(kube, broker, {broker_names.RESTART_ANNOTATION: pod_uid}, spec)
+
+
+def patch_statefulset(kube: Kube, broker: Broker, annotations: Object, spec: Object) -> None:
+    """Set annotations and fields of the broker's StatefulSet, unless it was replaced since it was read."""
+    metadata = broker.statefulset["metadata"]
+    patch = {"metadata": {"uid": metadata["uid"], "annotations": annotations}, "spec": spec}
+    kube.merge_patch("StatefulSet", metadata["namespace"], broker.name, patch)

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..cluster import names, object_defaults, shard_loss
-from ..cluster.managed_broker import find_managed_broker
+from ..cluster.managed_broker import find_managed_broker, request_restart
 from ..cluster.observe import COMPARE_IF_LOG_PURGED
 from ..cluster.views import is_blocking_evictions
 from ..context import ModuleContext
@@ -44,7 +44,6 @@ from . import (
     schedules,
     settings,
 )
-from .broker import lifecycle
 from .startup import bootstrap, bootstrap_run, member_startup
 from .storage import storage_class
 
@@ -434,7 +433,7 @@ def _record_pvcs_in_annotations(
     @functools.cache  # once, even if the write is retried
     def request_broker_restart() -> None:
         if broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
-            lifecycle.request_restart(ctx.kube, broker)
+            request_restart(ctx.kube, broker)
             deploy_plan.warnings.append(
                 "broker_outdated: The broker must be restarted, because it still caches the offsets of the"
                 " lost MQTT messages."

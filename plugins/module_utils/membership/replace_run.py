@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ..cluster.managed_broker import find_managed_broker
+from ..broker import findings
+from ..cluster.managed_broker import find_managed_broker, request_restart
 from ..context import ModuleContext
-from ..deploy.broker import findings, lifecycle
 from ..errors import BadInput
 from ..replace import seed
 from ..replace.run import build_replace_options, replace_member, replace_member_on_dead_node
@@ -48,7 +48,7 @@ def run_replacement(ctx: ModuleContext) -> dict[str, t.Any]:
     )
     has_discarded = params["discard_messages"] and result["changed"] and not ctx.check_mode
     if has_discarded and (broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name)):
-        lifecycle.request_restart(ctx.kube, broker)  # it caches offsets of the discarded messages
+        request_restart(ctx.kube, broker)  # it caches offsets of the discarded messages
         return findings.add_warning_if_outdated(ctx, result)
     return result
 

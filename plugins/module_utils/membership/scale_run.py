@@ -8,6 +8,7 @@ import contextlib
 import typing as t
 
 from ..aliases import Object
+from ..broker.findings import add_warning_if_outdated
 from ..cluster import content, names, shard_loss
 from ..cluster.model import Member, Reason
 from ..cluster.names import ReplacementRecord
@@ -20,7 +21,6 @@ from ..copies.snapshot_clone import VolumeCopier
 from ..copies.storage_speed import StorageSpeed
 from ..deploy import admission_checks
 from ..deploy.address_repair import AddressRepair
-from ..deploy.broker.findings import add_warning_if_outdated
 from ..deploy.manual_scaling import detect_manual_scaling
 from ..deploy.settings import require_odd_replicas
 from ..errors import Conflict, FieldConflict, PcError, end_sentence, raise_first, retry_on_conflict

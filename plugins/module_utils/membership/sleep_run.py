@@ -7,11 +7,11 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
+from ..broker import lifecycle
 from ..cluster.managed_broker import find_managed_broker
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..deploy.address_repair import AddressRepair
-from ..deploy.broker import lifecycle
 from ..k8s.lookups import list_api_server_cidrs_if_allowed
 from ..operation.steps import Action, StepState
 from ..operation.stepwise import StepwiseOperation, is_operation_confirmed

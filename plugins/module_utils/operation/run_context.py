@@ -124,6 +124,14 @@ class RunContext(contextlib.ExitStack):
         if self._lease_scope == self.ctx.name:
             self._release_volumes_of_killed_run()
 
+    def announce_plan(self, lines: list[str]) -> bool:
+        """Show the plan. If it is to be carried out, take the Lease and return True."""
+        self.ctx.progress.log_changes([f"plan: {line}" for line in lines])
+        if not lines or self.ctx.check_mode:
+            return False
+        self.take_lease()
+        return True
+
     def block_evictions(self) -> contextlib.AbstractContextManager[None]:
         """Block evictions of members during a ``with`` block. The run must have taken the Lease."""
         return disruption_budget.block_evictions_temporarily(

@@ -18,8 +18,9 @@ from ..backup.manifests import SURVIVOR_KEY
 from ..backup.plan import BackupOptions
 from ..backup.run import build_backup_run
 from ..backup.store import BackupStore
+from ..broker import lifecycle
 from ..cluster import names, shard_loss
-from ..cluster.managed_broker import find_managed_broker
+from ..cluster.managed_broker import find_managed_broker, request_restart
 from ..cluster.model import Reason
 from ..cluster.observe import COMPARE_IF_LOG_PURGED
 from ..cluster.shard_survey import read_shards_with_offsets
@@ -28,7 +29,6 @@ from ..copies.seed_options import parse_discard_messages_option
 from ..deploy import settings
 from ..deploy.active_config import has_shard_failover
 from ..deploy.address_repair import AddressRepair
-from ..deploy.broker import lifecycle
 from ..errors import Forbidden, Refused, raise_first, report_changed_on_error
 from ..expand import decide
 from ..k8s import option_validation
@@ -157,7 +157,7 @@ def _repair_addresses(ctx: ModuleContext, options: RecoverOptions) -> list[str]:
         )
     ]
     with recovery.run_context as run:
-        if lifecycle.announce_plan(run, plan):
+        if run.announce_plan(plan):
             repair.apply(statefulset, run.log)
             for _attempt in run.waiter.poll(1.0):
                 reasons = [
@@ -381,7 +381,7 @@ class Recovery(StepwiseOperation):
         """Record that the managed broker must restart, because it caches offsets of the lost messages."""
         broker = find_managed_broker(self.ctx.kube, self.ctx.namespace, self.ctx.name)
         if broker and self.damage.lost_members:
-            lifecycle.request_restart(self.ctx.kube, broker)
+            request_restart(self.ctx.kube, broker)
 
     def _diagnose_problems_other_than_volume_loss(self, state: StepState) -> Object | None:
         """Diagnose a cluster that has lost no volume, and return a result that names the playbook to run.

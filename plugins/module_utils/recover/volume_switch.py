@@ -14,17 +14,18 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..backup.manifests import STATEFULSET_LABEL
+from ..broker import lifecycle
 from ..cluster import members, names, pvc_findings, views
 from ..cluster.evaluation import evaluate_health
 from ..cluster.managed_broker import find_managed_broker
 from ..cluster.model import Reason
 from ..cluster.names import WHEN_SCALED_IN
 from ..context import ModuleContext
-from ..deploy.broker import lifecycle
 from ..errors import raise_first, report_changed_on_error, retry_on_conflict
 from ..k8s.client import require_statefulset
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check, reserve_volume_again
+from ..operation.pod_termination import wait_until_pods_are_gone
 from ..operation.run_context import RunContext
 from ..operation.steps import PVC_KIND
 from ..volumes import data_annotations, member_pvcs, pvc_writes
@@ -39,7 +40,7 @@ def switch_to_named_volumes(ctx: ModuleContext, volume_names: t.Sequence[str]) -
         return []
     with RunContext(ctx, "recover") as run:
         plan = _VolumeSwitch(run, volume_names).describe()
-        if lifecycle.announce_plan(run, plan):
+        if run.announce_plan(plan):
             switch = _VolumeSwitch(run, volume_names)  # read again, now that no other operation can run
             with report_changed_on_error(changed=True):
                 switch.carry_out()
@@ -201,4 +202,4 @@ class _VolumeSwitch:
             kube.list_objects("Pod", ctx.namespace).items, self._statefulset
         ).values():
             kube.delete(pod)
-        lifecycle.wait_until_pods_are_gone(kube, self._statefulset, self._run.waiter)
+        wait_until_pods_are_gone(kube, self._statefulset, self._run.waiter)

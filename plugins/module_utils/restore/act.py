@@ -10,10 +10,10 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
+from ..broker import lifecycle
 from ..cluster import names
 from ..cluster.managed_broker import find_managed_broker
 from ..deploy.address_repair import AddressRepair
-from ..deploy.broker import lifecycle
 from ..errors import Conflict, Forbidden, PcError, raise_first
 from ..k8s.api_server_peers import ApiServerSource
 from ..k8s.client import Kube

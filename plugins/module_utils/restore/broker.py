@@ -6,15 +6,15 @@ from __future__ import annotations
 
 from ..aliases import Object
 from ..backup import manifests
+from ..broker import findings, lifecycle
+from ..broker.login import plan_login
+from ..broker.members import Members, read_members
+from ..broker.run import deploy_broker
 from ..cluster import broker_names
 from ..cluster.managed_broker import Broker, find_managed_broker, read_broker
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..deploy import admin_credentials
-from ..deploy.broker import findings, lifecycle
-from ..deploy.broker.login import plan_login
-from ..deploy.broker.members import Members, read_members
-from ..deploy.broker.run import deploy_broker
 from ..errors import Forbidden, Refused
 from ..operation.run_context import RunContext
 from ..server.profiles import Profile
@@ -99,7 +99,7 @@ def _start_broker(run: RunContext, members: Members, broker: Broker) -> list[str
     if broker.has_subscriptions and not broker.is_restart_due:
         return []
     lines = [f"start pod {broker_names.get_pod_name(broker.name)}"]
-    if lifecycle.announce_plan(run, lines):
+    if run.announce_plan(lines):
         if broker.is_restart_due:
             lifecycle.restart(run, members, broker)
         else:  # a killed run has recreated the broker
@@ -113,6 +113,6 @@ def _restore_login(run: RunContext, members: Members) -> list[str]:
     template = members.statefulset["spec"]["template"]
     if login.new_secret and (login.users_to_set or not admin_credentials.has_mqtt_password(template)):
         return []
-    if lifecycle.announce_plan(run, login.describe()):
+    if run.announce_plan(login.describe()):
         login.carry_out(members)
     return login.describe()

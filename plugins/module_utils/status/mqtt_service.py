@@ -8,13 +8,13 @@ import time
 import typing as t
 
 from ..aliases import Object
+from ..broker import findings
+from ..broker.members import build_mqtt_client
 from ..cluster import broker_names, views
 from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.model import Observation, Reason
 from ..cluster.observe import Observer
 from ..context import ModuleContext
-from ..deploy.broker import findings
-from ..deploy.broker.members import build_mqtt_client
 from ..errors import PcError
 from ..operation.clients.model import NoBrokerRegistered, ProbeDisconnected, ProbeUnusable
 from ..wait import describe_wait, poll_until_timeout

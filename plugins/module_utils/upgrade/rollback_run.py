@@ -7,11 +7,11 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
+from ..broker.findings import add_warning_if_outdated
 from ..cluster import history, views
 from ..cluster.model import Observation
 from ..context import ModuleContext
 from ..deploy import active_config, plan, settings
-from ..deploy.broker.findings import add_warning_if_outdated
 from ..errors import FieldConflict, raise_first
 from ..k8s.client import require_statefulset
 from ..operation.lease import check_for_unfinished_restore

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ..broker.findings import add_warning_if_outdated
 from ..cluster.model import Observation
 from ..context import ModuleContext
-from ..deploy.broker.findings import add_warning_if_outdated
 from ..errors import BadInput, raise_first, report_changed_on_error
 from ..k8s.client import require_statefulset
 from .repair_run import repair_crashed_members

@@ -10,11 +10,11 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import destroy
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.destroy_run import (
-    destroy_cluster,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.destroy_run import (
+    destroy_cluster,
+)
 
 from tests.messages import mentions
 

@@ -4,15 +4,15 @@
 
 from __future__ import annotations
 
-from ...aliases import Object
-from ...cluster import broker_names
-from ...cluster.managed_broker import Broker, find_managed_broker
-from ...cluster.model import Reason
-from ...context import ModuleContext
-from ...server.mqtt_calls import MqttClient
-from ...server.mqtt_records import PUBLISHED_LOGIN
-from ...server.profiles import Profile, find_server_container
-from ...server.shards import has_message_storage
+from ..aliases import Object
+from ..cluster import broker_names
+from ..cluster.managed_broker import Broker, find_managed_broker
+from ..cluster.model import Reason
+from ..context import ModuleContext
+from ..server.mqtt_calls import MqttClient
+from ..server.mqtt_records import PUBLISHED_LOGIN
+from ..server.profiles import Profile, find_server_container
+from ..server.shards import has_message_storage
 
 
 def check_published_password(mqtt: MqttClient) -> list[Reason]:

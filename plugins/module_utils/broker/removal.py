@@ -6,18 +6,19 @@ from __future__ import annotations
 
 import contextlib
 
-from ...aliases import Object
-from ...cluster import broker_names
-from ...cluster.broker_names import BROKER_ID, BROKER_LABEL
-from ...cluster.managed_broker import find_managed_broker, is_managed
-from ...context import ModuleContext
-from ...errors import Forbidden, Refused
-from ...operation.clients import broker_pod
-from ...operation.run_context import RunContext
-from ...server import mqtt_records, shards
-from ...server.shard_calls import read_all_shards, read_shards
-from ...server.shards import RegisteredBroker
-from ...wait import Waiter
+from ..aliases import Object
+from ..cluster import broker_names
+from ..cluster.broker_names import BROKER_ID, BROKER_LABEL
+from ..cluster.managed_broker import find_managed_broker, is_managed
+from ..context import ModuleContext
+from ..errors import Forbidden, Refused
+from ..operation.clients import broker_pod
+from ..operation.pod_termination import wait_until_pods_are_gone
+from ..operation.run_context import RunContext
+from ..server import mqtt_records, shards
+from ..server.shard_calls import read_all_shards, read_shards
+from ..server.shards import RegisteredBroker
+from ..wait import Waiter
 from . import lifecycle
 from .members import Members
 
@@ -50,7 +51,7 @@ def delete_objects(ctx: ModuleContext, objects: list[Object], waiter: Waiter) ->
     for obj in objects:
         ctx.kube.delete(obj, dry_run=ctx.check_mode)
         if obj["kind"] == "StatefulSet" and not ctx.check_mode:
-            lifecycle.wait_until_pods_are_gone(ctx.kube, obj, waiter)
+            wait_until_pods_are_gone(ctx.kube, obj, waiter)
 
 
 def remove_brokers(run: RunContext, members: Members) -> list[str]:
@@ -90,7 +91,7 @@ def remove_brokers(run: RunContext, members: Members) -> list[str]:
             for broker in leaving
         ),
     ]
-    if lifecycle.announce_plan(run, plan):
+    if run.announce_plan(plan):
         delete_objects(ctx, objects, run.waiter)
         _delete_topics(members, {broker.id for broker in leaving})
         for broker in leaving:

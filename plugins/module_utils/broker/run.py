@@ -6,20 +6,20 @@ from __future__ import annotations
 
 import typing as t
 
-from ...aliases import Object, Options
-from ...cluster import broker_names
-from ...cluster.broker_names import BrokerSettings
-from ...cluster.managed_broker import Broker, find_managed_broker, read_broker, read_settings
-from ...cluster.model import Reason
-from ...context import ModuleContext
-from ...errors import Refused, report_changed_on_error
-from ...k8s.option_validation import validate_resources
-from ...k8s.storage.volumes import ClaimRef, reserve_volume_again
-from ...operation.run_context import RunContext
-from ...server.mqtt_records import PUBLISHED_LOGIN
-from .. import active_config, apply, node_address
-from ..plan import ObjectChange
-from ..redacted_diff import build_diff
+from ..aliases import Object, Options
+from ..cluster import broker_names
+from ..cluster.broker_names import BrokerSettings
+from ..cluster.managed_broker import Broker, find_managed_broker, read_broker, read_settings
+from ..cluster.model import Reason
+from ..context import ModuleContext
+from ..deploy import active_config, apply, node_address
+from ..deploy.plan import ObjectChange
+from ..deploy.redacted_diff import build_diff
+from ..errors import Refused, report_changed_on_error
+from ..k8s.option_validation import validate_resources
+from ..k8s.storage.volumes import ClaimRef, reserve_volume_again
+from ..operation.run_context import RunContext
+from ..server.mqtt_records import PUBLISHED_LOGIN
 from . import findings, lifecycle, plan, removal
 from .config import MQTT_PORTS
 from .login import plan_login
@@ -64,7 +64,7 @@ def deploy_broker(
         *(f"{each.action} {each.desired['kind']} {each.desired['metadata']['name']}" for each in differing),
         *_describe_pod_change(current, changes[-1]),
     ]
-    if lifecycle.announce_plan(run, lines):
+    if run.announce_plan(lines):
         with report_changed_on_error(changed=True):
             login.carry_out(members)
             if volume:
@@ -170,14 +170,14 @@ def _restart(run: RunContext, members: Members) -> Object:
             hint,
         )
     lines = [lifecycle.describe_restart(broker.name)]
-    if lifecycle.announce_plan(run, lines):
+    if run.announce_plan(lines):
         lifecycle.restart(run, members, broker)
     return {"plan": lines, "summary": _label_steps(ctx, lines)}
 
 
 def _replace_password(run: RunContext, members: Members) -> Object:
     login = plan_login(members, replace_published=True)
-    if lifecycle.announce_plan(run, login.describe()):
+    if run.announce_plan(login.describe()):
         login.carry_out(members)
     return {"plan": login.describe(), "summary": _describe_login(run.ctx, login.login.username)}
 

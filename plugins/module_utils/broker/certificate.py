@@ -8,8 +8,8 @@ import base64
 import datetime
 import typing as t
 
-from ...aliases import Object
-from ...errors import Refused
+from ..aliases import Object
+from ..errors import Refused
 
 try:
     from cryptography import x509

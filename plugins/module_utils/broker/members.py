@@ -6,18 +6,18 @@ from __future__ import annotations
 
 import typing as t
 
-from ...aliases import Object
-from ...cluster import evaluation, shard_loss
-from ...cluster.model import Observation
-from ...cluster.observe import Observer
-from ...context import ModuleContext
-from ...errors import Refused
-from ...k8s.client import require_statefulset
-from ...server.mqtt_calls import MqttClient
-from ...server.shards import has_message_storage
-from ...timing import STUCK_TIMEOUT_SECONDS
-from ...wait import describe_wait_by_reasons, poll_until_timeout
-from ..settings import ClusterSpec
+from ..aliases import Object
+from ..cluster import evaluation, shard_loss
+from ..cluster.model import Observation
+from ..cluster.observe import Observer
+from ..context import ModuleContext
+from ..deploy.settings import ClusterSpec
+from ..errors import Refused
+from ..k8s.client import require_statefulset
+from ..server.mqtt_calls import MqttClient
+from ..server.shards import has_message_storage
+from ..timing import STUCK_TIMEOUT_SECONDS
+from ..wait import describe_wait_by_reasons, poll_until_timeout
 
 
 class Members(t.NamedTuple):

@@ -9,14 +9,14 @@ import json
 import typing as t
 from dataclasses import dataclass
 
-from ...aliases import Object
-from ...cluster import broker_names, names, object_defaults
-from ...cluster.broker_names import BROKER_ID, BROKER_LABEL, BrokerSettings
-from ...k8s.security import CONTAINER_SECURITY_CONTEXT
-from ...server.profiles import find_server_container
-from .. import admin_credentials, network
-from ..config import render_logger_config
-from ..settings import ClusterSpec
+from ..aliases import Object
+from ..cluster import broker_names, names, object_defaults
+from ..cluster.broker_names import BROKER_ID, BROKER_LABEL, BrokerSettings
+from ..deploy import admin_credentials, network
+from ..deploy.config import render_logger_config
+from ..deploy.settings import ClusterSpec
+from ..k8s.security import CONTAINER_SECURITY_CONTEXT
+from ..server.profiles import find_server_container
 from .config import ENGINE_PORT, MQTT_PORTS, SECRET_KEY_BY_PATH, TLS_DIR
 
 DEFAULT_RESOURCES = {"requests": {"cpu": "100m", "memory": "256Mi"}, "limits": {"memory": "2Gi"}}

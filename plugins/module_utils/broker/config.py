@@ -6,14 +6,14 @@ from __future__ import annotations
 
 import typing as t
 
-from ...aliases import Object, Options
-from ...errors import BadInput, Refused
-from ...server import defaults, toml
-from ...server.config_keys import KEYS_BY_PROFILE
-from ...server.profiles import Version
-from .. import config
-from ..admin_credentials import MQTT_PASSWORD_PATH
-from ..settings import ClusterSpec
+from ..aliases import Object, Options
+from ..deploy import config
+from ..deploy.admin_credentials import MQTT_PASSWORD_PATH
+from ..deploy.settings import ClusterSpec
+from ..errors import BadInput, Refused
+from ..server import defaults, toml
+from ..server.config_keys import KEYS_BY_PROFILE
+from ..server.profiles import Version
 
 MQTT_PORTS = {"mqtt": 1883, "mqtts": 1885}
 ENGINE_PORT = defaults.ENGINE_PORT_WITHOUT_TABLE

@@ -11,20 +11,28 @@ import contextlib
 import datetime
 import time
 
-from ...aliases import Object
-from ...cluster import broker_names, views
-from ...cluster.broker_names import CONTAINER, RESTART_ANNOTATION
-from ...cluster.managed_broker import Broker, find_managed_broker, is_managed, read_broker
-from ...context import ModuleContext
-from ...errors import Conflict, Refused, TimedOut, end_sentence, report_changed_on_error
-from ...k8s.client import Kube
-from ...k8s.event_messages import format_relevant_event
-from ...k8s.lookups import list_object_events
-from ...operation import helper_pods
-from ...operation.pending_pods import choose_pending_timeout
-from ...operation.run_context import RunContext, run_with_lease
-from ...timing import STUCK_TIMEOUT_SECONDS
-from ...wait import Waiter, describe_wait
+from ..aliases import Object
+from ..cluster import broker_names, views
+from ..cluster.broker_names import CONTAINER, RESTART_ANNOTATION
+from ..cluster.managed_broker import (
+    Broker,
+    find_managed_broker,
+    is_managed,
+    patch_statefulset,
+    read_broker,
+    request_restart,
+)
+from ..context import ModuleContext
+from ..errors import Conflict, Refused, end_sentence, report_changed_on_error
+from ..k8s.client import Kube
+from ..k8s.event_messages import format_relevant_event
+from ..k8s.lookups import list_object_events
+from ..operation import helper_pods
+from ..operation.pending_pods import choose_pending_timeout
+from ..operation.pod_termination import wait_until_pods_are_gone
+from ..operation.run_context import RunContext, run_with_lease
+from ..timing import STUCK_TIMEOUT_SECONDS
+from ..wait import Waiter, describe_wait
 from .members import Members, read_members
 from .offsets import rewind_offsets
 
@@ -36,36 +44,10 @@ def describe_restart(name: str, verb: str = "restart") -> str:
     return f"{verb} pod {broker_names.get_pod_name(name)}, which disconnects all MQTT clients"
 
 
-def announce_plan(run: RunContext, lines: list[str]) -> bool:
-    """Show the plan. If it is to be carried out, take the Lease and return True."""
-    run.ctx.progress.log_changes([f"plan: {line}" for line in lines])
-    if not lines or run.ctx.check_mode:
-        return False
-    run.take_lease()
-    return True
-
-
-def request_restart(kube: Kube, broker: Broker, **spec: int) -> None:
-    """Record that the broker's current pod must be replaced, and set these fields of its StatefulSet."""
-    _patch(kube, broker, {RESTART_ANNOTATION: broker.pod["metadata"]["uid"] if broker.pod else ""}, spec)
-
-
 def stop(kube: Kube, broker: Broker, waiter: Waiter) -> None:
     """Stop the broker until ``start`` is called."""
     request_restart(kube, broker, replicas=0)
     wait_until_pods_are_gone(kube, broker.statefulset, waiter)
-
-
-def wait_until_pods_are_gone(kube: Kube, statefulset: Object, waiter: Waiter) -> None:
-    """Wait until the StatefulSet has no pod."""
-    metadata = statefulset["metadata"]
-    text = f"A pod of StatefulSet {metadata['name']} has not terminated."
-    for _attempt in waiter.poll(POLL_SECONDS):
-        describe_wait(text)
-        pods = waiter.retry(lambda: kube.list_objects("Pod", metadata["namespace"]).items)
-        if not views.find_owned_pods(pods, statefulset):
-            return
-    raise TimedOut(text, "Check the pod's node, then run the playbook again.")
 
 
 def start(run: RunContext, members: Members, name: str) -> None:
@@ -75,7 +57,7 @@ def start(run: RunContext, members: Members, name: str) -> None:
         _announce_subscriptions(run, members, broker)
     _label_pvc(run, name)
     annotations = {broker_names.SUBSCRIBED_ANNOTATION: broker.process_id, RESTART_ANNOTATION: None}
-    _patch(run.kube, broker, annotations, {})
+    patch_statefulset(run.kube, broker, annotations, {})
 
 
 def restart(run: RunContext, members: Members, broker: Broker) -> None:
@@ -106,7 +88,7 @@ def _wait_until_ready(run: RunContext, name: str) -> Broker:
         if broker is None:
             raise Refused("set_missing", f"StatefulSet {name} was deleted.", "Run the ``broker`` playbook.")
         if not broker.statefulset["spec"]["replicas"]:
-            _patch(kube, broker, {}, {"replicas": 1})
+            patch_statefulset(kube, broker, {}, {"replicas": 1})
         cause = _replace_or_explain_pod(kube, broker)
         if not cause:
             return broker
@@ -162,9 +144,3 @@ def _label_pvc(run: RunContext, name: str) -> None:
     if pvc and not is_managed(pvc, ctx.name):
         metadata = {"uid": pvc["metadata"]["uid"], "labels": {broker_names.BROKER_LABEL: ctx.name}}
         run.kube.merge_patch("PersistentVolumeClaim", ctx.namespace, pvc_name, {"metadata": metadata})
-
-
-def _patch(kube: Kube, broker: Broker, annotations: Object, spec: Object) -> None:
-    metadata = broker.statefulset["metadata"]
-    patch = {"metadata": {"uid": metadata["uid"], "annotations": annotations}, "spec": spec}
-    kube.merge_patch("StatefulSet", metadata["namespace"], broker.name, patch)

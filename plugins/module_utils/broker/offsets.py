@@ -11,14 +11,14 @@ from __future__ import annotations
 import functools
 from concurrent.futures import ThreadPoolExecutor
 
-from ...cluster.broker_names import BROKER_ID
-from ...errors import Refused, Unreachable
-from ...k8s.http.connections import MAX_POOL_CONNECTIONS
-from ...operation.run_context import RunContext
-from ...server import consumer_offsets
-from ...server.consumer_offsets import Group
-from ...server.protocol import MalformedReply
-from ...server.shard_calls import read_shard_offsets, read_shards
+from ..cluster.broker_names import BROKER_ID
+from ..errors import Refused, Unreachable
+from ..k8s.http.connections import MAX_POOL_CONNECTIONS
+from ..operation.run_context import RunContext
+from ..server import consumer_offsets
+from ..server.consumer_offsets import Group
+from ..server.protocol import MalformedReply
+from ..server.shard_calls import read_shard_offsets, read_shards
 from .members import Members
 
 # A member that is still starting knows no shard. Taking that for 0 would deliver all messages again.

@@ -7,12 +7,12 @@ from __future__ import annotations
 import contextlib
 from dataclasses import replace
 
-from ...cluster.broker_names import BROKER_ID, get_pvc_name
-from ...context import ModuleContext
-from ...errors import Forbidden, Refused
-from ...server.shards import format_topics
-from ...volumes import used_together
-from ..storage import leftover_volumes
+from ..cluster.broker_names import BROKER_ID, get_pvc_name
+from ..context import ModuleContext
+from ..deploy.storage import leftover_volumes
+from ..errors import Forbidden, Refused
+from ..server.shards import format_topics
+from ..volumes import used_together
 from .members import Members
 from .removal import describe_topics, list_topics_stored_only_on
 

@@ -7,11 +7,11 @@ from __future__ import annotations
 import secrets
 import typing as t
 
-from ...aliases import Object
-from ...cluster.broker_names import get_login_secret_name
-from ...errors import Refused
-from ...server.mqtt_records import PUBLISHED_LOGIN, Login
-from .. import admin_credentials
+from ..aliases import Object
+from ..cluster.broker_names import get_login_secret_name
+from ..deploy import admin_credentials
+from ..errors import Refused
+from ..server.mqtt_records import PUBLISHED_LOGIN, Login
 from .members import Members
 
 SECOND_USERNAME = "mqtt-admin"  # for a cluster whose user admin has the published password or no privileges

@@ -8,17 +8,17 @@ import secrets
 import typing as t
 from dataclasses import replace
 
-from ...aliases import Object, Options
-from ...cluster import broker_names
-from ...cluster.broker_names import BROKER_ID, BrokerSettings
-from ...cluster.managed_broker import is_managed
-from ...errors import Refused, raise_first
-from ...k8s.client import Kube
-from ...k8s.selectors import matches_selector
-from ...server import toml, versions
-from ...server.mqtt_records import Login
-from .. import active_config, admin_credentials, network, preserved_settings
-from ..plan import ObjectChange
+from ..aliases import Object, Options
+from ..cluster import broker_names
+from ..cluster.broker_names import BROKER_ID, BrokerSettings
+from ..cluster.managed_broker import is_managed
+from ..deploy import active_config, admin_credentials, network, preserved_settings
+from ..deploy.plan import ObjectChange
+from ..errors import Refused, raise_first
+from ..k8s.client import Kube
+from ..k8s.selectors import matches_selector
+from ..server import toml, versions
+from ..server.mqtt_records import Login
 from . import certificate, config
 from .members import Members
 from .render import BrokerObjects

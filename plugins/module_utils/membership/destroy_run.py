@@ -7,12 +7,12 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
+from ..broker import removal
 from ..context import ModuleContext
+from ..deploy import destroy, schedules
 from ..errors import BadInput, Forbidden
 from ..operation.run_context import RunContext
 from ..wait import Waiter
-from . import destroy, schedules
-from .broker import removal
 
 NO_LEASE_WARNING = (
     "This account is not allowed to acquire the Lease that locks the cluster, so the destroy playbook did not"
