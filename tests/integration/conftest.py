@@ -35,6 +35,13 @@ def cluster(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
 
 
 @pytest.fixture
+def class_name(cluster: Cluster) -> t.Iterator[str]:
+    """Yield the name of a StorageClass that no other test creates. Delete that class afterwards."""
+    yield cluster.namespace
+    kubectl("delete", "storageclass", cluster.namespace, "--ignore-not-found")
+
+
+@pytest.fixture
 def long_dns_cache(cluster: Cluster) -> t.Iterator[None]:
     """Cache the DNS names of the test's namespace for 30 seconds, as Kubernetes' CoreDNS manifest does."""
     with dns_cache.use_long_cache(cluster.namespace):

@@ -56,14 +56,15 @@ class LeaderWatch(threading.Thread):
 
 @pytest.mark.core
 @pytest.mark.gate
-def test_members_start_in_order_as_planned_and_a_second_deploy_writes_nothing(cluster: Cluster) -> None:
-    plan = cluster.play_successfully("deploy", "--check", "--diff")
+def test_members_start_in_order_as_planned_and_a_second_deploy_writes_nothing(cluster, class_name):
+    own_class = {"pc_storage_class": class_name}  # another test may create the default class after the plan
+    plan = cluster.play_successfully("deploy", "--check", "--diff", **own_class)
     assert kubectl("get", "namespace", cluster.namespace, "--ignore-not-found") == ""
     assert "podManagementPolicy: OrderedReady" in plan.output
 
     watch = LeaderWatch(cluster)
     watch.start()
-    run = cluster.play("deploy")
+    run = cluster.play("deploy", **own_class)
     watch.ended.set()
     watch.join()
     assert run.exit_code == 0, run.output
@@ -80,11 +81,11 @@ def test_members_start_in_order_as_planned_and_a_second_deploy_writes_nothing(cl
     assert plan.last_result("pc_apply")["actions"] == [each for task in applies for each in task["actions"]]
 
     before = cluster.read_resource_versions()
-    unchanged = cluster.play_successfully("deploy", pc_stable_seconds="")
+    unchanged = cluster.play_successfully("deploy", pc_stable_seconds="", **own_class)
     assert health["waited_seconds"] >= 1 and unchanged.last_result("pc_health")["waited_seconds"] < 10
     assert unchanged.changed == 0
     assert cluster.read_resource_versions() == before
-    assert cluster.play("deploy", "--check").changed == 0
+    assert cluster.play("deploy", "--check", **own_class).changed == 0
 
 
 def written(cluster: Cluster, ordinal: int) -> dict[str, int]:

@@ -6,19 +6,10 @@ from __future__ import annotations
 
 import json
 import pathlib
-import typing as t
-
-import pytest
 
 from tests.integration.support.cluster import Cluster, kubectl
 from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.hint_follower import follow_hint
-
-
-@pytest.fixture
-def class_name(cluster: Cluster) -> t.Iterator[str]:
-    yield cluster.namespace
-    kubectl("delete", "storageclass", cluster.namespace, "--ignore-not-found")
 
 
 def test_the_longest_name_passes_the_dry_run_for_a_new_namespace(cluster: Cluster) -> None:
