@@ -15,9 +15,10 @@ from testbed import paths
 from testbed.processes import run_command
 from testbed.progress import CommandError, log_progress
 
-# The Debian package of each monitoring program. Installing these packages would start system services, so
-# they are unpacked into the cache.
+# The Debian package of each program that is only unpacked into the cache. That needs no root, and starts no
+# system service.
 UNPACKED_PROGRAMS = {
+    "shellcheck": "shellcheck",
     "promtool": "prometheus",
     "prometheus-alertmanager": "prometheus-alertmanager",
 }

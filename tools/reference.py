@@ -15,6 +15,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from tools import pod_scripts
 from tools.environment import COLLECTION, ROOT
 from tools.options.files import render_option_files
 from tools.options.table import OptionTable
@@ -180,6 +181,7 @@ def render_generated_files() -> dict[Path, str]:
         PAGES / "playbooks.rst": render_playbooks_page(),
         PAGES / "variables.rst": render_variables_page(),
         PAGES / "options.rst": render_options_page(),
+        pod_scripts.MODULE: pod_scripts.render_module(),
         VERSION_MODULE: render_version_module(),
     }
 

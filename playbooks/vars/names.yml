@@ -450,6 +450,9 @@ statefulset_protect_users: "{{ pc_protect_users | default('') | robustmq.placeme
 statefulset_log_hold: >-
   {{ pc_log_hold | default('') | robustmq.placement_center.given(true) if pc_log_hold | default('') | robustmq.placement_center.given(true)
   == pc_log_hold | default('') | robustmq.placement_center.given(false) else omit }}
+statefulset_messages_on_broker: >-
+  {{ pc_messages_on_broker | default('') | robustmq.placement_center.given(true) if pc_messages_on_broker | default('') | robustmq.placement_center.given(true)
+  == pc_messages_on_broker | default('') | robustmq.placement_center.given(false) else omit }}
 statefulset_guard_claims: "{{ pc_guard_claims | default('') | robustmq.placement_center.given(false) }}"
 statefulset_stable_seconds: "{{ pc_stable_seconds | default('') | robustmq.placement_center.given(10) }}"
 statefulset_wait_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(900) }}"

@@ -149,9 +149,18 @@ options:
         description:
           - Keep the raft log while a member is absent, so that the member returns with all records. Only for
             RobustMQ 0.4.8 to 0.4.11. A change restarts the members one at a time.
-          - If unset, an existing cluster stays as it is, and a new cluster has no log hold.
+          - If unset, it is turned on together with O(statefulset.messages_on_broker), and otherwise stays as
+            it is.
         type: bool
         version_added: 0.3.0
+      messages_on_broker:
+        description:
+          - Store new MQTT topics only on the managed broker, so that connected clients do not notice a
+            member's outage. Only for RobustMQ 0.4.10 and 0.4.11 with one replica per topic. A change restarts
+            the members one at a time.
+          - If unset, it is on for a new cluster, and an existing cluster stays as it is.
+        type: bool
+        version_added: 0.4.0
       member_services:
         description:
           - Give each member a ClusterIP Service, to which its DNS name resolves, so that a restart does not

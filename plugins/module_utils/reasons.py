@@ -267,6 +267,10 @@ RULES: t.Mapping[str, Rule] = {
         " entries that an absent member needs to catch up. This change restarts the members one at a time."
         ' The documentation page "Log hold" has the requirements and the cost.'
     ),
+    "messages_on_members": Rule(
+        'The documentation page "Messages on the broker" explains how to keep new topics off the members, and'
+        " how to move existing ones."
+    ),
     "offsets_differ": Rule(
         "No repair is needed. Within minutes, the broker saves the consumer offset (read position) of each"
         " connected MQTT subscriber again. Subscribers that are not connected may receive duplicate messages"

@@ -8,10 +8,10 @@ import types
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import managed_broker, names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import log_hold_setup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import script_setup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server import log_hold
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults, pod_scripts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.compatibility.recordings import annotations_of, load, load_newest_receipt, read_keys
@@ -99,7 +99,12 @@ def test_a_receipt_loads(step):
 def test_members_keep_their_command_if_the_log_hold_is_unset(step, has_hold):
     stored = load(WITH_BROKER, step, "StatefulSet")[-1]["spec"]["template"]["spec"]
     rendered = copy.deepcopy(stored)
-    log_hold.remove_from_container(rendered["containers"][0])
+    pod_scripts.set_scripts(rendered["containers"][0], {})
     assert (rendered != stored) == has_hold
-    log_hold_setup.add_to_pod_spec(PROFILES["v0_4"], rendered, {"log_hold": None}, stored)
+    profile = PROFILES["v0_4"]
+    options = {"log_hold": None, "messages_on_broker": None, "image": stored["containers"][0]["image"]}
+    scripts, _warnings = script_setup.choose_scripts(
+        profile, options, defaults.build_new_cluster_settings(profile), stored
+    )
+    script_setup.add_to_pod_spec(profile, rendered, scripts, stored)
     assert rendered == stored

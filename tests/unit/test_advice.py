@@ -164,7 +164,7 @@ def for_each_text(texts: t.Iterable[MessageText]) -> t.Any:
 
 
 # The log hold's script is Bash code, not a message.
-ALL_TEXTS = [text for text in list_message_texts() if not text.path.endswith("log_hold_script.py")]
+ALL_TEXTS = [text for text in list_message_texts() if not text.path.endswith("pod_script_texts.py")]
 TEXTS_WITH_NAMES = [said for said in ALL_TEXTS if find_names(said.text)]
 TEXTS_WITH_SETTINGS = [
     said for said in ALL_TEXTS if any(name in VARIABLES for name, _value in SETTING.findall(said.text))

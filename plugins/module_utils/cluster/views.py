@@ -20,7 +20,8 @@ from ..k8s.api_server_peers import is_control_plane_node
 from ..k8s.event_messages import get_event_timestamp
 from ..k8s.objects import get_container_status, get_owner_uids, get_true_condition_types
 from ..k8s.selectors import matches_selector
-from ..server.profiles import Profile, find_server_container, get_log_hold_words
+from ..server.pod_scripts import LOG_HOLD, get_scripts
+from ..server.profiles import Profile, find_server_container
 from .model import DisruptionBudget, Event, Node, Pod, Pvc, PvcMount, Reason, StatefulSetView, VolumeUsage
 from .names import (
     EVICTIONS_BLOCKED_ANNOTATION,
@@ -106,7 +107,7 @@ def parse_statefulset(statefulset: Object, profile: Profile) -> StatefulSetView:
         current_revision=status.get("currentRevision", ""),
         update_revision=status.get("updateRevision", ""),
         image=server["image"],
-        has_log_hold=bool(get_log_hold_words(server)),
+        has_log_hold=LOG_HOLD in get_scripts(server),
         strategy=spec.get("updateStrategy", {}).get("type", "RollingUpdate"),
         template_hash=hash_pod_template(spec["template"]),
         annotations=read_statefulset_annotations(statefulset),
@@ -201,7 +202,7 @@ def parse_pod(pod: Object, container_name: str) -> Pod:
         seconds_to_ready=_compute_seconds_to_ready(container, container_status, conditions.get("Ready", {})),
         ready_since=parse_timestamp(conditions["Ready"].get("lastTransitionTime", "")) if ready else None,
         stop_delay_seconds=_parse_stop_delay_seconds(container),
-        has_log_hold=bool(get_log_hold_words(container)),
+        has_log_hold=LOG_HOLD in get_scripts(container),
     )
 
 

@@ -33,11 +33,12 @@ from . import (
     convergence,
     existing_objects,
     field_ownership,
-    log_hold_setup,
     network,
     plan,
+    preserved_settings,
     probes,
     render,
+    script_setup,
 )
 from . import config as deploy_config
 from .plan import DeployFacts, ObjectChange
@@ -255,8 +256,9 @@ def _build_desired_statefulset(
     if options["pre_stop"] is None:
         options = {**options, "pre_stop": facts.addresses.pre_stop}
     desired = render.build_statefulset(cluster, options, config_map_name, files, generation, secret_name)
-    log_hold_setup.add_to_pod_spec(
-        cluster.profile, desired["spec"]["template"]["spec"], options, facts.get_member_pod_spec()
+    scripts, _warnings = choose_member_scripts(cluster, params, facts)
+    script_setup.add_to_pod_spec(
+        cluster.profile, desired["spec"]["template"]["spec"], scripts, facts.get_member_pod_spec()
     )
     constraints = plan.choose_spread_constraints(cluster, desired, params["storage"], facts)
     desired["spec"]["template"]["spec"][spread.SPREAD_CONSTRAINTS_KEY] = spread.apply_spread_option(
@@ -274,6 +276,17 @@ def _build_desired_statefulset(
     )
     desired = field_ownership.record_declared_fields(desired, current, params["statefulset"]["spread"])
     return bootstrap.build_bootstrapping_statefulset(desired, current) if facts.needs_bootstrap else desired
+
+
+def choose_member_scripts(
+    cluster: ClusterSpec, params: Options, facts: DeployFacts
+) -> tuple[list[str], list[str]]:
+    """Return the scripts that the members are to run, and a warning for each that they cannot have."""
+    config = config_plan.build_desired_member_config(cluster, params, facts)
+    settings = preserved_settings.get_effective_settings(cluster.profile, config)
+    return script_setup.choose_scripts(
+        cluster.profile, params["statefulset"], settings, facts.get_member_pod_spec()
+    )
 
 
 def list_default_credentials_warnings(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[str]:

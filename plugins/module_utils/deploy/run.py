@@ -34,7 +34,6 @@ from . import (
     convergence,
     existing_objects,
     field_ownership,
-    log_hold_setup,
     manual_scaling,
     member_services_run,
     plan,
@@ -42,6 +41,7 @@ from . import (
     redacted_diff,
     render,
     schedules,
+    script_setup,
     settings,
 )
 from .startup import bootstrap, bootstrap_run, member_startup
@@ -172,9 +172,8 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
             sts_options["image"],
         )
         raise_first([refusal] if refusal else [])
-    if sts_options and log_hold_setup.is_enabled(cluster.profile, sts_options, facts.get_member_pod_spec()):
-        deploy_plan.warnings += log_hold_setup.warn_if_release_unknown(cluster.profile, sts_options["image"])
     if sts_options:
+        deploy_plan.warnings += apply.choose_member_scripts(cluster, params, facts)[1]
         deploy_plan.pvc_guard_changes = apply.plan_pvc_finalizer_changes(
             ctx.kube, cluster, sts_options["guard_claims"], facts
         )
@@ -237,7 +236,7 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
     if not facts.orphaned_pods and (facts.statefulset is None or facts.is_first_start_unfinished):
         for change in sts_changes:  # for a running cluster, staging the template does this
             current = change.current["spec"]["template"] if change.current else None
-            deploy_plan.warnings += log_hold_setup.remove_if_unusable(
+            deploy_plan.warnings += script_setup.remove_if_unusable(
                 ctx, cluster.profile, change.desired, current
             )
     apply.apply_changes(ctx.kube, sts_changes, deploy_plan.force_conflicts)

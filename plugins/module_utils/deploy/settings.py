@@ -58,6 +58,7 @@ STATEFULSET_SPEC: dict[str, t.Any] = {
     "spread": {"type": "str", "default": "auto", "choices": ["auto", "ScheduleAnyway", "DoNotSchedule"]},
     "disruption_budget": {"type": "bool", "default": True},
     "log_hold": {"type": "bool"},
+    "messages_on_broker": {"type": "bool"},
     "member_services": {"type": "bool"},
     "network_policy": {"type": "bool", "default": True},
     "clients": {

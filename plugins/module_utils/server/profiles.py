@@ -11,6 +11,8 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field, replace
 
+from .pod_scripts import get_server_command
+
 Version = tuple[int, int, int]
 
 # What a member has after it installs a raft snapshot:
@@ -46,9 +48,6 @@ DEFAULT_SNAPSHOT_BEHAVIOR = RaftSnapshotBehavior()
 # are too many characters outside printable ASCII to request each one.
 ASCII_KEY_PREFIXES = "".join(map(chr, range(0x20, 0x7F)))
 INTERNAL_KEY_PREFIX = "/"  # the server stores its internal records under keys with this prefix
-
-# With the log hold, this many words precede the server's command. The fourth word is the name.
-LOG_HOLD_ARGUMENT_COUNT, LOG_HOLD_NAME = 9, "log-hold"
 
 LOG_LEVELS = ("trace", "debug", "info", "warn", "error")
 
@@ -139,6 +138,7 @@ class Profile:
     default_probe_preset: str = "tuned"  # for a new cluster, if the user chose no preset
     hang_probe_path: str | None = None  # any HTTP path that shows that the process is not frozen
     log_hold_versions: tuple[Version, ...] = ()  # the releases on which the log hold may run
+    engine_role_versions: tuple[Version, ...] = ()  # the releases whose node record may be rewritten
 
     @property
     def compared_key_prefixes(self) -> str:
@@ -400,6 +400,7 @@ PROFILES: dict[str, Profile] = {
         ),
         join_guard_min_version=(0, 4, 4),
         # These have the same snapshot and log code, and openraft 0.9.24.
+        engine_role_versions=((0, 4, 10), (0, 4, 11)),
         log_hold_versions=((0, 4, 8), (0, 4, 9), (0, 4, 10), (0, 4, 11)),
         # No release migrates data. Records and raft entries are stored with bincode, which identifies a field
         # or variant only by its position. So even a new last field with a default is incompatible.
@@ -415,18 +416,6 @@ PROFILES: dict[str, Profile] = {
         ),
     ),
 }
-
-
-def get_server_command(container: t.Mapping[str, t.Any]) -> list[str]:
-    """Return a container's command and arguments, without the log hold's words."""
-    command = [*(container.get("command") or ()), *(container.get("args") or ())]
-    return command[len(get_log_hold_words(container)) :]
-
-
-def get_log_hold_words(container: t.Mapping[str, t.Any]) -> list[str]:
-    """Return the words of a container's command that start the log hold; empty if it has no log hold."""
-    command = list(container.get("command") or ())
-    return command[:LOG_HOLD_ARGUMENT_COUNT] if command[3:4] == [LOG_HOLD_NAME] else []
 
 
 def find_server_container(spec: dict[str, t.Any], name: str) -> dict[str, t.Any]:

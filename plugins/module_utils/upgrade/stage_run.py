@@ -12,7 +12,7 @@ from ..cluster import members, views
 from ..cluster.advice import adapt_hints_to_cluster
 from ..cluster.model import Health, Observation
 from ..context import ModuleContext
-from ..deploy import active_config, config, log_hold_setup, probes, settings
+from ..deploy import active_config, config, probes, script_setup, settings
 from ..deploy import plan as deploy_plan
 from ..deploy.manual_scaling import detect_manual_scaling
 from ..errors import Refused, raise_first
@@ -23,7 +23,7 @@ from ..operation.lease import check_for_unfinished_restore
 from ..operation.restart_costs import read_restart_costs
 from ..operation.run_context import run_with_lease
 from ..operation.service_removal import forecast_client_stall
-from ..server.profiles import get_log_hold_words
+from ..server.pod_scripts import LOG_HOLD, get_scripts
 from . import checks, member_settings, repair, resize_run, stage
 from . import template as upgrade_template
 from .forecast import build_rollout_plan, format_rollout_plan
@@ -93,11 +93,11 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
     requested = staged.patched_statefulset["spec"]["template"]
     completed, warnings = member_settings.complete_template(statefulset, requested, changes)
     candidate = replace_pod_template(statefulset, completed)
-    hold_warnings = log_hold_setup.remove_if_unusable(
+    script_warnings = script_setup.remove_if_unusable(
         ctx, ctx.profile, candidate, statefulset["spec"]["template"]
     )
-    warnings += hold_warnings
-    if hold_warnings or completed != requested:
+    warnings += script_warnings
+    if script_warnings or completed != requested:
         template = completed
         staged = stage.dry_run_pod_template_patch(kube, statefulset, template, options)
     config_maps = [*config_maps, *rebuilt_config_maps]
@@ -110,7 +110,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
         staged.patched_statefulset["spec"]["template"]["spec"], ctx.profile.container_name
     )
     plan = _build_plan(ctx, request.order, observation, health, container, costs)
-    plan["notes"] += hold_warnings
+    plan["notes"] += script_warnings
     if plan["order"] == "leader_last":
         staged = stage.dry_run_pod_template_patch(
             kube, statefulset, template, replace(options, leader_last=True)
@@ -172,7 +172,7 @@ def _build_plan(
     costs: RestartCosts,
 ) -> dict[str, t.Any]:
     """Return the plan of the update. If members have crashed, the plan starts with their repair."""
-    if observation.sts and not get_log_hold_words(container):  # the plan must not count on the hold
+    if observation.sts and LOG_HOLD not in get_scripts(container):  # the plan must not count on the hold
         observation = replace(observation, sts=replace(observation.sts, has_log_hold=False))
     image, warning = container["image"], forecast_client_stall(ctx, observation)
     if not checks.must_repair_first(observation, health):

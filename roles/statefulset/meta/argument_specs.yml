@@ -151,10 +151,17 @@ argument_specs:
       statefulset_log_hold:
         description: >-
           Keep the raft log while a member is absent, so that the member returns with all records. Only for RobustMQ 0.4.8 to 0.4.11.
-          By default, an existing cluster stays as it is, and a new cluster has no log hold. A change restarts the members one
-          at a time.
+          By default, it is turned on together with C(pc_messages_on_broker), and otherwise stays as it is. A change restarts the
+          members one at a time.
         type: bool
         version_added: 0.3.0
+      statefulset_messages_on_broker:
+        description: >-
+          Store new MQTT topics only on the managed broker, so that connected clients do not notice a member's outage. Only for
+          RobustMQ 0.4.10 and 0.4.11 with one replica per topic. By default, it is on for a new cluster, and an existing cluster
+          stays as it is. A change restarts the members one at a time.
+        type: bool
+        version_added: 0.4.0
       statefulset_guard_claims:
         description: Add a permanent finalizer to the PVCs, so that deleting a PVC never starts a member on an empty volume.
         type: bool

@@ -26,6 +26,7 @@ statefulset_options:
   http_clients: "{{ statefulset_http_clients }}"
   api_server_cidrs: "{{ statefulset_api_server_cidrs | default(omit) }}"
   log_hold: "{{ statefulset_log_hold | default(omit) }}"
+  messages_on_broker: "{{ statefulset_messages_on_broker | default(omit) }}"
   guard_claims: "{{ statefulset_guard_claims }}"
   discard_messages: "{{ statefulset_discard_messages | default(omit) }}"
   disruption_budget: "{{ statefulset_disruption_budget }}"

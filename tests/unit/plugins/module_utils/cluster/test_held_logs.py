@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-import re
-import subprocess
 from dataclasses import replace
 
 import pytest
@@ -13,8 +11,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import (
     log_hold,
     metrics,
+    pod_scripts,
     profiles,
-    protocol,
 )
 
 from .test_pace import EMPTY_SNAPSHOTS, at
@@ -72,15 +70,5 @@ def test_a_burst_in_one_group_does_not_hide_the_steady_rate_of_another():
 def test_the_server_is_recognised_behind_the_hold():
     container = {"command": [*WORDS, *V0_4.build_command()]}
     assert profiles.detect_profile_from_container(container) == V0_4
-    log_hold.remove_from_container(container)
+    pod_scripts.set_scripts(container, {})
     assert container["command"] == V0_4.build_command()
-
-
-def test_neither_kubernetes_nor_ansible_would_expand_the_script():
-    assert not re.search(r"\$\$|\$\(\w+\)|\{[{%#]", WORDS[2])
-
-
-def test_the_script_reads_the_key_that_scale_writes():
-    (frame,) = re.findall(rf"'(\S+{log_hold.REQUEST_KEY})'", WORDS[2])
-    printed = subprocess.run(["bash", "-c", 'printf "$0"', frame], capture_output=True, check=True).stdout
-    assert printed == protocol.encode_kv_get_or_delete_request(log_hold.REQUEST_KEY)

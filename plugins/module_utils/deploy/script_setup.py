@@ -1,0 +1,100 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Adds scripts to the members' pod template, and removes those that the image cannot run."""
+
+from __future__ import annotations
+
+from ..aliases import Object, Options
+from ..context import ModuleContext
+from ..server import engine_role, log_hold, pod_scripts
+from ..server.defaults import Settings
+from ..server.pod_scripts import ENGINE_ROLE, LOG_HOLD, get_scripts
+from ..server.profiles import Profile, find_server_container
+from .image_check import explain_unusable_image
+
+_WARNINGS = {
+    LOG_HOLD: (
+        "log_not_held: The log hold is off, so the raft log is not kept for a restarting member, and"
+        " restarts are safe only at lower write rates. Cause: {cause} To turn the log hold on, set pc_image"
+        ' to an image that meets the requirements on the documentation page "Log hold".'
+    ),
+    ENGINE_ROLE: (
+        "messages_on_members: New MQTT topics are also stored on the members, so clients notice a member's"
+        ' outage. Cause: {cause} The documentation page "Messages on the broker" lists the requirements.'
+    ),
+}
+
+
+def choose_scripts(
+    profile: Profile, options: Options, settings: Settings, current_spec: Object | None
+) -> tuple[list[str], list[str]]:
+    """Return the scripts that the members are to run, and a warning for each that they cannot have.
+
+    :param current_spec: the pod spec that the members run; None for a new cluster.
+    """
+    current = get_scripts(find_server_container(current_spec, profile.container_name)) if current_spec else {}
+    obstacles = {name: _explain_unknown_release(profile, name, options["image"]) for name in _WARNINGS}
+    obstacles[ENGINE_ROLE] = obstacles[ENGINE_ROLE] or engine_role.explain_unsuitable_settings(settings)
+
+    wanted = {LOG_HOLD: options["log_hold"], ENGINE_ROLE: options["messages_on_broker"]}
+    if wanted[ENGINE_ROLE] is None:
+        wanted[ENGINE_ROLE] = ENGINE_ROLE in current if current_spec else not obstacles[ENGINE_ROLE]
+    if wanted[LOG_HOLD] is None:  # with messages on the broker, clients keep writing while a member is down
+        is_switching = wanted[ENGINE_ROLE] and not obstacles[ENGINE_ROLE] and ENGINE_ROLE not in current
+        wanted[LOG_HOLD] = LOG_HOLD in current or is_switching
+    return _split_by_obstacle({name: obstacles[name] for name in wanted if wanted[name]})
+
+
+def add_to_pod_spec(profile: Profile, spec: Object, names: list[str], current_spec: Object | None) -> None:
+    """Put these scripts in front of the server's command.
+
+    The members keep the texts that they have until their image or list of scripts changes, so that a new
+    release of this collection restarts no member.
+    """
+    server = find_server_container(spec, profile.container_name)
+    current = find_server_container(current_spec, profile.container_name) if current_spec else {}
+    scripts = get_scripts(current)
+    if list(scripts) != names or current.get("image") != server["image"]:
+        scripts = {
+            LOG_HOLD: log_hold.build_command_prefix(profile.data_dir, profile.grpc_port),
+            ENGINE_ROLE: pod_scripts.build_words(ENGINE_ROLE, profile.grpc_port),
+        }
+    pod_scripts.set_scripts(server, {name: scripts[name] for name in names})
+
+
+def remove_if_unusable(
+    ctx: ModuleContext, profile: Profile, statefulset: Object, current: Object | None
+) -> list[str]:
+    """Remove the scripts that the image cannot run from a StatefulSet's template, and return the warnings.
+
+    :param current: the template that the members run; None for a new cluster.
+    """
+    server = find_server_container(statefulset["spec"]["template"]["spec"], profile.container_name)
+    old = find_server_container(current["spec"], profile.container_name) if current else {}
+    scripts, working_image = get_scripts(server), old["image"] if get_scripts(old) else ""
+    if not scripts or server["image"] == working_image:
+        return []
+
+    obstacles = {name: _explain_unknown_release(profile, name, server["image"]) for name in scripts}
+    if not all(obstacles.values()) and (
+        cause := explain_unusable_image(ctx, profile, statefulset, working_image)
+    ):
+        obstacles = dict.fromkeys(scripts, cause)
+    names, warnings = _split_by_obstacle(obstacles)
+    pod_scripts.set_scripts(server, {name: scripts[name] for name in names})
+    return warnings
+
+
+def _explain_unknown_release(profile: Profile, name: str, image: str) -> str:
+    supports_image = log_hold.supports_image if name == LOG_HOLD else engine_role.supports_image
+    if supports_image(profile, image):
+        return ""
+    return f"the tag of image {image} names no RobustMQ release that this feature was tested with."
+
+
+def _split_by_obstacle(obstacles: dict[str, str]) -> tuple[list[str], list[str]]:
+    """Return the scripts that have no obstacle, and the warnings about the others."""
+    return (
+        [name for name, cause in obstacles.items() if not cause],
+        [_WARNINGS[name].format(cause=cause) for name, cause in obstacles.items() if cause],
+    )

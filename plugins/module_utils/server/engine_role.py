@@ -1,0 +1,87 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The role ``engine`` in a node's registration, which decides whether the node gets new topics. Pure.
+
+``pod_scripts/engine-role.sh`` removes the role again after each start of a member.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from . import defaults, protocol, versions
+from .profiles import Profile
+from .protocol import GrpcCall, MalformedReply
+from .shards import ByteReader
+
+ROLE = "engine"
+# The members' script acts only while this key has the value ON_BROKER.
+KEY, ON_BROKER, ON_ALL_NODES = "placement-center-messages", "on-broker", "on-all-nodes"
+# A starting node creates those that are missing, so the first member creates all of them on itself.
+SYSTEM_TOPICS = frozenset(
+    {
+        "$agent-report-info",
+        "$delay-queue-index",
+        "$delay-queue-message",
+        "$delay-task-index",
+        "$last-will-message",
+        "$retain-message",
+        "$sys/qos2-inner-topic",
+    }
+)
+
+
+class Registration(t.NamedTuple):
+    """A record of a ``NodeList`` reply."""
+
+    id: int
+    roles: tuple[str, ...]
+    other_fields: bytes
+
+    def build_request(self, is_engine: bool) -> GrpcCall:
+        """Return the request that registers this node again, with or without the role."""
+        roles = [role.encode() for role in self.roles if role != ROLE] + [ROLE.encode()] * is_engine
+        encoded = b"".join(len(role).to_bytes(8, "little") + role for role in roles)
+        record = len(roles).to_bytes(8, "little") + encoded + self.other_fields
+        message = protocol.encode_message_field(1, record)
+        return GrpcCall(
+            "/meta.service.common.MetaServiceService/RegisterNode", protocol.encode_frame(message)
+        )
+
+
+def decode_registration(record: bytes) -> Registration:
+    """Decode a node's record.
+
+    :raises MalformedReply: the record does not have exactly the format of RobustMQ 0.4.10 and 0.4.11.
+    """
+    reader = ByteReader(record)
+
+    def read_strings(count: int) -> tuple[str, ...]:
+        return tuple(reader.read_string() for _index in range(count))
+
+    roles = read_strings(reader.read_integer(8))
+    other_fields = record[reader.position :]
+    read_strings(11)  # the listeners' addresses
+    node_id = reader.read_integer(8)
+    read_strings(4)  # the host, and the gRPC, HTTP and engine addresses
+    reader.read_bytes(8 + 8)  # the times of the start and of the registration
+    read_strings(reader.read_integer(8))  # the data folders
+    if not reader.is_at_end():
+        raise MalformedReply(
+            "The member returned a node's registration in a format that this collection cannot read."
+        )
+    return Registration(node_id, roles, other_fields)
+
+
+def supports_image(profile: Profile, image: str) -> bool:
+    """Return whether the image's tag names a release whose record format was checked."""
+    return versions.parse_image_version(image) in profile.engine_role_versions
+
+
+def explain_unsuitable_settings(settings: defaults.Settings) -> str:
+    """Return why a cluster with these settings cannot keep all messages on one node; empty if it can."""
+    if settings.get(defaults.TOPIC_REPLICAS_KEY, 1) > 1:
+        return "topics have several replicas."
+    if defaults.is_shard_failover_enabled(settings):
+        return "the heartbeat timeout is on, so the broker could lose all messages in a long restart."
+    return ""

@@ -1,0 +1,59 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The Bash scripts that run in a server's container, and their place in its command. Pure.
+
+Each script is a prefix of the command: ``bash -c TEXT NAME ARGUMENT...``. It ends by executing the remaining
+words, so scripts can be chained, and the server stays the container's main process.
+"""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ..aliases import Object
+from .pod_script_texts import TEXT_BY_FILE
+
+SHELL = "/bin/bash"
+# Exits with 0 in an image that can run the scripts. EPOCHSECONDS needs Bash 5.
+IMAGE_TEST_COMMAND = (SHELL, "-c", "hash curl dd grep ln mkdir mkfifo mv od rm stat && ((EPOCHSECONDS))")
+
+LOG_HOLD, ENGINE_ROLE = "log-hold", "engine-role"
+# Pod templates and backups contain these commands, so a script's number of arguments must never change.
+_ARGUMENT_COUNTS = {LOG_HOLD: 5, ENGINE_ROLE: 1}
+
+Scripts = dict[str, list[str]]  # a script's name -> its words in the command
+
+
+def build_words(name: str, *arguments: object) -> list[str]:
+    """Return the words that run a script. The files that it sources become part of its text."""
+    text = re.sub(
+        r"(?m)^source (\S+)$", lambda match: TEXT_BY_FILE[match[1]].strip(), TEXT_BY_FILE[f"{name}.sh"]
+    )
+    return [SHELL, "-c", text.strip(), name, *map(str, arguments)]
+
+
+def get_scripts(container: t.Mapping[str, t.Any]) -> Scripts:
+    """Return the scripts that precede the server's command."""
+    return _split_command(container)[0]
+
+
+def get_server_command(container: t.Mapping[str, t.Any]) -> list[str]:
+    """Return a container's command and arguments, without the scripts."""
+    return [*_split_command(container)[1], *(container.get("args") or ())]
+
+
+def set_scripts(container: Object, scripts: Scripts) -> None:
+    """Replace the scripts in a container's command."""
+    container["command"] = [
+        *(word for words in scripts.values() for word in words),
+        *_split_command(container)[1],
+    ]
+
+
+def _split_command(container: t.Mapping[str, t.Any]) -> tuple[Scripts, list[str]]:
+    scripts, words = {}, list(container.get("command") or ())
+    while name := next((each for each in _ARGUMENT_COUNTS if words[3:4] == [each]), ""):
+        length = 4 + _ARGUMENT_COUNTS[name]
+        scripts[name], words = words[:length], words[length:]
+    return scripts, words

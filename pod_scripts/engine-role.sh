@@ -1,0 +1,85 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+#
+# Starts a member, and removes the role "engine" from its registration, so that new topics go to the broker.
+#
+# A member needs that role to start, and registers it at every start, just before its storage engine opens a
+# port. The member still serves the shards that it has.
+
+source grpc.sh
+source node-list.sh
+
+port=$1
+shift
+only_meta=(1 0 0 0 0 0 0 0 4 0 0 0 0 0 0 0 109 101 116 97)
+
+# Sets "own_id", and sets "leader" to the address of the metadata group's leader.
+find_leader() {
+  local -A addresses=()
+  local field group leader_id=none
+  while read -r field; do
+    case $group$field in
+      *_[0-9]'"') group=${field//\"/} ;;
+      'metadata_0"id"'*) own_id=${field#*:} ;;
+      'metadata_0"current_leader"'*) leader_id=${field#*:} ;;
+      metadata_0*rpc_addr*) field=${field:1} && addresses[${field%%\"*}]=${field##*\"} ;;
+    esac
+  done <<<"$(read_status "127.0.0.1:$port")"
+  addresses[${own_id:-0}]=127.0.0.1:$port # its own Service may have no endpoint yet
+  leader=${addresses[$leader_id]}
+  [[ $leader ]]
+}
+
+# Fails unless the registration was seen to need no change. Also sets "engine_port".
+remove_role() {
+  local node own=() has_broker
+  while read -r -a node; do
+    [[ ${node[1]} = *,meta,* && -z ${own[0]} ]] && engine_port=${node[2]}
+    [[ ${node[0]} = "$own_id" ]] && own=("${node[@]}")
+    [[ ${node[1]} = *,broker,* && ${node[1]} = *,engine,* ]] && has_broker=1
+  done <<<"$(call NodeList "" "$leader" | list_nodes)"
+  [[ ${own[0]} ]] || return
+  # Without another engine, a member that must create a system topic would exit.
+  [[ $has_broker && (${own[1]} = ,meta,engine, || ${own[1]} = ,engine,meta,) ]] || return 0
+  call RegisterNode "$(encode_field "${only_meta[@]}" "${own[@]:3}")" "$leader" | grep -aq 'grpc-status: *0' &&
+    echo "engine role: removed from this member's registration, so new topics go to the broker"
+  return 1
+}
+
+# Waits up to two seconds for a local port, without starting a process.
+wait_for_port() {
+  local attempt
+  for ((attempt = 0; attempt < 200; attempt++)); do
+    true 2>/dev/null <"/dev/tcp/127.0.0.1/$1" && return
+    read -r -t 0.01 -u 3
+  done
+  return 1
+}
+
+# Fails if the next check should follow soon.
+check() {
+  find_leader || return
+  # The playbooks set this key, so a cluster without the managed broker stays as it is.
+  case $({ read_key placement-center-messages "$leader" || echo failed; } | grep -aoE 'on-broker|failed') in
+    "") return 0 ;;
+    *failed) return 1 ;;
+  esac
+  remove_role && [[ $is_registered ]] && return
+  [[ $engine_port && -z $is_registered ]] && wait_for_port "$engine_port" && is_registered=1 && remove_role
+  return 1
+}
+
+watch() {
+  local own_id leader engine_port is_registered seconds
+  export LC_ALL=C
+  exec 3<> <(:) # a read from this pipe only waits
+  until wait_for_port "$port"; do :; done
+  SECONDS=0
+  while :; do
+    if check; then seconds=10; elif ((SECONDS < 60)); then seconds=0.1; else seconds=2; fi
+    read -r -t "$seconds" -u 3
+  done
+}
+
+watch </dev/null &
+exec "$@"

@@ -1,0 +1,42 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+#
+# Calls the server through gRPC-Web. A message is a list of decimal bytes, because a variable cannot contain NUL.
+
+# Prints a length-prefixed protobuf field with the number 1. Arguments: its bytes, fewer than 16,384.
+encode_field() {
+  if (($# < 128)); then echo 10 $# "$@"; else echo 10 $(($# % 128 + 128)) $(($# / 128)) "$@"; fi
+}
+
+# Prints a gRPC-Web frame. Arguments: the message's bytes.
+print_frame() {
+  local frame
+  printf -v frame '\\x%02x' 0 0 0 $(($# / 256)) $(($# % 256)) "$@"
+  printf %b "$frame"
+}
+
+# Prints the replies. Arguments: the method, the request message as one word, and the addresses.
+call() {
+  local message addresses=("${@:3}")
+  read -r -a message <<<"$2"
+  print_frame "${message[@]}" |
+    curl -q -gs -m 2 --noproxy '*' -H content-type:application/grpc-web --data-binary @- \
+      "${addresses[@]/%//meta.service.common.MetaServiceService/$1}"
+}
+
+# Prints the reply that has a key's value. Arguments: the key and the address.
+read_key() {
+  local index=0 codes=()
+  while [[ ${1:index} ]]; do
+    printf -v "codes[index]" %d "'${1:index}"
+    ((index++))
+  done
+  call Get "$(encode_field "${codes[@]}")" "$2"
+}
+
+# Prints the fields that matter from the raft status at these addresses, one on each line.
+read_status() {
+  call ClusterStatus "" "$@" | grep -aoE -e '"[a-z]+_[0-9]+"' -e '"(id|current_leader)":[0-9]+' \
+    -e '"(last_applied|purged)":\{[^}]*\},"index":[0-9]+' \
+    -e '"[0-9]+":\{[^{}]*"rpc_addr":"[[:alnum:][][][:alnum:].:-]*'
+}

@@ -1,0 +1,56 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+#
+# Decodes a NodeList reply of RobustMQ 0.4.10 and 0.4.11.
+#
+# Each record is bincode: roles, 11 listener addresses, id, 4 addresses, 2 times and data folders. A 64-bit
+# little-endian count precedes each string and list. The readers share the variables of list_nodes.
+
+# Sets "number". Fails at the record's end, and for numbers that need more than 16 bits.
+read_number() {
+  ((position + 8 <= end)) && [[ ${bytes[*]:position+2:6} = "0 0 0 0 0 0" ]] &&
+    ((number = bytes[position] + 256 * bytes[position + 1], position += 8))
+}
+
+skip_strings() {
+  local count
+  for ((count = $1; count; count--)); do
+    read_number && ((position += number)) || return
+  done
+}
+
+# Sets "text". Fails unless it is a plain name or address.
+read_string() {
+  skip_strings 1 || return
+  printf -v text '\\x%02x' "${bytes[@]:position-number:number}"
+  printf -v text %b "$text"
+  [[ $text =~ ^[][[:alnum:].:_-]+$ ]]
+}
+
+print_node() {
+  local count roles=, after_roles id
+  read_number || return
+  for ((count = number; count; count--)); do
+    read_string && roles+=$text, || return
+  done
+  after_roles=$position
+  skip_strings 11 && read_number && id=$number && skip_strings 3 && read_string || return
+  ((position += 16))
+  read_number && skip_strings "$number" && ((position == end)) && [[ $text =~ :([0-9]+)$ ]] &&
+    echo "$id $roles ${BASH_REMATCH[1]} ${bytes[*]:after_roles:end-after_roles}"
+}
+
+# Reads a reply, and prints a line for each record that has the known format: the id, the roles between commas,
+# the storage engine's port, and the bytes that follow the roles.
+list_nodes() {
+  local bytes position=5 end number text
+  read -r -d '' -a bytes <<<"$(od -An -v -tu1 -N 65536)"
+  while ((bytes[position] == 10)); do
+    ((number = bytes[position + 1], position += 2))
+    ((number < 128)) || ((number += 128 * (bytes[position++] - 1)))
+    ((end = position + number))
+    [[ ${bytes[end - 1]} ]] || return
+    print_node
+    position=$end
+  done
+}
