@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import os
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
 
 from .aliases import Object
@@ -38,6 +38,7 @@ class ModuleContext:
     params: dict[str, t.Any]
     check_mode: bool
     read_only: bool = False  # the module does not change the StatefulSet or its members
+    warnings: list[str] = field(default_factory=list)  # from steps that several operations share
 
     @property
     def namespace(self) -> str:

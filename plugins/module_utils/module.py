@@ -200,7 +200,8 @@ def run(
         params = {**module.params, **contents, "progress_file": progress_file}
         ctx = ModuleContext(params, module.check_mode, is_read_only)
         with remind_while_silent(ctx):
-            return work(ctx)
+            result = work(ctx)
+        return {**result, "warnings": [*result.get("warnings", ()), *ctx.warnings]}
 
     # The module fails outside any exception handler. Ansible would otherwise add the exception's own text.
     result = _call_or_return_error(check_options_and_work)

@@ -27,9 +27,10 @@ options:
   action:
     description: >-
       C(deploy) creates or updates the broker, C(restart) restarts it, C(remove) unregisters brokers, and
-      C(replace_password) replaces the published MQTT password.
+      C(replace_password) replaces the published MQTT password. C(move_topics) deletes the topics on the
+      members that O(discard_messages) names, so that they are created again on the broker.
     type: str
-    choices: [deploy, restart, replace_password, remove]
+    choices: [deploy, restart, replace_password, remove, move_topics]
     default: deploy
   tls_secret:
     description: >-
@@ -63,7 +64,8 @@ options:
     default: false
   discard_messages:
     description: >-
-      The brokers that the action C(remove) removes, such as C(broker-102). Their messages are lost.
+      The brokers that the action C(remove) removes, such as C(broker-102), or the members' pods for
+      C(move_topics). Their messages are lost. With C(deploy), C(broker-101) accepts a lost volume.
     type: list
     elements: str
     default: []

@@ -63,6 +63,8 @@ def plan_broker_copy(run: BackupRun, any_member: Member) -> tuple[BrokerVolumeCo
     claim = run.kube.get("PersistentVolumeClaim", pvc_name, namespace)
     if claim is None:
         return None, f"PVC {pvc_name} is missing."
+    if loss := broker.explain_lost_volume(claim):
+        return None, f"{loss}."
     pvc, pod = (
         views.parse_pvc(claim, BROKER_ID),
         views.parse_pod(broker.pod, CONTAINER) if broker.pod else None,

@@ -9,10 +9,15 @@ from ..cluster import broker_names
 from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.model import Reason
 from ..context import ModuleContext
+from ..deploy import message_placement
+from ..server import engine_role
 from ..server.mqtt_calls import MqttClient
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..server.profiles import Profile, find_server_container
 from ..server.shards import has_message_storage
+from . import placement_findings
+from .members import Members
+from .topics import list_shards
 
 
 def check_published_password(mqtt: MqttClient) -> list[Reason]:
@@ -53,6 +58,26 @@ def check_managed_broker(broker: Broker, members: Object, profile: Profile) -> l
     problem = next((text for text, applies in problems.items() if applies), "")
     text = f"The broker in pod {broker_names.get_pod_name(broker.name)} {problem}."
     return [Reason("broker_outdated", text)] if problem and replicas else []
+
+
+def check_placement(ctx: ModuleContext, members: Members, broker: Broker) -> list[Reason]:
+    """Return the warnings about topics that members store or can get."""
+    profile, pods, shards = members.spec.profile, members.pod_by_id, list_shards(members.mqtt)
+    if not message_placement.has_script(profile, members.statefulset):
+        can_opt_in = engine_role.supports_image(profile, members.container["image"])
+        return placement_findings.check_topics(
+            shards, pods, placement_findings.OPT_IN_HINT if can_opt_in else ""
+        )
+    if not message_placement.is_wanted(
+        profile, members.statefulset, message_placement.read_broker_config(ctx, broker.name)
+    ):
+        return []
+    engines = {each.id for each in members.mqtt.list_member_registrations() if engine_role.ROLE in each.roles}
+    return [
+        *placement_findings.check_roles([pod for node, pod in pods.items() if node in engines]),
+        *placement_findings.check_topics(shards, pods, placement_findings.MOVE_HINT),
+        *placement_findings.check_system_topics(shards),
+    ]
 
 
 def add_warning_if_outdated(ctx: ModuleContext, result: Object) -> Object:

@@ -1,42 +1,49 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Stops, restarts and starts the managed broker.
+"""Stops and starts the managed broker for every playbook.
 
-An annotation records that a restart is due, so that the next run finishes what a killed run has begun.
+A start has two steps. ``prepare_start`` makes all checks and reads that are possible while the old pod still
+serves. ``start`` needs its result. An annotation records that a restart is due, so that the next run finishes
+what a killed run has begun.
 """
 
 from __future__ import annotations
 
 import contextlib
 import datetime
-import time
+import typing as t
 
 from ..aliases import Object
 from ..cluster import broker_names, views
-from ..cluster.broker_names import CONTAINER, RESTART_ANNOTATION
+from ..cluster.broker_names import BROKER_ID, CONTAINER, OFFSETS_ANNOTATION, RESTART_ANNOTATION
 from ..cluster.managed_broker import (
     Broker,
     find_managed_broker,
-    is_managed,
     patch_statefulset,
-    read_broker,
     request_restart,
 )
 from ..context import ModuleContext
-from ..errors import Conflict, Refused, end_sentence, report_changed_on_error
+from ..deploy import message_placement
+from ..deploy.image_check import explain_unusable_image
+from ..errors import Forbidden, PcError, Refused, end_sentence, raise_first, report_changed_on_error
 from ..k8s.client import Kube
-from ..k8s.event_messages import format_relevant_event
-from ..k8s.lookups import list_object_events
-from ..operation import helper_pods
-from ..operation.pending_pods import choose_pending_timeout
 from ..operation.pod_termination import wait_until_pods_are_gone
 from ..operation.run_context import RunContext, run_with_lease
-from ..timing import STUCK_TIMEOUT_SECONDS
-from ..wait import Waiter, describe_wait
+from ..server import pod_scripts
+from ..server.pod_scripts import VOLUME_GUARD
+from ..server.protocol import GrpcCall
+from ..wait import Waiter
+from . import placement, pod, volume
 from .members import Members, read_members
-from .offsets import rewind_offsets
+from .offsets import plan_rewinds
 
-POLL_SECONDS = 0.5
+
+class PreparedStart(t.NamedTuple):
+    """What ``start`` needs."""
+
+    name: str
+    scripts: pod_scripts.Scripts
+    rewinds: list[GrpcCall]
 
 
 def describe_restart(name: str, verb: str = "restart") -> str:
@@ -44,27 +51,68 @@ def describe_restart(name: str, verb: str = "restart") -> str:
     return f"{verb} pod {broker_names.get_pod_name(name)}, which disconnects all MQTT clients"
 
 
-def stop(kube: Kube, broker: Broker, waiter: Waiter) -> None:
-    """Stop the broker until ``start`` is called."""
+def stop(kube: Kube, broker: Broker, waiter: Waiter, replaces_data: bool = False) -> None:
+    """Stop the broker until ``start`` is called.
+
+    :param replaces_data: the broker or the members will get other volumes.
+    """
+    if replaces_data:
+        patch_statefulset(kube, broker, {OFFSETS_ANNOTATION: ""}, {})
     request_restart(kube, broker, replicas=0)
     wait_until_pods_are_gone(kube, broker.statefulset, waiter)
 
 
-def start(run: RunContext, members: Members, name: str) -> None:
-    """Wait until the broker runs its latest pod template, and give it the stored subscriptions."""
-    broker = _wait_until_ready(run, name)
+def prepare_start(
+    run: RunContext, members: Members, broker: Broker, volume_plan: volume.VolumePlan | None = None
+) -> PreparedStart:
+    """Check that the broker can start, and read what its start needs. This leaves the broker as it is.
+
+    :param volume_plan: without one, the broker must still have its volume.
+    :raises Refused: a check or a read has failed.
+    """
+    volume.raise_if_terminating(run.ctx, broker.name)
+    if volume_plan is None:
+        raise_first([each.to_error() for each in volume.check_not_lost(run.ctx, broker)])
+    pods = {node: name for node, name in members.pod_by_id.items() if name in members.mqtt.pods}
+    if volume_plan and volume_plan.is_empty:
+        pods[BROKER_ID] = ""
+    return PreparedStart(
+        broker.name, _choose_scripts(run.ctx, members, broker), plan_rewinds(run, members, pods)
+    )
+
+
+def start(run: RunContext, members: Members, prepared: PreparedStart) -> None:
+    """Stop the broker if it runs, correct the consumer offsets, and start the broker."""
+    broker = pod.require_broker(run, prepared.name)
+    with _report_outage_on_error():
+        stop(run.kube, broker, run.waiter)
+        _rewind(run, members, prepared.rewinds)
+        if OFFSETS_ANNOTATION in broker.annotations:
+            _rewind_to_own_volume(run, members, broker, prepared.scripts)
+        pod.scale_up(run, members, broker, prepared.scripts, admits_clients=True)
+        pod.wait_until_ready(run, broker.name)
+    finish_start(run, members, broker.name)
+
+
+def finish_start(run: RunContext, members: Members, name: str) -> None:
+    """Wait for a broker that is already starting, and give it the stored subscriptions."""
+    broker = pod.wait_until_ready(run, name)
+    volume.record_use(run.ctx, name)
     if not broker.has_subscriptions:
         _announce_subscriptions(run, members, broker)
-    _label_pvc(run, name)
     annotations = {broker_names.SUBSCRIBED_ANNOTATION: broker.process_id, RESTART_ANNOTATION: None}
     patch_statefulset(run.kube, broker, annotations, {})
 
 
 def restart(run: RunContext, members: Members, broker: Broker) -> None:
-    """Stop the broker if it runs, correct the consumer offsets, and start the broker."""
-    stop(run.kube, broker, run.waiter)
-    rewind_offsets(run, members)
-    start(run, members, broker.name)
+    """Restart or start the broker with its current settings."""
+    with contextlib.nullcontext() if broker.is_ready else _report_outage_on_error():
+        prepared = prepare_start(run, members, broker)
+        config = message_placement.read_broker_config(run.ctx, broker.name)
+        is_wanted = message_placement.is_wanted(members.spec.profile, members.statefulset, config)
+        # A restored backup can be older than the cluster's switch.
+        placement.plan_placement(members, is_wanted).carry_out(run, members)
+    start(run, members, prepared)
 
 
 def finish_restart(ctx: ModuleContext, result: Object) -> Object:
@@ -80,49 +128,61 @@ def finish_restart(ctx: ModuleContext, result: Object) -> Object:
     return {**result, "changed": True, "plan": [*result.get("plan", ()), line]}
 
 
-def _wait_until_ready(run: RunContext, name: str) -> Broker:
-    kube, namespace, pod_name = run.kube, run.ctx.namespace, broker_names.get_pod_name(name)
-    started_at = time.monotonic()
-    for _attempt in run.waiter.poll(POLL_SECONDS):
-        broker = run.waiter.retry(lambda: read_broker(kube, namespace, name))
-        if broker is None:
-            raise Refused("set_missing", f"StatefulSet {name} was deleted.", "Run the ``broker`` playbook.")
-        if not broker.statefulset["spec"]["replicas"]:
-            patch_statefulset(kube, broker, {}, {"replicas": 1})
-        cause = _replace_or_explain_pod(kube, broker)
-        if not cause:
-            return broker
-        describe_wait(end_sentence(f"Pod {pod_name} is not ready: {cause}"))
-        if time.monotonic() - started_at > max(STUCK_TIMEOUT_SECONDS, choose_pending_timeout(cause)):
-            break
-    raise Refused(
-        "clients_stalled",
-        end_sentence(f"The broker in pod {pod_name} did not start: {cause}"),
-        "Raise the memory limit in ``pc_broker_resources``."
-        if "OOMKilled" in cause
-        else f"Find the cause with ``kubectl logs {pod_name} -n {namespace}``, and correct it.",
+@contextlib.contextmanager
+def _report_outage_on_error() -> t.Iterator[None]:
+    try:
+        yield
+    except PcError as error:
+        error.args = (
+            f"{end_sentence(str(error))} MQTT clients cannot connect until the broker has started.",
+        )
+        raise
+
+
+def _choose_scripts(ctx: ModuleContext, members: Members, broker: Broker) -> pod_scripts.Scripts:
+    """Return the volume guard, unless the broker's image cannot run it."""
+    profile, image = members.spec.profile, broker.container["image"]
+    working = next(
+        (each["image"] for each in (broker.container, members.container) if pod_scripts.get_scripts(each)), ""
     )
+    if cause := explain_unusable_image(ctx, profile, members.statefulset, image, working):
+        ctx.warnings.append(
+            "messages_at_risk: If the broker's PVC is deleted, Kubernetes can start the broker on an empty"
+            f" volume, and only the status playbook reports that. Cause: {cause}"
+        )
+        return {}
+    permit = f"{profile.config_dir}/{broker_names.PERMIT_FILE}"
+    return {VOLUME_GUARD: pod_scripts.build_words(VOLUME_GUARD, profile.data_dir, permit)}
 
 
-def _replace_or_explain_pod(kube: Kube, broker: Broker) -> str:
-    """Delete an outdated pod. Return why the broker is not serving; empty if it is."""
-    metadata, status = broker.statefulset["metadata"], broker.statefulset.get("status", {})
-    if broker.pod is None or status.get("observedGeneration") != metadata["generation"]:
-        events = list_object_events(kube, metadata["namespace"], metadata["uid"])
-        return format_relevant_event(events, metadata["uid"]) or "it does not exist yet"
-    pod = views.parse_pod(broker.pod, CONTAINER)
-    if pod.terminating:
-        return "it is terminating"
-    # The StatefulSet controller does not replace an outdated pod that is not Ready.
-    if pod.revision != status["updateRevision"] or pod.uid == broker.annotations.get(RESTART_ANNOTATION):
-        with contextlib.suppress(Conflict):
-            kube.delete({**broker.pod, "kind": "Pod"})
-        return "it is being replaced"
-    if pod.ready:
-        return ""
-    if pod.phase == "Pending":
-        return helper_pods.explain_failure(kube, broker.pod)
-    return f"{pod.problem_code}: {pod.message}" if pod.problem_code else "its MQTT port is not open"
+def _rewind_to_own_volume(
+    run: RunContext, members: Members, broker: Broker, scripts: pod_scripts.Scripts
+) -> None:
+    """Correct the offsets of the broker's shards, whose ends only a running broker can report."""
+    if members.mqtt.list_subscriptions():
+        run.log("starting the broker without clients, to compare its volume with the consumer offsets")
+        pod.scale_up(run, members, broker, scripts, admits_clients=False)
+        running, rewinds = pod.wait_until_ready(run, broker.name), []
+        try:
+            rewinds = plan_rewinds(run, members, {BROKER_ID: broker_names.get_pod_name(broker.name)})
+        except (Forbidden, Refused) as error:  # the broker's NetworkPolicy leaves only a port-forward
+            run.waiter.check()
+            run.ctx.warnings.append(
+                "unknown_fact: Persistent MQTT sessions may skip new messages."
+                f" {end_sentence(str(error))} This check needs the"
+                " Role in docs/permissions/port-forward.yml."
+            )
+        stop(run.kube, running, run.waiter)
+        _rewind(run, members, rewinds)
+    patch_statefulset(run.kube, broker, {OFFSETS_ANNOTATION: None}, {})
+
+
+def _rewind(run: RunContext, members: Members, writes: list[GrpcCall]) -> None:
+    for write in writes:
+        run.waiter.check()
+        members.mqtt.write(write)
+    if writes:
+        run.log(f"moved {len(writes)} consumer offset(s) back to the last stored message")
 
 
 def _announce_subscriptions(run: RunContext, members: Members, broker: Broker) -> None:
@@ -135,12 +195,3 @@ def _announce_subscriptions(run: RunContext, members: Members, broker: Broker) -
             count += members.mqtt.announce(subscription)
     if count:
         run.log(f"restored {count} subscription(s) of persistent MQTT sessions in the broker")
-
-
-def _label_pvc(run: RunContext, name: str) -> None:
-    """Label the PVC, so that it is still found after the StatefulSet's deletion."""
-    ctx, pvc_name = run.ctx, broker_names.get_pvc_name(name)
-    pvc = run.kube.get("PersistentVolumeClaim", pvc_name, ctx.namespace)
-    if pvc and not is_managed(pvc, ctx.name):
-        metadata = {"uid": pvc["metadata"]["uid"], "labels": {broker_names.BROKER_LABEL: ctx.name}}
-        run.kube.merge_patch("PersistentVolumeClaim", ctx.namespace, pvc_name, {"metadata": metadata})

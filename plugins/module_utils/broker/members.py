@@ -15,6 +15,7 @@ from ..deploy.settings import ClusterSpec
 from ..errors import Refused
 from ..k8s.client import require_statefulset
 from ..server.mqtt_calls import MqttClient
+from ..server.profiles import find_server_container
 from ..server.shards import has_message_storage
 from ..timing import STUCK_TIMEOUT_SECONDS
 from ..wait import describe_wait_by_reasons, poll_until_timeout
@@ -27,12 +28,27 @@ class Members(t.NamedTuple):
     statefulset: Object
     mqtt: MqttClient
 
+    @property
+    def pod_by_id(self) -> dict[int, str]:
+        """The name of each member's pod, by the member's node id."""
+        spec = self.spec
+        return {spec.profile.member_id(ordinal): f"{spec.name}-{ordinal}" for ordinal in spec.ordinals}
 
-def build_mqtt_client(observer: Observer, observation: Observation) -> MqttClient:
-    """Return a client that asks only members with complete records."""
-    ranked = shard_loss.rank_members_for_listing_shards(observation, observer.profile.kv_raft_group)
+    @property
+    def container(self) -> Object:
+        """The server's container in the pod template."""
+        return find_server_container(
+            self.statefulset["spec"]["template"]["spec"], self.spec.profile.container_name
+        )
+
+
+def build_members(observer: Observer, observation: Observation, statefulset: Object) -> Members:
+    """Return the members, with a client that asks only those with complete records."""
+    profile = observer.profile
+    ranked = shard_loss.rank_members_for_listing_shards(observation, profile.kv_raft_group)
     pods = [f"{observer.name}-{member.ordinal}" for member in ranked]
-    return MqttClient(observer.kube, observer.namespace, observer.profile, pods)
+    spec = ClusterSpec(observer.namespace, observer.name, statefulset["spec"]["replicas"], "", profile)
+    return Members(spec, statefulset, MqttClient(observer.kube, observer.namespace, profile, pods))
 
 
 def read_members(ctx: ModuleContext, must_be_healthy: bool = True) -> Members:
@@ -56,8 +72,7 @@ def read_members(ctx: ModuleContext, must_be_healthy: bool = True) -> Members:
         health = evaluation.evaluate_health(observation, ctx.build_health_limits(profile))
         accepts_writes = health.groups and all(group.writes_possible for group in health.groups)
         if health.healthy or (accepts_writes and not must_be_healthy):
-            spec = ClusterSpec(ctx.namespace, ctx.name, statefulset["spec"]["replicas"], "", profile)
-            return Members(spec, statefulset, build_mqtt_client(observer, observation))
+            return build_members(observer, observation, statefulset)
         describe_wait_by_reasons(health.reasons)
     reason = health.reasons[0]
     text = f"Cannot change the broker while the cluster is unhealthy. {reason.message}"

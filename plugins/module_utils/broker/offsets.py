@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Moves consumer offsets back that point beyond the last message of a member's shard.
+"""Finds the consumer offsets that point beyond the last message of their shard.
 
 A backup copies the raft leader, which has the offsets, after the other members. A lost volume has the same
 effect. The subscriber would silently skip new messages until the shard has reached its offset.
@@ -9,6 +9,7 @@ effect. The subscriber would silently skip new messages until the shard has reac
 from __future__ import annotations
 
 import functools
+import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ..cluster.broker_names import BROKER_ID
@@ -17,59 +18,58 @@ from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..operation.run_context import RunContext
 from ..server import consumer_offsets
 from ..server.consumer_offsets import Group
-from ..server.protocol import MalformedReply
-from ..server.shard_calls import read_shard_offsets, read_shards
+from ..server.protocol import GrpcCall, MalformedReply
+from ..server.shard_calls import read_shard_offsets
 from .members import Members
+from .topics import list_shards
 
 # A member that is still starting knows no shard. Taking that for 0 would deliver all messages again.
 UNKNOWN_END = 2**64
+RETRY_SECONDS = 15.0
 
 
-def rewind_offsets(run: RunContext, members: Members, is_broker_empty: bool = False) -> None:
-    """Move each such offset to the end of its shard. The broker must be stopped, as it caches offsets.
+def plan_rewinds(run: RunContext, members: Members, pod_by_id: t.Mapping[int, str]) -> list[GrpcCall]:
+    """Return the writes that move each such offset on these nodes to the end of its shard.
 
-    :param is_broker_empty: the broker will start on a new volume, so its own shards end at 0.
+    The broker must be stopped for the writes, because it caches offsets.
+
+    :param pod_by_id: the pod that answers for each node; empty text for a node whose volume is empty.
+    :raises Refused: a read has failed repeatedly.
     """
-    cluster, mqtt = members.spec, members.mqtt
+    for _attempt in run.waiter.poll(1.0, RETRY_SECONDS):
+        try:
+            return _read_rewinds(run, members, pod_by_id)
+        except (Refused, Unreachable, MalformedReply) as error:
+            cause = str(error)
+    raise Refused("unknown_fact", f"Cannot check the consumer offsets. {cause}")
+
+
+def _read_rewinds(run: RunContext, members: Members, pod_by_id: t.Mapping[int, str]) -> list[GrpcCall]:
+    mqtt = members.mqtt
     subscriptions = mqtt.list_subscriptions()
-    listed = read_shards(run.kube, cluster.namespace, mqtt.pods[0], cluster.profile) if subscriptions else []
-    if listed is None:
-        raise Refused(
-            "unknown_fact",
-            "Cannot check the consumer offsets: could not read the list of message shards from pod"
-            f" {mqtt.pods[0]}.",
-        )
-    pods = {cluster.profile.member_id(ordinal): f"{cluster.name}-{ordinal}" for ordinal in cluster.ordinals}
-    last_segments = {shard.name: shard for shard in listed}
-    nodes = {node for node, pod in pods.items() if pod in mqtt.pods} | (
-        {BROKER_ID} if is_broker_empty else set()
-    )
-    shards = {name: shard for name, shard in last_segments.items() if shard.leader in nodes}
+    last_segments = {shard.name: shard for shard in list_shards(mqtt)} if subscriptions else {}
+    shards = {name: shard for name, shard in last_segments.items() if shard.leader in pod_by_id}
+    if not shards:
+        return []
 
     @functools.cache
     def read_end(name: str) -> int:
         shard = shards[name]
-        if shard.leader == BROKER_ID:
-            return 0
-        try:
-            stored = read_shard_offsets(
-                run.kube, cluster.namespace, pods[shard.leader], cluster.profile, shard
-            )
-        except (Unreachable, MalformedReply) as error:
-            raise Refused("unknown_fact", f"Cannot check the consumer offsets: {error}") from error
-        return stored.end if stored else UNKNOWN_END
+        pod = pod_by_id[shard.leader]
+        if pod and (stored := read_shard_offsets(run.kube, mqtt.namespace, pod, mqtt.profile, shard)):
+            return stored.end
+        return 0 if shard.leader == BROKER_ID else UNKNOWN_END
 
-    def rewind(group: Group) -> int:
+    def plan_group(group: Group) -> list[GrpcCall]:
         run.waiter.check()
-        offsets = mqtt.read_list(group.build_read_request(), consumer_offsets.decode_offset)
-        beyond = [each for each in offsets if each.shard in shards and each.position > read_end(each.shard)]
-        for offset in beyond:
-            mqtt.write(group.build_move_request(offset, read_end(offset.shard)))
-        return len(beyond)
+        return [
+            group.build_move_request(offset, read_end(offset.shard))
+            for offset in mqtt.read_list(group.build_read_request(), consumer_offsets.decode_offset)
+            if offset.shard in shards and offset.position > read_end(offset.shard)
+        ]
 
     topics = {shard.topic for shard in shards.values()}
     groups = mqtt.read_list(consumer_offsets.LIST_SHARE_GROUPS, consumer_offsets.decode_share_group)
     groups += (group for each in subscriptions for group in consumer_offsets.list_groups(each, topics))
     with ThreadPoolExecutor(MAX_POOL_CONNECTIONS) as pool:
-        if count := sum(pool.map(rewind, groups)):
-            run.log(f"moved {count} consumer offset(s) back to the last stored message")
+        return [write for writes in pool.map(plan_group, groups) for write in writes]

@@ -11,7 +11,7 @@ from dataclasses import replace
 from ..aliases import Object, Options
 from ..cluster import broker_names
 from ..cluster.broker_names import BROKER_ID, BrokerSettings
-from ..cluster.managed_broker import is_managed
+from ..cluster.managed_broker import Broker, is_managed
 from ..deploy import active_config, admin_credentials, network, preserved_settings
 from ..deploy.plan import ObjectChange
 from ..errors import Refused, raise_first
@@ -19,6 +19,7 @@ from ..k8s.client import Kube
 from ..k8s.selectors import matches_selector
 from ..server import toml, versions
 from ..server.mqtt_records import Login
+from ..server.pod_scripts import get_scripts, set_scripts
 from . import certificate, config
 from .members import Members
 from .render import BrokerObjects
@@ -152,4 +153,7 @@ def _dry_run(kube: Kube, desired: Object, cluster_name: str, adopt: bool) -> Obj
         )
     if kind == "StatefulSet":  # this field is immutable, and the members' volumes may have grown since
         desired["spec"]["volumeClaimTemplates"] = current["spec"].get("volumeClaimTemplates")
+        old, new = (Broker(each, None).container for each in (current, desired))
+        if old["image"] == new["image"]:  # the scripts change only with a restart that happens anyway
+            set_scripts(new, get_scripts(old))
     return ObjectChange(desired, current, kube.apply(desired, dry_run=True, force=True))

@@ -15,11 +15,11 @@ from ..errors import Forbidden, Refused
 from ..operation.clients import broker_pod
 from ..operation.pod_termination import wait_until_pods_are_gone
 from ..operation.run_context import RunContext
-from ..server import mqtt_records, shards
-from ..server.shard_calls import read_all_shards, read_shards
+from ..server import shards
+from ..server.shard_calls import read_shards
 from ..server.shards import RegisteredBroker
 from ..wait import Waiter
-from . import lifecycle
+from . import lifecycle, placement, topics
 from .members import Members
 
 
@@ -66,7 +66,7 @@ def remove_brokers(run: RunContext, members: Members) -> list[str]:
     objects = [*find_objects(ctx), *find_pvcs(ctx)]
     is_valid = named and all(name.removeprefix("broker-").isdecimal() and "-" in name for name in named)
     if not is_valid and (registered or objects):
-        losses = " ".join(f"{describe_topics(members, broker)}." for broker in registered)
+        losses = " ".join(f"{_describe_topics(members, broker)}." for broker in registered)
         hint = (
             f"List the brokers to remove in ``pc_discard_messages``, such as broker-{BROKER_ID}. This"
             " confirms that their messages may be lost."
@@ -83,56 +83,42 @@ def remove_brokers(run: RunContext, members: Members) -> list[str]:
     for broker in leaving:
         if not (managed and objects and broker.id == BROKER_ID):
             _check_stopped(members, broker)
+    undo = (
+        placement.plan_placement(members, is_wanted=False)
+        if f"broker-{BROKER_ID}" in named
+        else placement.PlacementPlan()
+    )
     plan = [
         *([lifecycle.describe_restart(managed.name, "delete")] if managed and objects else []),
         *(f"delete {obj['kind']} {obj['metadata']['name']}" for obj in objects),
         *(
-            f"unregister a broker and delete its topics: {describe_topics(members, broker)}"
+            f"unregister a broker and delete its topics: {_describe_topics(members, broker)}"
             for broker in leaving
         ),
+        *undo.lines,
     ]
     if run.announce_plan(plan):
         delete_objects(ctx, objects, run.waiter)
-        _delete_topics(members, {broker.id for broker in leaving})
+        # Topics without a node would refuse messages forever.
+        topics.delete_topics(
+            members, topics.list_topics_stored_only_on(members, {each.id for each in leaving})
+        )
         for broker in leaving:
             members.mqtt.write(shards.build_unregister_node_request(broker.id))
+        undo.carry_out(run, members)  # last, because the members' script acts while a broker is registered
     return plan
 
 
-def _delete_topics(members: Members, node_ids: set[int]) -> None:
-    """Delete the topics that only these nodes store. They would otherwise refuse messages forever."""
-    for topic in list_topics_stored_only_on(members, node_ids):
-        members.mqtt.write(mqtt_records.build_request("DeleteTopic", topic.tenant, topic.name))
-
-
-def list_topics_stored_only_on(members: Members, node_ids: set[int]) -> list[mqtt_records.Topic]:
-    """Return the topics that no other node stores, except those that are being deleted."""
-    mqtt = members.mqtt
-    listed = read_all_shards(mqtt.kube, mqtt.namespace, mqtt.pods[0], mqtt.profile)
-    if listed is None:
-        raise Refused(
-            "unknown_fact",
-            f"Cannot tell which topics the broker stores. Pod {mqtt.pods[0]} did not"
-            " return the list of message shards, which shows where each topic is stored.",
-        )
-    nodes_by_topic_id: dict[str, set[int]] = {}
-    for shard in listed:
-        nodes_by_topic_id.setdefault(shard.name.rpartition("-")[0], set()).update(shard.replicas)
-    topic_ids = {topic_id for topic_id, nodes in nodes_by_topic_id.items() if nodes and nodes <= node_ids}
-    topics = mqtt.read_list(mqtt_records.build_request("ListTopic"), mqtt_records.decode_topic)
-    return [topic for topic in topics if topic.id in topic_ids and not topic.is_being_deleted]
-
-
-def describe_topics(members: Members, broker: RegisteredBroker) -> str:
+def _describe_topics(members: Members, broker: RegisteredBroker) -> str:
     """Return a clause that names a broker and the topics on its volume."""
     mqtt = members.mqtt
     listed = read_shards(mqtt.kube, mqtt.namespace, mqtt.pods[0], mqtt.profile)
-    topics = (
+    names = (
         "unknown"
         if listed is None
         else shards.format_topics(s.topic for s in listed if s.leader == broker.id)
     )
-    return f"{broker} stores these topics: {topics or 'none'}"
+    return f"{broker} stores these topics: {names or 'none'}"
 
 
 def _check_stopped(members: Members, broker: RegisteredBroker) -> None:

@@ -12,20 +12,20 @@ from ..cluster.broker_names import BrokerSettings
 from ..cluster.managed_broker import Broker, find_managed_broker, read_broker, read_settings
 from ..cluster.model import Reason
 from ..context import ModuleContext
-from ..deploy import active_config, apply, node_address
+from ..deploy import active_config, apply, message_placement, node_address
 from ..deploy.plan import ObjectChange
 from ..deploy.redacted_diff import build_diff
 from ..errors import Refused, report_changed_on_error
 from ..k8s.option_validation import validate_resources
-from ..k8s.storage.volumes import ClaimRef, reserve_volume_again
 from ..operation.run_context import RunContext
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from . import findings, lifecycle, plan, removal
 from .config import MQTT_PORTS
 from .login import plan_login
 from .members import Members, read_members
-from .offsets import rewind_offsets
-from .volume import find_earlier_volume
+from .placement import plan_placement
+from .topic_move import move_topics
+from .volume import VolumePlan, plan_volume, raise_if_terminating
 
 
 def run_action(ctx: ModuleContext) -> Object:
@@ -55,27 +55,38 @@ def deploy_broker(
             raise reason.to_error()
     changes = plan.plan_objects(members, settings, login.login, overrides, adopt)
     differing = [change for change in changes if change.action != "unchanged"]
-    pvc = ClaimRef(ctx.namespace, broker_names.get_pvc_name(name))
-    has_pvc = ctx.kube.get("PersistentVolumeClaim", pvc.name, ctx.namespace) is not None
-    volume = "" if has_pvc else find_earlier_volume(ctx, members, name)
+    config = next(each.desired for each in changes if each.desired["kind"] == "ConfigMap")["data"][
+        broker_names.CONFIG_FILE
+    ]
+    roles = plan_placement(
+        members, message_placement.is_wanted(members.spec.profile, members.statefulset, config)
+    )
+    volume = plan_volume(ctx, members, name, current)
+    needs_start = current is None or bool(volume.describe()) or _needs_new_pod(current, changes[-1])
+    if needs_start:
+        raise_if_terminating(ctx, name)
     lines = [
         *login.describe(),
-        *([f"bind PVC {pvc.name} to its earlier PersistentVolume {volume}"] if volume else []),
+        *roles.lines,
+        *volume.describe(),
         *(f"{each.action} {each.desired['kind']} {each.desired['metadata']['name']}" for each in differing),
-        *_describe_pod_change(current, changes[-1]),
+        *(_describe_pod_change(current, needs_start) if current else ()),
     ]
     if run.announce_plan(lines):
+        desired = Broker(changes[-1].dry_run_result, None)
+        prepared = lifecycle.prepare_start(run, members, desired, volume) if needs_start else None
         with report_changed_on_error(changed=True):
             login.carry_out(members)
-            if volume:
-                reserve_volume_again(ctx.kube, volume, pvc, dry_run=False)
-            if current is None or current.pod is None:
-                rewind_offsets(run, members, is_broker_empty=not (has_pvc or volume))
-            apply.apply_changes(ctx.kube, differing, force=True)
-            if current and current.pod and current.is_restart_due:
-                lifecycle.restart(run, members, current)
+            roles.carry_out(run, members)
+            if prepared:
+                _keep_stopped(changes[-1], volume)
+                apply.apply_changes(ctx.kube, differing, force=True)
+                volume.carry_out(ctx)
+                lifecycle.start(run, members, prepared)
             else:
-                lifecycle.start(run, members, name)
+                apply.apply_changes(ctx.kube, differing, force=True)
+                lifecycle.finish_start(run, members, name)
+
     connection, summary = _describe_connection(ctx, settings, login.login.username)
     return {
         "plan": lines,
@@ -140,15 +151,32 @@ def _choose_name(ctx: ModuleContext, members: Members) -> str:
     return next((name for name in names if broker_names.get_pod_name(name) in pods), names[0])
 
 
-def _describe_pod_change(current: Broker | None, change: ObjectChange) -> list[str]:
-    if current is None:
-        return []
+def _needs_new_pod(current: Broker, change: ObjectChange) -> bool:
     statefulset = current.statefulset
-    is_outdated = statefulset["spec"]["template"] != change.dry_run_result["spec"][
-        "template"
-    ] or not statefulset["status"].get("updatedReplicas")
-    if current.pod and (current.is_restart_due or is_outdated):
-        return [lifecycle.describe_restart(current.name)]
+    is_outdated = statefulset["spec"]["template"] != change.dry_run_result["spec"]["template"]
+    is_running = statefulset["spec"]["replicas"] and statefulset["status"].get("updatedReplicas")
+    return current.is_restart_due or is_outdated or not is_running
+
+
+def _keep_stopped(change: ObjectChange, volume: VolumePlan) -> None:
+    """Change the StatefulSet to be written, so that only ``lifecycle.start`` creates its pod."""
+    change.desired["spec"]["replicas"] = 0
+    annotations = change.desired["metadata"]["annotations"]
+    annotations[broker_names.RESTART_ANNOTATION] = ""
+    is_unchecked = (
+        change.current is None or broker_names.OFFSETS_ANNOTATION in Broker(change.current, None).annotations
+    )
+    if is_unchecked and not volume.is_empty:
+        annotations[broker_names.OFFSETS_ANNOTATION] = ""
+
+
+def _describe_pod_change(current: Broker, needs_start: bool) -> list[str]:
+    if needs_start:
+        return [
+            lifecycle.describe_restart(current.name)
+            if current.pod
+            else f"start pod {broker_names.get_pod_name(current.name)}"
+        ]
     if current.is_ready and current.has_subscriptions:
         return []
     return [
@@ -159,16 +187,24 @@ def _describe_pod_change(current: Broker | None, change: ObjectChange) -> list[s
     ]
 
 
-def _restart(run: RunContext, members: Members) -> Object:
-    ctx = run.ctx
+def _require_managed_broker(ctx: ModuleContext) -> Broker:
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
     if broker is None:
-        hint = "To restart a broker of your own, delete its pod."
-        raise Refused(
-            "set_missing",
-            f"Cannot restart the broker: cluster {ctx.name} has no broker that this collection manages.",
-            hint,
-        )
+        text = f"Cannot restart the broker: cluster {ctx.name} has no broker that this collection manages."
+        raise Refused("set_missing", text, "To restart a broker of your own, delete its pod.")
+    return broker
+
+
+def _move_topics(run: RunContext, members: Members) -> Object:
+    lines = move_topics(run, members, _require_managed_broker(run.ctx))
+    return {"plan": lines, "summary": _label_steps(run.ctx, lines) or ["There is no topic to move."]}
+
+
+def _restart(run: RunContext, members: Members) -> Object:
+    ctx = run.ctx
+    broker = _require_managed_broker(ctx)
+    if ctx.check_mode:
+        lifecycle.prepare_start(run, members, broker)
     lines = [lifecycle.describe_restart(broker.name)]
     if run.announce_plan(lines):
         lifecycle.restart(run, members, broker)
@@ -226,4 +262,5 @@ ACTIONS: t.Mapping[str, t.Callable[[RunContext, Members], Object]] = {
     "restart": _restart,
     "replace_password": _replace_password,
     "remove": _remove,
+    "move_topics": _move_topics,
 }

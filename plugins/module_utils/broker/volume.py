@@ -1,51 +1,139 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps a broker whose PVC is gone from starting on an empty volume unnoticed."""
+"""Keeps the broker from starting on an empty volume unnoticed."""
 
 from __future__ import annotations
 
 import contextlib
+import typing as t
 from dataclasses import replace
 
-from ..cluster.broker_names import BROKER_ID, get_pvc_name
+from ..cluster import names
+from ..cluster.broker_names import BROKER_ID, BROKER_LABEL, PERMIT_FILE, get_pvc_name
+from ..cluster.managed_broker import Broker, is_managed, read_pvc
+from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..deploy.storage import leftover_volumes
 from ..errors import Forbidden, Refused
+from ..k8s.storage.volumes import ClaimRef, reserve_volume_again
 from ..server.shards import format_topics
 from ..volumes import used_together
 from .members import Members
-from .removal import describe_topics, list_topics_stored_only_on
+from .topics import list_topics_stored_only_on
 
 
-def find_earlier_volume(ctx: ModuleContext, members: Members, name: str) -> str:
-    """Return the PersistentVolume that the broker's missing PVC must get; empty for a new volume.
+class VolumePlan(t.NamedTuple):
+    """The volume on which the ``broker`` playbook starts the broker. By default, that is its PVC's volume."""
+
+    name: str  # the broker's
+    earlier_volume: str = ""  # the PersistentVolume that the missing PVC gets
+    is_empty: bool = False
+
+    def describe(self) -> list[str]:
+        """Return the plan lines."""
+        pvc = get_pvc_name(self.name)
+        if self.earlier_volume:
+            return [f"bind PVC {pvc} to its earlier PersistentVolume {self.earlier_volume}"]
+        return [f"start the broker without stored messages, on PVC {pvc}"] if self.is_empty else []
+
+    def carry_out(self, ctx: ModuleContext) -> None:
+        """Prepare the start. The broker's ConfigMap must exist."""
+        if self.earlier_volume:
+            pvc = ClaimRef(ctx.namespace, get_pvc_name(self.name))
+            reserve_volume_again(ctx.kube, self.earlier_volume, pvc, dry_run=False)
+        _set_permit(ctx, self.name, self.is_empty)
+
+
+def plan_volume(ctx: ModuleContext, members: Members, name: str, broker: Broker | None) -> VolumePlan:
+    """Return the volume for a new or existing broker.
 
     :raises Refused: the messages of an earlier broker are gone, and the user has not accepted that.
     """
-    registered = next((each for each in members.mqtt.list_brokers() if each.id == BROKER_ID), None)
-    if registered:
-        at_risk = describe_topics(members, registered)
-    elif topics := list_topics_stored_only_on(members, {BROKER_ID}):
-        # The heartbeat timeout ends a stopped broker's registration, but its topics stay.
-        at_risk = f"broker-{BROKER_ID} stores these topics: {format_topics(each.name for each in topics)}"
-    else:
-        return ""
+    pvc = read_pvc(ctx.kube, ctx.namespace, name)
+    loss = broker.explain_lost_volume(pvc) if broker else ""
+    if pvc and not loss and is_managed(pvc, ctx.name):
+        return VolumePlan(name)
+    topics = list_topics_stored_only_on(members, {BROKER_ID})
+    if not topics and all(each.id != BROKER_ID for each in members.mqtt.list_brokers()):
+        return VolumePlan(name, is_empty=True)  # no broker has started yet
+    if pvc and not loss:
+        return VolumePlan(name)
+
+    earlier = _find_earlier_volume(ctx, members, name, pvc["spec"].get("volumeName", "") if pvc else "")
+    if earlier and not pvc:
+        return VolumePlan(name, earlier)
+    if f"broker-{BROKER_ID}" in ctx.params.get("discard_messages", ()):
+        return VolumePlan(name, is_empty=True)
+    repair = (
+        f"To return to the earlier volume, run the ``recover`` playbook with ``pc_volumes={earlier}``."
+        if earlier
+        else "No earlier PersistentVolume is left, or this account may not list it. Restore a backup."
+    )
+    raise Refused(
+        "messages_at_risk",
+        f"The broker has lost its MQTT messages: {loss or f'PVC {get_pvc_name(name)} is missing'}."
+        f" Topics of broker-{BROKER_ID}: {format_topics(each.name for each in topics) or 'none'}.",
+        f"{repair} To run the broker without those messages, set ``pc_discard_messages`` to"
+        f" broker-{BROKER_ID}.",
+    )
+
+
+def check_not_lost(ctx: ModuleContext, broker: Broker) -> list[Reason]:
+    """Return a problem if the broker's PVC no longer has its messages."""
+    loss = broker.explain_lost_volume(read_pvc(ctx.kube, ctx.namespace, broker.name))
+    hint = "Run the ``broker`` playbook, which looks for the earlier volume and lists your choices."
+    return (
+        [Reason("messages_at_risk", f"The broker has lost its MQTT messages: {loss}.", hint=hint)]
+        if loss
+        else []
+    )
+
+
+def raise_if_terminating(ctx: ModuleContext, name: str) -> None:
+    """Raise Refused if stopping the broker would complete the deletion of its PVC."""
+    pvc = read_pvc(ctx.kube, ctx.namespace, name)
+    if pvc and names.is_terminating(pvc):
+        raise Refused(
+            "claim_terminating",
+            f"Cannot restart the broker: PVC {get_pvc_name(name)} is Terminating, so no new pod can use it.",
+            "Run the ``recover`` playbook, which binds the PersistentVolume to a new PVC.",
+        )
+
+
+def record_use(ctx: ModuleContext, name: str) -> None:
+    """Record that the broker has started on its PVC, so that any other or an empty volume is refused."""
+    _set_permit(ctx, name, is_allowed=False)
+    pvc = read_pvc(ctx.kube, ctx.namespace, name)
+    if pvc and not is_managed(pvc, ctx.name):
+        metadata = {"uid": pvc["metadata"]["uid"], "labels": {BROKER_LABEL: ctx.name}}
+        ctx.kube.merge_patch(
+            "PersistentVolumeClaim", ctx.namespace, get_pvc_name(name), {"metadata": metadata}
+        )
+
+
+def _set_permit(ctx: ModuleContext, name: str, is_allowed: bool) -> None:
+    config_map = ctx.kube.get("ConfigMap", name, ctx.namespace)
+    if config_map and (PERMIT_FILE in config_map.get("data", {})) != is_allowed:
+        patch = {
+            "metadata": {"uid": config_map["metadata"]["uid"]},
+            "data": {PERMIT_FILE: "" if is_allowed else None},
+        }
+        ctx.kube.merge_patch("ConfigMap", ctx.namespace, name, patch)
+
+
+def _find_earlier_volume(ctx: ModuleContext, members: Members, name: str, current_volume: str) -> str:
     spec = replace(
         members.spec, name=name, replicas=1, profile=replace(members.spec.profile, first_ordinal=BROKER_ID)
     )
     with contextlib.suppress(Forbidden):
-        volumes = leftover_volumes.drop_replaced_volumes(ctx.kube.list_objects("PersistentVolume").items)
+        volumes = leftover_volumes.drop_replaced_volumes(
+            each
+            for each in ctx.kube.list_objects("PersistentVolume").items
+            if each["metadata"]["name"] != current_volume
+        )
         volumes = used_together.prefer_volume_of_running_cluster(volumes, ctx.namespace, get_pvc_name(name))
         for leftover in leftover_volumes.find_leftover_volumes(
             spec, (), volumes, include_given_up=True
         ).values():
             return leftover.pv_name
-    if f"broker-{BROKER_ID}" in ctx.params.get("discard_messages", ()):
-        return ""
-    raise Refused(
-        "messages_at_risk",
-        f"PVC {get_pvc_name(name)} is gone, and its PersistentVolume was either deleted or is not visible to"
-        f" this account. MQTT messages are at risk: {at_risk}.",
-        "Restore a backup. To start the broker without the MQTT messages of its lost volume, set"
-        f" ``pc_discard_messages`` to broker-{BROKER_ID}.",
-    )
+    return ""

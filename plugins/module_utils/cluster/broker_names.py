@@ -13,11 +13,13 @@ from .names import KEY_PREFIX, format_pvc_name
 BROKER_ID = 101  # also the pod's ordinal; lower ids are reserved for members
 CONTAINER = DEFAULT_NAME = "broker"
 CONFIG_FILE = "server.toml"
+PERMIT_FILE = "allow-empty-volume"  # in the ConfigMap, while the broker may start on an empty volume
 SERVICE_TYPES = ("ClusterIP", "NodePort", "LoadBalancer")
 
 BROKER_LABEL = f"{KEY_PREFIX}broker-of"  # the cluster's name
 RESTART_ANNOTATION = f"{KEY_PREFIX}broker-restart"  # the UID of the pod that must be replaced, if any
 SUBSCRIBED_ANNOTATION = f"{KEY_PREFIX}broker-subscribed"  # the container that has the subscriptions
+OFFSETS_ANNOTATION = f"{KEY_PREFIX}broker-check-offsets"  # the volume may be older than the consumer offsets
 MEMBERS_ANNOTATION = f"{KEY_PREFIX}broker-members"  # the number of members in the configuration
 DIGEST_ANNOTATION = f"{KEY_PREFIX}broker-digest"  # on the pod: a hash of the configuration and certificate
 

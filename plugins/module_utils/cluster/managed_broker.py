@@ -11,6 +11,7 @@ from ..aliases import Object
 from ..errors import Forbidden
 from ..k8s.client import Kube
 from ..k8s.objects import get_container_status
+from ..server.pod_scripts import EMPTY_VOLUME_EXIT_CODE, VOLUME_GUARD, get_scripts
 from ..server.profiles import find_server_container
 from . import broker_names, views
 from .broker_names import BROKER_LABEL, CONTAINER, BrokerSettings
@@ -59,6 +60,36 @@ class Broker:
         """Whether an operation has stopped the broker or has yet to restart it."""
         return broker_names.RESTART_ANNOTATION in self.annotations
 
+    @property
+    def has_run(self) -> bool:
+        """Whether a playbook has seen this broker serve clients."""
+        return broker_names.SUBSCRIBED_ANNOTATION in self.annotations
+
+    @property
+    def is_volume_empty(self) -> bool:
+        """Whether the volume guard in the pod has refused to start the server."""
+        status = get_container_status(self.pod or {}, CONTAINER)
+        state = status.get("lastState" if "waiting" in status.get("state", {}) else "state", {})
+        return bool(state.get("terminated", {}).get("exitCode") == EMPTY_VOLUME_EXIT_CODE)
+
+    def explain_lost_volume(self, pvc: Object | None) -> str:
+        """Return a clause that says why this PVC lacks the broker's messages; empty if it has them.
+
+        The playbooks label the PVC, and Kubernetes recreates a deleted PVC without that label. A volume that
+        has passed the guard is not empty, so the user has supplied it.
+        """
+        name = broker_names.get_pvc_name(self.name)
+        if self.is_volume_empty:
+            return f"PVC {name} has an empty volume"
+        if not self.has_run:
+            return ""
+        if pvc is None:
+            return f"PVC {name} is missing"
+        has_passed_guard = self.is_ready and VOLUME_GUARD in get_scripts(self.container)
+        if BROKER_LABEL in (pvc["metadata"].get("labels") or {}) or has_passed_guard:
+            return ""
+        return f"PVC {name} was deleted and created again"
+
 
 def read_broker(kube: Kube, namespace: str, name: str) -> Broker | None:
     """Return the broker with this StatefulSet name, whoever manages it."""
@@ -68,6 +99,14 @@ def read_broker(kube: Kube, namespace: str, name: str) -> Broker | None:
     selector = f"metadata.name={broker_names.get_pod_name(name)}"
     return Broker(
         statefulset, next(iter(kube.list_objects("Pod", namespace, field_selector=selector).items), None)
+    )
+
+
+def read_pvc(kube: Kube, namespace: str, name: str) -> Object | None:
+    """Return the PVC of the broker with this name. Some documented Roles allow only listing PVCs."""
+    selector = f"metadata.name={broker_names.get_pvc_name(name)}"
+    return next(
+        iter(kube.list_objects("PersistentVolumeClaim", namespace, field_selector=selector).items), None
     )
 
 

@@ -13,7 +13,7 @@ from ..k8s.objects import get_container_status
 from ..operation import helper_pods, pod_specs
 from ..operation.pending_pods import has_ended
 from ..server import pod_scripts
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 from ..wait import poll_until_timeout
 
 TEST_ROLE = "image"
@@ -23,19 +23,19 @@ POLL_SECONDS = 0.2
 PUBLISHED_IMAGES = re.compile(r"ghcr\.io/robustmq/robustmq:v0\.4\.(10|11)")
 
 
-def explain_unusable_image(ctx: ModuleContext, profile: Profile, members: Object, working_image: str) -> str:
-    """Return a sentence that says why the members' image cannot run scripts; empty if it can.
+def explain_unusable_image(
+    ctx: ModuleContext, profile: Profile, members: Object, image: str, working_image: str
+) -> str:
+    """Return a sentence that says why an image cannot run scripts; empty if it can.
 
     A helper pod tests the image. Check mode skips that test.
 
-    :param members: the members' StatefulSet.
+    :param members: the members' StatefulSet, from which the helper pod gets its settings.
     :param working_image: an image that already runs a script, if any.
     """
-    server = find_server_container(members["spec"]["template"]["spec"], profile.container_name)
-    image = server["image"]
     if ctx.check_mode or image == working_image or PUBLISHED_IMAGES.fullmatch(image):
         return ""
-    outcome = _test_image(ctx, _build_test_pod(members, profile, server))
+    outcome = _test_image(ctx, _build_test_pod(members, profile, image))
     if outcome is False:
         return f"image {image} lacks Bash 5, curl, grep or coreutils."
     # Without a test, another tag of the working image is trusted. The upgrade stops if that is wrong.
@@ -44,9 +44,9 @@ def explain_unusable_image(ctx: ModuleContext, profile: Profile, members: Object
     return ""
 
 
-def _build_test_pod(statefulset: Object, profile: Profile, server: Object) -> Object:
+def _build_test_pod(statefulset: Object, profile: Profile, image: str) -> Object:
     name, member_spec = statefulset["metadata"]["name"], statefulset["spec"]["template"]["spec"]
-    container = {"name": TEST_ROLE, "image": server["image"], "command": list(pod_scripts.IMAGE_TEST_COMMAND)}
+    container = {"name": TEST_ROLE, "image": image, "command": list(pod_scripts.IMAGE_TEST_COMMAND)}
     spec = pod_specs.build_short_lived_pod_spec(statefulset, profile, container, "", TEST_TIMEOUT_SECONDS)
     spec |= {
         key: member_spec[key]

@@ -81,12 +81,15 @@ def get_effective_settings(profile: Profile, member: MemberConfig) -> Settings:
     )
 
 
-def read_settings_from_pvcs(profile: Profile, pvcs: t.Iterable[Object], image: str) -> Settings:
+def read_settings_from_pvcs(profile: Profile, pvcs: t.Sequence[Object], image: str) -> Settings:
     """Return the server settings of a destroyed cluster, from the annotation on its remaining PVCs.
 
     The ``destroy`` playbook of earlier releases wrote no such annotation. The topic replica count and node
     timeout are then derived from ``image``, the image that wrote the volumes. This assumes a configuration
     with a ``[runtime]`` table, which those releases rendered.
+
+    If only PersistentVolumes are left, the timeout is unknown. It is then omitted, so that the cluster gets a
+    new cluster's timeout, with which a stopped broker keeps its messages.
     """
     default_settings = defaults.build_new_cluster_settings(profile)
     for pvc in pvcs:
@@ -105,7 +108,9 @@ def read_settings_from_pvcs(profile: Profile, pvcs: t.Iterable[Object], image: s
     implied = defaults.resolve_effective_settings(
         profile, {"runtime": {}}, versions.parse_image_version(image)
     )
-    return {path: implied[path] for path in (TOPIC_REPLICAS_KEY, NODE_TIMEOUT_KEY) if implied}
+    are_placeholders = pvcs and not any("uid" in pvc["metadata"] for pvc in pvcs)
+    paths = (TOPIC_REPLICAS_KEY,) if are_placeholders else (TOPIC_REPLICAS_KEY, NODE_TIMEOUT_KEY)
+    return {path: implied[path] for path in paths if implied}
 
 
 def build_settings_annotation_patch(pvc: Object, settings: Settings) -> Object | None:

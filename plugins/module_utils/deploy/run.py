@@ -36,6 +36,7 @@ from . import (
     field_ownership,
     manual_scaling,
     member_services_run,
+    message_placement,
     plan,
     prune,
     redacted_diff,
@@ -240,6 +241,8 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
                 ctx, cluster.profile, change.desired, current
             )
     apply.apply_changes(ctx.kube, sts_changes, deploy_plan.force_conflicts)
+    if staged_change:
+        message_placement.prepare_switch(ctx, cluster, staged_change)
     if (
         staged_change
         and staged_change.current

@@ -77,7 +77,7 @@ def remove_if_unusable(
 
     obstacles = {name: _explain_unknown_release(profile, name, server["image"]) for name in scripts}
     if not all(obstacles.values()) and (
-        cause := explain_unusable_image(ctx, profile, statefulset, working_image)
+        cause := explain_unusable_image(ctx, profile, statefulset, server["image"], working_image)
     ):
         obstacles = dict.fromkeys(scripts, cause)
     names, warnings = _split_by_obstacle(obstacles)

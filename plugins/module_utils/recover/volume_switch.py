@@ -146,7 +146,7 @@ class _VolumeSwitch:
         for volume in self._list_old_volumes():
             self._patch_volume(volume, build_reclaim_policy_patch("Retain"))
         if self._broker:
-            lifecycle.stop(kube, self._broker, self._run.waiter)
+            lifecycle.stop(kube, self._broker, self._run.waiter, replaces_data=True)
         self._stop_members()
         self._mark_old_volumes()
         # Otherwise a later restore of the same backup would count as done.

@@ -295,7 +295,7 @@ class RestoreExecutor:
     def _stop_broker(self, state: RestoreState, _action: model.StopBroker) -> None:
         journal = _get_journal(state)
         if broker := find_managed_broker(self.kube, journal.namespace, journal.name):
-            lifecycle.stop(self.kube, broker, self.volume_restorer.job_runner.waiter)
+            lifecycle.stop(self.kube, broker, self.volume_restorer.job_runner.waiter, replaces_data=True)
 
     def _delete_pod(self, _state: RestoreState, action: model.DeletePod) -> None:
         metadata = {

@@ -103,7 +103,7 @@ def _start_broker(run: RunContext, members: Members, broker: Broker) -> list[str
         if broker.is_restart_due:
             lifecycle.restart(run, members, broker)
         else:  # a killed run has recreated the broker
-            lifecycle.start(run, members, broker.name)
+            lifecycle.finish_start(run, members, broker.name)
     return lines
 
 

@@ -73,6 +73,12 @@ def decode_registration(record: bytes) -> Registration:
     return Registration(node_id, roles, other_fields)
 
 
+def build_key_request(profile: Profile, is_on_broker: bool) -> GrpcCall:
+    """Return the request that turns the members' script on or off."""
+    body = protocol.encode_kv_set_request(KEY, ON_BROKER if is_on_broker else ON_ALL_NODES)
+    return GrpcCall(f"{profile.kv_service}/Set", body)
+
+
 def supports_image(profile: Profile, image: str) -> bool:
     """Return whether the image's tag names a release whose record format was checked."""
     return versions.parse_image_version(image) in profile.engine_role_versions

@@ -10,11 +10,11 @@ from dataclasses import dataclass
 from ..errors import Refused, Unreachable, end_sentence
 from ..k8s.client import Kube
 from ..redact import Redactor
-from . import mqtt_records, shards
+from . import engine_role, mqtt_records, shards
 from .calls import KeyValueClient
 from .mqtt_records import TENANT, Login, Subscription, User, build_request
 from .profiles import Profile
-from .protocol import GrpcCall, MalformedReply
+from .protocol import GrpcCall, MalformedReply, encode_request_with_string_fields
 from .shard_calls import call_streaming_method
 from .shards import RegisteredBroker
 
@@ -33,6 +33,18 @@ class MqttClient:
     def list_brokers(self) -> list[RegisteredBroker]:
         """Return the registered nodes that have the role ``broker``."""
         return list(filter(None, self.read_list(shards.LIST_NODES, shards.decode_broker)))
+
+    def list_member_registrations(self) -> list[engine_role.Registration]:
+        """Return the members' registrations, by id."""
+        nodes = self.read_list(shards.LIST_NODES, engine_role.decode_registration)
+        return sorted(node for node in nodes if "meta" in node.roles)
+
+    def is_placement_on_broker(self) -> bool:
+        """Return whether the key is set that lets the members' script act."""
+        request = GrpcCall(
+            f"{self.profile.kv_service}/GetPrefix", encode_request_with_string_fields(engine_role.KEY)
+        )
+        return any(engine_role.ON_BROKER.encode() in value for value in self.read_list(request, bytes))
 
     def find_user(self, name: str) -> User | None:
         """Return a user of the default tenant, or None if there is none."""

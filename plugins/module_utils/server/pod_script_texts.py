@@ -286,4 +286,13 @@ position=$end
 done
 }
 """,
+    "volume-guard.sh": r"""
+data=$1 permit=$2
+shift 2
+for file in "$permit" "$data"/*; do
+[[ -e $file && $file != */lost+found ]] && exec "$@"
+done
+echo "volume guard: the broker does not start, because its volume is empty. Run the broker playbook."
+exit 78
+""",
 }

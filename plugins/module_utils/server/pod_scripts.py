@@ -18,9 +18,10 @@ SHELL = "/bin/bash"
 # Exits with 0 in an image that can run the scripts. EPOCHSECONDS needs Bash 5.
 IMAGE_TEST_COMMAND = (SHELL, "-c", "hash curl dd grep ln mkdir mkfifo mv od rm stat && ((EPOCHSECONDS))")
 
-LOG_HOLD, ENGINE_ROLE = "log-hold", "engine-role"
+LOG_HOLD, ENGINE_ROLE, VOLUME_GUARD = "log-hold", "engine-role", "volume-guard"
+EMPTY_VOLUME_EXIT_CODE = 78  # of the volume guard
 # Pod templates and backups contain these commands, so a script's number of arguments must never change.
-_ARGUMENT_COUNTS = {LOG_HOLD: 5, ENGINE_ROLE: 1}
+_ARGUMENT_COUNTS = {LOG_HOLD: 5, ENGINE_ROLE: 1, VOLUME_GUARD: 2}
 
 Scripts = dict[str, list[str]]  # a script's name -> its words in the command
 

@@ -28,6 +28,7 @@ from ..server.shards import has_message_storage
 from ..timing import STUCK_TIMEOUT_SPEC
 from ..wait import Clock, StuckDetector, WaitResult, describe_wait_by_reasons, wait_until_stable
 from .causes import explain_health_problems
+from .log_hold import check_scripts_started
 
 ObservedHealth = tuple[Observation, Health]
 MAX_SHARDS_MEASURED = 64  # one request each; enough for the system topics
@@ -175,6 +176,7 @@ def _explain_and_report(
         warnings += node_address.list_unsafe_restart_warnings(observer.profile, config, bool(single_copies))
         warnings += list_client_stall_warnings(observation, observer.profile)
         warnings += held_logs.list_status_warnings(observation, observer.profile)
+        warnings += check_scripts_started(observer, observation)
         warnings += check_network_policy(ctx.kube, statefulset, observation)
     notes = [broker["summary"]] if broker else []
     details = {

@@ -9,7 +9,8 @@ import typing as t
 
 from ..aliases import Object
 from ..broker import findings
-from ..broker.members import build_mqtt_client
+from ..broker.members import build_members
+from ..broker.volume import check_not_lost
 from ..cluster import broker_names, views
 from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.model import Observation, Reason
@@ -51,8 +52,11 @@ def check_mqtt_service(
     ctx: ModuleContext, observer: Observer, observation: Observation, statefulset: Object
 ) -> MqttStatus:
     """Return the findings. This sends messages only with the option ``probe``, and never in check mode."""
-    mqtt, warnings = build_mqtt_client(observer, observation), []
+    members = build_members(observer, observation, statefulset)
+    mqtt, warnings = members.mqtt, []
     if broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
+        if losses := check_not_lost(ctx, broker):
+            return MqttStatus([], losses, False)
         if not broker.is_ready and statefulset["spec"]["replicas"]:
             return MqttStatus([], [_explain_outage(broker)], False)
         warnings += findings.check_managed_broker(broker, statefulset, observer.profile)
@@ -61,6 +65,7 @@ def check_mqtt_service(
     try:
         warnings += findings.check_broker_count(mqtt)
         warnings += findings.check_published_password(mqtt)
+        warnings += findings.check_placement(ctx, members, broker) if broker else []
     except PcError as error:
         warnings.append(Reason("unknown_fact", f"Cannot check the brokers and the MQTT password. {error}"))
     if not ctx.params["probe"] or ctx.check_mode:

@@ -32,7 +32,8 @@ argument_specs:
       broker_action:
         description: >-
           C(deploy) creates or updates the broker, C(restart) restarts it, C(remove) unregisters brokers, and C(replace_password)
-          replaces the published MQTT password.
+          replaces the published MQTT password. C(move_topics) deletes the topics on the members that C(pc_discard_messages) names,
+          so that they are created again on the broker.
         type: str
       broker_tls_secret:
         description: >-

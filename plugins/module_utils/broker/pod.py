@@ -1,0 +1,118 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Starts the broker's pod, and waits for it. Only ``lifecycle`` uses this, after its checks."""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import time
+
+from ..cluster import broker_names, views
+from ..cluster.broker_names import CONTAINER, RESTART_ANNOTATION
+from ..cluster.managed_broker import (
+    Broker,
+    patch_statefulset,
+    read_broker,
+)
+from ..errors import Conflict, Refused, end_sentence, raise_first
+from ..k8s.client import Kube
+from ..k8s.event_messages import format_relevant_event
+from ..k8s.lookups import list_object_events
+from ..operation import helper_pods
+from ..operation.pending_pods import choose_pending_timeout
+from ..operation.run_context import RunContext
+from ..server.pod_scripts import Scripts, set_scripts
+from ..server.profiles import find_server_container
+from ..timing import STUCK_TIMEOUT_SECONDS
+from ..wait import describe_wait
+from .config import MQTT_PORTS
+from .members import Members
+from .volume import check_not_lost
+
+POLL_SECONDS = 0.5
+# No Service leads to these ports.
+CLOSED_PORT = MQTT_PORTS["mqtt"] + 1
+CLOSED_PORT_BY_KEY = {
+    "mqtt_runtime.server.tcp_port": CLOSED_PORT,
+    "mqtt_runtime.server.tls_port": MQTT_PORTS["mqtts"] + 1,
+}
+
+
+def require_broker(run: RunContext, name: str) -> Broker:
+    """Return the broker's current state, or raise Refused if its StatefulSet is gone."""
+    broker = run.waiter.retry(lambda: read_broker(run.kube, run.ctx.namespace, name))
+    if broker is None:
+        raise Refused("set_missing", f"StatefulSet {name} was deleted.", "Run the ``broker`` playbook.")
+    return broker
+
+
+def scale_up(
+    run: RunContext, members: Members, broker: Broker, scripts: Scripts, admits_clients: bool
+) -> None:
+    """Create the pod of a stopped broker.
+
+    :param admits_clients: if False, the server listens on other MQTT ports than the clients use.
+    """
+    spec = copy.deepcopy(broker.statefulset["spec"]["template"]["spec"])
+    container = find_server_container(spec, CONTAINER)
+    set_scripts(container, scripts)
+    closed = [
+        {"name": members.spec.profile.build_env_var_name(key), "value": str(port)}
+        for key, port in CLOSED_PORT_BY_KEY.items()
+    ]
+    container["env"] = [each for each in container["env"] if each not in closed] + (
+        [] if admits_clients else closed
+    )
+    if probe := container.get("readinessProbe", {}).get("tcpSocket"):
+        probe["port"] = "mqtt" if admits_clients else CLOSED_PORT
+    patch_statefulset(
+        run.kube, broker, {}, {"replicas": 1, "template": {"spec": {"containers": spec["containers"]}}}
+    )
+
+
+def wait_until_ready(run: RunContext, name: str) -> Broker:
+    """Wait until the broker runs its latest pod template and is Ready.
+
+    :raises Refused: the broker does not start.
+    """
+    kube, namespace, pod_name = run.kube, run.ctx.namespace, broker_names.get_pod_name(name)
+    started_at = time.monotonic()
+    for _attempt in run.waiter.poll(POLL_SECONDS):
+        broker = require_broker(run, name)
+        if broker.is_volume_empty:
+            raise_first([each.to_error() for each in check_not_lost(run.ctx, broker)])
+        cause = _replace_or_explain_pod(kube, broker)
+        if not cause:
+            return broker
+        describe_wait(end_sentence(f"Pod {pod_name} is not ready: {cause}"))
+        if time.monotonic() - started_at > max(STUCK_TIMEOUT_SECONDS, choose_pending_timeout(cause)):
+            break
+    raise Refused(
+        "clients_stalled",
+        end_sentence(f"The broker in pod {pod_name} did not start: {cause}"),
+        "Raise the memory limit in ``pc_broker_resources``."
+        if "OOMKilled" in cause
+        else f"Find the cause with ``kubectl logs {pod_name} -n {namespace}``, and correct it.",
+    )
+
+
+def _replace_or_explain_pod(kube: Kube, broker: Broker) -> str:
+    """Delete an outdated pod. Return why the broker is not serving; empty if it is."""
+    metadata, status = broker.statefulset["metadata"], broker.statefulset.get("status", {})
+    if broker.pod is None or status.get("observedGeneration") != metadata["generation"]:
+        events = list_object_events(kube, metadata["namespace"], metadata["uid"])
+        return format_relevant_event(events, metadata["uid"]) or "it does not exist yet"
+    pod = views.parse_pod(broker.pod, CONTAINER)
+    if pod.terminating:
+        return "it is terminating"
+    # The StatefulSet controller does not replace an outdated pod that is not Ready.
+    if pod.revision != status["updateRevision"] or pod.uid == broker.annotations.get(RESTART_ANNOTATION):
+        with contextlib.suppress(Conflict):
+            kube.delete({**broker.pod, "kind": "Pod"})
+        return "it is being replaced"
+    if pod.ready:
+        return ""
+    if pod.phase == "Pending":
+        return helper_pods.explain_failure(kube, broker.pod)
+    return f"{pod.problem_code}: {pod.message}" if pod.problem_code else "its MQTT port is not open"
