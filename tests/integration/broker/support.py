@@ -94,3 +94,14 @@ def read_data_pvcs(members, field):
         for pvc in members.get("pvc")["items"]
         if pvc["metadata"]["name"].startswith("data-")
     ]
+
+
+def list_topics_on_members(members):
+    return {shard.topic for shard in Messages(members).list_shards() if shard.leader != 101}
+
+
+def assert_new_topics_go_to_the_broker(members, broker):
+    """Assert that for one topic. A member with the role engine would get it, as the least loaded node."""
+    topic = f"new/{os.urandom(4).hex()}"
+    broker.assert_delivers(topic)
+    assert topic not in list_topics_on_members(members)

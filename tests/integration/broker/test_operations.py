@@ -31,9 +31,11 @@ from tests.real.support.missing_records import list_followers
 
 from .support import (
     assert_messages_kept,
+    assert_new_topics_go_to_the_broker,
     create_key_file,
     delete_namespace_and_volumes,
     deploy_with_messages,
+    list_topics_on_members,
     publish_messages,
     read_data_pvcs,
     restore,
@@ -54,9 +56,10 @@ def test_a_lost_namespace_comes_back_with_the_broker_its_messages_and_its_passwo
     superuser, host = broker.superuser, read_member_ip(members, 1)
     broker_records.create_session(host, "offline")
     broker_records.subscribe(host, "without-session", "alarms")
-    shard = find_saved_shard(members, 2)
+    assert not list_topics_on_members(members)
+    shard = find_saved_shard(members, 101)
     group = broker_records.subscribe(host, "offline", shard.topic)
-    broker_records.commit_offset(host, group, 50, shard=shard.name)  # as if member 2 were copied earlier
+    broker_records.commit_offset(host, group, 50, shard=shard.name)  # as if the copy missed messages
     backup = create_backup(members, **key)
     assert (backup["level"], backup["shards"]["not_covered"]) == (2, [])
 
@@ -64,6 +67,7 @@ def test_a_lost_namespace_comes_back_with_the_broker_its_messages_and_its_passwo
     output = restore(members, backup["id"], **key).output
     assert "moved 1 consumer offset(s)" in output and "restored 1 subscription(s)" in output
     assert broker.superuser == superuser
+    assert_new_topics_go_to_the_broker(members, broker)
     assert_messages_kept(broker)
     assert members.play_successfully("broker").changed == 0
 

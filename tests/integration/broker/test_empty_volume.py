@@ -1,0 +1,66 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The broker never serves clients from an empty volume unnoticed."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.integration.support.cluster import kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.real.support.broker import POD, ManagedBroker
+from tests.real.support.members import RealCluster
+from tests.real.support.servers import REFERENCE_SERVER
+
+from .support import MESSAGES, deploy_with_messages, run_status, wait_for_payloads
+
+pytestmark = pytest.mark.long
+
+
+def delete_pvc_and_pod(members):
+    """Return the PersistentVolume that the broker had."""
+    volume = members.get("pvc", f"data-{POD}")["spec"]["volumeName"]
+    kubectl("delete", f"pvc/data-{POD}", f"pod/{POD}", "-n", members.namespace)
+    return volume
+
+
+def assert_loss_is_reported(members, volume):
+    assert "messages_at_risk" in {reason["code"] for reason in run_status(members)["reasons"]}
+    assert members.play("broker", pc_broker_action="restart").failure()["reason"] == "messages_at_risk"
+    assert f"pc_volumes={volume}" in members.play("broker").failure()["hint"]
+
+
+def test_kubernetes_cannot_start_the_broker_on_a_new_volume(members):
+    broker = deploy_with_messages(members)
+    with broker.connect("persistent", keep_session=True) as client:
+        client.subscribe("saved/#")
+        wait_for_payloads(client, MESSAGES)
+
+    volume = delete_pvc_and_pod(members)
+    wait_until(
+        lambda: "volume guard" in kubectl("logs", POD, "-n", members.namespace, check=False),
+        seconds=120,
+        pause=1,
+    )
+    assert_loss_is_reported(members, volume)
+    assert not create_backup(members)["complete"]
+
+    members.play_successfully("broker", pc_discard_messages=POD)
+    later = [(topic, "on the new volume") for topic, _payload in MESSAGES]
+    with broker.connect("persistent", resume=True) as client:
+        client.subscribe("saved/#")
+        for message in later:
+            client.publish_until_accepted(*message)
+        wait_for_payloads(client, later)
+    assert "allow-empty-volume" not in members.get("configmap", "broker")["data"]
+    assert members.play_successfully("broker", pc_discard_messages=POD).changed == 0
+
+
+def test_an_image_without_bash_gets_warnings_and_the_playbooks_notice_a_new_volume(cluster):
+    members = RealCluster.for_server(REFERENCE_SERVER, cluster.namespace)
+    output = members.play_successfully("deploy", pc_image=f"{REFERENCE_SERVER.image}-distroless").output
+    assert "messages_on_members" in output and "lacks Bash" in members.play_successfully("broker").output
+    volume = delete_pvc_and_pod(members)
+    ManagedBroker(members).wait_until_ready()
+    assert_loss_is_reported(members, volume)

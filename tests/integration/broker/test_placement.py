@@ -1,0 +1,110 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Where topics are stored, and what clients then see of a member's outage."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.integration.support.cluster import NAME, kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members import faults
+from tests.integration.support.members.messages import Messages
+from tests.integration.support.playbooks import releases
+from tests.real.support.broker import POD, ManagedBroker
+from tests.real.support.sensors import Sensors
+
+from .support import (
+    assert_messages_kept,
+    assert_new_topics_go_to_the_broker,
+    deploy_with_messages,
+    list_topics_on_members,
+    run_status,
+)
+
+pytestmark = pytest.mark.long
+SENSOR_COUNT = 16
+
+
+def read_pod_uids(members):
+    return {pod["metadata"]["name"]: pod["metadata"]["uid"] for pod in members.get("pod")["items"]}
+
+
+def read_placement_warnings(members):
+    return [
+        each["message"] for each in run_status(members)["concerns"] if each["code"] == "messages_on_members"
+    ]
+
+
+def replace_pod(members, ordinal):
+    """Delete a member's pod, and wait until the new pod's script has acted."""
+    pod = (f"pod/{NAME}-{ordinal}", "-n", members.namespace)
+    kubectl("delete", *pod)
+    wait_until(lambda: "engine role: removed" in kubectl("logs", *pod, check=False), seconds=120, pause=1)
+
+
+def test_clients_of_a_new_cluster_do_not_notice_a_members_outage(members):
+    members.play_successfully("deploy")
+    pods = read_pod_uids(members)
+    broker = ManagedBroker.deploy(members)
+    assert pods.items() <= read_pod_uids(members).items()
+
+    with Sensors(broker.address, broker.superuser, SENSOR_COUNT) as sensors:
+        with faults.suspend_members(members, 2):
+            sensors.wait_for_flow(25)
+        assert not list_topics_on_members(members)
+        for ordinal in (3, 1):
+            replace_pod(members, ordinal)
+        print(figures := sensors.measure())
+    assert (figures.missing, figures.refused, figures.wrong_topic, figures.disconnects) == (0, 0, 0, 0)
+    assert_new_topics_go_to_the_broker(members, broker)
+    assert not read_placement_warnings(members)
+
+    members.play_successfully("hibernate", pc_backup_first=False)
+    members.play_successfully("wake")
+    assert_new_topics_go_to_the_broker(members, broker)
+
+    check_removing_the_broker_lets_the_members_store_topics_again(members)
+
+
+def check_removing_the_broker_lets_the_members_store_topics_again(members):
+    members.play_successfully("broker", pc_broker_action="remove", pc_discard_messages=POD)
+    messages = Messages(members)
+    messages.publish(topics=3)
+    assert {1, 2, 3} <= {shard.leader for shard in messages.list_shards()}
+
+
+def test_a_cluster_of_the_previous_release_is_switched_under_load(members, tmp_path):
+    members.env = releases.install_release(releases.FOURTH, tmp_path)
+    broker = deploy_with_messages(members)
+    members.env, pods = {}, read_pod_uids(members)
+    assert members.play_successfully("deploy").changed == members.play_successfully("broker").changed == 0
+    assert "-e pc_messages_on_broker=true" in run_status(members)["output"]
+
+    with Sensors(broker.address, broker.superuser, SENSOR_COUNT) as sensors:
+        old = list_topics_on_members(members)
+        assert "3.1.1" in members.play_successfully("deploy", pc_messages_on_broker=True).output
+        print(figures := sensors.measure(20))
+    assert (figures.wrong_topic, figures.disconnects) == (0, 0)
+    assert read_pod_uids(members)[POD] == pods[POD] and old <= list_topics_on_members(members)
+    for _node in range(4):  # here, the broker may be the least loaded node for a while
+        assert_new_topics_go_to_the_broker(members, broker)
+    assert_messages_kept(broker)
+    (warning,) = read_placement_warnings(members)
+    assert "saved/" in warning
+
+    check_old_topics_move_only_after_a_confirmation(members, broker)
+    assert "volume-guard" in members.get("pod", POD)["spec"]["containers"][0]["command"]
+
+
+def check_old_topics_move_only_after_a_confirmation(members, broker):
+    old, move = list_topics_on_members(members), {"pc_broker_action": "move_topics"}
+    assert members.play("broker", **move).failure()["reason"] == "messages_at_risk"
+    assert old == list_topics_on_members(members)
+
+    move["pc_discard_messages"] = [f"{NAME}-{ordinal}" for ordinal in members.ordinals]
+    members.play_successfully("broker", **move)
+    broker.assert_delivers(min(topic for topic in old if "saved/" in topic))
+    assert not list_topics_on_members(members)
+    assert not {"messages_on_members", "broker_outdated"} & set(run_status(members)["codes"])
+    assert members.play_successfully("broker", **move).changed == 0

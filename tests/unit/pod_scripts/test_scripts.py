@@ -1,0 +1,133 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The parts of the pod scripts that need no server, run by Bash. Cluster tests cover the rest."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import (
+    engine_role,
+    log_hold,
+    pod_scripts,
+    protocol,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.pod_script_texts import (
+    TEXT_BY_FILE,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.status.log_hold import FAILURE_LINE
+
+from tests.integration.support.members.broker_records import encode_bincode
+from tools.pod_scripts import FOLDER
+
+
+def run_bash(code, stdin=b""):
+    script = f"export LC_ALL=C; source grpc.sh; source node-list.sh; {code}"
+    run = subprocess.run(
+        ["bash", "-c", script], cwd=FOLDER, input=stdin, capture_output=True, timeout=60, check=False
+    )
+    assert not run.stderr
+    return run.stdout
+
+
+def build_record(node_id=2, roles=("meta", "engine"), host="member.svc", listeners=11):
+    addresses = [f"{host}:{port}" for port in (1228, 58080, 1779)]
+    return encode_bincode(
+        len(roles), *roles, *[f"{host}:1883"] * listeners, node_id, host, *addresses, 2**31, 2**31, 1, "/data"
+    )
+
+
+def build_reply(*records):
+    message = b"".join(protocol.encode_message_field(1, record) for record in records)
+    return protocol.encode_frame(message) + b"\x80\0\0\0\x0fgrpc-status:0\r\n"
+
+
+def list_nodes(reply):
+    return [line.split() for line in run_bash("list_nodes", reply).decode().splitlines()]
+
+
+@pytest.mark.parametrize("name", TEXT_BY_FILE)
+def test_neither_kubernetes_nor_ansible_would_expand_a_script(name):
+    assert not re.search(r"\$\$|\$\(\w+\)|\{[{%#]", TEXT_BY_FILE[name])
+
+
+@pytest.mark.parametrize(
+    "name, key", [("log-hold.sh", log_hold.REQUEST_KEY), ("engine-role.sh", engine_role.KEY)]
+)
+def test_a_script_reads_the_key_that_the_playbooks_write(name, key):
+    assert f"read_key {key} " in TEXT_BY_FILE[name]
+    assert run_bash(f"curl() {{ cat; }}; read_key {key} host") == protocol.encode_kv_get_or_delete_request(
+        key
+    )
+
+
+@pytest.mark.parametrize("host", ["h", "[fd00::1]", "m" * 253])
+def test_bash_and_python_build_the_same_registration(host):
+    record = build_record(host=host)
+    broker, member = list_nodes(build_reply(build_record(101, ("broker", "engine")), record))
+    assert (broker[:2], member[:3]) == (["101", ",broker,engine,"], ["2", ",meta,engine,", "1779"])
+
+    roles = re.search(r"only_meta=\((.*)\)", TEXT_BY_FILE["engine-role.sh"])[1]
+    _path, body = engine_role.decode_registration(record).build_request(is_engine=False)
+    assert run_bash(f"print_frame $(encode_field {roles} {' '.join(member[3:])})") == body
+    assert body.endswith(build_record(roles=("meta",), host=host))
+
+
+@pytest.mark.parametrize(
+    "record",
+    [
+        build_record(listeners=10),
+        build_record(listeners=12),
+        build_record() + b"\0",
+        build_record()[:-1],
+        b"\xff" * 40,
+    ],
+    ids=["older", "newer", "longer", "shorter", "huge count"],
+)
+def test_a_record_of_an_unknown_format_is_not_decoded(record):
+    assert [node[0] for node in list_nodes(build_reply(record, build_record(3)))] == ["3"]
+    with pytest.raises(protocol.MalformedReply):
+        engine_role.decode_registration(record)
+
+
+@pytest.mark.parametrize(
+    "reply",
+    [
+        b"",
+        b"<html>",
+        b"\n" * 99,
+        build_reply(build_record())[:90],
+        build_reply(build_record(roles=("a[$(id)]",))),
+    ],
+    ids=["empty", "html", "newlines", "truncated", "code"],
+)
+def test_an_unusable_reply_lists_no_node(reply):
+    assert list_nodes(reply) == []
+
+
+@pytest.mark.parametrize(
+    "paths, starts",
+    [
+        ([], False),
+        (["data/lost+found"], False),
+        (["data/lost+found", "data/_rocksdb"], True),
+        (["permit"], True),
+    ],
+)
+def test_the_broker_starts_only_with_data_or_a_permit(tmp_path, paths, starts):
+    for path in ("data", *paths):
+        (tmp_path / path).mkdir()
+    words = pod_scripts.build_words(pod_scripts.VOLUME_GUARD, tmp_path / "data", tmp_path / "permit")
+    run = subprocess.run([*words, "touch", tmp_path / "started"], check=False)
+    assert (tmp_path / "started").exists() == starts
+    assert run.returncode == (0 if starts else pod_scripts.EMPTY_VOLUME_EXIT_CODE)
+
+
+def test_the_server_starts_although_the_log_hold_cannot(tmp_path):
+    (tmp_path / "file").touch()
+    command = [*log_hold.build_command_prefix(str(tmp_path / "file"), 0), "echo", "started"]
+    environment = {"PATH": "/usr/bin:/bin", "HOSTNAME": tmp_path.name}
+    output = subprocess.check_output(command, env=environment, text=True, timeout=60)
+    assert output.startswith(FAILURE_LINE) and output.endswith("started\n")
