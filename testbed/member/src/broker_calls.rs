@@ -34,7 +34,7 @@ pub async fn store_named(app: Arc<App>, kind: Kind, request: NamedRecord) -> Res
     store(&app, kind, &format!("{}/{}", request.scope, request.name), &request.record).await
 }
 
-/// `DeleteTopic`, `DeleteUser` and `DeleteSubscribe`.
+/// `DeleteUser` and `DeleteSubscribe`.
 pub async fn delete_named(app: Arc<App>, kind: Kind, request: NamedRecord) -> Result<Empty, Status> {
     kind.delete(&app, &format!("{}/{}", request.scope, request.name)).await.map(|()| Empty {})
 }

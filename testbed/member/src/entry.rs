@@ -68,8 +68,8 @@ pub async fn enter(app: &Arc<App>, has_data: bool) -> Result<(), String> {
     resume_join_or_bootstrap(app, has_data).await?;
     if app.settings.shape == Shape::V0_4 {
         tokio::spawn(engine::controller::run(app.clone()));
-        tokio::spawn(engine::replica::run(app.clone()));
-        tenant::ensure(app).await?;
+        tokio::spawn(engine::topics::keep_removing_marked(app.clone()));
+        tokio::try_join!(engine::replica::start(app.clone()), tenant::ensure(app))?;
     }
     Ok(())
 }

@@ -1,10 +1,11 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! The raft metrics on `/metrics`, with RobustMQ's names and buckets. They include neither the leader nor the term.
+//! The metrics on `/metrics`, with RobustMQ's names and buckets. They include neither the leader nor the term.
 
 use std::fmt::Write;
 use std::sync::Mutex;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use crate::app::{App, Group};
@@ -61,6 +62,11 @@ pub fn render_metrics(app: &App) -> String {
     write_type_line(&mut text, "raft_write_duration_ms", "histogram");
     for group in &app.groups {
         write_histogram(&mut text, "raft_write_duration_ms", &group.name, &counted(group));
+    }
+    write_type_line(&mut text, "storage_engine_ops_fail", "counter");
+    for (operation, counter) in [("read_offset", &app.engine.failed_reads), ("write", &app.engine.failed_writes)] {
+        let count = counter.load(Ordering::Relaxed);
+        let _ = writeln!(text, "storage_engine_ops_fail_total{{operation=\"{operation}\"}} {count}");
     }
     text.push_str("# EOF\n");
     text

@@ -33,14 +33,15 @@ pub async fn serve(app: Arc<App>, gate: BlockableListener) -> Result<(), String>
     serve_routes(routes(&app), gate).await
 }
 
-/// Serves the engine port, if this member has one. The protocol is specific to the reference member.
-pub async fn serve_engine(app: Arc<App>, gate: Option<BlockableListener>) -> Result<(), String> {
-    let Some(gate) = gate else { return Ok(()) };
+/// Serves the engine port. The protocol is specific to the reference member.
+pub async fn serve_engine(app: Arc<App>, gate: BlockableListener) {
     let table = Router::new()
         .route(replica::WRITE, method(&app, replica::write))
         .route(replica::READ, method(&app, replica::read))
         .route(replica::FETCH, method(&app, replica::fetch));
-    serve_routes(table, gate).await
+    if let Err(error) = serve_routes(table, gate).await {
+        tracing::error!(error, "the engine port is closed");
+    }
 }
 
 async fn serve_routes(table: Router, gate: BlockableListener) -> Result<(), String> {
@@ -73,6 +74,7 @@ fn routes(app: &Arc<App>) -> Router {
 fn shard_routes(app: &Arc<App>) -> Router {
     Router::new()
         .route(&format!("{META_SERVICE}/NodeList"), method(app, |app, _: Empty| list(app, Kind::NODE)))
+        .route(&format!("{META_SERVICE}/RegisterNode"), method(app, controller::register_node))
         .route(&format!("{META_SERVICE}/UnRegisterNode"), method(app, controller::unregister_node))
         .route(&format!("{SHARD_SERVICE}/CreateShard"), method(app, controller::create_shard))
         .route(&format!("{SHARD_SERVICE}/ListShard"), stream(app, engine::calls::list_shards))
@@ -96,10 +98,10 @@ fn broker_routes(app: &Arc<App>) -> Router {
         (META_SERVICE, "ListShareGroup", unary(Kind::SHARE_GROUP)),
         (META_SERVICE, "AddShareGroupMember", method(app, broker_calls::add_share_member)),
         (META_SERVICE, "ListShareGroupMember", unary(Kind::SHARE_MEMBER)),
-        (MQTT_SERVICE, "CreateTopic", named(Kind::TOPIC)),
+        (MQTT_SERVICE, "CreateTopic", method(app, engine::topics::create)),
         (MQTT_SERVICE, "ListTopic", streamed(Kind::TOPIC)),
         (MQTT_SERVICE, "CreateUser", named(Kind::USER)),
-        (MQTT_SERVICE, "DeleteTopic", deleted(Kind::TOPIC)),
+        (MQTT_SERVICE, "DeleteTopic", method(app, engine::topics::delete)),
         (MQTT_SERVICE, "DeleteUser", deleted(Kind::USER)),
         (MQTT_SERVICE, "DeleteSubscribe", deleted(Kind::SUBSCRIPTION)),
         (MQTT_SERVICE, "ListUser", unary(Kind::USER)),

@@ -93,11 +93,15 @@ impl Kind {
 pub struct RecordCache(Mutex<BTreeMap<String, String>>);
 
 impl RecordCache {
-    /// Replaces the nodes and users. Topics and segments stay cached until the broker restarts.
-    pub fn update(&self, rows: Vec<(String, String)>) {
+    /// Replaces the nodes, the users and the topics with these names. Other topics and all segments stay cached until
+    /// the broker restarts.
+    pub fn update(&self, rows: Vec<(String, String)>, replaced_topics: &[String]) {
         let replaced = [Kind::NODE.key(""), Kind::USER.key("")];
         let mut cached = self.0.lock().unwrap();
         cached.retain(|key, _| !replaced.iter().any(|prefix| key.starts_with(prefix)));
+        for name in replaced_topics {
+            cached.remove(&Kind::TOPIC.key(name));
+        }
         cached.extend(rows);
     }
 

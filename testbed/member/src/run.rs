@@ -86,21 +86,12 @@ async fn start_and_serve(settings: Settings, faults: Arc<Faults>, slot: &OnceLoc
             BlockableListener::bind(&settings.bind, settings.http_port, faults.clone()).await.map_err(listen_error)?,
         ),
     };
-    let engine = match (settings.shape, &settings.roles) {
-        (Shape::V0_4, Roles::Complete | Roles::Broker(_)) => Some(
-            BlockableListener::bind(&settings.bind, settings.engine.port, faults.clone())
-                .await
-                .map_err(listen_error)?,
-        ),
-        _ => None,
-    };
     let app = Arc::new(App::start(settings, faults).await?);
     let _ = slot.set(app.clone());
     if let Roles::Broker(mqtt) = &app.settings.roles {
         tokio::try_join!(
             admin::serve(app.clone(), admin),
             grpc::serve(app.clone(), grpc),
-            grpc::serve_engine(app.clone(), engine),
             serve_http(app.clone(), http),
             broker::serve(app.clone(), mqtt),
         )?;
@@ -118,7 +109,6 @@ async fn start_and_serve(settings: Settings, faults: Arc<Faults>, slot: &OnceLoc
     tokio::try_join!(
         admin::serve(app.clone(), admin),
         grpc::serve(app.clone(), grpc),
-        grpc::serve_engine(app.clone(), engine),
         serve_http(app.clone(), http),
         entry::enter(&app, has_data),
     )?;

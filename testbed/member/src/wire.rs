@@ -189,6 +189,13 @@ pub struct CreateShardReply {
     pub replicas: Vec<u64>,
 }
 
+/// Response of `RegisterNode`.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct RegisterReply {
+    #[prost(uint64, tag = "1")]
+    pub node_epoch: u64,
+}
+
 /// Request of `UnRegisterNode`.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct UnregisterRequest {

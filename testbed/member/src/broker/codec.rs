@@ -85,7 +85,7 @@ fn convert_to_v5(packet: v3::Packet) -> Outcome<Packet> {
     })
 }
 
-/// Fails for a refused publish, which MQTT 3.1.1 can only report by closing the connection.
+/// As in RobustMQ, a refused publish becomes an ordinary PUBACK, because MQTT 3.1.1 has no field for the error.
 fn convert_to_v3(packet: Packet) -> Outcome<v3::Packet> {
     Ok(match packet {
         Packet::Connack(new) if new.reason_code == v5::ConnectReasonCode::Success => {
@@ -93,7 +93,7 @@ fn convert_to_v3(packet: Packet) -> Outcome<v3::Packet> {
         }
         Packet::Connack(_) => v3::Connack::new(false, v3::ConnectReturnCode::NotAuthorized).into(),
         Packet::Publish(new) => v3::Publish::new(new.qos_pid, new.topic_name, new.payload).into(),
-        Packet::Puback(new) if new.reason_code == v5::PubackReasonCode::Success => v3::Packet::Puback(new.pid),
+        Packet::Puback(new) => v3::Packet::Puback(new.pid),
         Packet::Suback(new) => {
             let codes = new.topics.into_iter().map(|code| v3::SubscribeReturnCode::from_u8(code as u8));
             v3::Suback::new(new.pid, codes.collect::<Result<_, _>>()?).into()

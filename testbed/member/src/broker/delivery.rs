@@ -4,6 +4,7 @@
 //! Delivers stored messages. As in RobustMQ, one loop reads the shards in turn, so one blocked read stops all deliveries.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use tonic::Status;
@@ -22,7 +23,7 @@ pub async fn run(broker: Arc<Broker>) {
         tokio::time::sleep(POLL_INTERVAL).await;
         for subscription in broker.sessions.list_active() {
             let mut topics = records::all::<Topic>(&broker.app).unwrap_or_default();
-            topics.retain(|topic| is_match(&subscription.filter, &topic.name));
+            topics.retain(|topic| !topic.is_deleted && is_match(&subscription.filter, &topic.name));
             for topic in topics {
                 if let Err(status) = deliver(&broker, &subscription, &topic).await {
                     tracing::debug!(topic = topic.name, reason = status.message(), "delivery failed");
@@ -37,8 +38,11 @@ async fn deliver(broker: &Broker, subscription: &Subscription, topic: &Topic) ->
     for shard in topic.shards.values() {
         let group = format!("directly_sub_{}_{filter}_{}", client.id, topic.name);
         let consumer = Consumer { group, shard: shard.clone() };
-        let offset = broker.offsets.get(&broker.app, &consumer).await?;
-        for (next, payload) in (offset + 1..).zip(broker.storage.read(&broker.app, shard, offset).await?) {
+        let Some(offset) = broker.offsets.get(&consumer) else { continue };
+        let payloads = broker.storage.read(&broker.app, shard, offset).await.inspect_err(|_| {
+            broker.app.engine.failed_reads.fetch_add(1, Ordering::Relaxed);
+        })?;
+        for (next, payload) in (offset + 1..).zip(payloads) {
             client.deliver(&topic.name, payload, *qos).await?;
             broker.offsets.set(&consumer, next);
         }

@@ -19,7 +19,8 @@ use tonic::Status;
 
 use crate::app::App;
 use crate::engine::replica;
-use crate::records::{Kind, decode};
+use crate::engine::topics::list_marked;
+use crate::records::{Kind, Record, decode};
 use crate::settings::MqttSettings;
 use crate::tenant;
 use crate::users::{self, User};
@@ -40,7 +41,7 @@ struct Broker {
 
 /// Registers the broker, and then serves MQTT until the process exits.
 pub async fn serve(app: Arc<App>, mqtt: &MqttSettings) -> Result<(), String> {
-    tokio::spawn(replica::run(app.clone()));
+    replica::start(app.clone()).await?;
     while let Err(status) = prepare(&app, mqtt).await {
         tracing::info!(reason = status.message(), "waiting for the members");
         tokio::time::sleep(REFRESH_INTERVAL).await;
@@ -56,6 +57,7 @@ pub async fn serve(app: Arc<App>, mqtt: &MqttSettings) -> Result<(), String> {
         topic_creation: Default::default(),
     });
     tokio::spawn(delivery::run(broker.clone()));
+    tokio::spawn(offsets::keep_loading(broker.clone()));
     tokio::spawn(offsets::keep_committing(broker.clone()));
     loop {
         match listener.accept().await {
@@ -80,7 +82,8 @@ async fn prepare(app: &App, mqtt: &MqttSettings) -> Result<(), Status> {
 
 async fn refresh_cache(app: &App) -> Result<(), Status> {
     let reply: BytesReply = app.meta.call(CACHED_RECORDS, Empty {}).await?;
-    app.cache.as_ref().expect("a broker has a cache").update(decode(&reply.value)?);
+    let marked: Vec<String> = list_marked(app).iter().map(Record::name).collect();
+    app.cache.as_ref().expect("a broker has a cache").update(decode(&reply.value)?, &marked);
     Ok(())
 }
 

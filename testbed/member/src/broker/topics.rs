@@ -10,11 +10,11 @@ use tonic::Status;
 use super::{Broker, refresh_cache};
 use crate::app::App;
 use crate::engine::model::{Retention, ShardConfig, Storage, Topic};
+use crate::engine::topics::{self, CREATE_TOPIC};
 use crate::records::{self, Kind, encode, now, unique_id};
 use crate::tenant;
 use crate::wire::{CreateShardReply, CreateShardRequest, Empty, NamedRecord};
 
-const CREATE_TOPIC: &str = "/meta.service.mqtt.MqttService/CreateTopic";
 const CREATE_SHARD: &str = "/meta.service.journal.EngineService/CreateShard";
 const SOURCE_MQTT: u32 = 1;
 
@@ -33,11 +33,16 @@ pub async fn publish(broker: &Broker, name: &str, payload: &[u8]) -> Result<(), 
     };
     let partition = MESSAGES.fetch_add(1, Ordering::Relaxed) % topic.shards.len().max(1);
     let shard = topic.shards.values().nth(partition).ok_or_else(|| Status::not_found("the topic has no shard"))?;
-    broker.storage.write(app, shard, payload).await.map(drop)
+    broker.storage.write(app, shard, payload).await.map(drop).inspect_err(|_| {
+        app.engine.failed_writes.fetch_add(1, Ordering::Relaxed);
+    })
 }
 
 fn find(app: &App, name: &str) -> Result<Option<Topic>, Status> {
-    records::find(app, &format!("{}/{name}", tenant::NAME))
+    match topics::find(app, name)? {
+        Some(topic) if topic.is_deleted => Err(Status::unavailable("the topic is being deleted")),
+        found => Ok(found),
+    }
 }
 
 /// Creates whatever is missing of a topic and its shards.

@@ -11,25 +11,18 @@ use serde::{Deserialize, Serialize};
 use tonic::Status;
 
 use super::calls::QUERY_LEO;
-use super::model::{EngineNode, Retention, Segment, SegmentStatus, Shard, ShardConfig, Storage, Topic};
-use super::placement;
+use super::model::{EngineNode, Segment, SegmentStatus, Shard, ShardConfig};
+use super::{placement, topics};
 use crate::app::App;
 use crate::calls::internal_error;
 use crate::peer::Peer;
 use crate::records::{self, decode, encode, now, unique_id};
-use crate::wire::{BytesReply, CreateShardReply, CreateShardRequest, Empty, LeoReply, LeoRequest, UnregisterRequest};
+use crate::wire::{
+    BytesReply, CreateShardReply, CreateShardRequest, Empty, LeoReply, LeoRequest, RegisterReply, UnregisterRequest,
+};
 
 const TICK: Duration = Duration::from_secs(1);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
-const SYSTEM_TOPICS: [&str; 7] = [
-    "$retain-message",
-    "$last-will-message",
-    "$delay-task-index",
-    "$delay-queue-message",
-    "$delay-queue-index",
-    "$agent-report-info",
-    "$sys/qos2-inner-topic",
-];
 
 /// The heartbeat that every member sends to the leader of the metadata group.
 #[derive(Serialize, Deserialize)]
@@ -67,7 +60,7 @@ async fn edit_segments(app: &App, edit: impl Fn(&mut Segment, &[EngineNode], &[S
     records::save(app, &changed).await
 }
 
-/// Registers the sender if it is new or was removed, and accepts its proposals unless they are outdated.
+/// Registers the sender if it has started or was removed, and accepts its proposals unless they are outdated.
 ///
 /// Returns the names of the unavailable shards that the sender now leads again.
 pub async fn heartbeat(app: Arc<App>, request: BytesReply) -> Result<BytesReply, Status> {
@@ -77,7 +70,10 @@ pub async fn heartbeat(app: Arc<App>, request: BytesReply) -> Result<BytesReply,
     heartbeats.insert(node.id, Instant::now());
     let known = records::find::<EngineNode>(&app, &node.id.to_string())?;
     let mut revived = Vec::new();
-    if known.is_none_or(|known| (known.started_at, &known.ip) != (node.started_at, &node.ip)) {
+    let is_outdated = |known: EngineNode| {
+        known.ip != node.ip || (is_first && (known.started_at, &known.roles) != (node.started_at, &node.roles))
+    };
+    if known.is_none_or(is_outdated) {
         node.registered_at = now();
         records::save(&app, std::slice::from_ref(&node)).await?;
         revived.extend(
@@ -89,7 +85,7 @@ pub async fn heartbeat(app: Arc<App>, request: BytesReply) -> Result<BytesReply,
         );
     }
     if is_first {
-        create_system_topics(&app).await?;
+        topics::create_system_topics(&app).await?;
     }
     edit_segments(&app, |segment, _, _| {
         if let Some(new) = proposals.iter().find(|new| new.shard == segment.shard && new.epoch == segment.epoch) {
@@ -98,6 +94,18 @@ pub async fn heartbeat(app: Arc<App>, request: BytesReply) -> Result<BytesReply,
     })
     .await?;
     Ok(BytesReply { value: encode(&revived)? })
+}
+
+/// `RegisterNode`: replaces a node's record, and counts as a heartbeat of that node.
+pub async fn register_node(app: Arc<App>, request: BytesReply) -> Result<RegisterReply, Status> {
+    let node: EngineNode = decode(&request.value)?;
+    check_leader(&app)?;
+    let mut heartbeats = app.engine.heartbeats.lock().await;
+    heartbeats.insert(node.id, Instant::now());
+    records::save(&app, &[node]).await?;
+    recover_shards(&app).await?;
+    let node_epoch = app.main_group().raft.metrics().borrow().last_log_index.unwrap_or_default();
+    Ok(RegisterReply { node_epoch })
 }
 
 /// Assigns each unavailable shard to the registered node that has the most messages, among the replicas that were last
@@ -129,48 +137,20 @@ async fn recover_shards(app: &App) -> Result<Vec<Segment>, Status> {
     Ok(recovered)
 }
 
-async fn create_system_topics(app: &App) -> Result<(), Status> {
-    if records::all::<Shard>(app)?.iter().any(|shard| shard.config.is_system) {
-        return Ok(());
-    }
-    let settings = &app.settings.engine;
-    let replicas = if app.settings.nodes.len() == 1 { 1 } else { settings.replicas };
-    let (storage, retention) = (Storage::RocksDb, Retention::default());
-    let config = ShardConfig { replicas, storage, retention: retention.clone(), min_in_sync: 1, is_system: true };
-    let (mut topics, mut shards) = (Vec::new(), Vec::new());
-    for name in SYSTEM_TOPICS {
-        let id = unique_id();
-        let topic = Topic {
-            shards: (0..settings.partitions).map(|partition| (partition, format!("{id}-{partition}"))).collect(),
-            id,
-            tenant: "default".into(),
-            name: name.into(),
-            storage,
-            source: 0,
-            partitions: settings.partitions,
-            replicas,
-            retention: retention.clone(),
-            is_deleted: false,
-            created_at: now(),
-        };
-        shards.extend(topic.shards.values().map(|shard| new_shard(shard, name, config.clone(), "")));
-        topics.push(topic);
-    }
-    records::save(app, &topics).await?;
-    place_shards(app, &shards).await
-}
-
-fn new_shard(name: &str, topic: &str, config: ShardConfig, description: &str) -> Shard {
+pub fn new_shard(name: &str, topic: &str, config: ShardConfig, description: &str) -> Shard {
     let (name, topic, description) = (name.into(), topic.into(), description.into());
     Shard { uid: unique_id(), name, topic, segments: [0; 3], status: 0, config, description, created_at: now() }
 }
 
-async fn place_shards(app: &App, shards: &[Shard]) -> Result<(), Status> {
+pub async fn place_shards(app: &App, shards: &[Shard]) -> Result<(), Status> {
     let nodes = records::all::<EngineNode>(app)?;
     let mut all = records::all::<Segment>(app)?;
     let mut rows = Vec::new();
     for shard in shards {
         let segment = placement::place(&shard.name, shard.config.replicas as usize, &nodes, &all);
+        if segment.replicas.is_empty() {
+            return Err(internal_error("no node is registered with the role engine"));
+        }
         rows.extend([records::row(shard)?, records::row(&segment)?]);
         all.push(segment);
     }
@@ -181,7 +161,7 @@ async fn place_shards(app: &App, shards: &[Shard]) -> Result<(), Status> {
 pub async fn create_shard(app: Arc<App>, request: CreateShardRequest) -> Result<CreateShardReply, Status> {
     let config: ShardConfig = decode(&request.config)?;
     let _lock = app.engine.heartbeats.lock().await;
-    let nodes = records::all::<EngineNode>(&app)?.len();
+    let nodes = records::all::<EngineNode>(&app)?.iter().filter(|node| node.has_engine_role()).count();
     if nodes == 0 || (!config.is_system && nodes < config.replicas as usize) {
         return Err(internal_error(format!(
             "CreateShard needs {} engine nodes; {nodes} are registered",

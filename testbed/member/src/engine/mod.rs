@@ -9,8 +9,10 @@ pub mod model;
 mod placement;
 pub mod replica;
 mod store;
+pub mod topics;
 
 use std::collections::HashMap;
+use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
@@ -20,6 +22,9 @@ use store::MessageStore;
 
 /// The engine's state on one member.
 pub struct Engine {
+    /// The broker's failed writes to any node's shards.
+    pub failed_writes: AtomicU64,
+    pub failed_reads: AtomicU64,
     messages: MessageStore,
     /// The last fetch of each follower, by shard and node id, for the shards that this member leads.
     fetches: Mutex<HashMap<(String, u64), Instant>>,
@@ -31,6 +36,12 @@ impl Engine {
     /// Creates no file until the first message arrives.
     pub fn new(settings: &Settings, faults: Arc<Faults>) -> Self {
         let path = settings.data.join(format!("storage/messages/node-{}.redb", settings.id));
-        Self { messages: MessageStore::new(path, faults), fetches: Mutex::default(), heartbeats: Default::default() }
+        Self {
+            failed_writes: AtomicU64::new(0),
+            failed_reads: AtomicU64::new(0),
+            messages: MessageStore::new(path, faults),
+            fetches: Mutex::default(),
+            heartbeats: Default::default(),
+        }
     }
 }

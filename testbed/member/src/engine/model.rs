@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::records::{Kind, Record};
 
-/// A registered engine node.
+/// A registered member or broker.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct EngineNode {
     pub roles: Vec<String>,
@@ -117,6 +117,13 @@ pub struct Segment {
     pub epoch: u32,
     pub leader_node_epoch: u64,
     pub status: SegmentStatus,
+}
+
+impl EngineNode {
+    /// Reports whether the node can get new replicas. A node without the role still serves the replicas that it has.
+    pub fn has_engine_role(&self) -> bool {
+        self.roles.iter().any(|role| role == "engine")
+    }
 }
 
 impl Segment {

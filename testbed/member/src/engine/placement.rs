@@ -69,9 +69,10 @@ pub fn set_leader(segment: &mut Segment, id: u64) {
     segment.leader_epoch += 1;
 }
 
-/// Returns the nodes that are not yet replicas of the segment, the least loaded first.
+/// Returns the engine nodes that are not yet replicas of the segment, the least loaded first.
 fn least_loaded<'a>(segment: &Segment, nodes: &'a [EngineNode], all: &[Segment]) -> Vec<&'a EngineNode> {
-    let mut free: Vec<&EngineNode> = nodes.iter().filter(|node| !segment.has_replica(node.id)).collect();
+    let mut free: Vec<&EngineNode> =
+        nodes.iter().filter(|node| node.has_engine_role() && !segment.has_replica(node.id)).collect();
     free.sort_by_key(|node| (all.iter().filter(|other| other.has_replica(node.id)).count(), node.id));
     free
 }

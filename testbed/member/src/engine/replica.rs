@@ -13,6 +13,8 @@ use super::controller::Heartbeat;
 use super::model::{EngineNode, Segment, SegmentStatus};
 use crate::app::App;
 use crate::calls::internal_error;
+use crate::gate::BlockableListener;
+use crate::grpc;
 use crate::peer::Peer;
 use crate::records::{self, decode, encode, now};
 use crate::resolve::own_ip;
@@ -42,8 +44,13 @@ async fn describe_self(app: &App) -> EngineNode {
         client_addresses[0] = format!("{ip}:{}", settings.grpc_port);
         client_addresses[1] = format!("{ip}:{}", mqtt.port);
     }
+    let roles = match settings.roles {
+        Roles::Complete => vec!["meta".into(), "engine".into()],
+        Roles::MetaOnly => vec!["meta".into()],
+        Roles::Broker(_) => vec!["broker".into(), "engine".into()],
+    };
     EngineNode {
-        roles: vec![if settings.is_broker() { "broker" } else { "meta" }.into(), "engine".into()],
+        roles,
         client_addresses,
         id: settings.id,
         grpc_address: format!("{ip}:{}", settings.grpc_port),
@@ -56,8 +63,8 @@ async fn describe_self(app: &App) -> EngineNode {
     }
 }
 
-/// Registers this member and then keeps it registered. Fetching starts after the registration.
-pub async fn run(app: Arc<App>) {
+/// Registers the configured roles, and only then opens the engine port. Heartbeats and fetches continue in the background.
+pub async fn start(app: Arc<App>) -> Result<(), String> {
     let node = describe_self(&app).await;
     let registration = loop {
         match send_heartbeat(&app, &node, true).await {
@@ -68,8 +75,17 @@ pub async fn run(app: Arc<App>) {
     if app.settings.engine.host.is_some() {
         reset_shards(&app, decode(&registration.value).unwrap_or_default()).await;
     }
+    if node.has_engine_role() {
+        let gate = BlockableListener::bind(&app.settings.bind, app.settings.engine.port, app.faults.clone()).await;
+        tokio::spawn(grpc::serve_engine(app.clone(), gate.map_err(|e| format!("cannot listen: {e}"))?));
+    }
     tracing::info!(address = node.engine_address, "registered as an engine node");
     tokio::spawn(follow(app.clone()));
+    tokio::spawn(keep_registered(app, node));
+    Ok(())
+}
+
+async fn keep_registered(app: Arc<App>, node: EngineNode) {
     loop {
         tokio::time::sleep(HEARTBEAT_INTERVAL).await;
         if let Err(status) = send_heartbeat(&app, &node, false).await {

@@ -50,21 +50,20 @@ impl MessageStore {
         Ok(table.get(shard)?.map(|row| owned(row.value())).unwrap_or_default())
     }
 
-    /// Replaces a shard's messages with the result of `edit`, in one synced transaction.
+    /// Replaces a shard's messages with the result of `edit`, in one synced transaction. Fails on a full disk.
     pub async fn update<F>(&self, shard: &str, edit: F) -> Result<(), BoxError>
     where
         F: Fn(Vec<String>) -> Vec<String> + Send + Sync + 'static,
     {
         let shard = shard.to_string();
         self.disk()?
-            .write(move |transaction| {
+            .try_write(move |transaction| {
                 let mut table = transaction.open_table(SHARDS)?;
                 let messages = edit(table.get(shard.as_str())?.map(|row| owned(row.value())).unwrap_or_default());
                 table.insert(shard.as_str(), messages.iter().map(String::as_str).collect::<Vec<_>>())?;
                 Ok(())
             })
-            .await;
-        Ok(())
+            .await
     }
 }
 

@@ -66,6 +66,15 @@ impl Disk {
         retry_until_written(&self.path, move || disk.transact(&work)).await;
     }
 
+    /// Runs one synced transaction without retrying it.
+    pub async fn try_write<F>(&self, work: F) -> Result<(), BoxError>
+    where
+        F: Fn(&WriteTransaction) -> Result<(), BoxError> + Send + Sync + 'static,
+    {
+        let disk = self.clone();
+        tokio::task::spawn_blocking(move || disk.transact(&work)).await?
+    }
+
     fn transact(&self, work: &dyn Fn(&WriteTransaction) -> Result<(), BoxError>) -> Result<(), BoxError> {
         self.faults.check_disk()?;
         let result = self.database().and_then(|database| {

@@ -4,6 +4,7 @@
 //! Test clusters of real member processes. Each test has its own directory and loopback ports.
 #![allow(dead_code, unused_imports, reason = "every test program uses its own part of this")]
 
+mod mqtt;
 mod real;
 mod tools;
 mod web;
@@ -16,6 +17,7 @@ use std::process::{Child, Command, Output, Stdio};
 use std::sync::Mutex;
 use std::time::Duration;
 
+pub use mqtt::MqttClient;
 pub use real::*;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -33,14 +35,17 @@ const LOGGER: &str = "[stdout]\nkind = \"console\"\ntargets = [{ path = \"\", le
 pub const FAST_ELECTIONS: [(&str, &str); 3] =
     [("REFERENCE_HEARTBEAT_MS", "150"), ("REFERENCE_ELECTION_MIN_MS", "600"), ("REFERENCE_ELECTION_MAX_MS", "1200")];
 
-/// Three members that can be started and killed, ids 1 to 3.
+/// The id of the node that is a broker in shape `v0_4`.
+pub const BROKER: u16 = 4;
+
+/// Three members, ids 1 to 3, and a broker, which can be started and killed.
 pub struct Cluster {
     folder: TempDir,
     base_port: u16,
     env: Vec<(String, String)>,
     /// TOML tables to append to the configuration file of shape `v0_4`.
     pub tables: String,
-    members: Mutex<[Option<Child>; 3]>,
+    members: Mutex<[Option<Child>; 4]>,
 }
 
 impl Cluster {
@@ -111,6 +116,10 @@ impl Cluster {
         self.grpc(id) + 3
     }
 
+    pub fn mqtt(&self) -> u16 {
+        self.grpc(BROKER) + 4
+    }
+
     pub fn address(&self, id: u16) -> String {
         format!("127.0.0.1:{}", self.grpc(id))
     }
@@ -137,8 +146,9 @@ impl Cluster {
         let data = self.data(id);
         self.write_logger(LOGGER);
         let text = if self.has_shape("v0_4") {
+            let role = if id == BROKER { "broker" } else { "meta" };
             format!(
-                "broker_id = {id}\nmeta_addrs = {{ {nodes} }}\nroles = [\"meta\", \"engine\"]\ngrpc_port = {grpc}\n\
+                "broker_id = {id}\nmeta_addrs = {{ {nodes} }}\nroles = [\"{role}\", \"engine\"]\ngrpc_port = {grpc}\n\
                  http_port = {http}\ndata_path = {data:?}\n[storage_runtime]\ndata_path = [\"{}\"]\n\
                  tcp_port = {}\n{}",
                 data.join("engine").display(),
@@ -334,7 +344,7 @@ impl Cluster {
 
 impl Drop for Cluster {
     fn drop(&mut self) {
-        for id in 1..=3 {
+        for id in 1..=BROKER {
             self.kill(id);
         }
         let _ = std::fs::set_permissions(self.folder(), Permissions::from_mode(0o755));

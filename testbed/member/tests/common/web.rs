@@ -45,13 +45,18 @@ impl GrpcResponse {
 
     /// Returns all values of the repeated string field 1.
     pub fn texts(&self) -> Vec<String> {
+        self.values().into_iter().map(|value| String::from_utf8_lossy(value).into_owned()).collect()
+    }
+
+    /// Returns all values of the repeated bytes field 1.
+    pub fn values(&self) -> Vec<&[u8]> {
         let mut rest = self.message();
         let mut values = Vec::new();
         while let [0x0a, tail @ ..] = rest {
             let digits = 1 + tail.iter().position(|byte| byte & 0x80 == 0).unwrap();
             let length = tail[..digits].iter().rev().fold(0, |sum, byte| sum << 7 | usize::from(byte & 0x7f));
             let (text, after) = tail[digits..].split_at(length);
-            values.push(String::from_utf8_lossy(text).into_owned());
+            values.push(text);
             rest = after;
         }
         values
@@ -75,17 +80,18 @@ pub fn call(port: u16, service: &str, method: &str, fields: &[&str]) -> Option<G
     post(port, &format!("/{service}/{method}"), &encode_fields(fields))
 }
 
-fn encode_fields(fields: &[&str]) -> Vec<u8> {
+/// Encodes fields numbered from 1.
+pub fn encode_fields(fields: &[impl AsRef<[u8]>]) -> Vec<u8> {
     let mut bytes = Vec::new();
     for (number, text) in (1u8..).zip(fields) {
         bytes.push(number << 3 | 2);
-        let mut length = text.len();
+        let mut length = text.as_ref().len();
         while length > 127 {
             bytes.push(length as u8 | 0x80);
             length >>= 7;
         }
         bytes.push(length as u8);
-        bytes.extend(text.as_bytes());
+        bytes.extend(text.as_ref());
     }
     bytes
 }

@@ -10,6 +10,7 @@ mod content;
 mod data;
 mod groups;
 mod health;
+mod layout;
 mod order;
 mod shapes;
 mod shards;

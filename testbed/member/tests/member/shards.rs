@@ -20,16 +20,16 @@ const UNAVAILABLE: u32 = 5;
 type Fields = (String, u32, Vec<(u64, u64, String)>, Vec<u64>, Vec<u64>, u32, u64, u32, u64, u32);
 
 #[derive(Debug)]
-struct Placement {
-    shard: String,
+pub struct Placement {
+    pub shard: String,
     replicas: Vec<u64>,
     in_sync: Vec<u64>,
-    leader: u64,
+    pub leader: u64,
     status: u32,
 }
 
 /// Returns the placement of all shards from member 1, which is the raft leader in all these tests.
-fn placements(cluster: &Cluster) -> Vec<Placement> {
+pub fn placements(cluster: &Cluster) -> Vec<Placement> {
     let segment_minus_one = [&[4 << 3][..], &[0xff; 9], &[1]].concat();
     let response = post(cluster.grpc(1), &format!("{SHARDS}/ListSegment"), &segment_minus_one).unwrap();
     let decode = |record: &[u8]| {
@@ -39,16 +39,16 @@ fn placements(cluster: &Cluster) -> Vec<Placement> {
     response.records().into_iter().map(decode).collect()
 }
 
-fn wait_for(cluster: &Cluster, is_done: impl Fn() -> bool) {
+pub fn wait_for(cluster: &Cluster, is_done: impl Fn() -> bool) {
     let done = poll_until(Duration::from_secs(40), || is_done().then_some(()));
     assert!(done.is_some(), "{:#?}\n{}", placements(cluster), cluster.log(1));
 }
 
-fn placement(cluster: &Cluster, shard: &str) -> Placement {
+pub fn placement(cluster: &Cluster, shard: &str) -> Placement {
     placements(cluster).into_iter().find(|entry| entry.shard == shard).unwrap()
 }
 
-fn start(tables: &str) -> Cluster {
+pub fn start(tables: &str) -> Cluster {
     let mut cluster = Cluster::new(&SHAPE);
     cluster.tables = tables.into();
     let cluster = cluster.start_all();
@@ -56,19 +56,19 @@ fn start(tables: &str) -> Cluster {
     cluster
 }
 
-fn create(cluster: &Cluster, shard: &str, replicas: u32) -> bool {
+pub fn create(cluster: &Cluster, shard: &str, replicas: u32) -> bool {
     let config = bincode::serialize(&(replicas, 2u32, None::<u64>, None::<u64>, 60u64, 1u32, false)).unwrap();
     let fields = [shard, std::str::from_utf8(&config).unwrap(), "", shard];
     call(cluster.grpc(1), &SHARDS[1..], "CreateShard", &fields).unwrap().ok()
 }
 
-fn write(cluster: &Cluster, id: u16, shard: &str) {
+pub fn write(cluster: &Cluster, id: u16, shard: &str) {
     let write = || call(cluster.engine(id), "reference.member.Engine", "Write", &[shard, "message"]);
     wait_for(cluster, || write().is_some_and(|response| response.ok()));
 }
 
 /// Returns the member's own end offset; `None` where it has no copy or does not answer.
-fn end_offset(cluster: &Cluster, id: u16, shard: &str) -> Option<u8> {
+pub fn end_offset(cluster: &Cluster, id: u16, shard: &str) -> Option<u8> {
     match call(cluster.grpc(id), "broker.BrokerService", "QueryReplicaLeo", &[shard])?.message() {
         [0x08, offset, .., 0x20, 1] => Some(*offset),
         [.., 0x20, 1] => Some(0),
