@@ -29,6 +29,7 @@ sections:
       - deploy
       - connection
       - broker
+      - message_placement
       - adopt
       - admin
       - platforms
