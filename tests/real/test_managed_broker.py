@@ -32,10 +32,16 @@ FAULT_SECONDS = 70
 
 
 @pytest.fixture
-def broker(fresh):
+def layout():
+    """The default variables, unless the test has a parameter of this name."""
+    return {}
+
+
+@pytest.fixture
+def broker(fresh, layout):
     fresh.server.skip_unless_profile("v0_4", "its broker is another program")
-    fresh.play_successfully("deploy", pc_probes="quick")
-    plan = fresh.play_successfully("broker").last_result("pc_broker")["plan"]
+    fresh.play_successfully("deploy", pc_probes="quick", **layout)
+    plan = fresh.play_successfully("broker", **layout).last_result("pc_broker")["plan"]
     assert not [line for line in plan if "MQTT user" in line], "the members must have created the superuser"
     return ManagedBroker(fresh)
 
@@ -120,10 +126,11 @@ def test_a_freeze_misdelivers_nothing(fresh, broker, row):
         with faults.suspend_members(fresh, 3):
             time.sleep(FAULT_SECONDS)
         row("freeze", figures := sensors.measure())
-        assert (figures.missing, figures.wrong_topic) == (0, 0)
+        assert figures.failures == 0
         assert [count_restarts(fresh, ordinal) for ordinal in fresh.ordinals] == [0, 0, 1]
 
 
+@pytest.mark.parametrize("layout", [{"pc_messages_on_broker": False}], ids=["topics_on_members"])
 def test_status_finds_the_effects_of_a_partition_and_a_restart_ends_them(fresh, broker, row):
     with Sensors(broker.address, broker.superuser) as sensors:
         assert run_status(fresh, pc_status_probe=True)["messages_flow"]

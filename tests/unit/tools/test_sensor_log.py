@@ -2,7 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The sensor workload's figures show every kind of fault."""
 
-from tests.real.support.sensor_log import Reading, SensorFigures, SensorLog
+from tests.real.support.sensor_log import (
+    ConnectionAttempt,
+    ConnectionFigures,
+    Reading,
+    SensorFigures,
+    SensorLog,
+)
 
 
 def test_each_fault_is_counted() -> None:
@@ -17,8 +23,47 @@ def test_each_fault_is_counted() -> None:
         log.record_delivery(topic, payload, now)
 
     assert log.summarize(start=1, end=9, now=10) == SensorFigures(
-        6, 4, acknowledged=2, missing=1, duplicates=1, refused=1, unanswered=1, wrong_topic=1, disconnects=0
+        6,
+        4,
+        acknowledged=2,
+        missing=1,
+        duplicates=1,
+        refused=1,
+        unanswered=1,
+        wrong_topic=1,
+        disconnects=0,
+        missing_mqtt5=1,
+        new_connections=ConnectionFigures(),
     )
+    assert log.summarize(start=1, end=9, now=10).failures == 4
+
+
+def test_a_lost_mqtt3_message_on_a_new_topic_is_a_failure_but_no_gap() -> None:
+    readings = {
+        b"sensor": Reading("a", 1, acknowledged_at=2, delivered_at=[2]),
+        b"lost": Reading("new/1", 1, acknowledged_at=3, is_mqtt5=False),
+        b"delivered": Reading("new/2", 1, acknowledged_at=3, delivered_at=[3]),
+    }
+    log = SensorLog(["a"], readings)
+
+    figures = log.summarize(start=1, end=3, now=3)
+
+    assert (figures.failures, figures.missing_mqtt5, figures.longest_gap_seconds) == (1, 0, 1)
+    assert log.has_flowed_since(1)
+
+
+def test_new_clients_are_counted_apart_from_connected_clients() -> None:
+    earlier, accepted = ConnectionAttempt(0, 0.5, True), ConnectionAttempt(1, 3, True)
+    rejected, waiting = ConnectionAttempt(3, 4), ConnectionAttempt(5)
+    log = SensorLog(["a"], attempts=[earlier, accepted, rejected, waiting])
+
+    figures = log.summarize(start=1, end=9, now=10)
+
+    assert figures.new_connections == ConnectionFigures(
+        attempts=3, failed=2, longest_wait_seconds=5, median_wait_seconds=2, longest_gap_seconds=7
+    )
+    assert figures.failures == 0
+    assert log.has_open_attempts(9) and not log.has_open_attempts(4)
 
 
 def test_a_stall_that_never_ends_counts_until_now() -> None:
