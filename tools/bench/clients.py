@@ -4,7 +4,7 @@
 
 The environment selects the server (``SERVER``, ``NEXT``), the load (``SENSORS``, ``UPGRADES``) and further
 variables for ``deploy`` (``DEPLOY_VARIABLES``, as JSON). The parts of one command share their upgrades, and
-each reports the worst round.
+each reports the worst round. The broker is the managed one, except in a cluster without member Services.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from testbed.progress import CommandError
 from testbed.switches import dns_cache
 from tests.integration.support.cluster import NAME, Object
 from tests.integration.support.members.client_writer import WRITES_PER_SECOND
-from tests.real.support.broker import Broker
+from tests.real.support.broker import Broker, ManagedBroker
 from tests.real.support.members import RealCluster, RealWriter
 from tests.real.support.sensor_log import SensorFigures
 from tests.real.support.sensors import Sensors
@@ -55,12 +55,13 @@ class Upgrade(t.NamedTuple):
 
     @property
     def is_intact(self) -> bool:
-        """Whether the playbook succeeded, and every acknowledged message arrived on its own topic."""
-        return self.has_succeeded and not self.figures.missing and not self.figures.wrong_topic
+        """Whether the playbook succeeded, and no message was lost, refused or misdelivered."""
+        return self.has_succeeded and not self.figures.failures
 
 
 @functools.cache
-def _import_server() -> Server:
+def import_server() -> Server:
+    """Import the images of ``SERVER`` and ``NEXT``. Exit unless the server is RobustMQ 0.4."""
     path, next_path = os.environ["SERVER"], os.environ.get("NEXT")
     try:
         selection = real.validate_servers(pathlib.Path(path), pathlib.Path(next_path) if next_path else None)
@@ -74,7 +75,7 @@ def _import_server() -> Server:
 @contextlib.contextmanager
 def _start_workload(name: str, **variables: object) -> t.Iterator[tuple[RealCluster, Sensors]]:
     """Yield new members with a broker and running sensors. Save their logs and delete them afterwards."""
-    cluster = RealCluster.for_server(_import_server(), f"bench-clients-{name}")
+    cluster = RealCluster.for_server(import_server(), f"bench-clients-{name}")
     settings = json.loads(os.environ.get("DEPLOY_VARIABLES", "{}")) | variables
     deploy.delete_namespace(cluster.namespace)
     with contextlib.ExitStack() as stack:
@@ -83,8 +84,12 @@ def _start_workload(name: str, **variables: object) -> t.Iterator[tuple[RealClus
         cluster.play_successfully("deploy", **settings)
         # Without member Services, the first start can fail with the long cache.
         stack.enter_context(dns_cache.use_long_cache(cluster.namespace))
-        folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        broker = Broker.install(cluster, folder, settings.get("pc_storage_class", "ssd"))
+        broker: Broker
+        if settings.get("pc_member_services", True):
+            broker = ManagedBroker.deploy(cluster, **settings)
+        else:
+            folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
+            broker = Broker.install(cluster, folder, settings.get("pc_storage_class", "ssd"))
         sensors = Sensors(broker.address, broker.superuser, int(os.environ.get("SENSORS", "100")))
         yield cluster, stack.enter_context(sensors)
 
@@ -187,10 +192,10 @@ def measure_loss() -> t.Iterator[bool]:
             upgrades = _run_upgrades(cluster, sensors, "image", count)
         rate = len(writer.acknowledged) / (time.monotonic() - start - writer.stalled_seconds)
         lost_records = sum(writer.count_lost_by_member().values())
-    lost_messages = sum(upgrade.figures.missing for upgrade in upgrades)
+    failures = sum(upgrade.figures.failures for upgrade in upgrades)
     yield report_result(
         f"{sum(upgrade.has_succeeded for upgrade in upgrades)} of {count} upgrades succeeded;"
-        f" {lost_messages} messages and {lost_records} records missing",
+        f" {failures} messages failed, and {lost_records} records are missing",
         check_strictly(not lost_records and all(upgrade.is_intact for upgrade in upgrades)),
     )
     yield report_result(

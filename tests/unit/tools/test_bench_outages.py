@@ -1,0 +1,54 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The outage benchmark picks the right member, replaces a damaged cluster and leaves the host alone."""
+
+from unittest import mock
+
+import pytest
+
+from testbed import topology
+from testbed.progress import CommandError
+from tests.real.support.sensor_log import SensorLog
+from tools.bench import outage_events, outages
+
+
+@pytest.mark.parametrize(
+    "role, data_leader, expected", [("leader", 3, 1), ("follower", 1, 3), ("follower", 3, 2)]
+)
+def test_the_member_is_chosen_by_the_groups_that_it_leads(role: str, data_leader: int, expected: int) -> None:
+    assert outage_events.choose_member(role, {"metadata_0": 1, "data_0": data_leader}, (1, 2, 3)) == expected
+
+
+def test_the_icmp_limit_of_the_host_is_never_changed(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(topology, "list_current_nodes", lambda: [topology.HOST_NODE])
+    monkeypatch.setattr(outage_events, "run_command", run_command := mock.Mock())
+    with pytest.raises(CommandError), outage_events.disable_icmp_rate_limit():
+        pass
+    run_command.assert_not_called()
+
+
+@pytest.mark.parametrize(
+    "refused, wrong_topic, exit_code, clusters", [(0, 0, 0, 1), (1, 0, 1, 1), (0, 1, 1, 2)]
+)
+def test_any_failure_misses_the_target_and_only_a_damaged_cluster_is_replaced(
+    monkeypatch: pytest.MonkeyPatch, refused: int, wrong_topic: int, exit_code: int, clusters: int
+) -> None:
+    fakes = mock.MagicMock()
+    for name in (
+        "RealCluster",
+        "ManagedBroker",
+        "Sensors",
+        "deploy",
+        "dns_cache",
+        "kubectl",
+        "outage_events",
+    ):
+        monkeypatch.setattr(outages, name, getattr(fakes, name))
+    monkeypatch.setattr(outages, "SETTLE_SECONDS", 0)
+    monkeypatch.delenv("SERVER", raising=False)
+    clean = SensorLog(["a"]).summarize(1, 2, 2)
+    rounds = [clean._replace(refused=refused, wrong_topic=wrong_topic), clean]
+    fakes.Sensors.return_value.__enter__.return_value.measure.side_effect = rounds
+
+    assert outages.main(["--parts", "leader-frozen"]) == exit_code
+    assert fakes.RealCluster.for_server.return_value.save_diagnostics.call_count == clusters
