@@ -60,7 +60,11 @@ def members(undeployed, storage):
     return undeployed
 
 
-def test_a_broker_publishes_through_enforced_policies_and_a_drain_loses_nothing(members: RealCluster) -> None:
+def test_a_broker_publishes_through_enforced_policies_and_a_drain_loses_nothing(
+    undeployed: RealCluster,
+) -> None:
+    members = undeployed
+    members.play_successfully("deploy", pc_messages_on_broker=False, **MOVABLE_STORAGE)
     broker = ManagedBroker.deploy(members)
     kubectl("run", "stranger", f"--image={PAUSE_IMAGE}", "-n", members.namespace)
     kubectl("wait", "pod", "stranger", "--for=condition=Ready", "--timeout=90s", "-n", members.namespace)

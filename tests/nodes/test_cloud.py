@@ -64,7 +64,7 @@ def test_deploy_upgrade_drain_backup_restore_and_replace(cluster: Cluster, stora
     cluster.ordinals = (1, 2, 3)
     deployment = {**storage, **TIMEOUT, "pc_storage_size": "256Mi"}
     with assign_uid_ranges(cluster) as ranges:
-        deploy_cluster(cluster, pc_image=image, **deployment)
+        deploy_cluster(cluster, pc_image=image, pc_log_hold=False, **deployment)
         kubectl("uncordon", SPARE_NODE)
 
         with expect_no_lost_writes(cluster) as before_backup:

@@ -134,7 +134,7 @@ def test_one_that_has_missed_more_than_the_log_keeps_gets_a_copy(cluster: Cluste
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     kubectl("uncordon", SPARE_NODE)
-    deploy_cluster(cluster, pc_profile=cluster.profile, pc_image=image, **storage)
+    deploy_cluster(cluster, pc_profile=cluster.profile, pc_image=image, pc_log_hold=False, **storage)
     node = read_member_nodes(cluster)[3]
     with expect_no_lost_writes(cluster, pause=0.01) as writer:
         stop_node(node)

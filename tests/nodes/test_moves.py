@@ -60,7 +60,7 @@ def test_the_released_roles_assume_a_slow_move_and_a_killed_write_pause_ends_by_
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     account = operator("observe", "upgrade", "drain")
-    nodes = deploy_v0_4(cluster, **MOVABLE_STORAGE)
+    nodes = deploy_v0_4(cluster, pc_log_hold=False, **MOVABLE_STORAGE)
     drained = {"pc_node": nodes[3], "pc_cordon": True}
     with expect_no_lost_writes(cluster, max_unready=2, pause=0.01):
         cluster.env["K8S_AUTH_KUBECONFIG"] = str(account.kubeconfig)

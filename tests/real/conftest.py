@@ -54,11 +54,19 @@ def fresh(request: pytest.FixtureRequest, server: Server) -> t.Iterator[RealClus
 
 
 @pytest.fixture(scope="module")
-def members(request: pytest.FixtureRequest, server: Server) -> t.Iterator[RealCluster]:
+def deploy_variables() -> dict[str, object]:
+    """Return the variables with which ``members`` is deployed. A test file can override this fixture."""
+    return {}
+
+
+@pytest.fixture(scope="module")
+def members(
+    request: pytest.FixtureRequest, server: Server, deploy_variables: dict[str, object]
+) -> t.Iterator[RealCluster]:
     """Deploy three members that all tests of a file share."""
     new_cluster = _build_cluster(server, request.node.name)
     try:
-        new_cluster.play_successfully("deploy")
+        new_cluster.play_successfully("deploy", **deploy_variables)
         yield new_cluster
     finally:
         new_cluster.remove()

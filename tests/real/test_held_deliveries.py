@@ -38,7 +38,7 @@ def test_an_upgrade_with_the_hold_loses_no_acknowledged_mqtt5_message(fresh, row
 
 
 def test_lost_offsets_heal_and_at_worst_repeat_messages(fresh, row, tmp_path):
-    fresh.play_successfully("deploy")
+    fresh.play_successfully("deploy", pc_log_hold=False)
     broker = Broker.install(fresh, tmp_path)
     leader = read_member_ip(fresh, 1)
     with broker.connect("reader", keep_session=True) as client:

@@ -45,6 +45,11 @@ def generation(server: Server) -> None:
     )
 
 
+@pytest.fixture(scope="module")
+def deploy_variables() -> dict[str, object]:
+    return {"pc_log_hold": False}
+
+
 class SlowStart(Background):
     """The next process of a member stands still until so much was written that it is behind the log: as on a
     slow node, or under quicker writers.
@@ -154,7 +159,7 @@ def test_an_update_ends_at_the_first_member_that_comes_back_hollow(
     fresh: RealCluster, row: RecordFigure
 ) -> None:
     """Nothing prevents it yet; but no other member goes while one is incomplete."""
-    fresh.play_successfully("deploy")
+    fresh.play_successfully("deploy", pc_log_hold=False)
     with (
         WriteFlood(fresh, "update", writers=6) as flood,
         SlowStart(fresh, list_followers(fresh)[0], flood) as slow,
@@ -173,7 +178,7 @@ def test_an_update_ends_at_the_first_member_that_comes_back_hollow(
 
 
 def test_a_claim_that_was_made_again_is_not_called_healthy(fresh: RealCluster, row: RecordFigure) -> None:
-    fresh.play_successfully("deploy")
+    fresh.play_successfully("deploy", pc_log_hold=False)
     with WriteFlood(fresh, "claim") as flood:
         flood.wait_for_count(WRITES_TO_FORCE_SNAPSHOT)
     wait_for_catch_up(fresh)
@@ -215,7 +220,7 @@ def test_fast_writers_hold_an_update_unless_they_may_stand_still(
     fresh: RealCluster, row: RecordFigure
 ) -> None:
     """With the seconds that the refusal names nobody lacks anything."""
-    fresh.play_successfully("deploy")
+    fresh.play_successfully("deploy", pc_log_hold=False)
     with WriteFlood(fresh, "fast", writers=16) as flood:
         flood.wait_for_count(WRITES_TO_FORCE_SNAPSHOT)
         let_go(fresh, row, "upgrade", "pc_partition_step", pc_image=fresh.server.next, pc_wait_patience=3)
@@ -227,7 +232,7 @@ def test_fast_writers_hold_a_rollback_unless_they_may_stand_still(
     fresh: RealCluster, row: RecordFigure
 ) -> None:
     """The same on the way back."""
-    fresh.play_successfully("deploy")
+    fresh.play_successfully("deploy", pc_log_hold=False)
     fresh.play_successfully("upgrade", pc_image=fresh.server.next)
     with WriteFlood(fresh, "fast", writers=16) as flood:
         flood.wait_for_count(WRITES_TO_FORCE_SNAPSHOT)

@@ -29,19 +29,16 @@ from tests.real.support.broker import ManagedBroker
 from tests.real.support.sensors import Sensors
 
 FAULT_SECONDS = 70
+with_topics_on_members = pytest.mark.parametrize(
+    "deploy_variables", [{"pc_messages_on_broker": False}], ids=["topics on members"]
+)
 
 
 @pytest.fixture
-def layout():
-    """The default variables, unless the test has a parameter of this name."""
-    return {}
-
-
-@pytest.fixture
-def broker(fresh, layout):
+def broker(fresh, deploy_variables):
     fresh.server.skip_unless_profile("v0_4", "its broker is another program")
-    fresh.play_successfully("deploy", pc_probes="quick", **layout)
-    plan = fresh.play_successfully("broker", **layout).last_result("pc_broker")["plan"]
+    fresh.play_successfully("deploy", pc_probes="quick", **deploy_variables)
+    plan = fresh.play_successfully("broker").last_result("pc_broker")["plan"]
     assert not [line for line in plan if "MQTT user" in line], "the members must have created the superuser"
     return ManagedBroker(fresh)
 
@@ -120,6 +117,7 @@ def test_sessions_outlive_a_restart_and_ended_subscriptions_stay_ended(fresh, br
         assert not client.received
 
 
+@with_topics_on_members
 def test_a_freeze_misdelivers_nothing(fresh, broker, row):
     with Sensors(broker.address, broker.superuser) as sensors:
         assert run_status(fresh, pc_status_probe=True)["messages_flow"]
@@ -130,7 +128,7 @@ def test_a_freeze_misdelivers_nothing(fresh, broker, row):
         assert [count_restarts(fresh, ordinal) for ordinal in fresh.ordinals] == [0, 0, 1]
 
 
-@pytest.mark.parametrize("layout", [{"pc_messages_on_broker": False}], ids=["topics_on_members"])
+@with_topics_on_members
 def test_status_finds_the_effects_of_a_partition_and_a_restart_ends_them(fresh, broker, row):
     with Sensors(broker.address, broker.superuser) as sensors:
         assert run_status(fresh, pc_status_probe=True)["messages_flow"]

@@ -23,6 +23,11 @@ RATES = (50, 200, None)  # writes a second; None: as many as the server takes
 NO_PAUSE = "too fast for a pause"  # the upgrade can only finish at a lower write rate
 
 
+@pytest.fixture(scope="module")
+def deploy_variables() -> dict[str, object]:
+    return {"pc_log_hold": False}
+
+
 def upgrade(cluster: RealCluster, image: str) -> list[str]:
     """Upgrade, and repeat with a write pause if the error suggests one. Return why each run stopped."""
     wanted = {"pc_image": image, "pc_allow_downgrade": True, "pc_wait_patience": 3}

@@ -65,7 +65,7 @@ def test_each_frozen_follower_is_found_and_healed_under_fast_writers(
     fresh: RealCluster, row: RecordFigure
 ) -> None:
     """In turn the higher and the lower one; snapshots are of bare blocks."""
-    fresh.play_successfully("deploy")
+    fresh.play_successfully("deploy", pc_log_hold=False)
     stops, floods = list[Stop](), list[WriteFlood]()
     for number in range(ROUNDS):
         incomplete = make_follower_miss_records(
@@ -94,7 +94,7 @@ def test_each_frozen_follower_is_found_and_healed_under_fast_writers(
 
 
 def test_one_is_healed_where_the_storage_makes_no_snapshots(fresh: RealCluster, row: RecordFigure) -> None:
-    fresh.play_successfully("deploy", **NO_SNAPSHOTS)
+    fresh.play_successfully("deploy", pc_log_hold=False, **NO_SNAPSHOTS)
     incomplete = make_follower_miss_records(fresh, list_followers(fresh)[0], "frozen")
     stop = healed(fresh, incomplete.ordinal, "no_snapshot_class")
     row("writes stood still", f"for {stop.measured:.1f} s, {stop.forecast:.1f} s were forecast")

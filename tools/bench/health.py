@@ -121,7 +121,8 @@ def measure_on_large_cluster(namespace: str, rounds: int) -> t.Iterator[bool]:
 def measure_record_comparison(namespace: str) -> t.Iterator[bool]:
     """Yield whether comparing records is fast enough: few records relative to ping, then the growth."""
     profile, image, _groups = GENERATIONS[-1]
-    deploy_with_playbook(namespace, pc_profile=profile, pc_image=image)
+    # The log hold would delay the first purge, before which no records are compared.
+    deploy_with_playbook(namespace, pc_profile=profile, pc_image=image, pc_log_hold=False)
     with Writer(Cluster(namespace), 0) as writer:
         wait_until(lambda: len(writer.acknowledged), lambda count: count >= RECORD_WRITE_COUNT, 120)
     task_seconds = measure_task_seconds(

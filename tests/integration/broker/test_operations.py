@@ -36,7 +36,6 @@ from .support import (
     delete_namespace_and_volumes,
     deploy_with_messages,
     list_topics_on_members,
-    publish_messages,
     read_data_pvcs,
     restore,
     run_status,
@@ -145,16 +144,16 @@ def check_messages_come_back_after_destroy_has_deleted_the_pvcs(members, broker,
     assert run_expecting_refusal(members, "recover", pc_confirm=NAME, pc_profile="") == "profile_unknown"
     profile = members.profile if REAL_SERVER else ""  # the name of a locally built image shows no version
     members.play_successfully("recover", pc_confirm=NAME, pc_profile=profile, pc_image=image)
-    # The recovered members have the server's default heartbeat timeout, which unregisters the absent broker.
-    wait_until(lambda: 101 not in Messages(members).read_registered_hosts(), seconds=120)
-    members.play_successfully("broker")
+    assert 101 in Messages(members).read_registered_hosts()
+    warnings = members.play_successfully("broker").last_result("pc_broker")["concerns"]
+    assert "restart_unsafe" not in {warning["code"] for warning in warnings}, "the heartbeat timeout is on"
     assert read_data_pvcs(members, "volumeName") == volumes
     assert_messages_kept(broker)
 
 
 @pytest.mark.long
 def test_recover_restarts_the_broker_and_scale_offers_its_update(members):
-    broker = deploy_with_messages(members)
+    broker = deploy_with_messages(members, pc_messages_on_broker=False)
     uid = members.get("pod", POD)["metadata"]["uid"]
     host = read_member_ip(members, 1)
     shard = find_saved_shard(members, 3)
@@ -171,21 +170,17 @@ def test_recover_restarts_the_broker_and_scale_offers_its_update(members):
 
 
 @pytest.mark.long
-def test_a_killed_broker_run_finishes_and_status_reports_stalled_messages(members):
-    members.play_successfully("deploy", pc_probes="quick")
+def test_a_broker_run_that_is_killed_after_each_write_finishes(members):
+    members.play_successfully("deploy")
     broker = ManagedBroker(members)
-    check_a_run_that_is_killed_after_each_write_finishes(members, broker)
-    publish_messages(members, broker)
-    check_status_reports_stalled_messages_and_a_frozen_member_is_restarted(members, broker)
-
-
-def check_a_run_that_is_killed_after_each_write_finishes(members, broker):
     assert len(rerun_until_complete(members, "pc_broker")) >= 8
     broker.assert_delivers()
     assert members.play_successfully("broker").changed == 0
 
 
-def check_status_reports_stalled_messages_and_a_frozen_member_is_restarted(members, broker):
+@pytest.mark.long
+def test_status_reports_stalled_messages_and_a_frozen_member_is_restarted(members):
+    broker = deploy_with_messages(members, pc_probes="quick", pc_messages_on_broker=False)
     assert run_status(members)["messages_flow"] is None
     assert not [shard for shard in Messages(members).list_shards() if "probe" in shard.topic]
     assert run_status(members, pc_status_probe=True)["messages_flow"]
@@ -213,7 +208,7 @@ def check_status_reports_stalled_messages_and_a_frozen_member_is_restarted(membe
 
 @pytest.mark.long
 def test_the_messages_of_a_lost_volume_are_discarded_only_on_request(members):
-    broker = deploy_with_messages(members)
+    broker = deploy_with_messages(members, pc_messages_on_broker=False)
     check_a_broker_gets_its_volume_back_and_never_starts_empty_unasked(members, broker)
     check_deploy_marks_the_broker_as_outdated_when_it_accepts_lost_messages(members)
 

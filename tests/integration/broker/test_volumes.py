@@ -86,7 +86,7 @@ def test_the_cluster_returns_to_the_volumes_from_before_a_restore(members, tmp_p
 
 
 def test_all_pvcs_are_deleted_and_later_a_member_starts_empty(members):
-    broker, volumes = deploy_with_messages(members), list_pv_names(members)
+    broker, volumes = deploy_with_messages(members, pc_messages_on_broker=False), list_pv_names(members)
     # At the default write rate, the recovery would stop all members instead of restarting one at a time.
     with expect_no_lost_writes(members, choose_write_pause(members)):
         kubectl("delete", "pvc", "-l", f"component={NAME}", "--wait=false", "-n", members.namespace)

@@ -61,7 +61,7 @@ def test_missing_sessions_and_offsets_are_found_and_the_install_is_remembered(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     observer = str(operator("observe").kubeconfig)
-    deploy(cluster, pc_env=NO_ELECTIONS)
+    deploy(cluster, pc_env=NO_ELECTIONS, pc_log_hold=False)
     leader = read_member_ip(cluster, LEADER)
     broker_records.create_one_of_each(leader, "existing")
     wait_until(lambda: health(cluster, content="full"), lambda found: bool(found["healthy"]))

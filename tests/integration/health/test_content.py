@@ -70,7 +70,7 @@ def test_a_member_that_was_filled_by_an_empty_snapshot_is_told_and_healed(
 ) -> None:
     kubeconfig = operator("observe", "replace_member").kubeconfig
     profile, image, _groups = GENERATIONS[-1]
-    run = cluster.play("deploy", pc_profile=profile, pc_image=image, pc_env=NO_ELECTIONS)
+    run = cluster.play("deploy", pc_profile=profile, pc_image=image, pc_env=NO_ELECTIONS, pc_log_hold=False)
     assert run.exit_code == 0, run.output
 
     def ask(**options: t.Any) -> Object:
@@ -118,7 +118,9 @@ def test_one_that_leads_without_them_is_the_odd_one_and_healed(cluster: Cluster)
     """No side is right by its rank, and what only the others have is not lost by it."""
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
-    run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image, pc_env=QUICK_ELECTIONS)
+    run = cluster.play(
+        "deploy", pc_profile=cluster.profile, pc_image=image, pc_env=QUICK_ELECTIONS, pc_log_hold=False
+    )
     assert run.exit_code == 0, run.output
 
     def ask(**options: t.Any) -> Object:

@@ -26,7 +26,7 @@ def restore(members, backup_id, **variables):
 
 
 def test_missing_offsets_are_a_warning_that_blocks_no_operation(members):
-    members.play_successfully("deploy")
+    members.play_successfully("deploy", pc_log_hold=False)
     leader = read_member_ip(members, 1)
     group = broker_records.subscribe(leader, "idle", "alarms")
     with suspend_until_log_is_purged(members, 3, 1, ["offset_0"]):
@@ -43,7 +43,7 @@ def test_missing_offsets_are_a_warning_that_blocks_no_operation(members):
 
 
 def test_a_restore_ends_a_stopped_upgrade_and_a_fence(members):
-    members.play_successfully("deploy")
+    members.play_successfully("deploy", pc_log_hold=False)
     members.write_key("saved", "value")
     backup_id = create_backup(members)["id"]
     members.play_successfully("upgrade", pc_image=members.server.next, pc_canary=True)

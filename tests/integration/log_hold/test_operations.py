@@ -8,6 +8,7 @@ import os
 
 import pytest
 
+from testbed import images
 from tests.integration.membership.support import REAL_SERVER
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
@@ -39,14 +40,18 @@ def has_hold(members):
 
 
 def test_an_existing_cluster_gets_the_hold_and_is_then_upgraded_and_fenced_under_load(members, operator):
-    # An account that cannot create pods deploys without the hold.
+    # An account that cannot create pods deploys without the hold, unless the image has its published name.
+    image = f"mirror.testbed/robustmq:{members.server.tag}"
+    images.run_ctr("images", "tag", "--force", members.server.image, image)
     account = operator("observe", "deploy", "administrator", "member-services", "api-server")
-    run = members.play_successfully("deploy", pc_log_hold=True, pc_kubeconfig=account.kubeconfig)
+    run = members.play_successfully(
+        "deploy", pc_log_hold=True, pc_image=image, pc_kubeconfig=account.kubeconfig
+    )
     assert "could not be tested" in run.output and not has_hold(members)
 
     write_until(members, lambda: read_purged_index(members))
     assert "log_not_held" in list_warning_codes(members)
-    members.play_successfully("deploy", pc_log_hold=True)
+    members.play_successfully("deploy", pc_log_hold=True, pc_image=image)
     assert "log_not_held" not in list_warning_codes(members)
     change = {"pc_image": members.server.next} if REAL_SERVER else {"pc_env": {"CHANGED": "yes"}}
     with expect_no_loss_under_load(members):
@@ -132,7 +137,7 @@ def test_a_file_copy_of_a_held_volume_starts(members):
 
 def test_without_the_hold_the_same_load_is_refused(members):
     with slow_storage_class(members, snapshotDelay=f"{SNAPSHOT_SECONDS}s") as storage:
-        members.play_successfully("deploy", **storage)
+        members.play_successfully("deploy", pc_log_hold=False, **storage)
         with write_under_load(members):
             wait_until(lambda: read_purged_index(members), seconds=120)
             failure = members.play("replace_member", pc_ordinal=3, pc_discard=f"{NAME}-3").failure()

@@ -104,8 +104,10 @@ def check_a_member_outlives_its_log_hold(members):
 
     def list_script_pids():
         def is_script(pid):
-            path = pathlib.Path(f"/proc/{pid}/exe")
-            return os.path.realpath(path).endswith("/bash")
+            try:
+                return b"\0log-hold\0" in pathlib.Path(f"/proc/{pid}/cmdline").read_bytes()
+            except OSError:  # the process has ended
+                return False
 
         return sorted(filter(is_script, list_pod_pids(members, f"{NAME}-1")))
 

@@ -6,15 +6,13 @@ from __future__ import annotations
 
 import pytest
 
-from tests.integration.support.cluster import GENERATIONS, Cluster
+from tests.integration.support.cluster import Cluster
 from tests.real.support.members import RealCluster
 
-from .support import REAL_SERVER, deploy_generation
+from .support import PROFILES, deploy_generation
 
 
-@pytest.fixture(
-    params=[REAL_SERVER.profile] if REAL_SERVER else [profile for profile, _image, _groups in GENERATIONS]
-)
+@pytest.fixture(params=PROFILES)
 def three(request: pytest.FixtureRequest, cluster: Cluster) -> RealCluster:
     """Deploy three members and return the cluster once it is healthy."""
     return deploy_generation(cluster, request.param)

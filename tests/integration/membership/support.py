@@ -19,6 +19,7 @@ from tests.real.support.members import QUICK_VARIABLES, STEP_TIMEOUTS, RealClust
 from tests.real.support.servers import Server, read_server_from_environment
 
 REAL_SERVER = read_server_from_environment()
+PROFILES = [REAL_SERVER.profile] if REAL_SERVER else [profile for profile, _image, _groups in GENERATIONS]
 # Module options for the runs that are killed after each write.
 KILLED_RUN_OPTIONS: Object = {"stable_seconds": 0, "step_timeout": 120, "wait_patience": 8}
 
@@ -96,6 +97,15 @@ def write_past_log_retention(cluster: RealCluster) -> WriteFlood:
     """Write more entries than RobustMQ 0.4 keeps in its raft log. Other versions get only 50 writes."""
     with WriteFlood(cluster, "old") as flood:
         flood.wait_for_count(1300 if cluster.profile == "v0_4" else 50, 180)
+    if "log-hold" in cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["containers"][0]["command"]:
+        with WriteFlood(cluster, "further", max_rate=150):  # the log hold delays the first purge
+            wait_until(
+                lambda: all(
+                    cluster.read_raft_metrics(each)["metadata_0"]["purged"] for each in cluster.ordinals
+                ),
+                seconds=180,
+                pause=1,
+            )
     return flood
 
 

@@ -111,7 +111,8 @@ def test_leaders_are_gathered_killed_at_every_action(three: RealCluster) -> None
 def test_a_leader_that_would_miss_too_much_comes_back_on_a_copy(cluster: Cluster, monkeypatch) -> None:
     if REAL_SERVER:  # its elections cannot be shortened, so a round with two copies takes two minutes
         monkeypatch.setattr(playbook_runs, "TIMEOUT_SECONDS", 120 * gather.MAX_ELECTION_ROUNDS)
-    three = deploy_generation(cluster, "v0_4", pc_env=QUICK_ELECTIONS)  # the plan still expects 33 s
+    # The plan still expects an election to take 33 s.
+    three = deploy_generation(cluster, "v0_4", pc_env=QUICK_ELECTIONS, pc_log_hold=False)
     split_leaders(three)
     # A copy is needed from about 16 writes per second. On a busy machine, a single client is slower.
     with WriteFlood(three, "during", max_rate=30) as flood:

@@ -17,7 +17,7 @@ from .support import deploy_generation, run_successfully
 
 @pytest.mark.long
 def test_a_second_copy_repairs_a_member_that_got_a_raft_snapshot_on_its_first(cluster: Cluster) -> None:
-    three = deploy_generation(cluster, "v0_4")
+    three = deploy_generation(cluster, "v0_4", pc_log_hold=False)
     lost = list_followers(three)[0]
     faults.restart_with_changed_data(three, lost, faults.corrupt_files)
     with WriteFlood(three, "before") as before:

@@ -18,6 +18,7 @@ from tests.real.support.missing_records import count_missing_values, list_follow
 
 from .support import (
     KILLED_RUN_OPTIONS,
+    PROFILES,
     assert_member_count,
     build_resources,
     delete_member_volumes,
@@ -86,7 +87,9 @@ def check_resize_restarts_no_member(three: RealCluster) -> None:
 
 
 @pytest.mark.long
-def test_a_cluster_is_fenced_hibernated_and_resized(three: RealCluster) -> None:
+@pytest.mark.parametrize("profile", PROFILES)
+def test_a_cluster_is_fenced_hibernated_and_resized(cluster: Cluster, profile: str) -> None:
+    three = deploy_generation(cluster, profile, pc_log_hold=False)  # so that the fenced member needs a copy
     # The fence comes first, because after a wake every member may lead a raft group.
     check_fenced_member_is_readable_and_returns_intact(three)
     check_hibernate_and_wake_lose_no_writes(three)

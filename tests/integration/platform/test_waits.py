@@ -55,7 +55,8 @@ def test_an_upgrade_reports_a_probe_with_an_unknown_path_and_stops_early(cluster
 @pytest.mark.long
 def test_an_upgrade_reports_that_a_burst_of_writes_delays_its_first_restart(cluster, cleanup):
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
-    cluster.play_successfully("deploy", pc_image=V0_4_IMAGE, pc_member_services=False)  # a low rate limit
+    # These settings give a low write rate limit.
+    cluster.play_successfully("deploy", pc_image=V0_4_IMAGE, pc_member_services=False, pc_log_hold=False)
     with Writer(cluster, 0.001):
         run = start_upgrade(cluster, pc_env={"CHANGED": "1"})
         cleanup.callback(run.kill)

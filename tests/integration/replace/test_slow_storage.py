@@ -68,7 +68,7 @@ def test_slow_snapshots_are_found_before_a_member_stops_and_the_offered_pause_wo
         createDelay="2s",
         attachDelay="2s",
     ) as storage:
-        deploy_v0_4(cluster, **storage)
+        deploy_v0_4(cluster, pc_log_hold=False, **storage)
         cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
         pod_uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
 

@@ -62,7 +62,11 @@ def account(cluster: Cluster, operator: t.Callable[..., Operator]) -> t.Iterator
         cluster.profile, image, _groups = GENERATIONS[-1]
         cluster.ordinals = (1, 2, 3)
         deploy_cluster(
-            cluster, pc_image=image, pc_storage_class=cluster.namespace, pc_storage_class_managed=False
+            cluster,
+            pc_image=image,
+            pc_storage_class=cluster.namespace,
+            pc_storage_class_managed=False,
+            pc_log_hold=False,  # so that the duration of a move limits the write rate
         )
         yield created_account
     finally:
