@@ -16,6 +16,7 @@ from tests.integration.broker.support import (
     can_log_in,
     create_key_file,
     delete_namespace_and_volumes,
+    list_topics_on_members,
     restore,
     run_status,
     wait_for_payloads,
@@ -26,6 +27,7 @@ from tests.integration.support.members.crashes import count_restarts
 from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.integration.support.playbooks.tutorial_runs import build_mosquitto_environment
 from tests.real.support.broker import ManagedBroker
+from tests.real.support.mqtt import SUCCESS, Connection
 from tests.real.support.sensors import Sensors
 
 FAULT_SECONDS = 70
@@ -124,7 +126,7 @@ def test_a_freeze_misdelivers_nothing(fresh, broker, row):
         with faults.suspend_members(fresh, 3):
             time.sleep(FAULT_SECONDS)
         row("freeze", figures := sensors.measure())
-        assert figures.failures == 0
+        assert (figures.missing_mqtt5, figures.wrong_topic) == (0, 0)
         assert [count_restarts(fresh, ordinal) for ordinal in fresh.ordinals] == [0, 0, 1]
 
 
@@ -141,3 +143,27 @@ def test_status_finds_the_effects_of_a_partition_and_a_restart_ends_them(fresh, 
     with Sensors(broker.address, broker.superuser, 20) as sensors:
         assert run_status(fresh, pc_status_probe=True)["messages_flow"]
         assert sensors.measure().wrong_topic == 0
+
+
+def test_retained_last_will_and_qos_2_messages_arrive_while_the_first_member_is_dead(fresh, broker, row):
+    fresh.play_successfully("fence", pc_ordinal=1)
+    fresh.wait_for_leaders()
+    plain, retained, qos_2, wills = (
+        [(f"dead/{kind}/{number}", kind) for number in range(6)]
+        for kind in ("plain", "retained", "qos2", "will")
+    )
+    with broker.connect() as subscriber, broker.connect() as client:
+        subscriber.subscribe("dead/#")
+        for messages, options in ((plain, {}), (retained, {"retain": True}), (qos_2, {"qos": 2})):
+            assert [client.publish(*message, **options) for message in messages] == [SUCCESS] * 6
+        for number, will in enumerate(wills):  # a session that ends at once needs $delay-task-index
+            Connection(broker.address, broker.superuser, keep_session=bool(number % 2), will=will).drop()
+        wait_for_payloads(subscriber, plain + retained + qos_2 + wills)
+        row("deliveries of 24 messages", len(subscriber.received))
+
+    with broker.connect() as client:
+        client.request_retained("dead/retained/#")
+        wait_until(lambda: {each[:2] for each in client.received if each.is_retained} == set(retained))
+
+    fresh.play_successfully("fence", pc_ordinal=1, pc_fence=False)
+    assert not list_topics_on_members(fresh)

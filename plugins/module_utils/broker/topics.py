@@ -35,7 +35,7 @@ def list_topics_stored_only_on(members: Members, node_ids: t.AbstractSet[int]) -
     """Return the topics that no other node stores, except those that are being deleted."""
     nodes_by_topic_id: dict[str, set[int]] = {}
     for shard in list_shards(members.mqtt):
-        nodes_by_topic_id.setdefault(shard.name.rpartition("-")[0], set()).update(shard.replicas)
+        nodes_by_topic_id.setdefault(_get_topic_id(shard), set()).update(shard.replicas)
     topic_ids = {topic_id for topic_id, nodes in nodes_by_topic_id.items() if nodes and nodes <= node_ids}
     return [topic for topic in _list_topics(members) if topic.id in topic_ids and not topic.is_being_deleted]
 
@@ -48,14 +48,25 @@ def delete_topics(members: Members, topics: t.Iterable[Topic]) -> None:
 
 def wait_for_deletions(members: Members, waiter: Waiter) -> None:
     """Wait until no topic is being deleted. A starting broker would not create such a topic again."""
+    finished: set[Topic] = set()
     for _attempt in waiter.poll(POLL_SECONDS):
-        names = [topic.name for topic in _list_topics(members) if topic.is_being_deleted]
-        if not names:
+        with_shards = set(map(_get_topic_id, list_shards(members.mqtt)))
+        pending = [topic for topic in _list_topics(members) if topic.is_being_deleted]
+        if not pending:
             return
-        text = f"The members are still deleting these topics: {format_topics(names)}."
+        # The server deletes a topic's record before its shards, but only if one member leads both raft
+        # groups. Otherwise a second request deletes the record.
+        stuck = {topic for topic in pending if topic.id not in with_shards} - finished
+        delete_topics(members, stuck)
+        finished |= stuck
+        text = f"The members are still deleting these topics: {format_topics(each.name for each in pending)}."
         describe_wait(text)
     raise TimedOut(text, "Make sure that all members run, then run the playbook again.")
 
 
 def _list_topics(members: Members) -> list[Topic]:
     return members.mqtt.read_list(mqtt_records.build_request("ListTopic"), mqtt_records.decode_topic)
+
+
+def _get_topic_id(shard: Shard) -> str:
+    return shard.name.rpartition("-")[0]

@@ -41,6 +41,15 @@ def compute_room_by_group(sts: StatefulSetView | None, members: t.Iterable[Membe
     return rooms
 
 
+def is_purge_pending(observation: Observation) -> bool:
+    """Return whether the hold may be delaying a purge, which happens once an absent member leaves raft."""
+    limit = observation.snapshot_behavior.lag_threshold_entries
+    views = [view for member in observation.members for view in (member.raft or {}).values()]
+    return bool(observation.sts and observation.sts.has_log_hold) and any(
+        (view.applied or 0) > limit for view in views
+    )
+
+
 def may_have_failed(member: Member) -> bool:
     """Return whether a member has the hold, but only recent snapshots. Those may also predate the hold."""
     delays = [(view.applied or 0) - view.snapshot for view in (member.raft or {}).values() if view.snapshot]

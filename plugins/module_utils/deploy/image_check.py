@@ -20,7 +20,7 @@ TEST_ROLE = "image"
 TEST_TIMEOUT_SECONDS = 120  # includes the image pull
 POLL_SECONDS = 0.2
 # These are Debian with curl. Without a test pod, a slow pull or a missing permission cannot cost the scripts.
-PUBLISHED_IMAGES = re.compile(r"ghcr\.io/robustmq/robustmq:v0\.4\.(10|11)")
+PUBLISHED_IMAGES = re.compile(r"ghcr\.io/robustmq/robustmq:v0\.4\.(10|11)(@sha256:\w+)?")
 
 
 def explain_unusable_image(

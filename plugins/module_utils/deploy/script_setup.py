@@ -10,17 +10,20 @@ from ..server import engine_role, log_hold, pod_scripts
 from ..server.defaults import Settings
 from ..server.pod_scripts import ENGINE_ROLE, LOG_HOLD, get_scripts
 from ..server.profiles import Profile, find_server_container
+from . import preserved_settings
 from .image_check import explain_unusable_image
 
 _WARNINGS = {
     LOG_HOLD: (
         "log_not_held: The log hold is off, so the raft log is not kept for a restarting member, and"
         " restarts are safe only at lower write rates. Cause: {cause} To turn the log hold on, set pc_image"
-        ' to an image that meets the requirements on the documentation page "Log hold".'
+        ' to an image that meets the requirements on the documentation page "Log hold", and set'
+        " pc_log_hold to true."
     ),
     ENGINE_ROLE: (
         "messages_on_members: New MQTT topics are also stored on the members, so clients notice a member's"
         ' outage. Cause: {cause} The documentation page "Messages on the broker" lists the requirements.'
+        " When they are met, set pc_messages_on_broker to true."
     ),
 }
 
@@ -83,6 +86,19 @@ def remove_if_unusable(
     names, warnings = _split_by_obstacle(obstacles)
     pod_scripts.set_scripts(server, {name: scripts[name] for name in names})
     return warnings
+
+
+def remove_if_config_is_unsuitable(profile: Profile, template: Object, config_map: Object) -> list[str]:
+    """Let the members store topics again if their new configuration needs that, and return the warning."""
+    config = preserved_settings.build_member_config(profile, template["spec"], "", config_map)
+    cause = engine_role.explain_unsuitable_settings(
+        preserved_settings.get_effective_settings(profile, config)
+    )
+    if cause and pod_scripts.remove_script(
+        find_server_container(template["spec"], profile.container_name), ENGINE_ROLE
+    ):
+        return [_WARNINGS[ENGINE_ROLE].format(cause=cause)]
+    return []
 
 
 def _explain_unknown_release(profile: Profile, name: str, image: str) -> str:

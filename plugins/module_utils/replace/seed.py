@@ -22,7 +22,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ..cluster import content, members, names
+from ..cluster import content, held_logs, members, names
 from ..cluster.model import Health, Member, Observation, Pvc, Reason
 from ..cluster.names import PHASE_HELD, PHASE_RELEASED, ReplacementRecord
 from ..copies.commit_index import choose_voter_to_copy, find_members_missing_records
@@ -65,10 +65,13 @@ def should_clone_volume(
     if not explain_empty_volume_risk(membership, observation, health):
         return False
     would_miss_records = (
-        content.has_purged_log(observation.members)
-        and observation.snapshot_behavior.completeness == SNAPSHOT_EMPTY
+        _may_need_snapshot(observation) and observation.snapshot_behavior.completeness == SNAPSHOT_EMPTY
     )
     return True if would_miss_records else None
+
+
+def _may_need_snapshot(observation: Observation) -> bool:
+    return content.has_purged_log(observation.members) or held_logs.is_purge_pending(observation)
 
 
 def does_cloning_depend_on_data_size(member: Member, observation: Observation, health: Health) -> bool:
@@ -88,7 +91,7 @@ def explain_empty_volume_risk(membership: RaftMembership, observation: Observati
     """Return why a member on an empty volume might not get all records; empty if there is no such risk."""
     risk = (
         EMPTY_VOLUME_RISKS.get(observation.snapshot_behavior.completeness, "")
-        if content.has_purged_log(observation.members)
+        if _may_need_snapshot(observation)
         else ""
     )
     if not risk and any(raft_membership.find_membership_change_blockers(membership, health)):

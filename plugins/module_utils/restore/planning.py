@@ -12,6 +12,7 @@ from ..aliases import Object, Options
 from ..backup import catalog, manifests
 from ..backup.manifests import SigningKeys, StoredBackup
 from ..cluster import names
+from ..cluster.broker_names import BROKER_ID
 from ..cluster.model import Observation, Reason
 from ..cluster.observe import Observer
 from ..context import ModuleContext
@@ -289,9 +290,10 @@ def _build_plan_from_cluster_state(
     last_log_indexes = verify.read_highest_log_indexes(observation) if observation else journal.newest
     lost_log_entries = restore_plan.list_lost_log_entries(manifest, last_log_indexes)
     resumed_stage = restore_plan.describe_restore_stage(journal) if journal is stored_journal else ""
-    warnings = message_coverage.list_message_loss_warnings(
-        manifest, _read_current_message_shards(observer.cluster_observer, observation, manifest)
-    )
+    shards = _read_current_message_shards(observer.cluster_observer, observation, manifest)
+    if shards and journal.broker:  # a backup of a single volume leaves the managed broker's volume as it is
+        shards = [shard for shard in shards if shard.leader != BROKER_ID]
+    warnings = message_coverage.list_message_loss_warnings(manifest, shards)
     lines = restore_plan.format_restore_plan(
         manifest,
         planned_journal,

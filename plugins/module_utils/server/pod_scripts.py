@@ -52,6 +52,14 @@ def set_scripts(container: Object, scripts: Scripts) -> None:
     ]
 
 
+def remove_script(container: Object, name: str) -> bool:
+    """Remove a script from a container's command, and return whether it was there."""
+    scripts = get_scripts(container)
+    if is_present := bool(scripts.pop(name, None)):
+        set_scripts(container, scripts)
+    return is_present
+
+
 def _split_command(container: t.Mapping[str, t.Any]) -> tuple[Scripts, list[str]]:
     scripts, words = {}, list(container.get("command") or ())
     while name := next((each for each in _ARGUMENT_COUNTS if words[3:4] == [each]), ""):

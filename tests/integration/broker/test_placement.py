@@ -9,6 +9,7 @@ import pytest
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
+from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.members.messages import Messages
 from tests.integration.support.playbooks import releases
 from tests.real.support.broker import POD, ManagedBroker
@@ -45,6 +46,7 @@ def replace_pod(members, ordinal):
 
 def test_clients_of_a_new_cluster_do_not_notice_a_members_outage(members):
     members.play_successfully("deploy")
+    split_leaders(members)  # the server alone then never finishes deleting a topic
     pods = read_pod_uids(members)
     broker = ManagedBroker.deploy(members)
     assert pods.items() <= read_pod_uids(members).items()
@@ -70,7 +72,7 @@ def test_clients_of_a_new_cluster_do_not_notice_a_members_outage(members):
 def check_removing_the_broker_lets_the_members_store_topics_again(members):
     members.play_successfully("broker", pc_broker_action="remove", pc_discard_messages=POD)
     messages = Messages(members)
-    messages.publish(topics=3)
+    messages.create_shards(["a", "b", "c"], replicas=1)
     assert {1, 2, 3} <= {shard.leader for shard in messages.list_shards()}
 
 

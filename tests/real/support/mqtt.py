@@ -54,11 +54,13 @@ class Connection:
         *,
         resume: bool = False,
         keep_session: bool = False,
+        will: tuple[str, str] | None = None,
     ) -> None:
         """Connect and log in.
 
         :param resume: continue the session of ``client_id``.
         :param keep_session: the session and its subscriptions outlive this connection.
+        :param will: the topic and payload of a last will.
         :raises OSError: the broker does not answer, or rejects the login.
         """
         self.received: list[Message] = []
@@ -71,6 +73,8 @@ class Connection:
             reconnect_on_failure=False,
         )
         client.username_pw_set(*credentials)
+        if will:
+            client.will_set(*will, qos=1)
         client.on_connect = lambda _client, _data, _flags, code, _properties: self._record(0, code)
         client.on_publish = lambda _client, _data, packet, code, _properties: self._record(packet, code)
         client.on_subscribe = lambda _client, _data, packet, codes, _more: self._record(packet, codes[0])
@@ -96,9 +100,14 @@ class Connection:
         self._client.disconnect(properties=self._build_properties(PacketTypes.DISCONNECT))
         self._client.loop_stop()
 
-    def publish(self, topic: str, payload: str, retain: bool = False) -> int | None:
-        """Publish at QoS 1. Return the reason code of the PUBACK, or None if no PUBACK arrives."""
-        return self._wait_for_answer(self._client.publish(topic, payload, qos=1, retain=retain).mid)
+    def drop(self) -> None:
+        """End the connection without a DISCONNECT packet, as a device that crashes does."""
+        self._client.loop_stop()
+        self._client.socket().close()
+
+    def publish(self, topic: str, payload: str, retain: bool = False, qos: int = 1) -> int | None:
+        """Return the reason code of the acknowledgement, or None if none arrives."""
+        return self._wait_for_answer(self._client.publish(topic, payload, qos=qos, retain=retain).mid)
 
     def publish_until_accepted(self, topic: str, payload: str) -> None:
         """Publish again after a refusal. A busy server can refuse a new topic's first message."""

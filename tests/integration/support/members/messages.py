@@ -150,7 +150,7 @@ class Messages:
         messages.
         """
         names = [f"topic-{replicas}-{number}" for number in range(topics)]
-        _retry(lambda: self._create_shards(names, replicas))
+        _retry(lambda: self.create_shards(names, replicas))
         for topic in [RETAINED_TOPIC, *names]:
             batch = [uuid.uuid4().hex for _message in range(per_topic)]
             shard = _retry(partial(self._write, topic, batch))
@@ -231,7 +231,7 @@ class Messages:
             raise OSError(f"node {node} has no pod or is not registered")
         return call_grpc(host, f"{ENGINE_SERVICE}/{method}", message, int(address.rpartition(":")[2]))
 
-    def _create_shards(self, topics: list[str], replicas: int) -> None:
+    def create_shards(self, topics: list[str], replicas: int) -> None:
         if unregistered := self._read_member_ips().keys() - self._read_engine_addresses().keys():
             raise OSError(f"nodes {sorted(unregistered)} are not registered")
         config = struct.pack("<II??QI?", replicas, ROCKSDB, False, False, 86400, 1, False)

@@ -89,3 +89,13 @@ def test_a_broker_that_replicates_topics_needs_the_members(replicas):
 def test_a_cluster_that_is_recovered_without_its_pvcs_gets_the_scripts(metadata, scripts):
     settings = preserved_settings.read_settings_from_pvcs(V0_4, [{"metadata": metadata}], IMAGE)
     assert choose(None, settings)[0] == scripts
+
+
+@pytest.mark.parametrize("replicas, scripts", [(1, BOTH), (2, [LOG_HOLD])])
+def test_an_upgrade_to_replicated_topics_lets_the_members_store_them(replicas, scripts):
+    spec = build_spec(BOTH)
+    text = f"{defaults.TOPIC_REPLICAS_KEY} = {replicas}\n{defaults.NODE_TIMEOUT_KEY} = {10**12}"
+    warnings = script_setup.remove_if_config_is_unsuitable(
+        V0_4, {"spec": spec}, {"data": {V0_4.config_file: text}}
+    )
+    assert list(get_scripts(spec["containers"][0])) == scripts and len(warnings) == replicas - 1
