@@ -88,9 +88,13 @@ def remove_if_unusable(
     return warnings
 
 
-def remove_if_config_is_unsuitable(profile: Profile, template: Object, config_map: Object) -> list[str]:
+def remove_if_config_is_unsuitable(
+    profile: Profile, template: Object, config_maps: list[Object]
+) -> list[str]:
     """Let the members store topics again if their new configuration needs that, and return the warning."""
-    config = preserved_settings.build_member_config(profile, template["spec"], "", config_map)
+    if not config_maps:
+        return []
+    config = preserved_settings.build_member_config(profile, template["spec"], "", config_maps[-1])
     cause = engine_role.explain_unsuitable_settings(
         preserved_settings.get_effective_settings(profile, config)
     )

@@ -96,10 +96,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
     script_warnings = script_setup.remove_if_unusable(
         ctx, ctx.profile, candidate, statefulset["spec"]["template"]
     )
-    if config_maps:
-        script_warnings += script_setup.remove_if_config_is_unsuitable(
-            ctx.profile, completed, config_maps[-1]
-        )
+    script_warnings += script_setup.remove_if_config_is_unsuitable(ctx.profile, completed, config_maps)
     warnings += script_warnings
     if script_warnings or completed != requested:
         template = completed

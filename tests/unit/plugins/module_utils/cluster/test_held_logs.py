@@ -72,3 +72,19 @@ def test_the_server_is_recognised_behind_the_hold():
     assert profiles.detect_profile_from_container(container) == V0_4
     pod_scripts.set_scripts(container, {})
     assert container["command"] == V0_4.build_command()
+
+
+@pytest.mark.parametrize(
+    "snapshot, has_hold, expected", [(8950, True, True), (8000, True, False), (8950, False, False)]
+)
+def test_only_a_recent_snapshot_puts_the_hold_in_doubt(snapshot, has_hold, expected):
+    assert held_logs.may_have_failed(build_member(at(0, 9000).members[0], snapshot, has_hold)) == expected
+
+
+@pytest.mark.parametrize("has_hold", [True, False])
+def test_a_long_held_log_counts_as_about_to_be_purged(has_hold):
+    observation = at(0, 9000)
+    observation = replace(
+        observation, sts=replace(observation.sts, has_log_hold=has_hold), snapshot_behavior=EMPTY_SNAPSHOTS
+    )
+    assert held_logs.is_purge_pending(observation) == has_hold

@@ -96,6 +96,6 @@ def test_an_upgrade_to_replicated_topics_lets_the_members_store_them(replicas, s
     spec = build_spec(BOTH)
     text = f"{defaults.TOPIC_REPLICAS_KEY} = {replicas}\n{defaults.NODE_TIMEOUT_KEY} = {10**12}"
     warnings = script_setup.remove_if_config_is_unsuitable(
-        V0_4, {"spec": spec}, {"data": {V0_4.config_file: text}}
+        V0_4, {"spec": spec}, [{"data": {V0_4.config_file: text}}]
     )
     assert list(get_scripts(spec["containers"][0])) == scripts and len(warnings) == replicas - 1
