@@ -30,6 +30,7 @@ build_ignore:
   - collections
   - deploy.yml
   - playbooks/collections
+  - pod_scripts
   - pyproject.toml
   - molecule
   - testbed

@@ -225,9 +225,9 @@ def test_only_these_hints_offer_a_command_that_deletes_or_reverts() -> None:
 def test_only_these_other_texts_name_a_command_that_deletes_or_reverts():
     paths = [each.path.partition("/")[2] for each in ALL_TEXTS if has_risky_command(each.text)]
     assert [path for path in paths if path != "reasons.py"] == [
-        "membership/destroy_run.py",  # a warning, which offers no command
         "deploy/startup/bootstrap_run.py",  # the first start never finished
         "deploy/storage/leftover_volumes.py",  # start without the earlier volumes
+        "membership/destroy_run.py",  # a warning, which offers no command
         "restore/backup_source.py",  # no member has stopped yet
         "server/versions.py",  # a downgrade
         "upgrade/checks.py",  # the first start never finished

@@ -87,4 +87,5 @@ def test_a_long_held_log_counts_as_about_to_be_purged(has_hold):
     observation = replace(
         observation, sts=replace(observation.sts, has_log_hold=has_hold), snapshot_behavior=EMPTY_SNAPSHOTS
     )
-    assert held_logs.is_purge_pending(observation) == has_hold
+    members = tuple(build_member(member, 100, has_hold) for member in observation.members)
+    assert held_logs.is_purge_pending(replace(observation, members=members)) == has_hold
