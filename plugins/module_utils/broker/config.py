@@ -37,6 +37,9 @@ _DEFAULTS = {
     "mqtt_runtime.protocol.max_session_expiry_interval": RETENTION_SECONDS,
     "mqtt_runtime.protocol.max_message_expiry_interval": RETENTION_SECONDS,
 }
+# Each connection belongs to one handler, and a CONNECT that waits for raft blocks its other clients.
+# The server has 64 handlers by default. It allocates their queues at its start, so these are shorter.
+_NEW_BROKER_DEFAULTS = {"broker_network.handler_thread_num": 2048, "broker_network.queue_size": 64}
 
 
 def render_config(
@@ -61,6 +64,7 @@ def render_config(
 
     topic_keys = (defaults.TOPIC_PARTITIONS_KEY, defaults.TOPIC_REPLICAS_KEY)
     tables = _set_values({}, {**_DEFAULTS, **{path: member_settings[path] for path in topic_keys}})
+    tables = _set_values(tables, {} if current else _NEW_BROKER_DEFAULTS)
     try:
         tables = config.deep_merge(config.deep_merge(tables, toml.parse(current)), overrides)
         return toml.render(_sort_keys(_set_values(tables, managed)))

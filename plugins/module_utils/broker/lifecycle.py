@@ -36,6 +36,7 @@ from ..wait import Waiter
 from . import placement, pod, volume
 from .members import Members, read_members
 from .offsets import plan_rewinds
+from .topics import unregister_with_topics, wait_for_deletions
 
 
 class PreparedStart(t.NamedTuple):
@@ -44,6 +45,7 @@ class PreparedStart(t.NamedTuple):
     name: str
     scripts: pod_scripts.Scripts
     rewinds: list[GrpcCall]
+    volume_plan: volume.VolumePlan
 
 
 def describe_restart(name: str, verb: str = "restart") -> str:
@@ -74,10 +76,11 @@ def prepare_start(
     if volume_plan is None:
         raise_first([each.to_error() for each in volume.check_not_lost(run.ctx, broker)])
     pods = {node: name for node, name in members.pod_by_id.items() if name in members.mqtt.pods}
-    if volume_plan and volume_plan.is_empty:
-        pods[BROKER_ID] = ""
     return PreparedStart(
-        broker.name, _choose_scripts(run.ctx, members, broker), plan_rewinds(run, members, pods)
+        broker.name,
+        _choose_scripts(run.ctx, members, broker),
+        plan_rewinds(run, members, pods),
+        volume_plan or volume.VolumePlan(broker.name),
     )
 
 
@@ -87,6 +90,10 @@ def start(run: RunContext, members: Members, prepared: PreparedStart) -> None:
     with _report_outage_on_error():
         stop(run.kube, broker, run.waiter)
         _rewind(run, members, prepared.rewinds)
+        if prepared.volume_plan.deletes_topics:
+            unregister_with_topics(members, {BROKER_ID})
+        if prepared.volume_plan.is_empty:
+            wait_for_deletions(members, run.waiter)
         if OFFSETS_ANNOTATION in broker.annotations:
             _rewind_to_own_volume(run, members, broker, prepared.scripts)
         pod.scale_up(run, members, broker, prepared.scripts, admits_clients=True)

@@ -33,7 +33,7 @@ def plan_rewinds(run: RunContext, members: Members, pod_by_id: t.Mapping[int, st
 
     The broker must be stopped for the writes, because it caches offsets.
 
-    :param pod_by_id: the pod that answers for each node; empty text for a node whose volume is empty.
+    :param pod_by_id: the pod that answers for each node.
     :raises Refused: a read has failed repeatedly.
     """
     for _attempt in run.waiter.poll(1.0, RETRY_SECONDS):
@@ -56,7 +56,7 @@ def _read_rewinds(run: RunContext, members: Members, pod_by_id: t.Mapping[int, s
     def read_end(name: str) -> int:
         shard = shards[name]
         pod = pod_by_id[shard.leader]
-        if pod and (stored := read_shard_offsets(run.kube, mqtt.namespace, pod, mqtt.profile, shard)):
+        if stored := read_shard_offsets(run.kube, mqtt.namespace, pod, mqtt.profile, shard):
             return stored.end
         return 0 if shard.leader == BROKER_ID else UNKNOWN_END
 

@@ -32,9 +32,9 @@ class PlacementPlan(t.NamedTuple):
         """Make the changes."""
         for write in self.writes:
             members.mqtt.write(write)
-        topics.delete_topics(members, self.empty_topics)
-        if self.is_before_first_broker:  # a killed run or a removal may also have left deletions
-            topics.wait_for_deletions(members, run.waiter)
+        if self.is_before_first_broker and not members.mqtt.list_brokers():
+            topics.delete_topics(members, self.empty_topics)
+            topics.wait_for_deletions(members, run.waiter)  # also for those of a killed run
 
 
 def plan_placement(members: Members, is_wanted: bool) -> PlacementPlan:

@@ -99,12 +99,7 @@ def remove_brokers(run: RunContext, members: Members) -> list[str]:
     ]
     if run.announce_plan(plan):
         delete_objects(ctx, objects, run.waiter)
-        # Topics without a node would refuse messages forever.
-        topics.delete_topics(
-            members, topics.list_topics_stored_only_on(members, {each.id for each in leaving})
-        )
-        for broker in leaving:
-            members.mqtt.write(shards.build_unregister_node_request(broker.id))
+        topics.unregister_with_topics(members, {each.id for each in leaving})
         undo.carry_out(run, members)  # last, because the members' script acts while a broker is registered
     return plan
 

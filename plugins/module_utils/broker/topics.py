@@ -11,7 +11,7 @@ from ..server import mqtt_records
 from ..server.mqtt_calls import MqttClient
 from ..server.mqtt_records import Topic
 from ..server.shard_calls import read_all_shards
-from ..server.shards import Shard, format_topics
+from ..server.shards import Shard, build_unregister_node_request, format_topics
 from ..wait import Waiter, describe_wait
 from .members import Members
 
@@ -44,6 +44,13 @@ def delete_topics(members: Members, topics: t.Iterable[Topic]) -> None:
     """Start to delete these topics. The server finishes only while all registered nodes run."""
     for topic in topics:
         members.mqtt.write(mqtt_records.build_request("DeleteTopic", topic.tenant, topic.name))
+
+
+def unregister_with_topics(members: Members, node_ids: t.AbstractSet[int]) -> None:
+    """Unregister stopped brokers. Delete the topics that only they store, which would refuse messages."""
+    delete_topics(members, list_topics_stored_only_on(members, node_ids))
+    for node_id in node_ids:
+        members.mqtt.write(build_unregister_node_request(node_id))
 
 
 def wait_for_deletions(members: Members, waiter: Waiter) -> None:

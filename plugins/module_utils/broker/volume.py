@@ -28,12 +28,16 @@ class VolumePlan(t.NamedTuple):
     name: str  # the broker's
     earlier_volume: str = ""  # the PersistentVolume that the missing PVC gets
     is_empty: bool = False
+    # The server resets a shard at every start unless it has created that shard on this volume.
+    deletes_topics: bool = False
 
     def describe(self) -> list[str]:
         """Return the plan lines."""
         pvc = get_pvc_name(self.name)
         if self.earlier_volume:
             return [f"bind PVC {pvc} to its earlier PersistentVolume {self.earlier_volume}"]
+        if self.deletes_topics:
+            return [f"delete the broker's topics with their messages, and start it on PVC {pvc}"]
         return [f"start the broker without stored messages, on PVC {pvc}"] if self.is_empty else []
 
     def carry_out(self, ctx: ModuleContext) -> None:
@@ -63,7 +67,7 @@ def plan_volume(ctx: ModuleContext, members: Members, name: str, broker: Broker 
     if earlier and not pvc:
         return VolumePlan(name, earlier)
     if f"broker-{BROKER_ID}" in ctx.params.get("discard_messages", ()):
-        return VolumePlan(name, is_empty=True)
+        return VolumePlan(name, is_empty=True, deletes_topics=True)
     repair = (
         f"To return to the earlier volume, run the ``recover`` playbook with ``pc_volumes={earlier}``."
         if earlier

@@ -8,6 +8,7 @@ import pytest
 
 from tests.integration.support.cluster import kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.messages import Messages
 from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.members import RealCluster
@@ -46,7 +47,9 @@ def test_kubernetes_cannot_start_the_broker_on_a_new_volume(members):
     assert_loss_is_reported(members, volume)
     assert not create_backup(members)["complete"]
 
+    lost = {shard.name for shard in Messages(members).list_shards()}
     members.play_successfully("broker", pc_discard_messages=POD)
+    assert not lost & {shard.name for shard in Messages(members).list_shards()}
     later = [(topic, "on the new volume") for topic, _payload in MESSAGES]
     with broker.connect("persistent", resume=True) as client:
         client.subscribe("saved/#")
@@ -55,6 +58,11 @@ def test_kubernetes_cannot_start_the_broker_on_a_new_volume(members):
         wait_for_payloads(client, later)
     assert "allow-empty-volume" not in members.get("configmap", "broker")["data"]
     assert members.play_successfully("broker", pc_discard_messages=POD).changed == 0
+
+    members.play_successfully("broker", pc_broker_action="restart")
+    with broker.connect() as client:
+        client.subscribe("saved/#")
+        wait_for_payloads(client, later)
 
 
 def test_an_image_without_bash_gets_warnings_and_the_playbooks_notice_a_new_volume(cluster):

@@ -234,8 +234,9 @@ def check_a_broker_gets_its_volume_back_and_never_starts_empty_unasked(members, 
     kubectl("patch", "pv", volume, "-p", '{"spec": {"persistentVolumeReclaimPolicy": "Delete"}}')
     kubectl("delete", *doomed)
     assert members.play("broker").failure()["reason"] == "messages_at_risk"
+    topic = find_saved_shard(members, 101).topic
     members.play_successfully("broker", pc_discard_messages=POD)
-    broker.assert_delivers(find_saved_shard(members, 101).topic)
+    broker.assert_delivers(topic)
 
     discard = {"pc_ordinal": 3, "pc_discard": f"{NAME}-3", "pc_discard_messages": f"{NAME}-3"}
     assert "placement_center.broker" in members.play_successfully("replace_member", **discard).output
