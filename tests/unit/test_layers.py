@@ -196,6 +196,7 @@ IO_FILES = {
     "restore.run",
     "server.calls",
     "server.shard_calls",
+    "server.write_failures",
     "status.causes",
     "schedule.run",
     "status.fleet",
