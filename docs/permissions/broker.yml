@@ -14,5 +14,6 @@ rules:
   - {apiGroups: [""], resources: [services, configmaps], verbs: [get, create, patch, delete]}
   - {apiGroups: [""], resources: [secrets], verbs: [get, create, patch]}
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, patch, delete]}
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [create]} # optional: binds an earlier volume of any size
   - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, list, create, patch, delete]}
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, patch]}

@@ -119,6 +119,7 @@ broker_action: "{{ pc_broker_action | default('') | robustmq.placement_center.gi
 broker_tls_secret: "{{ pc_broker_tls_secret | default('') | robustmq.placement_center.given(omit) }}"
 broker_service_type: "{{ pc_broker_service_type | default('') | robustmq.placement_center.given(omit) }}"
 broker_resources: "{{ pc_broker_resources | default('') | robustmq.placement_center.structured(omit) }}"
+broker_storage_size: "{{ pc_broker_storage_size | default('') | robustmq.placement_center.given(omit) }}"
 broker_config: "{{ pc_broker_config | default('') | robustmq.placement_center.structured(omit) }}"
 broker_discard_messages: "{{ pc_discard_messages | default('') | robustmq.placement_center.structured(omit) }}"
 
@@ -182,13 +183,14 @@ evidence_tail: "{{ pc_evidence_tail | default('') | robustmq.placement_center.gi
 expand_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 expand_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
 expand_profile: "{{ pc_profile | default('') | robustmq.placement_center.given('auto') }}"
-expand_size: "{{ pc_storage_size | default('') | robustmq.placement_center.given }}"
+expand_size: "{{ pc_storage_size | default('') | robustmq.placement_center.given(omit) }}"
 expand_restart: "{{ pc_expand_restart | default('') | robustmq.placement_center.given(true) }}"
 expand_measure: "{{ pc_measure | default('') | robustmq.placement_center.given(true) }}"
 expand_stable_seconds: "{{ pc_stable_seconds | default('') | robustmq.placement_center.given(omit) }}"
 expand_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(omit) }}"
 expand_wait_patience: "{{ pc_wait_patience | default('') | robustmq.placement_center.given(omit) }}"
 expand_max_lag: "{{ pc_max_lag | default('') | robustmq.placement_center.given(omit) }}"
+expand_broker_size: "{{ pc_broker_storage_size | default('') | robustmq.placement_center.given(omit) }}"
 expand_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 
 fence_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"

@@ -48,6 +48,12 @@ options:
       Requests and limits of the broker's container. If unset, the broker keeps its values. A new broker
       requests 100m and 256Mi, with a limit of 2Gi.
     type: dict
+  storage_size:
+    description: >-
+      Size of the broker's PVC, which grows but never shrinks. If unset, the broker keeps its size, and a new
+      broker gets the members' size.
+    type: str
+    version_added: "0.4.0"
   config:
     description: >-
       Server settings that are merged over the broker's current configuration.
@@ -129,6 +135,7 @@ SPEC: dict[str, t.Any] = {
     "tls_secret": {"type": "str", "no_log": False},  # the Secret's name, not its content
     "service_type": {"type": "str", "choices": list(SERVICE_TYPES)},
     "resources": {"type": "dict"},
+    "storage_size": {"type": "str"},
     "config": {"type": "dict", "default": {}},
     "adopt": {"type": "bool", "default": False},
     "discard_messages": {"type": "list", "elements": "str", "default": []},

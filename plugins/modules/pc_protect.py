@@ -13,6 +13,7 @@ author: The robustmq.placement_center developers (!UNKNOWN)
 description:
   - Creates a ValidatingAdmissionPolicy that allows only O(users) and the Kubernetes controllers to delete the
     StatefulSet, the members' PVCs or their namespace. The policy takes effect after a few seconds.
+  - The policy also covers the managed broker's StatefulSet and PVC.
   - Requires Kubernetes 1.30 or later. On an older version, O(state=present) fails with V(kubernetes_too_old).
   - The policy protects against mistakes and against tools that prune objects. Anyone who may delete the
     policy can remove the protection.
@@ -31,7 +32,7 @@ options:
     description:
       - Names of the users and groups that may delete the protected objects. Include every account that
         restores the cluster, replaces a member, expands PVCs or destroys the cluster.
-      - If empty, a new policy allows only the current account, and an existing policy stays unchanged.
+      - If empty, a new policy allows only the current account, and an existing policy keeps its users.
     type: list
     elements: str
     default: []

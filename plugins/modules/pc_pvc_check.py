@@ -15,6 +15,7 @@ description:
     never by label. Changes nothing.
   - For each PVC, checks its PersistentVolume, its StorageClass, its driver's VolumeSnapshotClasses, the pods
     that mount it, and the byte and inode usage that the kubelet measured.
+  - Also checks the managed broker's PVC, whose size and StorageClass may differ from its template.
   - With O(min_free_percent=0), the module still returns the usage figures that are available.
   - If the module cannot get a piece of information that it needs, RV(ignore:ok) is false. It never skips the
     check silently.
@@ -93,6 +94,11 @@ concerns:
   type: list
   elements: dict
   returned: always
+broker_claim:
+  description: The managed broker's PVC, in the format of an entry of RV(claims). Null without such a broker.
+  type: dict
+  returned: always
+  version_added: "0.4.0"
 claims:
   description:
     - One entry for each combination of ordinal and volume claim template. Unknown values are null.

@@ -36,9 +36,17 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
 options:
   size:
-    description: New size of every member's PVC, as a Kubernetes quantity.
+    description: New size of every member's PVC, as a Kubernetes quantity. Required unless O(broker_size) is
+      set.
     type: str
-    required: true
+  broker_size:
+    description:
+      - New size of the managed broker's PVC, which is expanded after the members' PVCs. If unset or smaller
+        than the PVC, the PVC keeps its size.
+      - If the broker's volume was full and has grown, the module restarts the broker, unless
+        O(restart=false).
+    type: str
+    version_added: "0.4.0"
   restart:
     description:
       - Whether to restart a member whose file system does not grow while it is mounted. The restart uses the
@@ -94,6 +102,12 @@ plan:
   elements: dict
   returned: success or held
   sample: [{"claim": "data-placement-center-2", "ordinal": 2, "from": "20Gi", "to": "40Gi", "now": "small"}]
+broker_plan:
+  description: The changes to the managed broker and its PVC, as lines of text.
+  type: list
+  elements: str
+  returned: success
+  version_added: "0.4.0"
 claims:
   description: State of the PVCs at the end of the run.
   type: list
@@ -112,7 +126,7 @@ claims:
         size.
       type: float
 template:
-  description: Size in the volume claim template before and after the run.
+  description: Size in the volume claim template before and after the run. Empty without O(size).
   type: dict
   returned: success or held
   sample: {"from": "20Gi", "to": "40Gi"}
@@ -159,7 +173,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.module i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.run_context import WAIT_SPEC
 
 SPEC: dict[str, t.Any] = {
-    "size": {"type": "str", "required": True},
+    "size": {"type": "str"},
+    "broker_size": {"type": "str"},
     "restart": {"type": "bool", "default": True},
     "measure": {"type": "bool", "default": True},
     **WAIT_SPEC,

@@ -129,6 +129,8 @@ optional:
     without: Members are reached only through the pod proxy, as before. If that is blocked, the error names this right (k8s/http/pod_routes.py).
   - rights: ["broker: *"]
     without: Only a managed broker needs these rights, and no earlier release created one.
+  - rights: ["broker: namespace create persistentvolumeclaims"]
+    without: Kubernetes creates the PVC for the broker's earlier volume from the volumeClaimTemplate, as before, with a warning (broker/volume.py).
   - rights: ["client-probe: *"]
     without: A rolling update runs as before, and warns that MQTT clients are not measured (upgrade/client_gate.py).
   - rights: ["member-services: *"]

@@ -105,19 +105,16 @@ variables:
       roles: [expand, recover, statefulset]
       option: size
       type: str
-      description: The new size of every PVC, as a Kubernetes quantity.
+      description: The new size of every member's PVC, as a Kubernetes quantity. Required unless the broker's size is set.
       differences:
-        - roles: [expand]
-          required: true
-          if_unset: ""
         - roles: [recover]
           description: The new size of the PVCs, if the volumes are full.
         - roles: [statefulset]
           option: storage_size
           description: Size of each PVC. If unset, an existing cluster keeps its size, and a new cluster gets 20Gi.
       page_description: >-
-        Size of each member's PVC. ``expand`` requires it, as the new size. For ``recover``, it is the new size if the volumes
-        are full.
+        Size of each member's PVC. ``expand`` requires it, as the new size, unless ``pc_broker_storage_size`` is set. For ``recover``,
+        it is the new size if the volumes are full.
       page_default: the current size, or ``20Gi`` for a new cluster
     pc_config:
       roles: [config, upgrade]
@@ -761,6 +758,17 @@ variables:
       description: >-
         Requests and limits of the broker's container. If unset, the broker keeps its values. A new broker requests 100m and 256Mi,
         with a limit of 2Gi.
+    pc_broker_storage_size:
+      roles: [broker, expand]
+      option: storage_size
+      type: str
+      description: >-
+        Size of the broker's PVC, which grows but never shrinks. If unset, the broker keeps its size, and a new broker gets the
+        members' size.
+      version_added: 0.4.0
+      differences:
+        - roles: [expand]
+          option: broker_size
     pc_broker_config:
       roles: [broker]
       option: config

@@ -32,8 +32,10 @@ from ..operation.run_context import RunContext, run_with_lease
 from ..server import pod_scripts
 from ..server.pod_scripts import VOLUME_GUARD
 from ..server.protocol import GrpcCall
+from ..volumes import broker_pvc_act
 from ..wait import Waiter
 from . import placement, pod, volume
+from .growth_rules import build_size_record
 from .members import Members, read_members
 from .offsets import plan_rewinds
 from .topics import unregister_with_topics, wait_for_deletions
@@ -108,7 +110,9 @@ def finish_start(run: RunContext, members: Members, name: str) -> None:
     if not broker.has_subscriptions:
         _announce_subscriptions(run, members, broker)
     annotations = {broker_names.SUBSCRIBED_ANNOTATION: broker.process_id, RESTART_ANNOTATION: None}
-    patch_statefulset(run.kube, broker, annotations, {})
+    broker_pvc_act.add_guard(run.ctx, members.statefulset)
+    size = build_size_record(broker_pvc_act.read_view(run.ctx, name))
+    patch_statefulset(run.kube, broker, {**annotations, **size, broker_names.REBIND_ANNOTATION: None}, {})
 
 
 def restart(run: RunContext, members: Members, broker: Broker) -> None:

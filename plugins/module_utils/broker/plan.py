@@ -42,10 +42,16 @@ def check_no_other_broker(members: Members, name: str) -> None:
 
 
 def plan_objects(
-    members: Members, settings: BrokerSettings, login: Login, overrides: Options, adopt: bool = False
+    members: Members,
+    settings: BrokerSettings,
+    login: Login,
+    overrides: Options,
+    adopt: bool = False,
+    size: str = "",
 ) -> list[ObjectChange]:
     """Return the change to each of the broker's objects, with the StatefulSet last.
 
+    :param size: for the volumeClaimTemplate of a new StatefulSet; empty for the members' size.
     :raises PcError: a setting is invalid, or an object cannot be written.
     """
     cluster, kube = members.spec, members.mqtt.kube
@@ -76,7 +82,9 @@ def plan_objects(
     builder = BrokerObjects(cluster, members.statefulset, settings)
     new_tls_secrets, tls_secret = _read_or_build_tls_secret(kube, builder)
     policies = kube.list_objects("NetworkPolicy", cluster.namespace).items
-    statefulset = builder.build_statefulset(access["client_labels"] or {}, tls_secret["data"]["tls.crt"])
+    statefulset = builder.build_statefulset(
+        access["client_labels"] or {}, tls_secret["data"]["tls.crt"], size
+    )
     _check_members_admit_broker(statefulset, access["client_labels"])
     objects = [
         *new_tls_secrets,

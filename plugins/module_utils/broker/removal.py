@@ -18,6 +18,7 @@ from ..operation.run_context import RunContext
 from ..server import shards
 from ..server.shard_calls import read_shards
 from ..server.shards import RegisteredBroker
+from ..volumes.pvc_writes import PVC_KIND, delete_pvc
 from ..wait import Waiter
 from . import lifecycle, placement, topics
 from .members import Members
@@ -49,8 +50,13 @@ def find_pvcs(ctx: ModuleContext) -> list[Object]:
 def delete_objects(ctx: ModuleContext, objects: list[Object], waiter: Waiter) -> None:
     """Delete these objects. The NetworkPolicy stays for as long as the server runs."""
     for obj in objects:
-        ctx.kube.delete(obj, dry_run=ctx.check_mode)
-        if obj["kind"] == "StatefulSet" and not ctx.check_mode:
+        ctx.kube.delete(obj, dry_run=True)
+    for obj in () if ctx.check_mode else objects:
+        if obj["kind"] == PVC_KIND:
+            delete_pvc(ctx.kube, obj)
+        else:
+            ctx.kube.delete(obj)
+        if obj["kind"] == "StatefulSet":
             wait_until_pods_are_gone(ctx.kube, obj, waiter)
 
 

@@ -81,10 +81,13 @@ class BrokerObjects:
             spec |= network.build_egress_fields(peers)
         return self._build("networking.k8s.io/v1", "NetworkPolicy", self.settings.name, spec=spec)
 
-    def build_statefulset(self, client_labels: t.Mapping[str, str], certificate: str) -> Object:
+    def build_statefulset(
+        self, client_labels: t.Mapping[str, str], certificate: str, size: str = ""
+    ) -> Object:
         """Return the StatefulSet. A new configuration or certificate changes its pod template.
 
         :param client_labels: the pod labels that the members' NetworkPolicy admits.
+        :param size: of the volume; empty for the members' size.
         """
         name, member_spec = self.settings.name, self.members["spec"]["template"]["spec"]
         digest = hashlib.sha256(json.dumps([self.settings.config, certificate]).encode()).hexdigest()[:16]
@@ -110,7 +113,8 @@ class BrokerObjects:
         }
         claim = {
             "metadata": {"name": names.DEFAULT_PVC_TEMPLATE},
-            "spec": claims[names.find_data_pvc_template(self.members)],
+            "spec": claims[names.find_data_pvc_template(self.members)]
+            | ({"resources": {"requests": {"storage": size}}} if size else {}),
         }
         spec = {
             "serviceName": f"{name}-headless",

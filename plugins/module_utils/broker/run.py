@@ -19,8 +19,10 @@ from ..errors import Refused, report_changed_on_error
 from ..k8s.option_validation import validate_resources
 from ..operation.run_context import RunContext
 from ..server.mqtt_records import PUBLISHED_LOGIN
+from ..volumes.broker_pvc_act import describe_missing_guard
 from . import findings, lifecycle, plan, removal
 from .config import MQTT_PORTS
+from .growth import parse_size, plan_growth
 from .login import plan_login
 from .members import Members, read_members
 from .placement import plan_placement
@@ -44,7 +46,12 @@ def run_action(ctx: ModuleContext) -> Object:
 
 
 def deploy_broker(
-    run: RunContext, members: Members, settings: BrokerSettings, overrides: Options, adopt: bool = False
+    run: RunContext,
+    members: Members,
+    settings: BrokerSettings,
+    overrides: Options,
+    adopt: bool = False,
+    size: str = "",
 ) -> Object:
     """Create or update the broker, wait until it serves, and return the keys for the result."""
     ctx, name = run.ctx, settings.name
@@ -53,7 +60,7 @@ def deploy_broker(
     if any(user.username == PUBLISHED_LOGIN.username for user in login.users_to_set):
         for reason in findings.check_published_password(members.mqtt):  # clients may use that password
             raise reason.to_error()
-    changes = plan.plan_objects(members, settings, login.login, overrides, adopt)
+    changes = plan.plan_objects(members, settings, login.login, overrides, adopt, size)
     differing = [change for change in changes if change.action != "unchanged"]
     config = next(each.desired for each in changes if each.desired["kind"] == "ConfigMap")["data"][
         broker_names.CONFIG_FILE
@@ -63,12 +70,16 @@ def deploy_broker(
     )
     volume = plan_volume(ctx, members, name, current)
     needs_start = current is None or bool(volume.describe()) or _needs_new_pod(current, changes[-1])
+    growth = plan_growth(ctx, name, current, size)
+    needs_start |= growth.needs_restart
     if needs_start:
         raise_if_terminating(ctx, name)
     lines = [
         *login.describe(),
         *roles.lines,
         *volume.describe(),
+        *growth.lines,
+        *describe_missing_guard(ctx, members.statefulset),
         *(f"{each.action} {each.desired['kind']} {each.desired['metadata']['name']}" for each in differing),
         *(_describe_pod_change(current, needs_start) if current else ()),
     ]
@@ -79,6 +90,7 @@ def deploy_broker(
             login.carry_out(members)
             roles.carry_out(run, members)
             if prepared:
+                growth.grow_before_start(run)
                 _keep_stopped(changes[-1], volume)
                 apply.apply_changes(ctx.kube, differing, force=True)
                 volume.carry_out(ctx)
@@ -86,6 +98,7 @@ def deploy_broker(
             else:
                 apply.apply_changes(ctx.kube, differing, force=True)
                 lifecycle.finish_start(run, members, name)
+            lines += growth.finish(run)
 
     connection, summary = _describe_connection(ctx, settings, login.login.username)
     return {
@@ -141,7 +154,9 @@ def _deploy(run: RunContext, members: Members) -> Object:
     )
     if params["resources"]:
         settings = settings._replace(resources=validate_resources("resources", params["resources"]))
-    return deploy_broker(run, members, settings, params["config"], params["adopt"])
+    return deploy_broker(
+        run, members, settings, params["config"], params["adopt"], parse_size(ctx, "storage_size")
+    )
 
 
 def _choose_name(ctx: ModuleContext, members: Members) -> str:

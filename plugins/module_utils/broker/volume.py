@@ -18,6 +18,7 @@ from ..errors import Forbidden, Refused
 from ..k8s.storage.volumes import ClaimRef, reserve_volume_again
 from ..server.shards import format_topics
 from ..volumes import used_together
+from ..volumes.broker_pvc_act import plan_pvc_for_volume
 from .members import Members
 from .topics import list_topics_stored_only_on
 
@@ -45,6 +46,13 @@ class VolumePlan(t.NamedTuple):
         if self.earlier_volume:
             pvc = ClaimRef(ctx.namespace, get_pvc_name(self.name))
             reserve_volume_again(ctx.kube, self.earlier_volume, pvc, dry_run=False)
+            try:
+                ctx.kube.create(plan_pvc_for_volume(ctx, self.name, self.earlier_volume))
+            except Forbidden as error:
+                ctx.warnings.append(
+                    f"Kubernetes creates PVC {pvc.name} from the volumeClaimTemplate, so the PVC binds"
+                    f" {self.earlier_volume} only if that volume is large enough. {error}"
+                )
         _set_permit(ctx, self.name, self.is_empty)
 
 

@@ -20,6 +20,8 @@ BROKER_LABEL = f"{KEY_PREFIX}broker-of"  # the cluster's name
 RESTART_ANNOTATION = f"{KEY_PREFIX}broker-restart"  # the UID of the pod that must be replaced, if any
 SUBSCRIBED_ANNOTATION = f"{KEY_PREFIX}broker-subscribed"  # the container that has the subscriptions
 OFFSETS_ANNOTATION = f"{KEY_PREFIX}broker-check-offsets"  # the volume may be older than the consumer offsets
+SIZE_ANNOTATION = f"{KEY_PREFIX}broker-size"  # the PVC size for which the server needs no restart
+REBIND_ANNOTATION = f"{KEY_PREFIX}broker-rebind"  # the PersistentVolume that a recovery gives a new PVC
 MEMBERS_ANNOTATION = f"{KEY_PREFIX}broker-members"  # the number of members in the configuration
 DIGEST_ANNOTATION = f"{KEY_PREFIX}broker-digest"  # on the pod: a hash of the configuration and certificate
 

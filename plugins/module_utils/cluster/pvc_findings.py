@@ -35,6 +35,8 @@ NO_PVC_TEMPLATE = Reason(
 )
 FIRST_STATS_TIMEOUT_SECONDS = 600  # a kubelet normally measures a volume within a minute of mounting it
 MAX_STATS_AGE_SECONDS = 900  # a kubelet measures every minute, unless its disks hang
+MAX_WARNING_AGE_SECONDS = 60  # an older warning may belong to an earlier resize attempt
+KUBELET_RESIZE_WAIT_SECONDS = 180  # a kubelet tries to resize a mounted file system within this time
 RESIZE_ERROR_CONDITIONS = ("ControllerResizeError", "NodeResizeError")
 RESIZE_PENDING_CONDITIONS = ("Resizing", "FileSystemResizePending")
 PROVISIONING_FAILED = "ProvisioningFailed"  # event reason; the provisioner retries on its own
@@ -235,6 +237,18 @@ def check_pvc_resize_finished(pvc: Pvc) -> t.Iterator[Reason]:
         yield build_pvc_finding(pvc, "resize_failed", text)
     else:
         yield build_pvc_finding(pvc, "resize_pending", text)
+
+
+def has_recent_resize_warning(pvc: Pvc, now: float) -> bool:
+    """Return whether a recent Event reports that the PVC's resize failed.
+
+    Events are checked because a retryable CSI driver error sets no condition on the PVC. Such an error only
+    causes a Warning Event for each attempt.
+    """
+    if pvc.resize_status.startswith("Node") or "FileSystemResizePending" in pvc.conditions:
+        return False  # the volume has been resized since; a failure on the node sets a condition
+    is_recent = pvc.event_timestamp is not None and now - pvc.event_timestamp <= MAX_WARNING_AGE_SECONDS
+    return is_recent and pvc.event_message.startswith(("VolumeResizeFailed", "FileSystemResizeFailed"))
 
 
 def needs_remount_to_resize(pvc: Pvc) -> bool:

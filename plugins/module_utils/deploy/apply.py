@@ -24,6 +24,7 @@ from ..k8s.permissions import ADMIN_SECRET_PERMISSIONS, HEALTH_PERMISSIONS, PVC_
 from ..k8s.preconditions import write_unless_edited
 from ..nodes import spread
 from ..nodes.observe import try_list_nodes
+from ..volumes.broker_pvc import filter_broker_pvcs
 from . import (
     active_config,
     admin_credentials,
@@ -385,16 +386,14 @@ def apply_changes(kube: Kube, changes: list[ObjectChange], force: bool) -> None:
 def plan_pvc_finalizer_changes(
     kube: Kube, cluster: ClusterSpec, enabled: bool, facts: DeployFacts
 ) -> list[ObjectChange]:
-    """Plan to add or remove the finalizer that protects each existing member PVC from deletion.
+    """Plan to add or remove the finalizer that protects the members' and the broker's PVCs from deletion.
 
     Each patch is sent as a dry run. Return one change per PVC. A PVC that is already in the desired state
     gets the action ``unchanged``.
     """
     changes = []
-    for name in cluster.pvcs:
-        pvc = facts.pvcs.get(name)
-        if pvc is None:
-            continue
+    member_pvcs = [facts.pvcs[name] for name in cluster.pvcs if name in facts.pvcs]
+    for pvc in (*member_pvcs, *filter_broker_pvcs(facts.pvcs.values(), cluster.name)):
         current = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", **pvc}
         kind = current["kind"]
         meta = pvc["metadata"]

@@ -497,7 +497,7 @@ def delete_cluster_resources(
     if ctx.params["delete_claims"]:
         pvcs = resources.pvcs
     else:
-        raise_first(list(check_terminating_pvcs(ctx.kube, resources.pvcs)))
+        raise_first(list(check_terminating_pvcs(ctx.kube, [*resources.pvcs, *broker_pvcs])))
         pvc_owner = find_statefulset_owning_pvcs(resources)
     to_delete = [*resources.objects, *pvcs, *resources.temporary_copies]
     kept_storage = _find_kept_pvcs_and_volumes(ctx, resources, broker_pvcs)

@@ -12,8 +12,10 @@ from dataclasses import dataclass, field, replace
 
 from ..cluster.model import Health, Observation, Pvc, Reason, VolumeUsage
 from ..cluster.pvc_findings import (
+    KUBELET_RESIZE_WAIT_SECONDS,
     check_pvc_resize_finished,
     check_space_measurable,
+    has_recent_resize_warning,
     mark_usage_unavailable,
     needs_remount_to_resize,
 )
@@ -25,8 +27,6 @@ from ..timing import Timing
 from ..volumes import findings
 from ..volumes.model import PvcTemplate, StorageObservation
 
-MAX_WARNING_AGE_SECONDS = 60  # an older warning may belong to an earlier resize attempt
-KUBELET_RESIZE_WAIT_SECONDS = 180  # a kubelet tries to resize a mounted file system within this time
 NEARLY_FULL_FREE_PERCENT = 5  # less free space can make a member unhealthy, which the expansion fixes
 RESIZE_NEEDED, RESIZE_IN_PROGRESS, RESIZE_FAILED, RESIZE_UNVERIFIED, RESIZE_COMPLETE = (
     "small",
@@ -205,25 +205,13 @@ def get_resize_status(pvc: Pvc, state: ExpandState, options: ExpandOptions) -> s
     now = state.storage.observed_at
     codes = {reason.code for reason in check_pvc_resize_finished(pvc)}
     if codes:
-        failed = "resize_failed" in codes or _has_recent_resize_warning(pvc, now)
+        failed = "resize_failed" in codes or has_recent_resize_warning(pvc, now)
         return RESIZE_FAILED if failed else RESIZE_IN_PROGRESS
 
     trusts_pvc_status = not options.measure_filesystem or any(
         check_space_measurable(mark_usage_unavailable(pvc, now))
     )
     return RESIZE_COMPLETE if trusts_pvc_status or _has_filesystem_grown(pvc, state) else RESIZE_UNVERIFIED
-
-
-def _has_recent_resize_warning(pvc: Pvc, now: float) -> bool:
-    """Return whether a recent Event reports that the PVC's resize failed.
-
-    Events are checked because a retryable CSI driver error sets no condition on the PVC. Such an error only
-    causes a Warning Event for each attempt.
-    """
-    if pvc.resize_status.startswith("Node") or "FileSystemResizePending" in pvc.conditions:
-        return False  # the volume has been resized since; a failure on the node sets a condition
-    is_recent = pvc.event_timestamp is not None and now - pvc.event_timestamp <= MAX_WARNING_AGE_SECONDS
-    return is_recent and pvc.event_message.startswith(("VolumeResizeFailed", "FileSystemResizeFailed"))
 
 
 def _has_filesystem_grown(pvc: Pvc, state: ExpandState) -> bool:

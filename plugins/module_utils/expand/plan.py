@@ -147,13 +147,7 @@ def _check_storage_classes(state: ExpandState, options: ExpandOptions) -> t.Iter
                 "Recreate the StorageClass with its original settings and ``allowVolumeExpansion: true``.",
             )
         elif not expandable:
-            text = f"Cannot expand PVC {pvc.name}: it has no StorageClass."
-            hint = "Enlarge the volume with the storage system's own tools."
-            if class_name:
-                text = f"StorageClass {class_name} does not allow volume expansion."
-                command = f"""kubectl patch storageclass {class_name} -p '{{"allowVolumeExpansion":true}}'"""
-                hint = f"If the CSI driver can expand volumes, run ``{command}``. Then repeat this run."
-            yield Refused("not_expandable", text, hint)
+            yield findings.explain_not_expandable(pvc).to_error()
 
 
 def _check_storage_quota(

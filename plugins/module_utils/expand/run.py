@@ -33,6 +33,7 @@ from ..volumes.observe import StorageObserver
 from ..wait import describe_wait, poll_until_timeout
 from . import act, plan
 from .act import VolumeExpansion
+from .broker_volume import grow_broker_volume, plan_broker_growth
 from .decide import (
     ExpandHistory,
     ExpandOptions,
@@ -46,17 +47,33 @@ POD_ADOPTION_TIMEOUT_SECONDS = 60.0  # a recreated StatefulSet normally adopts i
 
 
 def expand_volumes(ctx: ModuleContext) -> Object:
-    """Expand the PVCs and return the result of the ``pc_pvc_grow`` module.
+    """Expand the members' PVCs and then the broker's, and return the result of the ``pc_pvc_grow`` module."""
+    if ctx.params["size"] or not ctx.params["broker_size"]:
+        size = option_validation.validate_size("size", ctx.params["size"] or "")
+        growth = plan_broker_growth(ctx)
+        return grow_broker_volume(ctx, growth, _expand_member_volumes(ctx, size))
+    result: Object = {
+        "changed": False,
+        "state": "planned" if ctx.check_mode else "done",
+        "summary": "",
+        "plan": [],
+        "claims": [],
+        "template": {},
+        "repaired": False,
+        "receipt_path": "",
+        "concerns": [],
+    }
+    return grow_broker_volume(ctx, plan_broker_growth(ctx), result)
+
+
+def _expand_member_volumes(ctx: ModuleContext, size: str) -> Object:
+    """Expand the members' PVCs and return the result.
 
     Some file systems do not grow while they are mounted. If the ``restart`` option is set, the affected
     member is restarted and the expansion continues.
     """
     params = ctx.params
-    options = ExpandOptions(
-        option_validation.validate_size("size", params["size"]),
-        params["measure"],
-        **read_timing_options(params),
-    )
+    options = ExpandOptions(size, params["measure"], **read_timing_options(params))
     while True:
         with report_changed_on_error(changed=bool(options.restarted_ordinals)):
             try:

@@ -8,6 +8,7 @@ import typing as t
 
 from ..aliases import Object
 from ..broker import lifecycle
+from ..broker.volume import raise_if_terminating
 from ..cluster.managed_broker import find_managed_broker
 from ..cluster.model import Reason
 from ..context import ModuleContext
@@ -48,6 +49,8 @@ class HibernateOperation(StepwiseOperation):
     def prepare_writes(self, state: StepState) -> None:
         """Stop the managed broker, so that no client writes while the members stop."""
         if broker := find_managed_broker(self.ctx.kube, self.ctx.namespace, self.ctx.name):
+            if broker.pod:
+                raise_if_terminating(self.ctx, broker.name)
             lifecycle.stop(self.ctx.kube, broker, self.run_context.waiter)
 
     def choose_next_action(self, state: StepState) -> Action:

@@ -10,7 +10,8 @@ import typing as t
 from ansible.module_utils.common.yaml import HAS_YAML, yaml_dump
 
 from ..aliases import Object
-from ..cluster import names
+from ..cluster import broker_names, names
+from ..cluster.managed_broker import find_managed_broker
 from ..cluster.names import is_monitoring_object
 from ..cluster.scrapers import choose_scrapers
 from ..context import ModuleContext
@@ -22,6 +23,7 @@ from ..local_files import write_atomically
 from ..operation.lease_rules import format_kubernetes_microtime
 from ..schedule.render import PUSHGATEWAY_PORT
 from ..server.profiles import Profile, find_server_container
+from ..server.shards import has_message_storage
 from ..status.protection_reader import read_last_successes
 from . import render
 from .render import ObjectKey
@@ -141,7 +143,14 @@ def _build_target(ctx: ModuleContext, statefulset: Object, profile: Profile) -> 
         restore_test_max_age_days=ctx.params["proof_max_age"],
         runbook_url=parse_runbook_url(ctx.params["runbook_url"]),
         inventory_host=ctx.params["inventory_host"] or "",
+        broker_pvc=_find_broker_pvc_name(ctx) if has_message_storage(profile) else "",
     )
+
+
+def _find_broker_pvc_name(ctx: ModuleContext) -> str:
+    """Return the name of the managed broker's PVC, or the name that a later broker's PVC will get."""
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    return broker_names.get_pvc_name(broker.name if broker else broker_names.list_possible_names(ctx.name)[0])
 
 
 def _build_leases(

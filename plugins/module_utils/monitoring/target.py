@@ -38,6 +38,7 @@ class Target:
     restore_test_max_age_days: int  # 0: no limit
     runbook_url: str = ""  # the address of the manual's page of alerts; empty if it has none
     inventory_host: str = ""  # set if a cluster in another Kubernetes cluster has the same names
+    broker_pvc: str = ""  # empty if the server cannot have a managed broker
 
     def select(self, metric: str, *matchers: str) -> str:
         """Return a selector for a metric that has the labels ``namespace`` and ``statefulset``."""
@@ -79,6 +80,8 @@ class Target:
     def query_volumes(self, metric: str) -> str:
         """Return a query with one series of a kubelet volume metric per PVC, whichever node mounts it."""
         pattern = _escape(f"({'|'.join(self.pvc_templates)})-{self.name}") + "-[0-9]+"
+        if self.broker_pvc:
+            pattern += f"|{_escape(self.broker_pvc)}"
         series = self.select_in_namespace(
             f"kubelet_volume_stats_{metric}", f'persistentvolumeclaim=~"{pattern}"'
         )

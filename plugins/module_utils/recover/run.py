@@ -50,7 +50,7 @@ from ..volumes.data_annotations import was_created_with_data
 from ..volumes.data_annotations_act import try_finish_new_pvcs
 from ..volumes.observe import StorageObserver
 from ..wait import describe_wait_by_reasons
-from . import diagnosis, survivors, unrecorded_volumes, without_statefulset
+from . import broker_volume, diagnosis, survivors, unrecorded_volumes, without_statefulset
 from .decide import decide_next_recovery_action
 from .diagnosis import VolumeLossAssessment
 from .examine import SurvivingVolumeInspector
@@ -104,7 +104,7 @@ def recover_cluster(ctx: ModuleContext) -> Object:
             "Wait until Kubernetes has deleted the StatefulSet, then run the playbook again.",
         )
     else:
-        result = _recover_with_statefulset(effective_ctx, options, may_copy=not ctx.check_mode)
+        result = _recover_members_and_broker_pvc(effective_ctx, options, may_copy=not ctx.check_mode)
         if not result.get("then"):
             result = lifecycle.finish_restart(effective_ctx, result)
             if not effective_ctx.check_mode:
@@ -115,6 +115,29 @@ def recover_cluster(ctx: ModuleContext) -> Object:
         ctx.progress.log(summary)
         result |= {"changed": ctx.check_mode, "state": "planned", "summary": summary, "then": []}
     return {**RESULT_DEFAULTS, **result}
+
+
+def _recover_members_and_broker_pvc(ctx: ModuleContext, options: RecoverOptions, may_copy: bool) -> Object:
+    """Recover the members and then the broker's PVC; only that PVC if just its volume is named."""
+    result: Object = {"changed": False, "state": "done", "summary": "", "plan": []}
+    if named := broker_volume.find_named_volume(ctx, options.volumes):
+        return broker_volume.repair_pvc(
+            ctx, {**result, "summary": f"The broker has volume {named.name}."}, named
+        )
+    if not broker_volume.secure_volume(ctx):
+        return _recover_with_statefulset(ctx, options, may_copy)
+    try:
+        result = _recover_with_statefulset(ctx, options, may_copy)
+    except Refused as error:
+        if error.reason != "nothing_to_recover":
+            raise
+        result["concerns"] = [str(error)]  # the broker needs only a quorum
+    if result.get("then"):
+        ctx.warnings.append(
+            "claim_terminating: Run the recover playbook once more, to repair the broker's PVC."
+        )
+        return result
+    return broker_volume.repair_pvc(ctx, result)
 
 
 def _recover_with_statefulset(ctx: ModuleContext, options: RecoverOptions, may_copy: bool) -> Object:

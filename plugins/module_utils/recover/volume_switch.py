@@ -29,6 +29,7 @@ from ..operation.pod_termination import wait_until_pods_are_gone
 from ..operation.run_context import RunContext
 from ..operation.steps import PVC_KIND
 from ..volumes import data_annotations, member_pvcs, pvc_writes
+from ..volumes.broker_pvc_act import plan_pvc_for_volume
 from ..volumes.kept import ClusterVolume, build_replacement_annotation
 from ..volumes.kept_reader import read_cluster_volumes
 from . import named_volumes, terminating
@@ -54,6 +55,14 @@ def reserve_kept_volume(ctx: ModuleContext, volume_name: str, pvc_name: str) -> 
         "labels": {names.RESTORE_LABEL: None, STATEFULSET_LABEL: None},
     }
     reserve_volume_again(ctx.kube, volume_name, ClaimRef(ctx.namespace, pvc_name), ctx.check_mode, metadata)
+
+
+def forget_last_restore(ctx: ModuleContext) -> None:
+    """Delete a finished restore's journal, so that a restore of the same backup does not count as done."""
+    if journal := ctx.kube.get(
+        "ConfigMap", names.get_restore_journal_config_map_name(ctx.name), ctx.namespace
+    ):
+        ctx.kube.delete(journal)
 
 
 class _VolumeSwitch:
@@ -149,11 +158,7 @@ class _VolumeSwitch:
             lifecycle.stop(kube, self._broker, self._run.waiter, replaces_data=True)
         self._stop_members()
         self._mark_old_volumes()
-        # Otherwise a later restore of the same backup would count as done.
-        if journal := kube.get(
-            "ConfigMap", names.get_restore_journal_config_map_name(ctx.name), ctx.namespace
-        ):
-            kube.delete(journal)
+        forget_last_restore(ctx)
         for pvc in self._list_old_pvcs():
             self._run.waiter.check()
             pvc_writes.delete_pvc(kube, pvc)
@@ -162,9 +167,7 @@ class _VolumeSwitch:
             self._run.waiter.check()
             reserve_kept_volume(ctx, volume.name, pvc_name)
             if self._broker and pvc_name not in self._members:
-                kube.create(
-                    member_pvcs.build_from_statefulset(self._broker.statefulset, pvc_name, (), volume.raw)
-                )
+                kube.create(plan_pvc_for_volume(ctx, self._broker.name, volume.name))
 
     def _patch_volume(self, volume: ClusterVolume, patch: Object) -> None:
         is_own_pvc = get_claim_ref(volume.raw).__eq__

@@ -24,6 +24,7 @@ from ..server import versions
 from ..server.profiles import PROFILES, Profile
 from ..server.shards import has_message_storage
 from ..volumes import data_annotations, used_together
+from ..volumes.broker_pvc import filter_broker_pvcs
 from ..volumes.kept import ClusterVolume
 from ..volumes.kept_reader import read_cluster_volumes
 from . import named_volumes, terminating
@@ -55,6 +56,8 @@ def prepare_volumes_for_deployment(
     ]
     if terminating_pvcs and not is_namespace_terminating:
         _raise_if_members_still_run(ctx)
+    # The guard on the broker's PVC also blocks the namespace's deletion.
+    broker_pvcs = filter_broker_pvcs(pvcs.values(), ctx.name) if is_namespace_terminating else []
     chosen = _read_named_volumes(ctx, options.volumes, spec, pvcs)
     volumes = select_candidates(
         spec, pvcs, _predict_volumes_after_deletion(all_volumes, terminating_pvcs), chosen
@@ -90,6 +93,7 @@ def prepare_volumes_for_deployment(
         options.size, volumes, {leftover.pv_name for leftover in leftovers.values()}
     )
     plan = ["the StatefulSet no longer exists, so it will be deployed again with the remaining volumes"]
+    terminating_pvcs += broker_pvcs
     plan += _describe_deletions(ctx.namespace, terminating_pvcs, is_namespace_terminating)
     plan += [f"PVC {name} gets its PersistentVolume {volume} back" for name, volume in to_reserve.items()]
     plan += named_volumes.describe_unverified_volumes(chosen)

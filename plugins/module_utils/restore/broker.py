@@ -16,9 +16,11 @@ from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..deploy import admin_credentials
 from ..errors import Forbidden, Refused
+from ..k8s.quantities import parse_quantity
 from ..operation.run_context import RunContext
 from ..server.profiles import Profile
 from ..server.shards import has_message_storage
+from ..volumes.broker_pvc_act import read_view
 from . import objects
 from .journal import RestoreJournal
 
@@ -39,6 +41,8 @@ def build_journal_entry(ctx: ModuleContext, manifest: Object, member_settings: O
             f" StatefulSet {other.name}."
         )
         raise Refused("set_foreign", text, f"Delete StatefulSet {other.name}, then run the playbook again.")
+    if (pvc := read_view(ctx, entry["name"])) and pvc.capacity:  # it may have grown since the backup
+        entry["like"]["size"] = max(entry["like"]["size"], pvc.capacity, key=parse_quantity)
     return entry
 
 

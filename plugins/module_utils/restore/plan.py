@@ -248,13 +248,15 @@ def check_storage_class_and_quota(
             )
             yield Refused("driver_differs", message)
 
-    pvc_count = manifest["cluster"]["replicas"] + bool(manifests.read_broker_settings(manifest))
+    pvc_count = manifest["cluster"]["replicas"]
     demand = compute_quota_needed_for_pvcs(class_name, pvc_settings["size"], pvc_count)
+    needed = f"{pvc_count} additional PVCs of {pvc_settings['size']}"
+    if broker := objects.build_broker_entry(dict(manifest), pvc_settings):
+        extra = compute_quota_needed_for_pvcs(class_name, broker["like"]["size"], 1)
+        demand = {resource: amount + extra[resource] for resource, amount in demand.items()}
+        needed += f" and the broker's PVC of {broker['like']['size']}"
     for shortage, _amount in find_exceeded_quotas(target.quotas, demand):
-        message = (
-            f"Cannot create the {pvc_count} additional PVCs of {pvc_settings['size']} that the restore needs:"
-            f" {end_sentence(shortage)}"
-        )
+        message = f"Cannot create the {needed} that the restore needs: {end_sentence(shortage)}"
         yield Refused("quota_exceeded", message, "Raise the ResourceQuota for the duration of the restore.")
 
 

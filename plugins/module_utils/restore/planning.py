@@ -389,6 +389,7 @@ def build_new_journal(ctx: ModuleContext, manifest: Object, statefulset: Object)
     pvcs = ctx.kube.list_objects(PVC_KIND, ctx.namespace).items
     is_saved = "uid" not in statefulset["metadata"]  # an existing StatefulSet has the user's current choice
     is_guarded = is_guard_requested(statefulset, pvcs) or (is_saved and manifest["cluster"].get("guarded"))
+    pvc_settings["guarded"] = bool(is_guarded)
     return RestoreJournal(
         backup=manifest["id"],
         run=secrets.token_hex(4),
@@ -399,7 +400,7 @@ def build_new_journal(ctx: ModuleContext, manifest: Object, statefulset: Object)
         first=find_server_profile(ctx, manifest).first_ordinal,  # a hibernation moves ordinals.start
         replicas=manifest["cluster"]["replicas"],
         before=None,
-        like={**pvc_settings, "guarded": bool(is_guarded)},
+        like=pvc_settings,
         broker=broker.build_journal_entry(ctx, manifest, pvc_settings),
     )
 

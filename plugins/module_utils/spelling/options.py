@@ -201,6 +201,7 @@ _CONVERTERS: t.Mapping[str, Converter] = {
     "resources": _convert_resources,
     "size": quantities.convert_size,
     "storage_size": quantities.convert_size,
+    "broker_size": quantities.convert_size,
     "to": _convert_keyword,
     "tolerations": _convert_pod_fields,
     "values": _convert_server_config,

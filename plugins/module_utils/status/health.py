@@ -186,12 +186,14 @@ def _explain_and_report(
         "messages_flow": None,
     }
     if statefulset and has_message_storage(observer.profile) and (params["protection"] or params["probe"]):
+        from ..volumes.broker_pvc_act import check_broker_pvc
         from .mqtt_service import check_mqtt_service  # a plain health check does not load this code
 
         mqtt = check_mqtt_service(ctx, observer, observation, statefulset)
         details["messages_flow"] = mqtt.messages_flow
-        health = evaluation.add_health_problems(health, mqtt.problems)
-        warnings += mqtt.warnings
+        volume = check_broker_pvc(ctx, params["min_free_percent"])
+        health = evaluation.add_health_problems(health, [*volume.reasons, *mqtt.problems])
+        warnings += [*volume.concerns, *mqtt.warnings]
         notes = [mqtt.describe(), *notes]
     if params["protection"] and not _is_api_unusable(observation):
         from .protection_reader import read_protection  # loads the backup package

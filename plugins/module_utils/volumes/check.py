@@ -7,10 +7,13 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
+from ..cluster.broker_names import BROKER_ID
+from ..cluster.managed_broker import find_managed_broker, read_pvc
 from ..cluster.pvc_findings import DEFAULT_MIN_FREE_PERCENT, mark_usage_unavailable
 from ..context import ModuleContext
 from ..errors import BadInput, Refused
-from . import findings, report
+from . import broker_pvc, findings, report
+from .model import StorageObservation
 from .observe import StorageObserver
 
 
@@ -38,19 +41,31 @@ def check_pvcs(ctx: ModuleContext) -> dict[str, t.Any]:
             "Register the result of an earlier pc_pvc_check task and pass it unchanged as ``previous``. If"
             " there is no earlier result, pass ``{}``.",
         )
-    observation = StorageObserver(ctx.kube, ctx.namespace, ctx.name).observe()
-    if requested_percent is None:
-        observation = replace(
-            observation,
-            pvcs={
-                name: mark_usage_unavailable(pvc, observation.observed_at)
-                for name, pvc in observation.pvcs.items()
-            },
-        )
+    observation, broker_storage = _observe(ctx, ctx.name), None
     evaluation = findings.evaluate_pvcs(observation, min_free_percent)
-    result = {"changed": False, **report.build_pvc_check_result(observation, evaluation, previous_rows)}
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    if broker and (storage := _observe(ctx, broker.name)).sts:
+        # A stopped broker must have its PVC too.
+        broker_storage = replace(storage, sts=replace(storage.sts, ordinals=range(BROKER_ID, BROKER_ID + 1)))
+        loss = broker.explain_lost_volume(read_pvc(ctx.kube, ctx.namespace, broker.name))
+        evaluation = broker_pvc.add_findings(evaluation, broker_storage, min_free_percent, loss)
+    previous_rows = [*previous_rows, previous_result.get("broker_claim")]
+    result = {
+        "changed": False,
+        **report.build_pvc_check_result(observation, evaluation, previous_rows, broker_storage),
+    }
     if ctx.params["must_pass"] and evaluation.reasons:
         first_reason = evaluation.reasons[0]
         message = f"The PVC check failed: {first_reason.code}: {first_reason.message}"
         raise Refused(first_reason.code, message, first_reason.format_hint(), result)
     return result
+
+
+def _observe(ctx: ModuleContext, statefulset_name: str) -> StorageObservation:
+    observation = StorageObserver(ctx.kube, ctx.namespace, statefulset_name).observe()
+    if ctx.params["min_free_percent"] is not None:
+        return observation
+    now = observation.observed_at
+    return replace(
+        observation, pvcs={name: mark_usage_unavailable(pvc, now) for name, pvc in observation.pvcs.items()}
+    )

@@ -300,6 +300,17 @@ def _check_storage_classes(observation: StorageObservation) -> t.Iterator[Reason
             yield Reason("not_expandable", f"StorageClass {name} does not allow volume expansion.")
 
 
+def explain_not_expandable(pvc: Pvc) -> Reason:
+    """Return the finding for a PVC that must grow, although no StorageClass allows that."""
+    text = f"Cannot expand PVC {pvc.name}: it has no StorageClass."
+    hint = "Enlarge the volume with the storage system's own tools."
+    if class_name := pvc.storage_class:
+        text = f"StorageClass {class_name} does not allow volume expansion."
+        command = f"""kubectl patch storageclass {class_name} -p '{{"allowVolumeExpansion":true}}'"""
+        hint = f"If the CSI driver can expand volumes, run ``{command}``. Then repeat this run."
+    return Reason("not_expandable", text, hint=hint)
+
+
 def _check_snapshot_support(observation: StorageObservation) -> t.Iterator[Reason]:
     """Yield a warning for each CSI driver whose volumes cannot be snapshotted."""
     if isinstance(observation.snapshot_drivers, Reason):

@@ -10,6 +10,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import names
+from ..cluster.broker_names import BROKER_LABEL
 from ..errors import Forbidden, Refused
 from ..k8s.client import Kube
 
@@ -47,6 +48,8 @@ def build_policy_and_binding(
     # Match on oldObject, because the request has no name when a whole collection is deleted.
     is_protected_expression = (
         f"oldObject.metadata.name.matches('^' + {json.dumps(name_patterns)}[request.resource.resource] + '$')"
+        f" || (has(oldObject.metadata.labels) && '{BROKER_LABEL}' in oldObject.metadata.labels"
+        f" && oldObject.metadata.labels['{BROKER_LABEL}'] == {json.dumps(cluster_name)})"
     )
     allowed_users_json = json.dumps(sorted({*allowed_users, *EXEMPT_CONTROLLER_USERS}))
     delete_rule = {

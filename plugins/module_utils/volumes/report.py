@@ -41,29 +41,37 @@ _DISK_USAGE_KEYS = (
 
 
 def build_pvc_check_result(
-    observation: StorageObservation, evaluation: findings.PvcFindings, previous_rows: t.Iterable[t.Any]
+    observation: StorageObservation,
+    evaluation: findings.PvcFindings,
+    previous_rows: t.Iterable[t.Any],
+    broker_storage: StorageObservation | None = None,
 ) -> Row:
     """Return the result of ``pc_pvc_check``.
 
     :param previous_rows: the ``claims`` list of an earlier result, used to compute how fast usage grows.
     """
     previous_rows_by_pvc = {row.get("claim"): row for row in previous_rows if isinstance(row, dict)}
-    rows = [
-        _build_pvc_row(expected, observation, previous_rows_by_pvc.get(expected.pvc, {}))
-        for expected in (findings.list_expected_pvcs(observation.sts) if observation.sts else [])
-    ]
+
+    def build_rows(storage: StorageObservation) -> list[Row]:
+        return [
+            _build_pvc_row(expected, storage, previous_rows_by_pvc.get(expected.pvc, {}))
+            for expected in (findings.list_expected_pvcs(storage.sts) if storage.sts else [])
+        ]
+
+    rows, broker_rows = build_rows(observation), build_rows(broker_storage) if broker_storage else []
     return {
         "ok": not evaluation.reasons,
         "reasons": [_build_finding_row(finding) for finding in evaluation.reasons],
         "concerns": [_build_finding_row(finding) for finding in evaluation.concerns],
         "claims": rows,
+        "broker_claim": next(iter(broker_rows), None),
         "orphans": [
             {**_build_finding_row(finding), **_build_orphaned_pvc_details(finding, observation)}
             for finding in evaluation.orphaned_pvcs
         ],
         "foreign": [_build_finding_row(finding) for finding in evaluation.foreign_pvcs],
-        "summary": _format_summary(rows, evaluation),
-        "table": _format_pvc_table(rows),
+        "summary": _format_summary(rows + broker_rows, evaluation),
+        "table": _format_pvc_table(rows + broker_rows),
         "requests": observation.request_count,
         "observed_in_ms": observation.duration_ms,
     }

@@ -50,6 +50,12 @@ argument_specs:
           Requests and limits of the broker's container. If unset, the broker keeps its values. A new broker requests 100m and
           256Mi, with a limit of 2Gi.
         type: dict
+      broker_storage_size:
+        description: >-
+          Size of the broker's PVC, which grows but never shrinks. If unset, the broker keeps its size, and a new broker gets the
+          members' size.
+        type: str
+        version_added: 0.4.0
       broker_config:
         description: Server settings that are merged over the broker's current configuration.
         type: dict

@@ -19,6 +19,7 @@
         tls_secret: "{{ broker_tls_secret | default(omit) }}"
         service_type: "{{ broker_service_type | default(omit) }}"
         resources: "{{ broker_resources | default(omit) }}"
+        storage_size: "{{ broker_storage_size | default(omit) }}"
         config: "{{ broker_config | default(omit) }}"
         discard_messages: "{{ broker_discard_messages | default(omit) }}"
       register: broker_result

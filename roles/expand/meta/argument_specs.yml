@@ -23,9 +23,8 @@ argument_specs:
         type: str
         default: auto
       expand_size:
-        description: The new size of every PVC, as a Kubernetes quantity.
+        description: The new size of every member's PVC, as a Kubernetes quantity. Required unless the broker's size is set.
         type: str
-        required: true
       expand_restart:
         description: Restart a member if its file system cannot grow while mounted. The usual health checks apply to the restart.
         type: bool
@@ -48,6 +47,12 @@ argument_specs:
       expand_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
+      expand_broker_size:
+        description: >-
+          Size of the broker's PVC, which grows but never shrinks. If unset, the broker keeps its size, and a new broker gets the
+          members' size.
+        type: str
+        version_added: 0.4.0
       expand_receipt_dest:
         description: >-
           Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default

@@ -9,13 +9,14 @@
         namespace: "{{ expand_namespace }}"
         name: "{{ expand_name }}"
         profile: "{{ expand_profile }}"
-        size: "{{ expand_size }}"
+        size: "{{ expand_size | default(omit) }}"
         restart: "{{ expand_restart }}"
         measure: "{{ expand_measure }}"
         stable_seconds: "{{ expand_stable_seconds | default(omit) }}"
         step_timeout: "{{ expand_step_timeout | default(omit) }}"
         wait_patience: "{{ expand_wait_patience | default(omit) }}"
         max_lag: "{{ expand_max_lag | default(omit) }}"
+        broker_size: "{{ expand_broker_size | default(omit) }}"
         receipt_dest: "{{ expand_receipt_dest | default(omit) }}"
       register: expand_grown
   always:

@@ -57,13 +57,13 @@ def test_the_cluster_returns_to_the_volumes_from_before_a_restore(members, tmp_p
             client.publish_until_accepted(*message)
     restore(members, backup["id"])
     restored = read_data_pvcs(members, "volumeName")
-    assert count_guarded_pvcs(members) == 3
+    assert count_guarded_pvcs(members) == 4
     assert mentions(runbook.run("list-kept"), backup["id"], *before)
     assert run_expecting_refusal(members, "recover", pc_volumes=before[1:], pc_confirm=NAME) == "bad_input"
     assert run_successfully(members, "recover", pc_volumes=before).changed == 0
 
     print(rerun_until_complete(members, "pc_recover", confirm=NAME, volumes=before, **KILLED_RUN_OPTIONS))
-    assert read_data_pvcs(members, "volumeName") == before and count_guarded_pvcs(members) == 3
+    assert read_data_pvcs(members, "volumeName") == before and count_guarded_pvcs(members) == 4
     runbook.run("earlier-volumes", {"VOLUMES": ",".join(before)})
     assert runbook.playbook_runs[-1].changed == 0
     with broker.connect() as client:

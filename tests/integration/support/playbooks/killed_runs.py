@@ -68,6 +68,7 @@ def run_until_killed(cluster: Cluster, module: str, kill_points: t.Iterable[str]
     """Start or resume an operation. Return the write after which it was killed, or "" if it finished.
 
     :param kill_points: the writes after which earlier runs were killed. This run continues past them.
+    :param options: the module's options, and optionally ``kill_kinds`` in place of ``KILL_KINDS``.
     """
     params = {"namespace": cluster.namespace, **QUIET_OPTIONS, **options}
     result = subprocess.run(
@@ -153,11 +154,13 @@ def main(name: str, params_json: str, *kill_points: str) -> None:
     defaults = {
         key: option.get("default") for key, option in (AUTH_SPEC | CLUSTER_SPEC | module.SPEC).items()
     }
-    ctx = ModuleContext({**defaults, **json.loads(params_json)}, False)
+    params = json.loads(params_json)
+    kinds = params.pop("kill_kinds", KILL_KINDS.get(name, ()))
+    ctx = ModuleContext({**defaults, **params}, False)
     with mock.patch.object(module, "run") as run_mock:
         module.main()
     work = run_mock.call_args.args[0]
-    with kill_after_new_write(kill_points, KILL_KINDS.get(name, ())):
+    with kill_after_new_write(kill_points, kinds):
         try:
             work(ctx)
         except PcError as exc:

@@ -1,0 +1,142 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Gives the managed broker a new PVC while the members keep running. The recovery then starts the broker."""
+
+from __future__ import annotations
+
+import time
+import typing as t
+
+from ..aliases import Object
+from ..broker import lifecycle
+from ..broker.members import read_members
+from ..cluster import broker_names, managed_broker
+from ..cluster.broker_names import REBIND_ANNOTATION
+from ..context import ModuleContext
+from ..errors import Refused, report_changed_on_error, retry_on_conflict
+from ..k8s.storage.volume_specs import build_reclaim_policy_patch
+from ..k8s.storage.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
+from ..operation.run_context import RunContext, run_with_lease
+from ..volumes import pvc_writes
+from ..volumes.broker_pvc_act import plan_pvc_for_volume
+from ..volumes.kept import ClusterVolume, build_replacement_annotation
+from ..volumes.kept_reader import read_cluster_volumes
+from . import named_volumes, terminating
+from .broker_rules import Rebind, choose_rebind
+from .volume_switch import forget_last_restore, reserve_kept_volume
+
+
+def find_named_volume(ctx: ModuleContext, volume_names: t.Sequence[str]) -> ClusterVolume | None:
+    """Return the volume if ``pc_volumes`` names only a volume of the broker.
+
+    :raises Refused: that volume cannot be used alone.
+    """
+    if len(set(volume_names)) != 1:
+        return None
+    volumes = read_cluster_volumes(ctx, ctx.kube.get("StatefulSet", ctx.name, ctx.namespace))
+    volume = volumes.get(volume_names[0])
+    if volume is None or not volume.pvc.endswith(f"-{broker_names.BROKER_ID}"):
+        return None
+    return named_volumes.select_named_volumes(volume_names, volumes, ())[volume.pvc]
+
+
+def secure_volume(ctx: ModuleContext) -> bool:
+    """Return whether the broker's PVC needs a repair, and let its volume outlive the broker's pod.
+
+    The members' recovery comes first, and may stop that pod.
+    """
+    repair = _Repair(ctx, "")
+    if repair.rebind and not ctx.check_mode:
+        with run_with_lease(ctx, "recover"):
+            if (repair := _Repair(ctx, "")).rebind:
+                repair.retain_and_record(repair.rebind)
+    return bool(repair.rebind or repair.recorded)
+
+
+def repair_pvc(ctx: ModuleContext, result: Object, named: ClusterVolume | None = None) -> Object:
+    """Replace the broker's PVC if that is needed, except in check mode, and add that to a result."""
+    volume_name = named.name if named else ""
+    repair = _Repair(ctx, volume_name)
+    if repair.rebind is None:
+        return result
+    lines = [*([f"return to {named.describe()}"] if named else []), *repair.rebind.describe(repair.pvc_name)]
+    if repair.broker:
+        lines.append(lifecycle.describe_restart(repair.name))
+    with RunContext(ctx, "recover") as run, report_changed_on_error(result["changed"]):
+        repair.check(repair.rebind)
+        # Read again, now that no other operation can run.
+        if run.announce_plan(lines) and (repair := _Repair(ctx, volume_name)).rebind:
+            if repair.broker:
+                read_members(ctx, must_be_healthy=False)  # the broker could not start again without them
+            with report_changed_on_error(changed=True):
+                repair.carry_out(run, repair.rebind)
+    summary = f"{result['summary']} PVC {repair.pvc_name} was replaced."
+    if not repair.broker:
+        summary += " Run the broker playbook to start the broker."
+    return {**result, "changed": True, "plan": [*result["plan"], *lines], "summary": summary.strip()}
+
+
+class _Repair:
+    """One reading of the broker and its PVC, and the steps that replace the PVC."""
+
+    def __init__(self, ctx: ModuleContext, named: str) -> None:
+        kube, self._ctx = ctx.kube, ctx
+        self.broker = broker = managed_broker.find_managed_broker(kube, ctx.namespace, ctx.name)
+        known = (
+            broker.name if broker else managed_broker.find_name_of_lost_broker(kube, ctx.namespace, ctx.name)
+        )
+        self.name = known or broker_names.list_possible_names(ctx.name)[0]
+        self.pvc_name = broker_names.get_pvc_name(self.name)
+        if named and not broker and kube.get("StatefulSet", self.name, ctx.namespace):
+            text = f"Cannot use pc_volumes: the broker playbook does not manage StatefulSet {self.name}."
+            raise Refused("set_foreign", text, "Bind the volume of your own broker by hand.")
+        self._pvc = managed_broker.read_pvc(kube, ctx.namespace, self.name) if known or named else None
+        self.recorded = broker.annotations.get(REBIND_ANNOTATION, "") if broker else ""
+        is_lost = bool(broker and broker.explain_lost_volume(self._pvc))
+        self.rebind = choose_rebind(self._pvc, named, self.recorded, is_lost)
+
+    def check(self, rebind: Rebind) -> None:
+        """Dry-run the writes that follow the broker's stop."""
+        ctx = self._ctx
+        if self._pvc:
+            pvc_writes.delete_pvc(ctx.kube, self._pvc, dry_run=True)
+        if rebind.new_volume:
+            pvc = plan_pvc_for_volume(ctx, self.name, rebind.new_volume)
+            self._patch_volume(rebind.new_volume, build_reclaim_policy_patch("Retain"), dry_run=True)
+            if not self._pvc:  # otherwise a ResourceQuota would count both PVCs
+                ctx.kube.create(pvc, dry_run=True)
+
+    def retain_and_record(self, rebind: Rebind) -> None:
+        """Keep the current volume, and record the chosen volume for the run after a killed one."""
+        if rebind.old_volume:
+            self._patch_volume(rebind.old_volume, build_reclaim_policy_patch("Retain"))
+        if self.broker and rebind.new_volume != self.recorded:
+            managed_broker.patch_statefulset(
+                self._ctx.kube, self.broker, {REBIND_ANNOTATION: rebind.new_volume}, {}
+            )
+
+    def carry_out(self, run: RunContext, rebind: Rebind) -> None:
+        """Stop the broker, and replace its PVC."""
+        ctx, is_switch = self._ctx, rebind.old_volume != rebind.new_volume
+        self.retain_and_record(rebind)
+        if self.broker:
+            lifecycle.stop(ctx.kube, self.broker, run.waiter, replaces_data=is_switch)
+        if is_switch and rebind.old_volume:
+            now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(ctx.kube.now()))
+            annotations = build_replacement_annotation(now, ctx.namespace, self.pvc_name)
+            self._patch_volume(rebind.old_volume, {"metadata": {"annotations": annotations}})
+            forget_last_restore(ctx)
+        if self._pvc:
+            run.waiter.check()
+            pvc_writes.delete_pvc(ctx.kube, self._pvc)
+            terminating.wait_for_deletions(ctx, [self._pvc])
+        if rebind.new_volume:
+            run.waiter.check()
+            reserve_kept_volume(ctx, rebind.new_volume, self.pvc_name)
+            ctx.kube.create(plan_pvc_for_volume(ctx, self.name, rebind.new_volume))
+
+    def _patch_volume(self, name: str, patch: Object, dry_run: bool = False) -> None:
+        is_own_pvc = make_claim_ref_matcher(ClaimRef(self._ctx.namespace, self.pvc_name))
+        retry_on_conflict(
+            lambda: patch_pv_after_owner_check(self._ctx.kube, name, patch, is_own_pvc, dry_run)
+        )

@@ -1,0 +1,145 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The broker's volume has its own size, and is protected and repaired like a member's."""
+
+from __future__ import annotations
+
+import json
+import os
+
+import pytest
+
+from tests.integration.broker.support import assert_messages_kept, publish_messages, restore
+from tests.integration.deploy.test_protect import may_delete
+from tests.integration.membership.support import KILLED_RUN_OPTIONS, REAL_SERVER, run_successfully
+from tests.integration.support.cluster import NAME, XFS, kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.faults import fill_volume
+from tests.integration.support.members.member_processes import find_volume_mount
+from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.killed_runs import rerun_until_complete
+from tests.real.support.broker import ManagedBroker
+
+pytestmark = pytest.mark.long
+
+PVC, POD = "data-broker-101", "broker-101"
+GUARD = "placement-center.robustmq.io/guard"
+GUARDED = {"pc_storage_size": "2Gi", "pc_guard_claims": True}
+
+
+def deploy(members, broker_size, **variables):
+    members.play_successfully("deploy", **XFS, **variables)
+    broker = ManagedBroker.deploy(members, pc_broker_storage_size=broker_size)
+    publish_messages(members, broker)
+    return broker
+
+
+def read_pod_uids(members):
+    return {pod["metadata"]["name"]: pod["metadata"]["uid"] for pod in members.get("pods")["items"]}
+
+
+def read_capacity(members):
+    return members.get("pvc", PVC)["status"]["capacity"]["storage"]
+
+
+def read_volume(members):
+    return members.get("pvc", PVC)["spec"]["volumeName"]
+
+
+def is_guarded(members):
+    metadata = members.get("pvc", PVC)["metadata"]
+    return GUARD in metadata["finalizers"] and "deletionTimestamp" not in metadata
+
+
+def test_only_a_broker_whose_volume_was_full_is_restarted_when_the_volume_grows(members):
+    broker = deploy(members, "1Gi")
+    pods = read_pod_uids(members)
+    with fill_volume(find_volume_mount(members, POD)):
+        with broker.connect() as client:  # the real server has reserved some space for its log
+            is_refused = any(client.publish("saved/0", os.urandom(400_000).hex()) for _ in range(400))
+        assert is_refused or not REAL_SERVER
+        check = wait_until(
+            lambda: members.run_module("pc_pvc_check"), lambda result: "volume_full" in result["summary"]
+        )
+        assert len(check["claims"]) == 3 and check["broker_claim"]["claim"] == PVC
+        failure = members.play("status", pc_must_pass=True).failure()
+        assert failure["reason"] == "volume_full" and "pc_broker_storage_size=2Gi" in failure["hint"]
+
+        assert POD in members.run_module("pc_pvc_grow", "--check", broker_size="2Gi")["broker_plan"][1]
+        patch = '{"spec":{"resources":{"requests":{"storage":"2Gi"}}}}'
+        kubectl("patch", "pvc", PVC, "-p", patch, "-n", members.namespace)
+        members.play_successfully("broker", pc_broker_storage_size="1Gi")
+        assert [name for name, uid in read_pod_uids(members).items() if pods[name] != uid] == [POD]
+        broker.assert_delivers("saved/1")
+
+    pods = read_pod_uids(members)
+    members.play_successfully("expand", pc_broker_storage_size="3Gi")
+    assert read_capacity(members) == "3Gi"
+    assert members.run_module("pc_broker", storage_size="4Gi")["changed"]
+    assert read_capacity(members) == "4Gi" and read_pod_uids(members) == pods
+    assert not members.run_module("pc_broker")["changed"]
+    assert not members.run_module("pc_pvc_grow", broker_size="4Gi")["changed"]
+
+
+def test_recover_gives_the_broker_its_volume_back_while_the_members_run(members):
+    broker = deploy(members, "3Gi")
+    volume, pods = read_volume(members), read_pod_uids(members)
+    del pods[POD]
+
+    kubectl("delete", f"pvc/{PVC}", f"pod/{POD}", "-n", members.namespace)
+    wait_until(lambda: '"exitCode": 78' in json.dumps(members.get("pods")), seconds=120)
+    assert f"pc_volumes={volume}" in members.play("broker").failure()["hint"]
+    assert run_successfully(members, "recover", pc_volumes=volume).changed == 0
+    run_successfully(members, "recover", pc_volumes=volume, pc_confirm=NAME)
+    assert run_successfully(members, "recover", pc_volumes=volume, pc_confirm=NAME).changed == 0
+
+    kubectl("patch", "pv", volume, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
+    kubectl("delete", "pvc", PVC, "--wait=false", "-n", members.namespace)
+    kinds = ["StatefulSet", "PersistentVolumeClaim", "PersistentVolume"]
+    writes = rerun_until_complete(members, "pc_recover", confirm=NAME, kill_kinds=kinds, **KILLED_RUN_OPTIONS)
+    assert any(PVC in write for write in writes), writes
+    assert (read_volume(members), read_capacity(members)) == (volume, "3Gi")
+    assert pods.items() <= read_pod_uids(members).items()
+    assert_messages_kept(broker)
+
+    members.play_successfully("deploy", **XFS, pc_guard_claims=True)
+    assert is_guarded(members)
+    members.run_module("pc_protect", users=["somebody-else"])
+    try:
+        wait_until(lambda: not may_delete(members, "pvc", PVC))
+        assert not may_delete(members, "statefulset", "broker")
+    finally:
+        members.run_module("pc_protect", state="absent")
+    wait_until(lambda: may_delete(members, "pvc", PVC))
+    members.play_successfully("broker", pc_broker_action="remove", pc_discard_messages=POD)
+    wait_until(lambda: PVC not in kubectl("get", "pvc", "-n", members.namespace))
+
+
+def test_a_guarded_pvc_that_is_smaller_than_the_members_survives_deletion_and_restore(members):
+    broker = deploy(members, "1Gi", **GUARDED)
+    assert is_guarded(members)
+    kubectl("delete", f"pvc/{PVC}", f"pod/{POD}", "--wait=false", "-n", members.namespace)
+    assert members.play("status", pc_must_pass=True).failure()["reason"] == "claim_terminating"
+    run_successfully(members, "recover", pc_confirm=NAME)
+    assert is_guarded(members)
+
+    restore(members, create_backup(members)["id"])
+    assert is_guarded(members) and read_capacity(members) == "1Gi"
+    assert_messages_kept(broker)
+
+
+def test_a_guarded_pvc_returns_after_namespace_deletion_and_goes_with_destroy(members):
+    broker = deploy(members, "1Gi", **GUARDED)
+    image = members.get("pod", POD)["spec"]["containers"][0]["image"]
+    volume = read_volume(members)
+    kubectl("delete", "namespace", members.namespace, "--wait=false")
+    wait_until(
+        lambda: not kubectl("get", "pods,statefulsets", "-o", "name", "-n", members.namespace), seconds=120
+    )
+    members.play_successfully("recover", pc_confirm=NAME, pc_image=image, **XFS, **GUARDED)
+    members.play_successfully("broker")
+    assert is_guarded(members) and read_volume(members) == volume
+    assert_messages_kept(broker)
+
+    members.play_successfully("destroy", pc_confirm=NAME, pc_destroy_claims=True)
+    wait_until(lambda: not members.get("pvc")["items"])

@@ -1,0 +1,134 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The decisions about the size, the checks and the replacement of the broker's PVC."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import growth_rules
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
+    BROKER_LABEL,
+    SIZE_ANNOTATION,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
+    Pvc,
+    PvcMount,
+    VolumeUsage,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.monitoring.target import Target
+from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.broker_rules import (
+    choose_rebind,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import broker_pvc
+
+PVC = Pvc(
+    "data-broker-101", 101, "uid", "Bound", "2Gi", "2Gi", "pv", mounts=(PvcMount("broker-101", "node", 101),)
+)
+GROWING = replace(PVC, requested_size="9Gi")
+FAILING = replace(GROWING, resize_status="ControllerResizeInfeasible")
+
+
+def with_usage(used_mib):
+    return replace(PVC, usage=VolumeUsage(2000 << 20, (2000 - used_mib) << 20, 9, 9, "1970-01-01T00:00:01Z"))
+
+
+def build_pvc(volume, cluster="placement-center", **metadata):
+    return {
+        "metadata": {"name": PVC.name, "labels": {BROKER_LABEL: cluster} if cluster else {}, **metadata},
+        "spec": {"volumeName": volume},
+        "status": {"phase": "Bound" if volume else "Pending"},
+    }
+
+
+@pytest.mark.parametrize(
+    ("pvc", "size", "expected"),
+    [
+        (PVC, "", False),
+        (PVC, "2048Mi", False),
+        (PVC, "1Gi", False),
+        (PVC, "3Gi", True),
+        (GROWING, "3Gi", False),
+        (FAILING, "3Gi", True),
+        (FAILING, "2Gi", False),
+    ],
+)
+def test_only_a_failing_request_is_lowered(pvc, size, expected):
+    assert growth_rules.needs_request(pvc, size) is expected
+
+
+@pytest.mark.parametrize(
+    ("pvc", "failed_writes", "expected"),
+    [
+        (PVC, 1, True),
+        (with_usage(960), 0, False),
+        (with_usage(960), None, True),
+        (with_usage(500), None, False),
+        (PVC, None, None),
+    ],
+)
+def test_disk_usage_decides_only_if_failed_writes_are_unknown(pvc, failed_writes, expected):
+    assert growth_rules.has_been_full(pvc, "1Gi", failed_writes) is expected
+
+
+@pytest.mark.parametrize(
+    ("annotations", "expected"),
+    [
+        (growth_rules.build_size_record(PVC), "2Gi"),
+        (growth_rules.build_size_record(GROWING), "1Gi"),
+        ({SIZE_ANNOTATION: "large"}, "1Gi"),
+    ],
+)
+def test_the_template_has_the_known_size_until_a_finished_resize_is_recorded(annotations, expected):
+    spec = {"volumeClaimTemplates": [{"spec": {"resources": {"requests": {"storage": "1Gi"}}}}]}
+    assert growth_rules.get_known_size({"metadata": {"annotations": annotations}, "spec": spec}) == expected
+
+
+def test_a_full_volume_fails_status_with_advice_for_the_broker():
+    (reason,) = broker_pvc.check_for_status(with_usage(1990), 2, None).reasons
+    assert (reason.code, reason.member) == ("volume_full", None)
+    assert "pc_broker_storage_size=4Gi" in reason.format_hint()
+    assert not broker_pvc.check_for_status(with_usage(1990), 2, 0).reasons
+
+
+@pytest.mark.parametrize(("minimum", "warning_count"), [(None, 0), (10, 1)])
+def test_unknown_free_space_does_not_fail_status(minimum, warning_count):
+    found = broker_pvc.check_for_status(PVC, 2, minimum)
+    assert not found.reasons and len(found.concerns) == warning_count
+
+
+def test_a_pvc_for_an_earlier_volume_has_its_size_and_class_and_the_label():
+    spec = {"claimRef": {"namespace": "mq"}, "accessModes": ["ReadWriteOnce"], "capacity": {"storage": "7Gi"}}
+    pvc = broker_pvc.build_for_volume({"metadata": {"name": "pv"}, "spec": spec}, "pc", "broker", True)
+    assert (pvc["spec"]["resources"]["requests"]["storage"], pvc["spec"]["storageClassName"]) == ("7Gi", "")
+    assert names.has_guard_finalizer(pvc)
+    assert broker_pvc.filter_broker_pvcs([pvc, build_pvc("a"), build_pvc("b", "")], "pc") == [pvc]
+
+
+@pytest.mark.parametrize(
+    ("pvc", "named", "recorded", "is_lost", "expected"),
+    [
+        (build_pvc("a"), "", "", False, None),
+        (build_pvc("a"), "a", "a", False, None),
+        (build_pvc("a"), "", "b", False, None),
+        (build_pvc("a", ""), "a", "", True, ("a", "a")),
+        (build_pvc("empty", ""), "a", "", True, ("empty", "a")),
+        (build_pvc("", ""), "a", "", True, ("", "a")),
+        (build_pvc("a", deletionTimestamp="now"), "", "", False, ("a", "a")),
+        (build_pvc("empty", "", deletionTimestamp="now"), "", "", True, ("empty", "")),
+        (build_pvc("empty", "", deletionTimestamp="now"), "", "a", True, ("empty", "a")),
+        (None, "", "a", True, ("", "a")),
+        (None, "", "", True, None),
+    ],
+)
+def test_a_recovery_binds_only_a_volume_that_is_named_or_has_the_messages(
+    pvc, named, recorded, is_lost, expected
+):
+    assert choose_rebind(pvc, named, recorded, is_lost) == expected
+
+
+def test_the_volume_queries_include_the_brokers_pvc():
+    target = Target("mq", "pc", {}, ("data",), None, "http", 0, 0, broker_pvc=PVC.name)
+    assert '"(data)-pc-[0-9]+|data-broker-101"' in target.query_volumes("available_bytes")
