@@ -268,7 +268,7 @@ RULES: t.Mapping[str, Rule] = {
         ' The documentation page "Log hold" has the requirements and the cost.'
     ),
     "messages_on_members": Rule(
-        'The documentation page "Messages on the broker" explains how to keep new topics off the members, and'
+        'See the documentation page "Messages on the broker" for how to keep new topics off the members, and'
         " how to move existing ones."
     ),
     "offsets_differ": Rule(
