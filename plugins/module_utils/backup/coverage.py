@@ -84,6 +84,13 @@ def is_valid_shard_summary(summary: t.Any) -> bool:
     )
 
 
+def omits_all_messages(summary: Object | None) -> bool:
+    """Return whether the backup has no messages, because they are on a broker's volume that it omits."""
+    if summary is None or summary["covered"]:
+        return False
+    return any(row["reason"] == ON_BROKER for row in summary["not_covered"])
+
+
 def describe_uncovered_shards(summary: Object | None) -> list[str]:
     """Return one message for each group of message shards that the backup cannot restore.
 

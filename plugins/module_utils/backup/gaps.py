@@ -61,15 +61,20 @@ def may_lack_broker_messages(manifest: Object) -> bool:
 
 def warn_about_uncovered_shards(summary: Object | None) -> list[Reason]:
     """Return one warning for each group of message shards that the backup cannot restore."""
+    extent = (
+        "NO MQTT MESSAGES can be restored from this backup, because it omits the broker's volume."
+        if coverage.omits_all_messages(summary)
+        else "Some messages cannot be restored from this backup."
+    )
     return [
-        Reason("messages_not_covered", f"Some messages cannot be restored from this backup. {gap}")
+        Reason("messages_not_covered", f"{extent} {gap}")
         for gap in coverage.describe_uncovered_shards(summary)
     ]
 
 
 def _warn_about_inconsistent_copies(manifest: Object) -> list[Reason]:
     layout = manifests.read_restore_layout(manifest)
-    if not layout.members_without_own_copy:
+    if not manifests.omits_member_messages(manifest):
         return []
     problems = " ".join(end_sentence(sanitize_line(problem)) for problem in manifest["layout"]["problems"])
     donor = layout.copy_of[layout.members_without_own_copy[0]]

@@ -416,9 +416,23 @@ def find_volume_for_member(manifest: t.Mapping[str, t.Any], ordinal: int) -> Obj
 def restores_every_member(manifest: t.Mapping[str, t.Any]) -> bool:
     """Return whether a restore brings back all data of every member, and of a managed broker."""
     if has_all_volumes(manifest):
-        return not read_restore_layout(manifest).members_without_own_copy and "broker_omitted" not in manifest
+        return (
+            not omits_member_messages(manifest)
+            and "broker_omitted" not in manifest
+            and not coverage.omits_all_messages(manifest["shards"])
+        )
     profile = PROFILES.get(manifest["cluster"]["profile"])
     return manifest["cluster"]["replicas"] == 1 or not (profile and has_message_storage(profile))
+
+
+def omits_member_messages(manifest: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a member that may store messages is restored from another member's copy."""
+    if not read_restore_layout(manifest).members_without_own_copy:
+        return False
+    shards = manifest["shards"]
+    if "broker" not in manifest or shards is None:
+        return True
+    return any(row["reason"] == coverage.NO_OWN_COPY for row in shards["not_covered"])
 
 
 def count_files(manifest: t.Mapping[str, t.Any]) -> int:

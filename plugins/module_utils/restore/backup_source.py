@@ -132,7 +132,7 @@ def _suggest_older_complete_backup(
             and manifests.restores_every_member(backup.manifest)
         ):
             progress.log(
-                f"backup {backup.id} is older, but contains the broker messages of every member; to restore"
+                f"backup {backup.id} is older, but contains the MQTT messages of every volume; to restore"
                 f" that backup instead, set pc_backup_id={backup.id}"
             )
             return

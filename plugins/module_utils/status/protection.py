@@ -171,7 +171,7 @@ def format_protection_lines(protection: Object, last_runs: t.Sequence[Object], n
     if protection["backup_id"]:
         backup = [protection["backup_id"], _format_age(protection["backup_time"], now)]
         if not protection["backup_complete"]:
-            backup.append("INCOMPLETE (the messages of some members are missing)")
+            backup.append("INCOMPLETE (the messages of a member or of the broker are missing)")
         if not protection["signatures_checked"]:
             backup.append("signature not checked")
     counts = list(protection["unprotected_entries"].values())

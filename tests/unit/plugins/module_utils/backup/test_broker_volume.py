@@ -9,14 +9,18 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import (
     broker_volume,
+    coverage,
+    gaps,
     manifests,
     retention,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.catalog import RetentionPolicy
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.layout import RestoreLayout
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
     BROKER_LABEL,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import Shard
 
 from tests.messages import mentions
 
@@ -96,3 +100,27 @@ def test_the_last_backup_of_the_brokers_messages_does_not_expire(later, expired)
         backups, backups[0].manifest, RetentionPolicy(1, 0, 0)
     )
     assert [each["id"] for each in found] == list(expired)
+
+
+@pytest.mark.parametrize(
+    "leaders, copied, is_complete, has_messages",
+    [
+        ([101], [1, 2, 101], True, True),
+        ([3, 101], [1, 2, 101], False, True),
+        ([101], [1, 2, 3], False, False),
+        ([1, 101], [1, 2, 3], True, True),  # the user's own broker
+    ],
+)
+def test_an_omitted_volume_counts_by_the_messages_on_it(leaders, copied, is_complete, has_messages):
+    shards = [Shard(str(node), "topic", 0, node, (node,), (node,)) for node in leaders]
+    layout = RestoreLayout({node: node if node in copied else 1 for node in (1, 2, 3)}, ())
+    manifest = {
+        **({"schema": 3, "broker": {}} if 101 in copied else {"schema": 2}),
+        "others": [],
+        "layout": {**layout.to_manifest(), "problems": []},
+        "shards": coverage.summarize_shard_coverage(shards, (1, 2, 3), copied),
+    }
+    warnings = gaps.list_message_loss_warnings(manifest)
+    assert manifests.restores_every_member(manifest) == is_complete
+    assert bool(warnings) != set(leaders).issubset(copied)
+    assert coverage.omits_all_messages(manifest["shards"]) != has_messages
