@@ -8,6 +8,7 @@ import typing as t
 
 from ..broker import findings
 from ..cluster.managed_broker import find_managed_broker, request_restart
+from ..cluster.shard_survey import read_shard_placement
 from ..context import ModuleContext
 from ..errors import BadInput
 from ..replace import seed
@@ -46,11 +47,20 @@ def run_replacement(ctx: ModuleContext) -> dict[str, t.Any]:
     result = run_after_moving_leaders_if_needed(
         ctx, [options.ordinal], lambda: replace_function(ctx, options, fill_mode)
     )
-    has_discarded = params["discard_messages"] and result["changed"] and not ctx.check_mode
-    if has_discarded and (broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name)):
+    may_have_discarded = params["discard_messages"] and result["changed"] and not ctx.check_mode
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name) if may_have_discarded else None
+    if broker and _may_store_topics(ctx, options.ordinal):
         request_restart(ctx.kube, broker)  # it caches offsets of the discarded messages
         return findings.add_warning_if_outdated(ctx, result)
     return result
+
+
+def _may_store_topics(ctx: ModuleContext, ordinal: int) -> bool:
+    """Return False only if no shard is assigned to the member. A replacement keeps those assignments."""
+    observer = ctx.create_observer()
+    placement = read_shard_placement(observer, observer.observe())
+    node_id = ctx.profile.member_id(ordinal)
+    return placement is None or any(node_id in shard.replicas for shard in placement.shards)
 
 
 def _choose_how_to_populate_volume(params: t.Mapping[str, t.Any]) -> str:

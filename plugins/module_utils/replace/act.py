@@ -250,8 +250,9 @@ class VolumeReplacement(Operation[ReplaceState]):
 
     def act(self, action: Action, state: ReplaceState) -> bool:
         """Carry out one write or one request to the raft leader. Return False if the request failed."""
-        if isinstance(action, (SaveReplacementRecord, DiscardCopy)) and _is_start_of_new_attempt(
-            action.record, state
+        if _gives_up_old_volume(action, state) or (
+            isinstance(action, (SaveReplacementRecord, DiscardCopy))
+            and _is_start_of_new_attempt(action.record, state)
         ):
             self._check_message_loss(state)
         try:
@@ -269,7 +270,8 @@ class VolumeReplacement(Operation[ReplaceState]):
     def _check_message_loss(self, state: ReplaceState) -> None:
         """Raise Refused if replacing the volume would lose messages and the user has not accepted that.
 
-        The same check ran during planning. It is repeated because messages may have arrived since then.
+        The same check ran during planning. Messages may have arrived since then, so it is repeated at the
+        start of each attempt, and before the PVC is deleted.
         """
         member = self._get_member_to_replace(state)
         loss = find_message_loss(self.observer, state.observation, member)
@@ -525,6 +527,11 @@ def find_message_loss(observer: Observer, observation: Observation, member: Memb
     return shard_loss.predict_message_loss_on_replacement(
         placement, {member.id: member.ordinal}, shards_can_fail_over
     )
+
+
+def _gives_up_old_volume(action: Action, state: ReplaceState) -> bool:
+    """Return whether the action deletes the member's old PVC, which cannot be undone."""
+    return isinstance(action, DeleteMemberPvc) and decide.read_replacement_record(state).phase == PHASE_HELD
 
 
 def _is_start_of_new_attempt(record: ReplacementRecord | None, state: ReplaceState) -> bool:

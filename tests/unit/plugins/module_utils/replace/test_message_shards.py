@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from unittest import mock
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Pvc
@@ -17,13 +18,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.context 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import (
     parse_discard_messages_option,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold, Wait
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import message_shards
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import act, message_shards
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import (
     decide_next_replacement_action,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
+    DeleteMemberPvc,
     SaveReplacementRecord,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
@@ -55,6 +57,17 @@ def test_handover(placement: ShardPlacement | None, seconds: int, confirmed: boo
     action = decide_next_replacement_action(state, replace(GOAL, discard_messages=confirmed))
     assert action.__class__ is expected
     assert code(action) == ("" if expected is SaveReplacementRecord else "messages_at_risk")
+
+
+def test_a_message_that_arrives_after_the_start_keeps_the_pvc() -> None:
+    kube = mock.Mock()
+    replacement = act.VolumeReplacement(kube, mock.Mock(), mock.Mock(), GOAL)
+    with (
+        mock.patch.object(act, "find_message_loss", return_value=MessageLoss((1,), ("new",))),
+        pytest.raises(Refused) as raised,
+    ):
+        replacement.act(DeleteMemberPvc(OLD), look(seen(note=note(PHASE_HELD))))
+    assert raised.value.reason == "messages_at_risk" and not kube.mock_calls
 
 
 def test_no_copy_is_made_before_the_handover() -> None:
