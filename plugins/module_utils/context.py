@@ -39,6 +39,8 @@ class ModuleContext:
     check_mode: bool
     read_only: bool = False  # the module does not change the StatefulSet or its members
     warnings: list[str] = field(default_factory=list)  # from steps that several operations share
+    # The broker's failed writes during each procedure of this module run; None if a count is unknown.
+    failed_write_counts: list[int | None] = field(default_factory=list)
 
     @property
     def namespace(self) -> str:

@@ -267,6 +267,11 @@ RULES: t.Mapping[str, Rule] = {
         " entries that an absent member needs to catch up. This change restarts the members one at a time."
         ' The documentation page "Log hold" has the requirements and the cost.'
     ),
+    "broker_writes_failed": Rule(
+        "Writes fail while a member that stores topics is down, or while a volume is full. If the count still"
+        " rises, check the members and the free space on the broker's volume. The count returns to 0 when"
+        " the broker restarts."
+    ),
     "messages_on_members": Rule(
         'See the documentation page "Messages on the broker" for how to keep new topics off the members, and'
         " how to move existing ones."
@@ -785,8 +790,8 @@ RULES: t.Mapping[str, Rule] = {
         " playbook. Then take a new backup."
     ),
     "messages_not_covered": Rule(
-        "To back up the MQTT messages that the members store, take a new backup while all members are"
-        " healthy, so that it contains every member's volume. MQTT messages on a broker's own volume are"
+        "To back up all MQTT messages, take a new backup while all members and the broker are"
+        " healthy, so that it contains every volume. MQTT messages on a broker's own volume are"
         " backed up only if this collection manages that broker, and its StatefulSet and PVC exist."
     ),
     "clock_off": Rule("Correct the clock of the host that runs the module."),

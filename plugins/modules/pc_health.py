@@ -179,6 +179,11 @@ messages_flow:
     that was not tested.
   type: bool
   returned: success
+broker_failed_writes:
+  description: How many messages the broker has failed to store since it started. Null if that is unknown, if
+    there is no broker, or if neither O(protection) nor O(probe) is set.
+  type: int
+  returned: success
 healthy:
   description: Whether the cluster passed all health checks.
   type: bool

@@ -98,6 +98,10 @@ receipt:
         group, as estimated when the first member was restarted.
       type: dict
     measured: {description: The measured values that correspond to RV(receipt.forecast)., type: dict}
+    broker:
+      description: C(failed_writes) is the number of messages that the broker failed to store, or null if that
+        is unknown. Empty if the cluster has no broker.
+      type: dict
     clients:
       description:
         - What the MQTT test client observed. Empty unless the profile is V(v0_4). If C(measured) is false,
@@ -145,6 +149,10 @@ receipt:
           the step. It is null if there were none.
       type: list
       elements: dict
+broker_failed_writes:
+  description: How many messages the broker failed to store during the operation. Null if that is unknown.
+  type: int
+  returned: when the run stopped members of a cluster that has a broker
 receipt_path:
   description: Path of the receipt file. Empty if the run left no receipt, O(receipt_dest) is an empty string,
     or the file could not be written.

@@ -178,6 +178,10 @@ kept:
   contains:
     volume: {description: Name of the PersistentVolume., type: str}
     remove: {description: Command that deletes the volume and its data., type: str}
+broker_failed_writes:
+  description: How many messages the broker failed to store during the operation. Null if that is unknown.
+  type: int
+  returned: when the run stopped members of a cluster that has a broker
 receipt_path:
   description: Path of the receipt (operation record) file. Empty if no file was written.
   type: str

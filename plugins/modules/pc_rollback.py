@@ -86,6 +86,10 @@ receipt:
   description: The operation record, with the duration and impact of each step.
   type: dict
   returned: always
+broker_failed_writes:
+  description: How many messages the broker failed to store during the operation. Null if that is unknown.
+  type: int
+  returned: when the run stopped members of a cluster that has a broker
 receipt_path:
   description: Path of the receipt file. Empty if the run left no receipt, O(receipt_dest) is an empty string,
     or the file could not be written.

@@ -11,6 +11,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     merge_by_code,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import end_sentence
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.message_risk import (
+    add_counts,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import get_rule
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import sanitize_line
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands
@@ -93,10 +96,16 @@ def build_summary_rows(run: PlaybookRun) -> list[SummaryRow]:
 
     rows = _describe_failure(failure, results) if failure else _describe_success(run, results)
     rows += [SummaryRow("Note", note) for note in run.notes if note]
+    counts = _list_failed_write_counts(run)
+    failed_writes = add_counts(counts)
     for result in results:
         rows += _describe_duration_and_data_impact(
-            result, is_plan=run.check_mode or result.get("state") in ("planned", "held")
+            result,
+            is_plan=run.check_mode or result.get("state") in ("planned", "held"),
+            may_have_lost_messages=failed_writes != 0,
         )
+    if counts:
+        rows.append(SummaryRow("Messages", _format_failed_writes(failed_writes)))
     rows += [SummaryRow("Warning", text) for text in warnings if text != run.ambiguity]
 
     if failure:
@@ -201,7 +210,9 @@ def _list_warnings(result: Result) -> list[str]:
     return warnings
 
 
-def _describe_duration_and_data_impact(result: Result, is_plan: bool) -> list[SummaryRow]:
+def _describe_duration_and_data_impact(
+    result: Result, is_plan: bool, may_have_lost_messages: bool
+) -> list[SummaryRow]:
     receipt = result.get("receipt") or {}
     seconds = result.get("seconds") or receipt.get("seconds")
     if isinstance(seconds, t.Mapping):
@@ -216,7 +227,9 @@ def _describe_duration_and_data_impact(result: Result, is_plan: bool) -> list[Su
         rows.append(SummaryRow("Write gap", f"{gap_ms:.0f} ms at most"))
     if receipt.get("clients"):
         rows.append(SummaryRow("Clients", _format_client_impact(receipt["clients"])))
-    if lost_writes is not None:
+    if lost_writes == 0 and may_have_lost_messages:
+        rows.append(SummaryRow("Metadata", "all acknowledged test writes were kept"))
+    elif lost_writes is not None:
         rows.append(SummaryRow("Data lost", f"{lost_writes or 'none'} of the acknowledged test writes"))
     if result.get("lost"):
         rows.append(
@@ -230,6 +243,27 @@ def _describe_duration_and_data_impact(result: Result, is_plan: bool) -> list[Su
             SummaryRow("Would keep" if is_plan else "Kept", f"volumes {', '.join(map(str, volumes))}")
         )
     return [*rows, SummaryRow("Receipt", result.get("receipt_path") or "")]
+
+
+def _list_failed_write_counts(run: PlaybookRun) -> list[int | None]:
+    """Return the broker's failed writes in each task, including the rollback after a failed update."""
+    return [
+        result["broker_failed_writes"]
+        for result in (run.results if run.operation in ("upgrade", "deploy") else run.completed_results)
+        # A health check has no receipt, and counts from the broker's start.
+        if result and "broker_failed_writes" in result and "receipt_path" in result
+    ]
+
+
+def _format_failed_writes(count: int | None) -> str:
+    if count is None:
+        return (
+            "unknown whether any were lost: the broker restarted, or its count of failed writes could not be"
+            " read. Reading the count can need the Role in docs/permissions/port-forward.yml."
+        )
+    if count:
+        return f"the broker FAILED to store {count}; those from MQTT 3.1.1 clients are lost"
+    return "the broker counted no failed writes"
 
 
 def _format_client_impact(clients: Result) -> str:

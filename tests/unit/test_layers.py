@@ -160,6 +160,7 @@ IO_FILES = {
     "operation.clients.broker_lookup",
     "operation.clients.mqtt_connection",
     "operation.clients.probe",
+    "operation.message_watch",
     "operation.disruption_budget",
     "operation.pod_termination",
     "operation.last_runs",

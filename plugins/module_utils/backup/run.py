@@ -21,6 +21,7 @@ from ..k8s.client import require_statefulset
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..operation.last_runs import run_and_record_result
+from ..operation.message_watch import warn_before_stopping
 from ..operation.run_context import RunContext
 from ..server.calls import KeyValueClient
 from ..server.protocol import MalformedReply
@@ -391,6 +392,8 @@ def _clean_up_and_back_up(run: RunContext, options: BackupOptions) -> dict[str, 
         "removed": [],
     }
     raise_first(refusals)
+    if options.source == "cold" and member and has_message_storage(ctx.profile):
+        warn_before_stopping(ctx, backup_run.raft_monitor.observer.observe(), [member.ordinal])
     if ctx.check_mode:
         return {
             "changed": True,

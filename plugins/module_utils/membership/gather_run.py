@@ -99,6 +99,10 @@ class GatherLeadersOperation(StepwiseOperation):
             *shard_loss.format_message_loss_lines(self.message_loss, self.ctx.name),
         ]
 
+    def list_members_to_stop(self, state: StepState) -> list[int]:
+        """Return all ordinals, because the elections decide which members are stopped."""
+        return [member.ordinal for member in state.observation.members]
+
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next action towards moving all raft leaders to one member.
 

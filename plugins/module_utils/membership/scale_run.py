@@ -280,6 +280,10 @@ class ScaleOperation(StepwiseOperation):
             *shard_loss.format_message_loss_lines(self.message_loss, self.ctx.name),
         ]
 
+    def list_members_to_stop(self, state: StepState) -> list[int]:
+        """Return the ordinals of the members that leave."""
+        return list(scale.list_ordinals_to_remove(state, self.scale_options))
+
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next scaling action."""
         return scale.decide_next_scaling_action(state, self.scale_options, self.shard_state)

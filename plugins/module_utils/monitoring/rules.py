@@ -210,6 +210,14 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
         _unless(_ignore_disturbed_status(target, stalled), hibernating, _query_operation_running(target)),
         "MQTT test messages were refused, not delivered, or delivered under the wrong topic.",
     )
+    failed_writes = f"max({target.query_status('broker_failed_writes')})"
+    yield Alert(
+        "BrokerWritesFailed",
+        "critical",
+        "2m",
+        f"increase({failed_writes}[{STATUS_MAX_AGE_SECONDS}s:1m]) > 0",
+        "the broker has failed to store messages. MQTT 3.1.1 clients got no error, so theirs are lost.",
+    )
 
     room = f"min by (group) ({target.query_status('log_hold_room_entries')})"
     yield Alert(

@@ -19,6 +19,7 @@ from ..aliases import Object, ReadOnlyDict
 from ..cluster.model import Reason
 from ..errors import PcError, Refused
 from . import receipts_and_events
+from .message_watch import FailedWriteWatch
 from .model import Hold
 from .receipt import Receipt
 from .reconcile import LoopListener, LoopResult, Operation, ReconcileLoop, S
@@ -65,6 +66,8 @@ class Procedure(abc.ABC, t.Generic[S]):
         self.result: Object = {"receipt_path": "", "concerns": []}  # the return values known so far
         self.changed = False  # set by a procedure that writes outside the loop
         self.watchers: t.Sequence[LoopListener[S]] = ()
+        self.write_watch = FailedWriteWatch(run.ctx)  # a procedure that stops members starts it
+        self.broker_figures: Object = {}  # the receipt's key ``broker``
 
     @abc.abstractmethod
     def plan(self) -> Plan:
@@ -115,6 +118,7 @@ class Procedure(abc.ABC, t.Generic[S]):
             ending.code,
             requests=ctx.kube.request_count,
             facts={key: self.result[key] for key in self.receipt_keys if key in self.result},
+            broker=self.broker_figures,
         )
 
     def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
@@ -136,6 +140,7 @@ def run_procedure(procedure: Procedure[S]) -> Object:
     with procedure.run as run:
         loop: ReconcileLoop[S] | None = None
         started_at = run.kube.now()
+        procedure.result |= procedure.write_watch.build_result()
         try:
             plan = procedure.plan()
             if plan.has_changes:
@@ -213,11 +218,15 @@ def _write_receipt_and_event(
 ) -> None:
     """Write the receipt (operation record) and a Kubernetes Event for the run.
 
+    This also ends the count of the broker's failed writes, which the receipt contains.
+
     A failed write is only a warning, so that it cannot hide the run's own error.
     """
     if not procedure.needs_receipt(ending):
         return
     ctx = procedure.run.ctx
+    procedure.broker_figures = procedure.write_watch.finish()
+    procedure.result |= procedure.write_watch.build_result()
     receipt = procedure.build_receipt(ending, started_at, ended_at)
     procedure.result["receipt_path"], concerns = receipts_and_events.save_receipt(
         ctx.kube, receipt, ctx.params["receipt_dest"]

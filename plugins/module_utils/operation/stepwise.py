@@ -29,7 +29,7 @@ from ..server import calls
 from ..server.profiles import Profile
 from ..timing import read_timing_options
 from ..wait import describe_wait_by_reasons, poll_until_timeout
-from . import model, pod_specs, steps
+from . import message_watch, model, pod_specs, steps
 from .model import Hold, Stability, Wait
 from .receipt import Receipt
 from .reconcile import Iteration, LoopResult, Operation
@@ -155,6 +155,10 @@ class StepwiseOperation(Operation[StepState]):
 
     def read_extra_kubernetes_objects(self, state: StepState) -> t.Iterable[Object | None]:
         """Read any objects that the decisions need besides the StatefulSet, pods and PVCs."""
+        return ()
+
+    def list_members_to_stop(self, state: StepState) -> t.Collection[int]:
+        """Return the ordinals of the members that the operation may stop while the broker serves clients."""
         return ()
 
     def measure_before_start(self, state: StepState) -> bool:
@@ -375,6 +379,8 @@ class _StepwiseProcedure(Procedure[StepState]):
         if not self.run.ctx.check_mode and self._stepwise_operation.measure_before_start(self._initial_state):
             self.plan()
         self.run.ctx.progress.log_changes([f"plan: {line}" for line in self.result["plan"]])
+        ordinals = self._stepwise_operation.list_members_to_stop(self._initial_state)
+        message_watch.warn_before_stopping(self.run.ctx, self._initial_state.observation, ordinals)
 
     def _find_missing_permissions(self) -> t.Iterator[Refused]:
         ctx = self.run.ctx
@@ -391,6 +397,8 @@ class _StepwiseProcedure(Procedure[StepState]):
     def start(self) -> StepwiseOperation:
         """Return the stepwise operation for the loop to run."""
         self._stepwise_operation.prepare_writes(self._initial_state)
+        if self._stepwise_operation.list_members_to_stop(self._initial_state):
+            self.write_watch.start(self._initial_state.observation)
         return self._stepwise_operation
 
     def describe_end(self, loop_result: LoopResult[StepState]) -> Ending:

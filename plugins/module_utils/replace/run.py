@@ -22,6 +22,7 @@ from ..deploy import destroy
 from ..errors import Refused, raise_first, report_changed_on_error
 from ..operation import raft_membership
 from ..operation.copy_estimates import NOT_MEASURED_MESSAGE
+from ..operation.message_watch import warn_before_stopping
 from ..operation.reconcile import LoopResult
 from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
@@ -144,6 +145,9 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
         raise_first(self._replacement.dry_run(self._initial_state))
         for line in self.result["concerns"]:
             self.run.log(line)
+        state, options = self._initial_state, self._options
+        stops_source = options.use_seed and write_pause.explain_why_writes_will_pause(state, options)
+        warn_before_stopping(self._ctx, state.observation, None if stops_source else [options.ordinal])
 
     def _list_failed_preconditions(self) -> list[Refused]:
         return [
@@ -176,6 +180,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
 
     def start(self) -> VolumeReplacement:
         """Return the operation that replaces the volume. The reconcile loop then runs it."""
+        self.write_watch.start(self._initial_state.observation)
         return self._replacement
 
     def clean_up(self) -> None:

@@ -176,6 +176,7 @@ def parse_receipt(value: t.Any) -> OperationReport | None:
     facts = parse_dict(receipt.get("facts"))
     clients = parse_dict(receipt.get("clients"))
     notes = [*map(parse_text, parse_list(receipt.get("notes"))), _build_note_on_clients(clients)]
+    notes.append(_build_note_on_broker(parse_dict(receipt.get("broker"))))
     probe_stats = parse_number_dict(write_probe)
     return OperationReport(
         id=operation_id,
@@ -201,6 +202,15 @@ def parse_receipt(value: t.Any) -> OperationReport | None:
         notes=tuple(filter(None, notes)),
         client_probe_stats=parse_number_dict(clients),
     )
+
+
+def _build_note_on_broker(broker: ReadOnlyDict) -> str:
+    """Return a note if the broker has, or may have, failed to store messages; otherwise nothing."""
+    count = parse_number(broker.get("failed_writes", 0))
+    if count is None:
+        return "It is unknown whether the broker failed to store messages."
+    text = f"The broker failed to store {count:,.0f} message(s). Those from MQTT 3.1.1 clients are lost."
+    return text if count else ""
 
 
 def _build_note_on_clients(clients: ReadOnlyDict) -> str:

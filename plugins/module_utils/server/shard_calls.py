@@ -47,6 +47,16 @@ def read_broker_hosts(kube: Kube, namespace: str, pod: str, profile: Profile) ->
         return None
 
 
+def read_node_records(kube: Kube, namespace: str, pod: str, profile: Profile) -> list[bytes] | None:
+    """Return the undecoded registration of each node, as listed by one member; None if the request fails."""
+    try:
+        return list(
+            shards.list_records(call_streaming_method(kube, namespace, pod, profile, shards.LIST_NODES))
+        )
+    except (Forbidden, Unreachable, MalformedReply):
+        return None
+
+
 def read_shard_offsets(
     kube: Kube, namespace: str, pod: str, profile: Profile, shard: Shard
 ) -> OffsetRange | None:

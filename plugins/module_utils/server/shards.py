@@ -38,6 +38,8 @@ KEYED_TOPICS = frozenset(
     {"$retain-message", "$last-will-message", "$sys/qos2-inner-topic", "$delay-queue-message"}
 )
 
+_TOPICS_WITHOUT_CLIENT_MESSAGES = frozenset({*PROBE_TOPICS, "$agent-report-info", "$delay-task-index"})
+
 MAX_TOPICS_SHOWN = 10
 MAX_TOPIC_LENGTH = 80
 
@@ -75,6 +77,11 @@ class OffsetRange(t.NamedTuple):
 def has_message_storage(profile: Profile) -> bool:
     """Return whether members of this profile store message shards in addition to raft data."""
     return profile.engine_port is not None
+
+
+def find_nodes_with_client_topics(shards: t.Iterable[Shard]) -> set[int]:
+    """Return the ids of the nodes to which a broker writes clients' messages."""
+    return {shard.leader for shard in shards if shard.topic not in _TOPICS_WITHOUT_CLIENT_MESSAGES}
 
 
 def format_topics(topics: t.Iterable[str], limit: int = MAX_TOPICS_SHOWN) -> str:
@@ -219,14 +226,16 @@ def decode_broker_hosts(messages: t.Iterable[bytes]) -> list[str]:
 
     :raises MalformedReply: the reply is not a list of nodes.
     """
-    hosts = []
-    for record in list_records(messages):
-        reader = ByteReader(record)
-        roles = [reader.read_string() for _index in range(reader.read_integer(8))]
-        if "broker" in roles:
-            reader.read_string()  # the gRPC address, which the MQTT address follows
-            hosts.append(reader.read_string().rpartition(":")[0].strip("[]"))
-    return hosts
+    return [host for host in map(decode_broker_host, list_records(messages)) if host is not None]
+
+
+def decode_broker_host(record: bytes) -> str | None:
+    """Return the untrusted host in a record of a ``NodeList`` reply; None if the node is not a broker."""
+    reader = ByteReader(record)
+    if "broker" not in [reader.read_string() for _index in range(reader.read_integer(8))]:
+        return None
+    reader.read_string()  # the gRPC address, which the MQTT address follows
+    return reader.read_string().rpartition(":")[0].strip("[]")
 
 
 class ByteReader:

@@ -14,9 +14,8 @@ from ..errors import Forbidden, Unreachable
 from ..k8s.client import Kube
 from .profiles import Profile
 
-# Short, because the broker's NetworkPolicy drops the pod proxy's packets. An account that may not open a
-# port-forward waits this long.
-TIMEOUT_SECONDS = 2.0
+PORT_FORWARD_TIMEOUT_SECONDS = 4.0
+PROXY_TIMEOUT_SECONDS = 1.0  # short, because the broker's NetworkPolicy usually drops the pod proxy's packets
 MAX_REPLY_BYTES = 1 << 25  # other metrics have a series for each topic or connection
 _SAMPLE_PATTERN = re.compile(rb'^storage_engine_ops_fail_total\{operation="write"\} (\d{1,20})\n', re.M)
 
@@ -26,13 +25,16 @@ def read_failed_write_count(kube: Kube, namespace: str, pod: str, profile: Profi
     if not profile.http_port or not profile.metrics_path:
         return None
     try:
+        can_forward = kube.is_allowed("get", "", "pods/portforward", namespace)
+        if can_forward:  # skips the proxy's head start
+            kube.pod_router.routes.needs_port_forward.setdefault((namespace, pod), True)
         reply = kube.proxy(
             namespace,
             pod,
             profile.http_port,
             profile.metrics_path,
             max_bytes=MAX_REPLY_BYTES,
-            timeout_seconds=TIMEOUT_SECONDS,
+            timeout_seconds=PORT_FORWARD_TIMEOUT_SECONDS if can_forward else PROXY_TIMEOUT_SECONDS,
         )
     except (Forbidden, Unreachable):
         return None

@@ -184,6 +184,7 @@ def _explain_and_report(
         "single_copy_topics": single_copies,
         "credentials_expire": ctx.kube.read_credential_expiry() if statefulset else None,
         "messages_flow": None,
+        "broker_failed_writes": None,
     }
     if statefulset and has_message_storage(observer.profile) and (params["protection"] or params["probe"]):
         from ..volumes.broker_pvc_act import check_broker_pvc
@@ -191,6 +192,7 @@ def _explain_and_report(
 
         mqtt = check_mqtt_service(ctx, observer, observation, statefulset)
         details["messages_flow"] = mqtt.messages_flow
+        details["broker_failed_writes"] = mqtt.failed_writes
         volume = check_broker_pvc(ctx, params["min_free_percent"])
         health = evaluation.add_health_problems(health, [*volume.reasons, *mqtt.problems])
         warnings += [*volume.concerns, *mqtt.warnings]

@@ -16,7 +16,8 @@ DESCRIPTIONS = {
     "healthy": "1 if the cluster passed all health checks.",
     "reason": "1 for each reason code that the status check reported.",
     "writes_possible": "1 if every raft group has a leader that a majority follows.",
-    "messages_flow": "1 if MQTT test messages passed through a broker and every member.",
+    "messages_flow": "1 if MQTT test messages passed through a broker on every test topic.",
+    "broker_failed_writes": "The number of messages that the broker has failed to store since it started.",
     "quorum_at_risk": "1 if the failure of one more member would stop writes, or if writes have stopped.",
     "hibernated": "1 if the hibernate playbook has stopped the cluster.",
     "raft_voters": "The number of voters in a raft group.",
@@ -93,6 +94,7 @@ def _list_samples(result: Object, name: str, now: float) -> t.Iterator[Sample]:
 def _list_raft_samples(result: Object) -> t.Iterator[Sample]:
     yield "writes_possible", {}, result["writes_possible"]
     yield "messages_flow", {}, result.get("messages_flow")
+    yield "broker_failed_writes", {}, result.get("broker_failed_writes")
     yield "quorum_at_risk", {}, result["quorum_at_risk"]
     for group in result["groups"]:
         labels = {"group": group["name"]}

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks the brokers for ``status``: their number, the MQTT password and, on request, message flow."""
+"""Checks the brokers for ``status``: their number, password, failed writes and, on request, message flow."""
 
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ from ..cluster.model import Observation, Reason
 from ..cluster.observe import Observer
 from ..context import ModuleContext
 from ..errors import PcError
+from ..operation import message_risk, message_watch
 from ..operation.clients.model import NoBrokerRegistered, ProbeDisconnected, ProbeUnusable
 from ..wait import describe_wait, poll_until_timeout
 
@@ -40,6 +41,7 @@ class MqttStatus(t.NamedTuple):
     warnings: list[Reason]
     problems: list[Reason]
     messages_flow: bool | None = None  # None if that was not tested
+    failed_writes: int | None = None  # since the broker started; None if unknown or without a broker
 
     def describe(self) -> str:
         """Return the line for the status screen."""
@@ -68,8 +70,13 @@ def check_mqtt_service(
         warnings += findings.check_placement(ctx, members, broker) if broker else []
     except PcError as error:
         warnings.append(Reason("unknown_fact", f"Cannot check the brokers and the MQTT password. {error}"))
+    counts = [each.value for each in message_watch.read_failure_counters(ctx, observation).values()]
+    failed_writes = message_risk.add_counts(counts) if counts else None
+    warnings += message_risk.check_failed_writes(failed_writes, "since it started")
+    if broker and failed_writes is None:
+        warnings.append(_explain_unknown_count(broker))
     if not ctx.params["probe"] or ctx.check_mode:
-        return MqttStatus(warnings, [])
+        return MqttStatus(warnings, [], failed_writes=failed_writes)
 
     # Imported here, so that a status run without the probe does not load this code.
     from ..operation.clients.broker_lookup import BrokerLookup
@@ -79,7 +86,9 @@ def check_mqtt_service(
         ctx.create_api_client(), ctx.namespace, observer.profile, ctx.params["mqtt_secret"], mqtt.pods
     )
     probe = ClientProbe(
-        lookup, {each.id: each.ordinal for each in observation.members}, PUBLISH_INTERVAL_SECONDS
+        lookup,
+        {each.id: each.ordinal for each in observation.members},
+        lambda _topic_count: PUBLISH_INTERVAL_SECONDS,
     )
     probe.start()
     try:
@@ -87,8 +96,20 @@ def check_mqtt_service(
     finally:
         probe.stop()
     if reason and reason.code == "clients_not_measured":
-        return MqttStatus([*warnings, reason], [])
-    return MqttStatus(warnings, [reason] if reason else [], reason is None)
+        return MqttStatus([*warnings, reason], [], failed_writes=failed_writes)
+    return MqttStatus(warnings, [reason] if reason else [], reason is None, failed_writes)
+
+
+def _explain_unknown_count(broker: Broker) -> Reason:
+    text = (
+        "Cannot tell whether the broker has failed to store messages, because the metrics of pod"
+        f" {broker_names.get_pod_name(broker.name)} could not be read."
+    )
+    hint = (
+        "The broker's NetworkPolicy admits only a port-forward to its metrics. Grant this account the Role in"
+        " ``docs/permissions/port-forward.yml``, and install the Python package websocket-client."
+    )
+    return Reason("unknown_fact", text, hint=hint)
 
 
 def _explain_outage(broker: Broker) -> Reason:

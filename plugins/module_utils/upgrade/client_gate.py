@@ -64,7 +64,7 @@ class ClientGate:
 
         status = probe.get_status(self._disturbed_at)
         if not status.problem and not self._has_flowed:
-            self._record_first_flow(probe, observation)
+            self._record_first_flow(probe)
             self.flow_marker = "" if options.is_rollback else marker
         rollback_seconds = time.monotonic() - self._started_at if options.is_rollback else None
         check = client_rules.check_clients(status, self._has_flowed, bool(self.flow_marker), rollback_seconds)
@@ -123,8 +123,8 @@ class ClientGate:
         self._probe = ClientProbe(
             BrokerLookup(ctx.create_api_client(), ctx.namespace, ctx.profile, options.mqtt_secret, pods),
             {member.id: member.ordinal for member in observation.members},
-            client_rules.compute_publish_interval_seconds(
-                len(observation.members), options.probe_writes_per_second
+            lambda topic_count: client_rules.compute_publish_interval_seconds(
+                topic_count, options.probe_writes_per_second
             ),
         )
         self._started_at = time.monotonic()
@@ -138,7 +138,7 @@ class ClientGate:
         ranked = rank_members_for_listing_shards(observation, self._run.ctx.profile.kv_raft_group)
         return [member.pod.name for member in ranked if member.pod]
 
-    def _record_first_flow(self, probe: ClientProbe, observation: Observation) -> None:
+    def _record_first_flow(self, probe: ClientProbe) -> None:
         self._has_flowed = True
         if self._measured_since is None:
             self._measured_since = time.monotonic()
@@ -149,11 +149,11 @@ class ClientGate:
                 )
         figures = probe.measure(self._measured_since)
         self._run.log(f"MQTT messages flow through the broker in pod {figures['broker']}.")
-        if uncovered := {member.ordinal for member in observation.members} - set(figures["members"]):
+        if probe.untested_ordinals:
             self._warn_not_measured(
                 "MQTT delays are not measured for topics on member"
-                f" {', '.join(map(str, sorted(uncovered)))}, because no test topic is stored there. The"
-                " server placed the test topics on members that store fewer topic partitions (shards)."
+                f" {', '.join(map(str, probe.untested_ordinals))}, because no test topic is stored there."
+                " The server places new topics on other nodes."
             )
 
     def _warn_not_measured(self, message: str) -> None:

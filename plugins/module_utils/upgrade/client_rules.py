@@ -62,10 +62,10 @@ def build_flow_marker(template_digest: str, restart_annotation: str) -> str:
     return hashlib.sha256(f"{template_digest} {scope}".encode()).hexdigest()[:16]
 
 
-def compute_publish_interval_seconds(member_count: int, probe_writes_per_second: float) -> float:
+def compute_publish_interval_seconds(topic_count: int, probe_writes_per_second: float) -> float:
     """Return the time between two messages to one topic: one second, unless members are down for long.
 
-    Each delivery is a raft write that a stopped member misses. The topics of the running members may cause
+    Each delivery is a raft write that a stopped member misses. The topics that still work may cause
     twice as many writes as the write probe.
     """
-    return max(1.0, (member_count - 1) / (2 * probe_writes_per_second))
+    return max(1.0, topic_count / (2 * probe_writes_per_second))

@@ -148,11 +148,15 @@ class UpgradeRecorder:
             )
             self._warnings += [outcome] if isinstance(outcome, Reason) else []
 
-    def record_update_end(self, state: str, code: str, ended_at: float) -> Receipt:
+    def record_update_end(
+        self, state: str, code: str, ended_at: float, broker: t.Mapping[str, t.Any]
+    ) -> Receipt:
         """Record how the operation ended, and return the final receipt (operation record)."""
         self._record_client_figures()
         clients = self._client_gate.build_summary() if self._options.probes_clients else {}
-        self._receipt = replace(self._receipt, ended=ended_at, state=state, reason=code, clients=clients)
+        self._receipt = replace(
+            self._receipt, ended=ended_at, state=state, reason=code, clients=clients, broker=broker
+        )
         return self._receipt
 
     def add_warnings(self, concerns: t.Iterable[Reason]) -> None:

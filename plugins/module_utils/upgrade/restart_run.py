@@ -16,6 +16,7 @@ from ..k8s.client import require_statefulset
 from ..nodes import drain
 from ..nodes.observe import read_node_layout
 from ..operation.downtime_estimates import RestartCosts
+from ..operation.message_watch import warn_before_stopping
 from ..operation.model import MAX_COUNTED_GAP_SECONDS, Stability
 from ..operation.restart_costs import read_restart_costs
 from ..operation.run_context import RunContext
@@ -116,7 +117,7 @@ def _run_restart(
             f"resuming an unfinished restart; members already restarted within the last hour: {skipped}"
         )
     plan = _build_plan(ctx, initial, restart_plan, _read_costs(ctx, observation))
-    return _restart_pods(ctx, restart_plan, "restart", plan, _build_options(ctx, initial))
+    return _restart_pods(ctx, observation, restart_plan, "restart", plan, _build_options(ctx, initial))
 
 
 class PreparedDrain(t.NamedTuple):
@@ -208,7 +209,9 @@ def _run_drain(
         plan["notes"] += prepared.notes
         for order in plan["forecast"].values() if prepared.pauses_writes else ():
             order["write_gap_ms"] = forecast.estimate_paused_moves_gap_ms(changes)
-        result = _restart_pods(ctx, restart_plan, "drain", plan, prepared.options, prepared.stability)
+        result = _restart_pods(
+            ctx, initial.observation, restart_plan, "drain", plan, prepared.options, prepared.stability
+        )
     result = {
         **result,
         "changed": did_cordon or result["changed"],
@@ -291,6 +294,7 @@ def _build_options(ctx: ModuleContext, initial: ClusterStateBeforeRestart) -> Up
 
 def _restart_pods(
     ctx: ModuleContext,
+    observation: Observation,
     restart_plan: restart.RestartPlan,
     operation: str,
     plan: dict[str, t.Any],
@@ -300,6 +304,7 @@ def _restart_pods(
     """Log the plan, restart the pods, and return the result."""
     for line in forecast.format_rollout_plan(plan):
         ctx.progress.log(line)
+    warn_before_stopping(ctx, observation, restart_plan.list_pending_ordinals(observation))
     state = STATE_BY_OPERATION[operation]
     result = run_rollout(
         ctx, lambda _observation: options, state, operation, restart_plan, stability=stability

@@ -15,6 +15,7 @@ from ..deploy import active_config, plan, settings
 from ..errors import FieldConflict, raise_first
 from ..k8s.client import require_statefulset
 from ..operation.lease import check_for_unfinished_restore
+from ..operation.message_watch import warn_before_stopping
 from ..operation.run_context import run_with_lease
 from . import stage, storage_format
 from .pull import pre_pull_rollback_image
@@ -77,6 +78,8 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
     }
     if ctx.check_mode:
         raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
+        if staged.changed or history.has_unfinished_rollout(statefulset):
+            warn_before_stopping(ctx, ctx.create_observer().observe())
         return {
             "changed": staged.changed,
             "state": "planned",

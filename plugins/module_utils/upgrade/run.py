@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from ..cluster import evaluation, report
 from ..cluster.content import has_incomplete_snapshots
-from ..cluster.members import check_no_update_in_progress
+from ..cluster.members import check_no_update_in_progress, list_outdated_members
 from ..cluster.model import Observation, Reason
 from ..cluster.names import STAGED_ANNOTATION
 from ..context import ModuleContext
@@ -17,6 +17,7 @@ from ..deploy.active_config import close_unused_engine_ports
 from ..errors import BadInput, raise_first
 from ..k8s.client import require_statefulset
 from ..operation import model
+from ..operation.message_watch import warn_before_stopping
 from ..operation.model import Hold, Stability
 from ..operation.receipt import Receipt
 from ..operation.reconcile import LoopResult
@@ -231,10 +232,15 @@ class _RolloutProcedure(Procedure[UpgradeState]):
     def start(self) -> RollingUpdate:
         """Return the rolling update to run, with its options adapted to the cluster."""
         ctx = self._ctx
-        # If evictions were blocked, the Lease has been taken since the first observation, which took time.
-        observation = (
-            self._observer.observe() if self._first_observation.evictions_blocked else self._first_observation
-        )
+        observation = self._first_observation
+        if self.run.operation == "rollback" and observation.sts:  # the other operations warn in their plans
+            outdated = list_outdated_members(observation, observation.sts)
+            warn_before_stopping(
+                ctx, observation, None if self.changed else [each.ordinal for each in outdated]
+            )
+        # Reading the broker takes time. So did taking the Lease, if evictions were blocked.
+        if self.write_watch.start(observation) or observation.evictions_blocked:
+            observation = self._observer.observe()
         if self._move_control.finish_interrupted_pause(observation):
             observation = self._observer.observe()
         options = adapt_options_to_cluster(ctx, observation, self._build_options(observation))
@@ -336,7 +342,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
 
     def build_receipt(self, ending: Ending, started_at: float, ended_at: float) -> Receipt:
         """Return the receipt (operation record) that was collected during the update."""
-        return self._recorder.record_update_end(ending.state, ending.code, ended_at)
+        return self._recorder.record_update_end(ending.state, ending.code, ended_at, self.broker_figures)
 
     def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
         """Add warnings to the receipt (operation record), which is part of the module's result."""
@@ -362,6 +368,7 @@ def restart_one_member(ctx: ModuleContext, ordinal: int) -> None:
         ]
     )
 
+    warn_before_stopping(ctx, observation, [ordinal])
     options = replace(
         build_upgrade_options(ctx, True, None),
         rest_partition=None,

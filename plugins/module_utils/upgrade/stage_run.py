@@ -20,6 +20,7 @@ from ..k8s.client import require_statefulset
 from ..k8s.objects import replace_pod_template
 from ..operation.downtime_estimates import RestartCosts
 from ..operation.lease import check_for_unfinished_restore
+from ..operation.message_watch import warn_before_stopping
 from ..operation.restart_costs import read_restart_costs
 from ..operation.run_context import run_with_lease
 from ..operation.service_removal import forecast_client_stall
@@ -140,6 +141,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
         warnings += backup_warnings + change.open_engine_port(dry_run=True)
         for line in format_rollout_plan(plan):
             progress.log(line)
+        warn_before_stopping(ctx, observation)
         if not ctx.check_mode:
             _pull_image_and_write_template(ctx, request, observation, staged, config_maps, change)
     elif rebuilt_config_maps or (
@@ -148,6 +150,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
         # Check again: the template may have been staged days ago, for a canary update.
         raise_first(stage.check_staged_storage_format(ctx, statefulset))
         raise_first(stage.check_pods_can_start(kube, staged, rebuilt_config_maps))
+        warn_before_stopping(ctx, observation)
         if not ctx.check_mode:
             stage.apply_config_maps(kube, rebuilt_config_maps, request.force)
     return {

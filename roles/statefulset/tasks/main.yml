@@ -75,7 +75,7 @@
         namespace: "{{ statefulset_namespace }}"
         name: "{{ statefulset_name }}"
         artifact: *artifact
-        results: "{{ statefulset_results }}"
+        results: "{{ statefulset_results + [statefulset_back if statefulset_update_failed else {}] }}"
         notes:
           - "{{ statefulset_admin_note if statefulset_applied.admin_secret.made | default(false) and not ansible_check_mode else '' }}"
           - "{{ statefulset_applied.broker.summary | default('') if not statefulset_wait_failed else '' }}"

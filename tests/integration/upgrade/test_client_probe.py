@@ -96,7 +96,7 @@ def test_no_client_stalls_and_the_reported_figures_match_those_of_independent_se
     assert clients["measured"] and clients["flowing"] and clients["members"] == [1, 2, 3], clients
     shorter, longer = sorted([clients["publish_gap_ms"] / 1000, figures.longest_gap_seconds])
     assert longer - shorter <= compute_gap_tolerance_seconds(longer)
-    assert clients["acknowledged"] <= 3 * (receipt["seconds"] + 5)
+    assert clients["acknowledged"] <= 4 * (receipt["seconds"] + 5)
     for key in ("publish_gap_ms", "delivery_delay_ms"):
         assert all(0 < step[key] <= clients[key] for step in receipt["steps"])
         assert f"{clients[key]} ms" in run.output

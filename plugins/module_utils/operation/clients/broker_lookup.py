@@ -16,7 +16,7 @@ from ...redact import format_safe_excerpt
 from ...server import shard_calls
 from ...server.profiles import Profile
 from ...server.shards import Shard
-from . import broker_pod
+from . import broker_pod, topics
 from .model import BrokerLogin, NoBrokerRegistered, ProbeFailure, ProbeUnusable
 
 MAX_BROKERS_TRIED = 8
@@ -33,8 +33,8 @@ class BrokerLookup:
     secret_name: str
     member_pods: t.Sequence[str] = ()  # the members to ask, best first
 
-    def find_broker(self) -> BrokerLogin:
-        """Return the first registered broker that runs and has credentials.
+    def find_broker(self) -> tuple[str, BrokerLogin]:
+        """Return the host and the credentials of the first registered broker that runs and has credentials.
 
         :raises ProbeFailure: there is no such broker.
         """
@@ -42,7 +42,7 @@ class BrokerLookup:
         failures: list[ProbeFailure] = []
         for host in sorted(hosts)[:MAX_BROKERS_TRIED]:
             try:
-                return self._read_login(host)
+                return host, self._read_login(host)
             except ProbeFailure as failure:
                 failures.append(failure)
         # A broker that is down comes first: an unusable registration must not hide the outage.
@@ -52,6 +52,11 @@ class BrokerLookup:
     def read_shards(self) -> list[Shard]:
         """Return all shards, including those of the probe's topics."""
         return self._ask_members(shard_calls.read_all_shards, "message shards")
+
+    def read_engines(self, member_ids: t.Collection[int], broker_host: str) -> set[int]:
+        """Return which of the members and the broker get new topics."""
+        records = self._ask_members(shard_calls.read_node_records, "registered nodes")
+        return topics.find_engines(records, member_ids, broker_host)
 
     def _ask_members(self, read: t.Callable[[Kube, str, str, Profile], T | None], subject: str) -> T:
         for pod in self.member_pods:

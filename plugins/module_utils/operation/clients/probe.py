@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The background client that publishes to a topic on each member, and subscribes to those topics."""
+"""The background client that publishes to a topic on each storage node, and subscribes to those topics."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import time
 import typing as t
 
 from ...errors import Forbidden, PcError, end_sentence
-from ...server.shards import PROBE_TOPICS
+from ...server.shards import PROBE_TOPICS, find_nodes_with_client_topics
 from . import topics
 from .broker_lookup import BrokerLookup
 from .message_log import Message, MessageLog
@@ -33,13 +33,23 @@ class ClientProbe:
     """An MQTT client that runs from ``start`` until ``stop``. Times are ``time.monotonic`` values."""
 
     def __init__(
-        self, lookup: BrokerLookup, ordinal_by_id: t.Mapping[int, int], interval_seconds: float
+        self,
+        lookup: BrokerLookup,
+        ordinal_by_id: t.Mapping[int, int],
+        choose_interval_seconds: t.Callable[[int], float],
     ) -> None:
+        """Prepare the probe.
+
+        :param choose_interval_seconds: returns the time between two messages to one topic, given the number
+            of topics that can still work while a member is down.
+        """
+        self._choose_interval_seconds = choose_interval_seconds
+        self.untested_ordinals: list[int] = []  # members that store or get topics, but have no test topic
         self.lookup = lookup
         self._ordinal_by_id = ordinal_by_id
         # An earlier run's id would bring that run's offsets, which are too high if a volume was replaced.
         self._client_id = f"placement-center-probe-{secrets.token_hex(4)}"
-        self._log = MessageLog(interval_seconds)
+        self._log = MessageLog()
         self._undelivered: dict[tuple[str, bytes], Message] = {}
         self._topics: topics.TopicLeaders = {}
         self.misdelivered_count = 0  # deliveries whose payload was not published on their topic
@@ -73,7 +83,7 @@ class ClientProbe:
         if stalled:
             problem = (
                 f"The broker in pod {self._broker} has not delivered the test messages that are stored on"
-                f" member {', '.join(map(str, self._list_ordinals(stalled)))}."
+                f" {self._describe_storage(stalled)}."
             )
         return ProbeStatus(str(failure or problem), failure, now - self._progress_at)
 
@@ -86,6 +96,13 @@ class ClientProbe:
     def _list_ordinals(self, topic_names: t.Iterable[str]) -> list[int]:
         nodes = {node for topic in topic_names for node in self._topics[topic]}
         return sorted(ordinal for node, ordinal in self._ordinal_by_id.items() if node in nodes)
+
+    def _describe_storage(self, topic_names: t.Sequence[str]) -> str:
+        ordinals = self._list_ordinals(topic_names)
+        places = [f"member {', '.join(map(str, ordinals))}"] if ordinals else []
+        if any(node not in self._ordinal_by_id for topic in topic_names for node in self._topics[topic]):
+            places.append("the broker's own volume")
+        return " and on ".join(places)
 
     def _run_until_stopped(self) -> None:
         while not self._stop_event.is_set():
@@ -114,7 +131,7 @@ class ClientProbe:
 
     def _run_connection(self) -> None:
         try:
-            login = self.lookup.find_broker()
+            host, login = self.lookup.find_broker()
         except ProbeFailure as failure:
             if self.lookup.kube.is_reachable(self.lookup.kube.request_timeout):
                 raise
@@ -126,19 +143,21 @@ class ClientProbe:
         self._broker = f"{login.namespace}/{login.pod}"
         with mqtt_connection.MqttConnection(login, self._client_id) as connection:
             connection.connect(self.lookup.kube)
-            chosen = self._topics or self._create_topics(connection)
+            chosen = self._topics or self._create_topics(connection, host)
             connection.subscribe(chosen)
             with self._lock:
                 self._advance_clock(is_excluded=isinstance(self._failure, ProbeDisconnected))
                 self._topics, self._failure = chosen, None
             self._exchange_messages(connection)
 
-    def _create_topics(self, connection: MqttConnection) -> topics.TopicLeaders:
+    def _create_topics(self, connection: MqttConnection, broker_host: str) -> topics.TopicLeaders:
         """Create the missing topics, and return the topics to use."""
         shards = self.lookup.read_shards()
         created = set()
         for _attempt in PROBE_TOPICS:
-            topic = topics.choose_topic_to_create(shards, self._ordinal_by_id)
+            # A member that has just started is an engine only for a moment.
+            engines = self.lookup.read_engines(self._ordinal_by_id, broker_host)
+            topic = topics.choose_topic_to_create(shards, engines)
             if topic is None or self._stop_event.is_set():
                 break
             if topic not in created:
@@ -150,11 +169,18 @@ class ClientProbe:
             shards = self.lookup.read_shards()
             if any(shard.topic == topic for shard in shards):
                 self._progress_at = time.monotonic()
-        if chosen := topics.choose_topics(shards, self._ordinal_by_id):
+        if chosen := topics.choose_topics(shards, {*engines, *self._ordinal_by_id}):
+            untested = (engines | find_nodes_with_client_topics(shards)).difference(*chosen.values())
+            self.untested_ordinals = sorted(
+                ordinal for node, ordinal in self._ordinal_by_id.items() if node in untested
+            )
+            self._log.interval_seconds = self._choose_interval_seconds(
+                topics.count_working_topics(chosen, self._ordinal_by_id)
+            )
             return chosen
         raise ProbeFailure(
             "Cannot send MQTT test messages: the test topics have no available storage (message shard) on"
-            " any member."
+            " the broker or on any member."
         )
 
     def _exchange_messages(self, connection: MqttConnection) -> None:

@@ -144,3 +144,19 @@ def test_only_a_restore_that_changed_the_cluster_asks_to_restart_the_brokers():
     rows = summarize("restore", {"state": "done", "changed": True})
     assert "broker" in texts(rows, "Next")[0] and ".status " in rows[-1].text
     assert "broker" not in texts(summarize("restore", {"state": "done", "changed": False}), "Next")[0]
+
+
+@pytest.mark.parametrize(
+    "update, rollback, word",
+    [(0, 0, "no"), (3, 4, "7;"), (0, 4, "4;"), (None, 0, "unknown"), (3, None, "3;")],
+)
+def test_no_loss_is_claimed_only_if_the_broker_counted_no_failed_write(update, rollback, word):
+    result = {"receipt": {"writer": {"lost": 0}}, "receipt_path": ""}
+    failure = {**result, "failed": True, "broker_failed_writes": update}
+    rows = summarize("upgrade", failure, {**result, "broker_failed_writes": rollback})
+    assert word in texts(rows, "Messages")[0].split()
+    assert bool(texts(rows, "Data lost")) == (word == "no")
+
+
+def test_the_count_of_a_health_check_is_not_that_of_an_operation():
+    assert not texts(summarize("deploy", {"broker_failed_writes": None}), "Messages")

@@ -201,6 +201,13 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
         "SeveralBrokers",
     ),
     "messages stall": ({name_status("messages_flow"): during(0, 1)}, "MessagesNotFlowing"),
+    "the broker fails to write": ({name_status("broker_failed_writes"): during(3, 0)}, "BrokerWritesFailed"),
+    "a restarted broker fails again": (
+        {name_status("broker_failed_writes"): during(3, 9)},
+        "BrokerWritesFailed",
+    ),
+    "old failures end with a restart": ({name_status("broker_failed_writes"): during(0, 9)}, ""),
+    "old failures are briefly unknown": ({name_status("broker_failed_writes"): during(None, 9, 60)}, ""),
     "the log hold fills": (
         {name_status("log_hold_room_entries", group="offset_0"): during(90_000, 197_000)},
         "LogHoldFilling",

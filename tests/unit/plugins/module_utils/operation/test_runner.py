@@ -109,7 +109,9 @@ class Scripted(Procedure):
     receipt_keys = ("plan",)
 
     def __init__(self, kube, actions, check_mode=False, refusal=None, evictions_blocked=False):
-        job = SimpleNamespace(kube=kube, namespace="ns", name="pc", check_mode=check_mode)
+        job = SimpleNamespace(
+            kube=kube, namespace="ns", name="pc", check_mode=check_mode, failed_write_counts=[]
+        )
         job.params, job.progress = {"receipt_dest": ""}, Progress(None)
         super().__init__(RunContext(job, "expand"))
         self.actions, self.refusal, self.evictions_blocked = actions, refusal, evictions_blocked

@@ -51,4 +51,4 @@ def test_the_marker_survives_a_resumed_restart_but_not_another_operation() -> No
 
 @pytest.mark.parametrize("rate, seconds", [(20, 1), (1, 1), (0.25, 4)])
 def test_the_probe_slows_down_for_a_long_downtime(rate: float, seconds: float) -> None:
-    assert client_rules.compute_publish_interval_seconds(3, rate) == seconds
+    assert client_rules.compute_publish_interval_seconds(2, rate) == seconds

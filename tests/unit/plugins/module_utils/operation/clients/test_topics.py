@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The probe reaches each member with a bounded number of topics."""
+"""The probe reaches each storage node with a bounded number of topics."""
 
 from __future__ import annotations
 
@@ -10,6 +10,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.s
     PROBE_TOPICS,
     Shard,
 )
+
+from tests.unit.pod_scripts.test_scripts import build_record
 
 
 def build_shard(topic: str, node: int, available: bool = True) -> Shard:
@@ -41,3 +43,23 @@ def test_one_topic_with_partitions_covers_several_members_unless_one_is_unavaila
     first, second, third = PROBE_TOPICS[:3]
     shards = [build_shard(topic, node) for topic in (first, second, third) for node in (1, 2)]
     assert topics.choose_topics([*shards, build_shard(first, 4, False)], (1, 2)) == {second: [1, 2]}
+
+
+def test_one_topic_is_enough_if_only_the_broker_gets_topics() -> None:
+    shards = [build_shard("sensor", 1), build_shard(PROBE_TOPICS[0], 2), build_shard(PROBE_TOPICS[1], 5)]
+    assert topics.choose_topic_to_create(shards, {101}) == PROBE_TOPICS[2]
+    shards.append(build_shard(PROBE_TOPICS[2], 101))
+    assert topics.choose_topic_to_create(shards, {101}) is None
+    assert list(topics.choose_topics(shards, {1, 2, 3, 101}).values()) == [[2], [101]]
+
+
+def test_engines_are_the_members_with_that_role_and_the_probes_own_broker() -> None:
+    records = [build_record(1, ("meta",)), build_record(2), build_record(5)]
+    records += [build_record(node, ("broker", "engine"), f"b{node}") for node in (101, 102)]
+    assert topics.find_engines(records, (1, 2), "b101") == {2, 101}
+    assert topics.find_engines([build_record(listeners=6)], (1, 2), "b101") == {1, 2}
+
+
+@pytest.mark.parametrize("nodes, count", [([101], 1), ([2, 101], 2), ([1, 2, 3], 2), ([1, 2, 3, 101], 3)])
+def test_only_the_topic_of_a_stopped_member_pauses(nodes: list[int], count: int) -> None:
+    assert topics.count_working_topics({str(node): [node] for node in nodes}, (1, 2, 3)) == count

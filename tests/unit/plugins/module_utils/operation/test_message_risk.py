@@ -1,0 +1,75 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Failed writes are counted, and a count of 0 is reported only if it is certain."""
+
+from __future__ import annotations
+
+from unittest import mock
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Unreachable
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.rest import HttpResponse
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import message_risk
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import (
+    profiles,
+    shards,
+    write_failures,
+)
+
+SAMPLE = b'storage_engine_ops_fail_total{operation="write"} 12\n'
+
+
+@pytest.mark.parametrize(
+    "reply, count",
+    [
+        (HttpResponse(200, {}, SAMPLE.replace(b"write", b"read_key") + SAMPLE + b"# EOF\n"), 12),
+        (HttpResponse(200, {}, SAMPLE[:-2]), None),
+        (HttpResponse(200, {}, SAMPLE * 2), None),
+        (HttpResponse(200, {}, b"\xff"), None),
+        (HttpResponse(500, {}, SAMPLE), None),
+        (Forbidden("Not allowed."), None),
+        (Unreachable("No answer."), None),
+    ],
+)
+def test_only_one_complete_sample_is_a_count(reply: object, count: int | None) -> None:
+    kube = mock.Mock(proxy=mock.Mock(side_effect=[reply]), is_allowed=mock.Mock(return_value=False))
+    assert write_failures.read_failed_write_count(kube, "ns", "broker", profiles.PROFILES["v0_4"]) == count
+    assert kube.proxy.call_args.kwargs["timeout_seconds"] <= 1
+
+
+@pytest.mark.parametrize(
+    "first, process, last, count",
+    [
+        (5, "same", 5, 0),
+        (5, "same", 8, 3),
+        (None, "same", 8, None),
+        (5, "same", None, None),
+        (5, "same", 0, None),
+        (0, "new", 0, None),
+        (5, "new", 5, 5),
+    ],
+)
+def test_a_restart_or_a_missing_reading_never_counts_as_zero(
+    first: int | None, process: str, last: int | None, count: int | None
+) -> None:
+    before, after = message_risk.FailureCounter("same", first), message_risk.FailureCounter(process, last)
+    assert message_risk.count_new_failures({"host": before}, {"host": after}) == count
+
+
+@pytest.mark.parametrize(
+    "topic, node, is_at_risk",
+    [
+        ("sensor", 2, True),
+        ("$retain-message", 2, True),
+        ("sensor", 1, False),
+        ("sensor", 101, False),
+        ("$delay-task-index", 2, False),
+        (shards.PROBE_TOPICS[0], 2, False),
+    ],
+)
+def test_the_plan_warns_only_about_clients_topics_on_stopped_members(
+    topic: str, node: int, is_at_risk: bool
+) -> None:
+    shard = shards.Shard("shard", topic, 0, node, (node,), (node,))
+    warnings = message_risk.check_members_to_stop([shard], {2: "pc-2"})
+    assert [each.code for each in warnings] == ["messages_on_members"] * is_at_risk
