@@ -20,7 +20,9 @@ from ..k8s.lookups import drop_node_size_error_if_autoscaled
 from ..k8s.openshift import wait_for_uid_range
 from ..k8s.tested_versions import warn_if_kubernetes_too_old
 from ..nodes.observe import check_network_policy_enforcement
+from ..operation.message_watch import warn_before_stopping
 from ..operation.run_context import lift_block_of_killed_run
+from ..server.shards import has_message_storage
 from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act
 from ..volumes.pvc_record import PvcRecordUpdateResult
 from ..volumes.pvc_writes import record_guard_choice
@@ -83,6 +85,8 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
     deploy_plan = _build_plan(ctx)
     if not ctx.check_mode:
         _apply_plan(ctx, deploy_plan)
+    elif deploy_plan.deferred_template_change and has_message_storage(deploy_plan.cluster.profile):
+        warn_before_stopping(ctx, ctx.create_observer().observe())  # a real run warns when it stages
     revive_actions = _replace_stuck_pods_and_undo_scale_in(ctx, deploy_plan)
     with report_changed_on_error(
         bool(revive_actions or deploy_plan.disabled_objects)
