@@ -273,8 +273,8 @@ RULES: t.Mapping[str, Rule] = {
         " the broker restarts."
     ),
     "messages_on_members": Rule(
-        'See the documentation page "Messages on the broker" for how to keep new topics off the members, and'
-        " how to move existing ones."
+        "To keep new topics off the members, use RobustMQ 0.4.10 or 0.4.11 with the managed broker, and set"
+        ' ``pc_messages_on_broker`` to true. The documentation page "Messages on the broker" has the steps.'
     ),
     "offsets_differ": Rule(
         "No repair is needed. Within minutes, the broker saves the consumer offset (read position) of each"

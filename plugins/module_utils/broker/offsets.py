@@ -20,6 +20,7 @@ from ..server import consumer_offsets
 from ..server.consumer_offsets import Group
 from ..server.protocol import GrpcCall, MalformedReply
 from ..server.shard_calls import read_shard_offsets
+from ..wait import describe_wait
 from .members import Members
 from .topics import list_shards
 
@@ -40,8 +41,9 @@ def plan_rewinds(run: RunContext, members: Members, pod_by_id: t.Mapping[int, st
         try:
             return _read_rewinds(run, members, pod_by_id)
         except (Refused, Unreachable, MalformedReply) as error:
-            cause = str(error)
-    raise Refused("unknown_fact", f"Cannot check the consumer offsets. {cause}")
+            text = f"Cannot check the consumer offsets. {error}"
+            describe_wait(text)
+    raise Refused("unknown_fact", text)
 
 
 def _read_rewinds(run: RunContext, members: Members, pod_by_id: t.Mapping[int, str]) -> list[GrpcCall]:

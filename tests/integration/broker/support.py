@@ -105,3 +105,7 @@ def assert_new_topics_go_to_the_broker(members, broker):
     topic = f"new/{os.urandom(4).hex()}"
     broker.assert_delivers(topic)
     assert topic not in list_topics_on_members(members)
+
+
+def read_pod_uids(members):
+    return {pod["metadata"]["name"]: pod["metadata"]["uid"] for pod in members.get("pod")["items"]}

@@ -9,9 +9,9 @@ import os
 
 import pytest
 
-from tests.integration.broker.support import assert_messages_kept, publish_messages, restore
-from tests.integration.deploy.test_protect import may_delete
+from tests.integration.broker.support import assert_messages_kept, publish_messages, read_pod_uids, restore
 from tests.integration.membership.support import KILLED_RUN_OPTIONS, REAL_SERVER, run_successfully
+from tests.integration.support.access.protection import may_delete
 from tests.integration.support.cluster import NAME, XFS, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.faults import fill_volume
@@ -32,10 +32,6 @@ def deploy(members, broker_size, **variables):
     broker = ManagedBroker.deploy(members, pc_broker_storage_size=broker_size)
     publish_messages(members, broker)
     return broker
-
-
-def read_pod_uids(members):
-    return {pod["metadata"]["name"]: pod["metadata"]["uid"] for pod in members.get("pods")["items"]}
 
 
 def read_capacity(members):

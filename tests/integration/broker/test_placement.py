@@ -20,15 +20,12 @@ from .support import (
     assert_new_topics_go_to_the_broker,
     deploy_with_messages,
     list_topics_on_members,
+    read_pod_uids,
     run_status,
 )
 
 pytestmark = pytest.mark.long
 SENSOR_COUNT = 16
-
-
-def read_pod_uids(members):
-    return {pod["metadata"]["name"]: pod["metadata"]["uid"] for pod in members.get("pod")["items"]}
 
 
 def read_placement_warnings(members):

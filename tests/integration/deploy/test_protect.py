@@ -4,28 +4,15 @@
 
 from __future__ import annotations
 
-import subprocess
 import typing as t
 
 from tests.integration.support.access.operator_account import Operator, load_documented_roles
+from tests.integration.support.access.protection import may_delete
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks import restore_runs
 from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, list_unready_members
-
-
-def may_delete(cluster: Cluster, *what: str) -> bool:
-    """The administrator, who is not that account."""
-    words = ["kubectl", "delete", *what, "-n", cluster.namespace]
-    done = subprocess.run(
-        words if "--raw" in what else [*words, "--dry-run=server"],
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert not done.returncode or "pc_protect_users" in done.stderr, done.stderr
-    return not done.returncode
 
 
 def test_only_destroy_takes_a_protected_cluster_away(

@@ -103,7 +103,9 @@ class Connection:
     def drop(self) -> None:
         """End the connection without a DISCONNECT packet, as a device that crashes does."""
         self._client.loop_stop()
-        self._client.socket().close()
+        stream = self._client.socket()
+        assert stream
+        stream.close()
 
     def publish(self, topic: str, payload: str, retain: bool = False, qos: int = 1) -> int | None:
         """Return the reason code of the acknowledgement, or None if none arrives."""

@@ -9,11 +9,11 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
-    destroy_run,
     render,
     settings,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import destroy_run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 NAME = "placement-center"
