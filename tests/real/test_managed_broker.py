@@ -157,9 +157,11 @@ def test_retained_last_will_and_qos_2_messages_arrive_while_the_first_member_is_
         for messages, options in ((plain, {}), (retained, {"retain": True}), (qos_2, {"qos": 2})):
             assert [client.publish(*message, **options) for message in messages] == [SUCCESS] * 6
         for number, will in enumerate(wills):  # a session that ends at once needs $delay-task-index
+            # All nodes send a will. If its topic is new, they race to create the topic and can lose the will.
+            client.publish_until_accepted(will[0], "online")
             Connection(broker.address, broker.superuser, keep_session=bool(number % 2), will=will).drop()
         wait_for_payloads(subscriber, plain + retained + qos_2 + wills)
-        row("deliveries of 24 messages", len(subscriber.received))
+        row("deliveries of 30 messages", len(subscriber.received))
 
     with broker.connect() as client:
         client.request_retained("dead/retained/#")

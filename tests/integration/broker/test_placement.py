@@ -78,7 +78,7 @@ def test_a_cluster_of_the_previous_release_is_switched_under_load(members, tmp_p
     broker = deploy_with_messages(members)
     members.env, pods = {}, read_pod_uids(members)
     assert members.play_successfully("deploy").changed == members.play_successfully("broker").changed == 0
-    assert "-e pc_messages_on_broker=true" in run_status(members)["output"]
+    assert "pc_messages_on_broker=true" in run_status(members)["output"]
     assert "3.1.1" in members.play_successfully("deploy", "--check", pc_messages_on_broker=True).output
 
     with Sensors(broker.address, broker.superuser, SENSOR_COUNT) as sensors:

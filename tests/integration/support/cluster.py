@@ -240,7 +240,7 @@ class Cluster:
                 self._patch("pv", volume, {"spec": {"persistentVolumeReclaimPolicy": "Delete"}})
 
     def save_diagnostics(self, folder: pathlib.Path) -> None:
-        """Write the cluster's objects, Events, member logs and health check result to the folder."""
+        """Write the cluster's objects, Events, server logs and health check result to the folder."""
         folder.mkdir(parents=True, exist_ok=True)
         kinds = "all,pvc,configmap,networkpolicy,pdb"
         (folder / "objects.yaml").write_text(
@@ -249,8 +249,7 @@ class Cluster:
         (folder / "events.txt").write_text(
             kubectl("get", "events", "-n", self.namespace, "--sort-by=.lastTimestamp", check=False)
         )
-        for ordinal in self.ordinals:
-            pod = f"{NAME}-{ordinal}"
+        for pod in (*(f"{NAME}-{ordinal}" for ordinal in self.ordinals), "broker-101"):
             for suffix, flags in (("", []), (".previous", ["--previous"])):
                 (folder / f"{pod}{suffix}.log").write_text(
                     kubectl("logs", pod, "-n", self.namespace, *flags, check=False)

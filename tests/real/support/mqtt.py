@@ -81,7 +81,8 @@ class Connection:
         client.on_message = lambda _client, _data, message: self._receive(message)
         self._session_seconds = SESSION_SECONDS if keep_session else 0
         properties = self._build_properties(PacketTypes.CONNECT)
-        client.connect(address, PORT, keepalive=600, clean_start=not resume, properties=properties)
+        keepalive = 10 if will else 600  # the broker sends a will only when this time has run out
+        client.connect(address, PORT, keepalive=keepalive, clean_start=not resume, properties=properties)
         client.loop_start()
         code = self._wait_for_answer(0)
         if code != SUCCESS:
