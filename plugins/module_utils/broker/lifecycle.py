@@ -25,7 +25,7 @@ from ..cluster.managed_broker import (
 from ..context import ModuleContext
 from ..deploy import message_placement
 from ..deploy.image_check import explain_unusable_image
-from ..errors import Forbidden, PcError, Refused, end_sentence, raise_first, report_changed_on_error
+from ..errors import Forbidden, PcError, Refused, end_sentence, report_changed_on_error
 from ..k8s.client import Kube
 from ..operation.pod_termination import wait_until_pods_are_gone
 from ..operation.run_context import RunContext, run_with_lease
@@ -76,7 +76,7 @@ def prepare_start(
     """
     volume.raise_if_terminating(run.ctx, broker.name)
     if volume_plan is None:
-        raise_first([each.to_error() for each in volume.check_not_lost(run.ctx, broker)])
+        volume.raise_if_lost(run.ctx, broker)
     pods = {node: name for node, name in members.pod_by_id.items() if name in members.mqtt.pods}
     return PreparedStart(
         broker.name,

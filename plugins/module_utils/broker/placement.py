@@ -8,7 +8,7 @@ import contextlib
 import typing as t
 
 from ..deploy.message_placement import has_script
-from ..errors import Unreachable
+from ..errors import Refused, Unreachable
 from ..operation.run_context import RunContext
 from ..server import engine_role
 from ..server.engine_role import ROLE, SYSTEM_TOPICS
@@ -52,7 +52,7 @@ def plan_placement(members: Members, is_wanted: bool) -> PlacementPlan:
     )
     writes += [
         member.build_request(is_engine=not is_wanted)
-        for member in mqtt.list_member_registrations()
+        for member in _list_registrations(members)
         if (ROLE in member.roles) == is_wanted
     ]
     lines = (
@@ -67,6 +67,17 @@ def plan_placement(members: Members, is_wanted: bool) -> PlacementPlan:
     if empty := _list_empty_system_topics(members):
         lines.append(f"move {len(empty)} empty system topic(s) from the members to the broker")
     return PlacementPlan(lines, writes, empty, is_before_first_broker=True)
+
+
+def _list_registrations(members: Members) -> list[engine_role.Registration]:
+    try:
+        return members.mqtt.list_member_registrations()
+    except Refused as error:
+        hint = (
+            "Run the playbook again. If the image is not the release that its tag names, first deploy with"
+            " ``pc_messages_on_broker`` set to false."
+        )
+        raise Refused(error.reason, f"Cannot keep new topics off the members. {error}", hint) from error
 
 
 def _list_empty_system_topics(members: Members) -> list[Topic]:

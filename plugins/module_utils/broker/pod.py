@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Starts the broker's pod, and waits for it. Only ``lifecycle`` uses this, after its checks."""
+"""Starts the broker's pod, and waits for it. Only ``lifecycle`` may start it, after its checks."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ..cluster.managed_broker import (
     patch_statefulset,
     read_broker,
 )
-from ..errors import Conflict, Refused, end_sentence, raise_first
+from ..errors import Conflict, Refused, end_sentence
 from ..k8s.client import Kube
 from ..k8s.event_messages import format_relevant_event
 from ..k8s.lookups import list_object_events
@@ -28,7 +28,7 @@ from ..timing import STUCK_TIMEOUT_SECONDS
 from ..wait import describe_wait
 from .config import MQTT_PORTS
 from .members import Members
-from .volume import check_not_lost
+from .volume import raise_if_lost
 
 POLL_SECONDS = 0.5
 # No Service leads to these ports.
@@ -81,7 +81,7 @@ def wait_until_ready(run: RunContext, name: str) -> Broker:
     for _attempt in run.waiter.poll(POLL_SECONDS):
         broker = require_broker(run, name)
         if broker.is_volume_empty:
-            raise_first([each.to_error() for each in check_not_lost(run.ctx, broker)])
+            raise_if_lost(run.ctx, broker)
         cause = _replace_or_explain_pod(kube, broker)
         if not cause:
             return broker

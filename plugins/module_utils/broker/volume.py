@@ -101,6 +101,12 @@ def check_not_lost(ctx: ModuleContext, broker: Broker) -> list[Reason]:
     )
 
 
+def raise_if_lost(ctx: ModuleContext, broker: Broker) -> None:
+    """Raise Refused if the broker's PVC no longer has its messages."""
+    for reason in check_not_lost(ctx, broker):
+        raise reason.to_error()
+
+
 def raise_if_terminating(ctx: ModuleContext, name: str) -> None:
     """Raise Refused if stopping the broker would complete the deletion of its PVC."""
     pvc = read_pvc(ctx.kube, ctx.namespace, name)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ..aliases import Object
 from ..backup import manifests
-from ..broker import findings, lifecycle
+from ..broker import findings, lifecycle, volume
 from ..broker.login import plan_login
 from ..broker.members import Members, read_members
 from ..broker.run import deploy_broker
@@ -104,9 +104,10 @@ def _start_broker(run: RunContext, members: Members, broker: Broker) -> list[str
         return []
     lines = [f"start pod {broker_names.get_pod_name(broker.name)}"]
     if run.announce_plan(lines):
-        if broker.is_restart_due:
+        if broker.is_restart_due or not broker.is_ready:
             lifecycle.restart(run, members, broker)
-        else:  # a killed run has recreated the broker
+        else:  # Kubernetes has started the broker
+            volume.raise_if_lost(run.ctx, broker)
             lifecycle.finish_start(run, members, broker.name)
     return lines
 

@@ -95,6 +95,9 @@ def _run_in_fork(
     """Run ansible-playbook in the forked process, and exit with its exit code."""
     from ansible.cli.playbook import PlaybookCLI  # already imported by the fork server
 
+    # The fork has imported the main module again, which may load the collection without Ansible's loader.
+    for name in [name for name in sys.modules if name.startswith("ansible_collections")]:
+        del sys.modules[name]
     gc.freeze()  # garbage collection would copy every page that the fork shares
     gc.set_threshold(100_000)  # a run is short, and leaves little garbage
     os.chdir(cwd or os.curdir)
