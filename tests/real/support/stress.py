@@ -70,7 +70,7 @@ def delay_peer_traffic(
 
     Existing connections are closed, so that the member reconnects through the delay proxy.
     """
-    in_pod_network = ["nsenter", "-t", str(min(list_pod_pids(cluster, f"{NAME}-{ordinal}"))), "-n"]
+    in_pod_network = ["nsenter", "-t", str(list_pod_pids(cluster, f"{NAME}-{ordinal}")[0]), "-n"]
     proxy_command = [
         sys.executable,
         str(pathlib.Path(__file__).with_name("delay.py")),

@@ -119,7 +119,7 @@ def suspend_until_log_is_purged(
 def _filter_packets(cluster: Cluster, pods: t.Iterable[str], **chains: str) -> t.Iterator[None]:
     # Enter the pod's network namespace through its first process, the sandbox. The sandbox keeps running
     # if the member's container exits.
-    nft_commands = [["nsenter", "-t", str(min(list_pod_pids(cluster, pod))), "-n", "nft"] for pod in pods]
+    nft_commands = [["nsenter", "-t", str(list_pod_pids(cluster, pod)[0]), "-n", "nft"] for pod in pods]
     try:
         for command in nft_commands:
             _run([*command, "-f", "-"], NFT_RULES_TEMPLATE.format(table=NFT_TABLE, **chains))

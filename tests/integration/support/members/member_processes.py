@@ -15,7 +15,7 @@ from tests.integration.support.eventually import wait_until
 
 
 def list_pod_pids(cluster: Cluster, pod: str) -> list[int]:
-    """Return the PIDs of all processes in a pod, including the sandbox process. A missing pod has none."""
+    """Return the PIDs of a pod's processes by age, so the sandbox is first. A missing pod has none."""
     if not (found := cluster.find("pod", pod)):
         return []
     uid = found["metadata"]["uid"]
@@ -23,8 +23,9 @@ def list_pod_pids(cluster: Cluster, pod: str) -> list[int]:
     for folder in pathlib.Path("/proc").glob("[0-9]*"):
         with contextlib.suppress(OSError):
             if f"pod{uid}" in (folder / "cgroup").read_text():
-                pids.append(int(folder.name))
-    return pids
+                started_at = int((folder / "stat").read_text().rpartition(")")[2].split()[19])
+                pids.append((started_at, int(folder.name)))  # PIDs wrap around, so they show no order
+    return [pid for _started_at, pid in sorted(pids)]
 
 
 def find_server_pid(cluster: Cluster, ordinal: int) -> int | None:
