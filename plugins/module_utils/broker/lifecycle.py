@@ -4,7 +4,7 @@
 
 A start has two steps. ``prepare_start`` makes all checks and reads that are possible while the old pod still
 serves. ``start`` needs its result. An annotation records that a restart is due, so that the next run finishes
-what a killed run has begun.
+a killed run's restart.
 """
 
 from __future__ import annotations
