@@ -3,8 +3,8 @@
 #
 # Starts a member, and removes the role "engine" from its registration, so that new topics go to the broker.
 #
-# A member needs that role to start, and registers it at every start, just before its storage engine opens a
-# port. The member still serves the shards that it has.
+# A member needs that role to start, and registers it at every start, before its storage engine opens a port.
+# The member still serves the shards that it has.
 
 source grpc.sh
 source node-list.sh
@@ -46,14 +46,19 @@ remove_role() {
   return 1
 }
 
-# Waits up to two seconds for a local port, without starting a process.
-wait_for_port() {
-  local attempt
-  for ((attempt = 0; attempt < 200; attempt++)); do
-    true 2>/dev/null <"/dev/tcp/127.0.0.1/$1" && return
+is_port_open() {
+  true 2>/dev/null <"/dev/tcp/127.0.0.1/$1"
+}
+
+# Keeps removing the role for up to two seconds, or until the server has certainly registered. The engine's port
+# is too late as a signal: it opens only after the engine has checked all shards.
+follow_start() {
+  local deadline=$((SECONDS + 2))
+  until [[ $is_registered ]] || ((SECONDS >= deadline)); do
+    is_port_open "$engine_port" && is_registered=1
+    remove_role
     read -r -t 0.01 -u 3
   done
-  return 1
 }
 
 # Fails if the next check should follow soon.
@@ -65,7 +70,7 @@ check() {
     *failed) return 1 ;;
   esac
   remove_role && [[ $is_registered ]] && return
-  [[ $engine_port && -z $is_registered ]] && wait_for_port "$engine_port" && is_registered=1 && remove_role
+  [[ $engine_port ]] && follow_start
   return 1
 }
 
@@ -73,7 +78,7 @@ watch() {
   local own_id leader engine_port is_registered seconds
   export LC_ALL=C
   exec 3<> <(:) # a read from this pipe only waits
-  until wait_for_port "$port"; do :; done
+  until is_port_open "$port"; do read -r -t 0.05 -u 3; done
   SECONDS=0
   while :; do
     if check; then seconds=10; elif ((SECONDS < 60)); then seconds=0.1; else seconds=2; fi

@@ -38,6 +38,7 @@ FAULTS: dict[str, t.Callable[[RealCluster, int], contextlib.AbstractContextManag
 }
 # The leader's faults are last, because they can leave the raft groups with different leaders.
 MAX_GAP_SECONDS_BY_EVENT = {
+    "nothing": 2,  # shows what the workload alone causes
     "upgrade": 2,
     **{f"follower-{fault}": 2 for fault in FAULTS},
     **{f"leader-{fault}": 6 for fault in FAULTS},
@@ -54,6 +55,9 @@ def choose_member(role: str, leaders: t.Mapping[str, int], ordinals: t.Iterable[
 
 def run_event(cluster: RealCluster, event: str, fault_seconds: float) -> str:
     """Run an upgrade, or cause a fault and end it. Return a description of what was changed."""
+    if event == "nothing":
+        time.sleep(fault_seconds)
+        return "no change"
     if event == "upgrade":
         current = cluster.list_member_pods()[0]["spec"]["containers"][0]["image"]
         image = cluster.server.image if current.startswith(cluster.server.next) else cluster.server.next

@@ -35,6 +35,7 @@ from tools.environment import ROOT
 LAYOUTS: dict[str, Object] = {"broker": {}, "members": {"pc_messages_on_broker": False}}
 PARTS = ("rate", *MAX_GAP_SECONDS_BY_EVENT, "new-topics")
 SMALL_PODS = {name: QUICK_VARIABLES[name] for name in ("pc_resources", "pc_storage_size")}
+DELIVERY_TIMEOUT_SECONDS = 600  # one subscriber can fall minutes behind several hundred sensors
 SETTLE_SECONDS = 5  # a healthy member may still have to register, and to remove its engine role
 
 
@@ -47,7 +48,6 @@ class LayoutBenchmark:
         self._cluster = RealCluster.for_server(server, f"bench-outages-{layout}")
         self._broker = ManagedBroker(self._cluster)
         self._is_usable = False
-        self._deployments = 0
         self.rates: list[float] = []
         self._figures: dict[str, list[SensorFigures]] = {}  # by event
         self._unhealthy_after: list[str] = []
@@ -90,9 +90,8 @@ class LayoutBenchmark:
         if self._is_usable:
             return
         self._stack.close()
-        self._deployments += 1
         cluster, namespace = self._cluster, self._cluster.namespace
-        logs = ROOT / "tests/output" / f"{namespace}-{self._deployments}"
+        logs = ROOT / "tests/output" / f"{namespace}-{time.strftime('%H%M%S')}"
         self._print(f"deploying a new cluster; its logs will be in {logs}")
         variables = SMALL_PODS | json.loads(os.environ.get("DEPLOY_VARIABLES", "{}")) | LAYOUTS[self.layout]
         deploy.delete_namespace(namespace)
@@ -137,13 +136,13 @@ class LayoutBenchmark:
         """Return one event's figures, including the member's return. Mark a damaged cluster as unusable."""
         try:
             self._cluster.wait_until_healthy()
-        except AssertionError as health:
-            self._print(f"{event}: the cluster stayed unhealthy: {health}")
+        except AssertionError:
+            self._print(f"{event}: the cluster stayed unhealthy; health.json in its logs has the reasons")
             self._unhealthy_after.append(event)
             self._is_usable = False
         time.sleep(SETTLE_SECONDS)
         end = time.monotonic()
-        figures = sensors.measure()
+        figures = sensors.measure(DELIVERY_TIMEOUT_SECONDS)
         sensors.log.disconnects -= figures.disconnects
         # A broker that has mixed up topics continues to do so, which would distort the next event.
         if figures.wrong_topic or not sensors.log.has_flowed_since(end):

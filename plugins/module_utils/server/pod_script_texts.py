@@ -42,13 +42,16 @@ call RegisterNode "$(encode_field "${only_meta[@]}" "${own[@]:3}")" "$leader" | 
 echo "engine role: removed from this member's registration, so new topics go to the broker"
 return 1
 }
-wait_for_port() {
-local attempt
-for ((attempt = 0; attempt < 200; attempt++)); do
-true 2>/dev/null <"/dev/tcp/127.0.0.1/$1" && return
+is_port_open() {
+true 2>/dev/null <"/dev/tcp/127.0.0.1/$1"
+}
+follow_start() {
+local deadline=$((SECONDS + 2))
+until [[ $is_registered ]] || ((SECONDS >= deadline)); do
+is_port_open "$engine_port" && is_registered=1
+remove_role
 read -r -t 0.01 -u 3
 done
-return 1
 }
 check() {
 find_leader || return
@@ -57,14 +60,14 @@ case $({ read_key placement-center-messages "$leader" || echo failed; } | grep -
 *failed) return 1 ;;
 esac
 remove_role && [[ $is_registered ]] && return
-[[ $engine_port && -z $is_registered ]] && wait_for_port "$engine_port" && is_registered=1 && remove_role
+[[ $engine_port ]] && follow_start
 return 1
 }
 watch() {
 local own_id leader engine_port is_registered seconds
 export LC_ALL=C
 exec 3<> <(:) # a read from this pipe only waits
-until wait_for_port "$port"; do :; done
+until is_port_open "$port"; do read -r -t 0.05 -u 3; done
 SECONDS=0
 while :; do
 if check; then seconds=10; elif ((SECONDS < 60)); then seconds=0.1; else seconds=2; fi
