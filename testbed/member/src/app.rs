@@ -44,6 +44,8 @@ pub struct App {
     pub cache: Option<RecordCache>,
     /// MQTT sessions that are not stored, by tenant and client id.
     pub transient_sessions: Mutex<BTreeMap<String, Vec<u8>>>,
+    /// Empty unless the process is a broker.
+    pub sessions: crate::broker::sessions::Sessions,
     pub probe: Probe,
     pub reach: Reachability,
     pub watchdog: Watchdog,
@@ -72,6 +74,7 @@ impl App {
             meta: MetaClient::new(settings.nodes.values().cloned().collect()),
             cache: settings.is_broker().then(RecordCache::default),
             transient_sessions: Mutex::default(),
+            sessions: Default::default(),
             probe: Probe::start(settings.data.clone(), faults.clone()),
             reach: Reachability::default(),
             watchdog: Watchdog::default(),

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use serde::Serialize;
 
 /// The names of all faults. README.md describes their effects.
-pub const KINDS: [&str; 12] = [
+pub const KINDS: [&str; 13] = [
     "deadlock",
     "peers_lost",
     "disk_full",
@@ -24,6 +24,7 @@ pub const KINDS: [&str; 12] = [
     "exit_at_start",
     "unresponsive",
     "threads_dead",
+    "raft_stopped",
     "crash",
 ];
 

@@ -16,6 +16,7 @@ use tonic_prost::ProstCodec;
 use tonic_web::GrpcWebLayer;
 
 use crate::app::App;
+use crate::broker::sessions;
 use crate::broker_calls::{self, list};
 use crate::engine::{self, controller, replica};
 use crate::gate::BlockableListener;
@@ -57,7 +58,9 @@ async fn serve_routes(table: Router, gate: BlockableListener) -> Result<(), Stri
 
 fn routes(app: &Arc<App>) -> Router {
     if app.settings.is_broker() {
-        return Router::new().route(engine::calls::QUERY_LEO, method(app, engine::calls::query_leo));
+        return Router::new()
+            .route(engine::calls::QUERY_LEO, method(app, engine::calls::query_leo))
+            .route(sessions::UPDATE_CACHE, method(app, sessions::update_cache));
     }
     let mut table = peer_routes(app);
     if app.settings.shape != Shape::V0_1 {

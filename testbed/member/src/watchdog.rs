@@ -32,6 +32,9 @@ impl Watchdog {
 /// Updates the watchdog for as long as the runtime schedules this task and every raft group responds.
 pub async fn watch(app: Arc<App>) {
     loop {
+        if app.faults.is_active("raft_stopped") {
+            let _ = app.groups[0].raft.shutdown().await;
+        }
         // A group that waits for the disk is not stuck, because a restart would not free any space.
         if app.probe.check().is_err() || all_groups_respond(&app).await {
             *app.watchdog.last_tick.lock().unwrap() = Instant::now();

@@ -23,6 +23,7 @@ const ACKNOWLEDGEMENT_TIMEOUT: Duration = Duration::from_secs(5);
 /// The handle through which other tasks use a connection.
 pub struct Client {
     pub id: String,
+    pub expiry_seconds: u32,
     /// Notified when another connection uses the same client id.
     pub replaced: Notify,
     outbox: mpsc::UnboundedSender<Packet>,
@@ -30,6 +31,12 @@ pub struct Client {
 }
 
 impl Client {
+    /// Returns a client that has not connected since the broker started.
+    pub fn offline(id: String) -> Self {
+        let (outbox, last_acknowledged) = (mpsc::unbounded_channel().0, watch::channel(Pid::default()).1);
+        Self { id, expiry_seconds: u32::MAX, replaced: Notify::new(), outbox, last_acknowledged }
+    }
+
     pub fn is_connected(&self) -> bool {
         !self.outbox.is_closed()
     }
@@ -67,9 +74,9 @@ async fn try_serve(broker: &Arc<Broker>, stream: TcpStream) -> Outcome<()> {
     let (outbox, mut outgoing) = mpsc::unbounded_channel();
     let (acknowledgements, last_acknowledged) = watch::channel(Pid::default());
     let id = if connect.client_id.is_empty() { unique_id() } else { connect.client_id.to_string() };
-    let client = Arc::new(Client { id, replaced: Notify::new(), outbox, last_acknowledged });
-    let is_resumed = broker.sessions.open(&broker.app, &client, connect.clean_start).await;
-    let mut expiry_seconds = connect.properties.session_expiry_interval;
+    let mut expiry_seconds = connect.properties.session_expiry_interval.unwrap_or(0);
+    let client = Arc::new(Client { id, expiry_seconds, replaced: Notify::new(), outbox, last_acknowledged });
+    let is_resumed = broker.app.sessions.open(&broker.app, &client, connect.clean_start).await;
 
     let exchange = async {
         stream.write(v5::Connack::new(is_resumed, ConnectReasonCode::Success).into()).await?;
@@ -85,7 +92,7 @@ async fn try_serve(broker: &Arc<Broker>, stream: TcpStream) -> Outcome<()> {
             match packet {
                 Packet::Puback(packet) => acknowledgements.send(packet.pid)?,
                 Packet::Disconnect(packet) => {
-                    expiry_seconds = packet.properties.session_expiry_interval.or(expiry_seconds);
+                    expiry_seconds = packet.properties.session_expiry_interval.unwrap_or(expiry_seconds);
                     return Ok(());
                 }
                 request => respond(broker, &client, request).await?,
@@ -94,8 +101,8 @@ async fn try_serve(broker: &Arc<Broker>, stream: TcpStream) -> Outcome<()> {
     };
     let outcome = exchange.await;
     drop((stream, outgoing, acknowledgements));
-    if expiry_seconds.unwrap_or(0) == 0 {
-        broker.sessions.remove(&broker.app, &client).await;
+    if expiry_seconds == 0 {
+        broker.app.sessions.remove(&broker.app, &client).await;
     }
     outcome
 }
@@ -109,7 +116,7 @@ async fn respond(broker: &Arc<Broker>, client: &Arc<Client>, request: Packet) ->
         Packet::Subscribe(request) => {
             let mut codes = Vec::new();
             for (filter, options) in request.topics {
-                codes.push(match broker.sessions.subscribe(&broker.app, client, &filter, options.max_qos).await {
+                codes.push(match broker.app.sessions.subscribe(&broker.app, client, &filter, options.max_qos).await {
                     Ok(()) if options.max_qos == QoS::Level0 => SubscribeReasonCode::GrantedQoS0,
                     Ok(()) => SubscribeReasonCode::GrantedQoS1,
                     Err(_) => SubscribeReasonCode::UnspecifiedError,
@@ -119,7 +126,7 @@ async fn respond(broker: &Arc<Broker>, client: &Arc<Client>, request: Packet) ->
         }
         Packet::Unsubscribe(request) => {
             for filter in &request.topics {
-                broker.sessions.unsubscribe(&broker.app, client, filter).await;
+                broker.app.sessions.unsubscribe(&broker.app, client, filter).await;
             }
             v5::Unsuback::new(request.pid, vec![v5::UnsubscribeReasonCode::Success; request.topics.len()]).into()
         }

@@ -21,7 +21,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 pub async fn run(broker: Arc<Broker>) {
     loop {
         tokio::time::sleep(POLL_INTERVAL).await;
-        for subscription in broker.sessions.list_active() {
+        for subscription in broker.app.sessions.list_active() {
             let mut topics = records::all::<Topic>(&broker.app).unwrap_or_default();
             topics.retain(|topic| !topic.is_deleted && is_match(&subscription.filter, &topic.name));
             for topic in topics {

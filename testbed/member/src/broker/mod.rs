@@ -7,7 +7,7 @@ mod codec;
 mod connection;
 mod delivery;
 mod offsets;
-mod sessions;
+pub mod sessions;
 mod storage;
 mod topics;
 
@@ -34,7 +34,6 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 struct Broker {
     app: Arc<App>,
     storage: storage::StorageClient,
-    sessions: sessions::Sessions,
     offsets: offsets::Offsets,
     topic_creation: tokio::sync::Mutex<()>,
 }
@@ -52,7 +51,6 @@ pub async fn serve(app: Arc<App>, mqtt: &MqttSettings) -> Result<(), String> {
     let broker = Arc::new(Broker {
         app,
         storage: Default::default(),
-        sessions: Default::default(),
         offsets: Default::default(),
         topic_creation: Default::default(),
     });

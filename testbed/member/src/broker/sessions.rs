@@ -11,10 +11,12 @@ use tonic::Status;
 
 use super::connection::Client;
 use crate::app::App;
-use crate::records::{encode, now};
+use crate::records::{decode, encode, now};
 use crate::tenant;
-use crate::wire::{Empty, NamedRecord};
+use crate::wire::{CreateSessionsRequest, Empty, NamedRecord, TenantRecord};
 
+pub const UPDATE_CACHE: &str = "/broker.BrokerService/UpdateCache";
+const CREATE_SESSION: &str = "/meta.service.mqtt.MqttService/CreateSession";
 const SUBSCRIBE: &str = "/meta.service.mqtt.MqttService/SetSubscribe";
 const UNSUBSCRIBE: &str = "/meta.service.mqtt.MqttService/DeleteSubscribe";
 
@@ -60,8 +62,15 @@ impl Sessions {
     }
 
     pub async fn subscribe(&self, app: &App, client: &Client, filter: &str, qos: QoS) -> Result<(), Status> {
-        // RobustMQ's record also has the subscription's options, before the creation time.
-        let record = encode(&(tenant::NAME, &client.id, filter, app.settings.id, now()))?;
+        if client.expiry_seconds > 0 {
+            // A clean start deletes the subscriptions here, so the creation time can be 0.
+            let expiry = u64::from(client.expiry_seconds);
+            let record = encode(&(tenant::NAME, &client.id, expiry, false, None::<u64>, 0u64, true))?;
+            let sessions = vec![TenantRecord { scope: client.id.clone(), record }];
+            let Empty {} = app.meta.call(CREATE_SESSION, CreateSessionsRequest { sessions }).await?;
+        }
+        // RobustMQ's record has more options before the creation time.
+        let record = encode(&(tenant::NAME, &client.id, filter, app.settings.id, qos as u8, now()))?;
         let request = NamedRecord { scope: client.id.clone(), name: filter.into(), record };
         let Empty {} = app.meta.call(SUBSCRIBE, request).await?;
         if let Some(session) = self.0.lock().unwrap().get_mut(&client.id) {
@@ -94,4 +103,30 @@ async fn delete_record(app: &App, client: &Client, filter: &str) {
     if let Err(status) = app.meta.call::<_, Empty>(UNSUBSCRIBE, request).await {
         tracing::warn!(reason = status.message(), "subscription not deleted");
     }
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct CacheUpdates {
+    #[prost(message, repeated, tag = "1")]
+    records: Vec<CacheUpdate>,
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct CacheUpdate {
+    /// 2 for a subscription.
+    #[prost(int32, tag = "3")]
+    resource_type: i32,
+    #[prost(bytes = "vec", tag = "4")]
+    data: Vec<u8>,
+}
+
+/// `UpdateCache`, which adds stored subscriptions to their sessions.
+pub async fn update_cache(app: Arc<App>, request: CacheUpdates) -> Result<Empty, Status> {
+    for update in request.records.iter().filter(|update| update.resource_type == 2) {
+        let (_, id, filter, _, level): (String, String, String, u64, u8) = decode(&update.data)?;
+        let offline = Session { client: Arc::new(Client::offline(id.clone())), filters: BTreeMap::new() };
+        let qos = if level == 0 { QoS::Level0 } else { QoS::Level1 };
+        app.sessions.0.lock().unwrap().entry(id).or_insert(offline).filters.insert(filter, qos);
+    }
+    Ok(Empty {})
 }
