@@ -18,6 +18,7 @@ from ..errors import Forbidden, Refused
 from ..k8s.storage.volumes import ClaimRef, reserve_volume_again
 from ..server.shards import format_topics
 from ..volumes import used_together
+from ..volumes.broker_pvc import report_loss
 from ..volumes.broker_pvc_act import plan_pvc_for_volume
 from .members import Members
 from .topics import list_topics_stored_only_on
@@ -92,13 +93,7 @@ def plan_volume(ctx: ModuleContext, members: Members, name: str, broker: Broker 
 
 def check_not_lost(ctx: ModuleContext, broker: Broker) -> list[Reason]:
     """Return a problem if the broker's PVC no longer has its messages."""
-    loss = broker.explain_lost_volume(read_pvc(ctx.kube, ctx.namespace, broker.name))
-    hint = "Run the ``broker`` playbook, which looks for the earlier volume and lists your choices."
-    return (
-        [Reason("messages_at_risk", f"The broker has lost its MQTT messages: {loss}.", hint=hint)]
-        if loss
-        else []
-    )
+    return report_loss(broker.explain_lost_volume(read_pvc(ctx.kube, ctx.namespace, broker.name)))
 
 
 def raise_if_lost(ctx: ModuleContext, broker: Broker) -> None:

@@ -10,6 +10,7 @@ from dataclasses import replace
 from ..aliases import Object
 from ..cluster import broker_names, names, pvc_findings
 from ..cluster.broker_names import BROKER_ID, BROKER_LABEL
+from ..cluster.managed_broker import is_managed
 from ..cluster.model import Pvc, Reason
 from ..k8s.quantities import format_quantity, parse_quantity
 from .findings import PvcFindings, evaluate_pvcs
@@ -33,12 +34,7 @@ HINT_BY_CODE = {
 def filter_broker_pvcs(pvcs: t.Iterable[Object], cluster_name: str) -> list[Object]:
     """Return the PVCs that the playbooks have labelled as those of this cluster's broker."""
     possible = set(map(broker_names.get_pvc_name, broker_names.list_possible_names(cluster_name)))
-    return [
-        pvc
-        for pvc in pvcs
-        if pvc["metadata"]["name"] in possible
-        and (pvc["metadata"].get("labels") or {}).get(BROKER_LABEL) == cluster_name
-    ]
+    return [pvc for pvc in pvcs if pvc["metadata"]["name"] in possible and is_managed(pvc, cluster_name)]
 
 
 def build_for_volume(volume: Object, cluster_name: str, broker_name: str, is_guarded: bool) -> Object:
@@ -84,6 +80,12 @@ def check_for_status(pvc: Pvc, now: float, min_free_percent: int | None) -> PvcF
     )
 
 
+def report_loss(loss: str) -> list[Reason]:
+    """Return a problem unless ``loss``, which says why the PVC lacks the broker's messages, is empty."""
+    text = f"The broker has lost its MQTT messages: {loss}."
+    return [Reason("messages_at_risk", text, hint=LOST_HINT)] if loss else []
+
+
 def add_findings(
     members: PvcFindings, storage: StorageObservation, min_free_percent: int, loss: str
 ) -> PvcFindings:
@@ -101,10 +103,9 @@ def add_findings(
             if each.code not in MEMBER_ONLY_CODES and each not in known
         )
 
-    lost = Reason("messages_at_risk", f"The broker has lost its MQTT messages: {loss}.", hint=LOST_HINT)
     return replace(
         members,
-        reasons=join(members.reasons, (lost, *own.reasons) if loss else own.reasons),
+        reasons=join(members.reasons, (*report_loss(loss), *own.reasons)),
         concerns=join(members.concerns, own.concerns),
         foreign_pvcs=join(members.foreign_pvcs, own.foreign_pvcs),
     )
