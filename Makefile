@@ -12,7 +12,7 @@ SCENARIOS ?= $(if $(CORE),default)
 ONLY_CORE := $(if $(CORE),-m core)
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-changed test-all lint unit sanity package release docs reference matrix testbed-lint testbed-checks up down integration molecule nodes kubernetes bench bench-drain bench-outages chaos real env pins clean
+.PHONY: help demo test test-changed test-all lint unit sanity package release docs reference matrix testbed-lint testbed-checks up down integration molecule nodes kubernetes bench bench-drain bench-unattended bench-outages chaos real env pins clean
 
 help:  ## Show this list
 	@$(PYTHON) -m tools.make_help $(firstword $(MAKEFILE_LIST))
@@ -86,6 +86,10 @@ bench: up  ## Measure the time and memory that the collection's operations need;
 bench-drain:  ## Compare the drain playbook with kubectl drain on four nodes; MOVE_SECONDS=N sets the storage's speed
 	@$(TESTBED) up --nodes 4
 	@$(INSIDE) python -m tools.bench.drain
+
+bench-unattended:  ## Measure what MQTT clients see of evictions and crashes, on four nodes; takes SERVER=PATH and OPTIONS="..."
+	@$(TESTBED) up --nodes 4
+	@$(INSIDE) python -m tools.bench.unattended $(OPTIONS)
 
 bench-outages:  ## Measure what MQTT clients see while a member is down, on four nodes; takes SERVER=PATH and OPTIONS="..."
 	@$(TESTBED) up --nodes 4

@@ -11,28 +11,15 @@ import typing as t
 from testbed import topology
 from testbed.processes import run_command
 from testbed.progress import CommandError
-from tests.integration.support.cluster import NAME, kubectl
-from tests.integration.support.members import faults
+from tests.integration.support.members import faults, unplanned
 from tests.real.support.members import RealCluster
 
 ALL_NODES = ("-l", "kubernetes.io/hostname")
 ICMP_RATEMASK = "/proc/sys/net/ipv4/icmp_ratemask"
 
 
-@contextlib.contextmanager
-def keep_member_dead(cluster: RealCluster, ordinal: int) -> t.Iterator[None]:
-    """Kill a member with SIGKILL and delete its pod. The next pod stays Pending until the block ends."""
-    try:
-        kubectl("cordon", *ALL_NODES)
-        faults.kill_member(cluster, ordinal)
-        kubectl("delete", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace, "--now", "--wait=false")
-        yield
-    finally:
-        kubectl("uncordon", *ALL_NODES)
-
-
 FAULTS: dict[str, t.Callable[[RealCluster, int], contextlib.AbstractContextManager[None]]] = {
-    "killed": keep_member_dead,
+    "killed": unplanned.keep_members_dead,
     "frozen": faults.suspend_members,
     "cut-off": faults.isolate_members,
 }

@@ -34,7 +34,7 @@ from tools.environment import ROOT
 
 LAYOUTS: dict[str, Object] = {"broker": {}, "members": {"pc_messages_on_broker": False}}
 PARTS = ("rate", *MAX_GAP_SECONDS_BY_EVENT, "new-topics")
-SMALL_PODS = {name: QUICK_VARIABLES[name] for name in ("pc_resources", "pc_storage_size")}
+SMALL_VOLUMES = {"pc_storage_size": QUICK_VARIABLES["pc_storage_size"]}
 DELIVERY_TIMEOUT_SECONDS = 600  # one subscriber can fall minutes behind several hundred sensors
 SETTLE_SECONDS = 5  # a healthy member may still have to register, and to remove its engine role
 
@@ -93,7 +93,9 @@ class LayoutBenchmark:
         cluster, namespace = self._cluster, self._cluster.namespace
         logs = ROOT / "tests/output" / f"{namespace}-{time.strftime('%H%M%S')}"
         self._print(f"deploying a new cluster; its logs will be in {logs}")
-        variables = SMALL_PODS | json.loads(os.environ.get("DEPLOY_VARIABLES", "{}")) | LAYOUTS[self.layout]
+        variables = (
+            SMALL_VOLUMES | json.loads(os.environ.get("DEPLOY_VARIABLES", "{}")) | LAYOUTS[self.layout]
+        )
         deploy.delete_namespace(namespace)
         self._stack.callback(deploy.delete_namespace, namespace)
         self._stack.callback(cluster.save_diagnostics, logs)

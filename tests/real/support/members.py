@@ -47,6 +47,7 @@ class RealCluster(Cluster):
     """A cluster of the server that was passed to ``make real``."""
 
     server: Server = NO_SERVER
+    has_default_probes: bool = False  # their liveness probe would end a test's long freeze
 
     @classmethod
     def for_server(cls, server: Server, namespace: str) -> RealCluster:
@@ -58,6 +59,8 @@ class RealCluster(Cluster):
         """Run a playbook with the server's profile. ``deploy`` also gets the server's image."""
         image = {"pc_image": self.server.image} if playbook == "deploy" else {}
         extra_vars = {"pc_profile": self.profile, **(QUICK_VARIABLES if quick else {}), **image, **variables}
+        if self.has_default_probes and "pc_probes" not in variables:
+            extra_vars.pop("pc_probes", None)
         return super().play(playbook, *flags, quick=False, **extra_vars)
 
     def start_playbook(self, playbook: str, **variables: t.Any) -> PlaybookProcess:

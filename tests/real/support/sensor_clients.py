@@ -141,13 +141,14 @@ class Subscriber(Client):
     def __init__(self, pool: ClientPool, prefix: str) -> None:
         super().__init__(pool, prefix, is_mqtt5=True, session_seconds=SESSION_SECONDS)
         self._filter = f"{prefix}/#"
-        self.mqtt.on_connect = lambda *_details: self._subscribe()
+        self.mqtt.on_connect = lambda _client, _data, flags, *_more: self._subscribe_if_new(flags)
         self.mqtt.on_message = lambda _client, _data, message: self.log.record_delivery(
             message.topic, bytes(message.payload), time.monotonic()
         )
 
-    def _subscribe(self) -> None:
-        self.mqtt.subscribe(self._filter, qos=1)
+    def _subscribe_if_new(self, flags: paho.ConnectFlags) -> None:
+        if not flags.session_present:
+            self.mqtt.subscribe(self._filter, qos=1)
 
 
 class NewClient(Client):

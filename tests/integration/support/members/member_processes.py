@@ -30,7 +30,12 @@ def list_pod_pids(cluster: Cluster, pod: str) -> list[int]:
 
 def find_server_pid(cluster: Cluster, ordinal: int) -> int | None:
     """Return the PID of a member's server process, or None if it is not running."""
-    for pid in list_pod_pids(cluster, f"{NAME}-{ordinal}"):
+    return find_server_pid_in_pod(cluster, f"{NAME}-{ordinal}")
+
+
+def find_server_pid_in_pod(cluster: Cluster, pod: str) -> int | None:
+    """Return the PID of a member's or broker's server process, or None if it is not running."""
+    for pid in list_pod_pids(cluster, pod):
         with contextlib.suppress(OSError):
             command = pathlib.Path(f"/proc/{pid}/cmdline").read_bytes()
             if b"--conf" in command and not command.startswith(b"/bin/bash"):  # not the log hold

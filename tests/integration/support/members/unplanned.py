@@ -1,0 +1,80 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Events that no playbook controls, and what Kubernetes reports about a pod's probes."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import time
+import typing as t
+
+from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members import faults
+from tests.integration.support.members.member_processes import find_server_pid_in_pod
+
+
+def read_container(cluster: Cluster, pod: str) -> Object:
+    """Return the status of a pod's container; empty if there is none."""
+    return next(iter(cluster.find("pod", pod).get("status", {}).get("containerStatuses", ())), {})
+
+
+@contextlib.contextmanager
+def expect_restart(cluster: Cluster, *pods: str, seconds: float = 400) -> t.Iterator[None]:
+    """After the block, wait until each of these pods has another container that is Ready."""
+    old = {read_container(cluster, pod)["containerID"] for pod in pods}
+    yield
+    wait_until(
+        lambda: [read_container(cluster, pod) for pod in pods],
+        lambda containers: all(each.get("ready") and each["containerID"] not in old for each in containers),
+        seconds,
+        pause=0.5 * len(pods),
+    )
+
+
+def send_signal(cluster: Cluster, pod: str, number: int) -> None:
+    pid = find_server_pid_in_pod(cluster, pod)
+    assert pid, f"pod {pod} has no server process"
+    os.kill(pid, number)
+
+
+def evict(cluster: Cluster, pod: str) -> None:
+    """Evict a pod as soon as its PodDisruptionBudget allows that, and wait for the next pod."""
+    with expect_restart(cluster, pod):
+        wait_until(lambda: faults.try_to_evict(cluster, pod), lambda refusal: not refusal, 60, pause=1)
+
+
+def delete_pods(cluster: Cluster, *pods: str) -> None:
+    """Delete pods at the same time, and wait for the next ones."""
+    with expect_restart(cluster, *pods):
+        kubectl("delete", "pod", *pods, "-n", cluster.namespace, "--wait=false")
+
+
+@contextlib.contextmanager
+def keep_members_dead(cluster: Cluster, *ordinals: int) -> t.Iterator[None]:
+    """Kill members with SIGKILL and delete their pods. No pod can be created until the block ends."""
+    scope = ("-n", cluster.namespace)
+    kubectl("create", "quota", "no-pods", "--hard=pods=0", *scope)
+    try:
+        wait_until(lambda: cluster.get("quota", "no-pods").get("status"))
+        for ordinal in ordinals:
+            faults.kill_member(cluster, ordinal)
+            kubectl("delete", "pod", f"{NAME}-{ordinal}", *scope, "--now", "--wait=false")
+        yield
+    finally:
+        kubectl("delete", "quota", "no-pods", *scope)
+        time.sleep(1)  # the API server caches quotas
+        for annotation in ("retry=now", "retry-"):  # ends the controller's back-off
+            kubectl("annotate", "statefulset", NAME, annotation, *scope)
+
+
+def wait_for_probe_message(cluster: Cluster, pod: str, text: str) -> None:
+    """Wait for an Event in which one of the pod's probes has failed with this text."""
+    selector = f"--field-selector=involvedObject.name={pod},reason=Unhealthy"
+    wait_until(
+        lambda: kubectl("get", "events", selector, "-n", cluster.namespace),
+        lambda events: text in events,
+        90,
+        pause=1,
+    )

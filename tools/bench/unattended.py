@@ -1,0 +1,129 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`make bench-unattended`: measure what MQTT clients see of evictions and crashes while no playbook runs.
+
+SERVER=PATH selects a real server instead of the reference member. The cluster has default variables, except
+for a node port and small volumes that take 50 seconds to leave a node.
+"""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import os
+import pathlib
+import random
+import sys
+import tempfile
+import time
+import typing as t
+
+from testbed.switches import dns_cache
+from tests.integration.support.cluster import NAME, Object
+from tests.integration.support.playbooks import releases
+from tests.integration.support.services.slow_storage import slow_storage_class
+from tests.real.support.broker import POD, ManagedBroker
+from tests.real.support.members import RealCluster
+from tests.real.support.sensors import Sensors
+from tests.real.support.servers import REFERENCE_SERVER
+from tools.bench import clients, deploy
+from tools.bench.report import check_at_most, check_strictly, report_result
+from tools.bench.script_cost import measure_cost
+from tools.bench.unattended_events import EVENTS, POD_LABEL, SHORT_EVENTS
+from tools.environment import ROOT
+
+PARTS = ("cost", *EVENTS, "random")
+SENSOR_COUNT = 40
+MAX_RESUME_SECONDS, MAX_CORE_PERCENT, MAX_MEBIBYTES = 5, 5, 20
+SWITCH: Object = {"pc_probes": "raft", "pc_log_hold": True, "pc_messages_on_broker": True}
+
+
+def deploy_cluster(stack: contextlib.ExitStack, is_switched: bool) -> RealCluster:
+    """Return a cluster with a broker, which ``stack`` deletes."""
+    server = clients.import_server() if os.environ.get("SERVER") else REFERENCE_SERVER
+    cluster = RealCluster.for_server(server, f"bench-unattended-{time.strftime('%H%M%S')}")
+    variables = stack.enter_context(slow_storage_class(cluster, reach="all", detachDelay="50s"))
+    variables |= {"pc_storage_size": "1Gi", "pc_labels": {POD_LABEL: cluster.namespace}}
+    stack.callback(deploy.delete_namespace, cluster.namespace)
+    stack.callback(cluster.save_diagnostics, ROOT / "tests/output" / cluster.namespace)
+    if is_switched:
+        folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        cluster.env = releases.install_release(releases.FOURTH, folder)
+    cluster.play_successfully("deploy", quick=False, **variables)
+    cluster.play_successfully("broker", quick=False, pc_broker_service_type="NodePort")
+    if is_switched:
+        cluster.env = {}
+        cluster.play_successfully("deploy", quick=False, **variables, **SWITCH)
+    stack.enter_context(dns_cache.use_long_cache(cluster.namespace))
+    return cluster
+
+
+def measure_event(cluster: RealCluster, sensors: Sensors, name: str) -> bool:
+    """Run an event, print what the clients saw, and return whether that meets the target."""
+    event, start = EVENTS[name], time.monotonic()
+    event.run(cluster)
+    ready_at = time.monotonic()
+    leaders = sorted(group["leader"] for group in cluster.wait_until_healthy()["groups"])
+    figures = sensors.measure()
+    sensors.log.disconnects -= figures.disconnects
+    text = f"{name} ({ready_at - start:.0f} s; then led by {leaders}): {figures}"
+    if event.max_gap_seconds:
+        gap = check_at_most(figures.longest_gap_seconds, event.max_gap_seconds)
+        return report_result(text, gap, check_strictly(not figures.failures))
+    times = [each for reading in list(sensors.log.readings.values()) for each in reading.delivered_at]
+    seconds = min((each for each in times if each >= ready_at), default=time.monotonic()) - ready_at
+    return report_result(
+        f"{text}; deliveries resumed {seconds:.1f} s after Ready",
+        check_at_most(seconds, MAX_RESUME_SECONDS),
+        check_strictly(not figures.missing + figures.wrong_topic),
+    )
+
+
+def run_part(
+    cluster: RealCluster, sensors: Sensors, part: str, options: argparse.Namespace
+) -> t.Iterator[bool]:
+    """Yield whether each of the part's measurements meets its target."""
+    if part == "cost":
+        for pod in (f"{NAME}-2", POD):
+            percent, size = measure_cost(cluster, pod)
+            text = f"probes and scripts of {pod}: {percent:.1f}% of a core, at most {size:.1f} MiB"
+            yield report_result(
+                text, check_at_most(percent, MAX_CORE_PERCENT), check_at_most(size, MAX_MEBIBYTES)
+            )
+        print(f"without an event: {sensors.measure()}", flush=True)
+    elif part == "random":
+        generator, deadline = random.Random(options.seed), time.monotonic() + 60 * options.minutes
+        names: list[str] = []
+        while time.monotonic() < deadline:
+            names = names or generator.sample(list(SHORT_EVENTS), len(SHORT_EVENTS))
+            yield measure_event(cluster, sensors, names.pop())
+    else:
+        yield measure_event(cluster, sensors, part)
+
+
+def main(arguments: t.Sequence[str]) -> int:
+    """Return 1 if a target is missed."""
+    parser = argparse.ArgumentParser(prog="python -m tools.bench.unattended", description=__doc__)
+    parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS, help="what to measure")
+    parser.add_argument("--switched", action="store_true", help="deploy with 0.3.0, and then opt in")
+    parser.add_argument("--minutes", type=int, default=30, help="duration of the random events")
+    parser.add_argument("--seed", type=int, default=1, help="order of the random events")
+    options = parser.parse_args(arguments)
+    with contextlib.ExitStack() as stack:
+        cluster = deploy_cluster(stack, options.switched)
+        node = cluster.get("pod", POD)["status"]["hostIP"]
+        port = cluster.get("service", "broker")["spec"]["ports"][0]["nodePort"]
+        with Sensors(node, ManagedBroker(cluster).superuser, SENSOR_COUNT, port=port) as sensors:
+            outcomes = [met for part in options.parts for met in run_part(cluster, sensors, part, options)]
+        status = cluster.play(
+            "status", quick=False, pc_must_pass=True, pc_status_probe=True, pc_content="full"
+        )
+        print(status.output)
+        outcomes.append(
+            report_result("status passes without a repair", check_strictly(status.exit_code == 0))
+        )
+    return int(not all(outcomes))
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
