@@ -7,28 +7,12 @@
 # The member still serves the shards that it has.
 
 source grpc.sh
+source leader.sh
 source node-list.sh
 
 port=$1
 shift
 only_meta=(1 0 0 0 0 0 0 0 4 0 0 0 0 0 0 0 109 101 116 97)
-
-# Sets "own_id", and sets "leader" to the address of the metadata group's leader.
-find_leader() {
-  local -A addresses=()
-  local field group leader_id=none
-  while read -r field; do
-    case $group$field in
-      *_[0-9]'"') group=${field//\"/} ;;
-      'metadata_0"id"'*) own_id=${field#*:} ;;
-      'metadata_0"current_leader"'*) leader_id=${field#*:} ;;
-      metadata_0*rpc_addr*) field=${field:1} && addresses[${field%%\"*}]=${field##*\"} ;;
-    esac
-  done <<<"$(read_status "127.0.0.1:$port")"
-  addresses[${own_id:-0}]=127.0.0.1:$port # its own Service may have no endpoint yet
-  leader=${addresses[$leader_id]}
-  [[ $leader ]]
-}
 
 # Fails unless the registration was seen to need no change. Also sets "engine_port".
 remove_role() {
@@ -46,10 +30,6 @@ remove_role() {
   return 1
 }
 
-is_port_open() {
-  true 2>/dev/null <"/dev/tcp/127.0.0.1/$1"
-}
-
 # Keeps removing the role for up to two seconds, or until the server has certainly registered. The engine's port
 # is too late as a signal: it opens only after the engine has checked all shards.
 follow_start() {
@@ -63,7 +43,8 @@ follow_start() {
 
 # Fails if the next check should follow soon.
 check() {
-  find_leader || return
+  read -r own_id leader <<<"$(print_leader metadata_0 "127.0.0.1:$port")"
+  [[ $leader ]] || return
   # The playbooks set this key, so a cluster without the managed broker stays as it is.
   case $({ read_key placement-center-messages "$leader" || echo failed; } | grep -aoE 'on-broker|failed') in
     "") return 0 ;;
@@ -81,7 +62,7 @@ watch() {
   until is_port_open "$port"; do read -r -t 0.05 -u 3; done
   SECONDS=0
   while :; do
-    if check; then seconds=10; elif ((SECONDS < 60)); then seconds=0.1; else seconds=2; fi
+    if check; then seconds=60; elif ((SECONDS < 60)); then seconds=0.1; else seconds=2; fi
     read -r -t "$seconds" -u 3
   done
 }

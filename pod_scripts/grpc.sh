@@ -15,13 +15,23 @@ print_frame() {
   printf %b "$frame"
 }
 
-# Prints the replies. Arguments: the method, the request message as one word, and the addresses.
+is_port_open() {
+  true 2>/dev/null <"/dev/tcp/127.0.0.1/$1"
+}
+
+# Sends the frame on standard input, and prints the replies. Arguments: SERVICE/METHOD and the addresses.
+# The caller's "timeout_seconds" applies to each address. The rate limit bounds the size of an endless reply.
+post() {
+  local addresses=("${@:2}")
+  curl -q -gs -m "${timeout_seconds:-2}" --limit-rate 4M --noproxy '*' \
+    -H content-type:application/grpc-web --data-binary @- "${addresses[@]/%//$1}"
+}
+
+# Prints the members' replies. Arguments: the method, the request message as one word, and the addresses.
 call() {
-  local message addresses=("${@:3}")
+  local message
   read -r -a message <<<"$2"
-  print_frame "${message[@]}" |
-    curl -q -gs -m 2 --noproxy '*' -H content-type:application/grpc-web --data-binary @- \
-      "${addresses[@]/%//meta.service.common.MetaServiceService/$1}"
+  print_frame "${message[@]}" | post "meta.service.common.MetaServiceService/$1" "${@:3}"
 }
 
 # Prints the reply that has a key's value. Arguments: the key and the address.
@@ -37,6 +47,6 @@ read_key() {
 # Prints the fields that matter from the raft status at these addresses, one on each line.
 read_status() {
   call ClusterStatus "" "$@" | grep -aoE -e '"[a-z]+_[0-9]+"' -e '"(id|current_leader)":[0-9]+' \
-    -e '"(last_applied|purged)":\{[^}]*\},"index":[0-9]+' \
+    -e '"(last_applied|purged)":\{[^}]*\},"index":[0-9]+' -e '"running_state":\{"Err' \
     -e '"[0-9]+":\{[^{}]*"rpc_addr":"[[:alnum:][][][:alnum:].:-]*'
 }

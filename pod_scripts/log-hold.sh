@@ -56,7 +56,7 @@ check_members() {
       '"id"'*) own_id=${field#*:} ;;
       '"last_applied"'*) applied[$group]=${field##*:} ;;
       '"purged"'*) purged[$group]=${field##*:} ;;
-      "\"$own_id\":"* | '"current_leader"'*) ;;
+      "\"$own_id\":"* | '"current_leader"'* | '"running_state"'*) ;;
       *rpc_addr*) peers[${field##*\"}]=1 ;;
       *) for group in $groups; do end_hold "$group" "the server has extra raft groups"; done; return ;;
     esac
@@ -133,7 +133,10 @@ watch() {
   local tick group
   for ((tick = 1; ; tick++)); do
     read -r -t 1 -u 3
-    for group in $groups; do serve_fifo "$group" $((tick % 2)); done
+    for group in $groups; do
+      # Serving starts two processes, so an idle group gets only every third turn.
+      [[ ${may_finish[$group]}${ended[$group]} || $((tick % 3)) = 1 ]] && serve_fifo "$group" $((tick % 2))
+    done
     ((tick % 4)) || check_members
   done
 }

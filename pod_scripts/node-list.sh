@@ -8,7 +8,8 @@
 
 # Sets "number". Fails at the record's end, and for numbers that need more than 16 bits.
 read_number() {
-  ((position + 8 <= end)) && [[ ${bytes[*]:position+2:6} = "0 0 0 0 0 0" ]] &&
+  ((position + 8 <= end && bytes[position + 2] + bytes[position + 3] + bytes[position + 4] == 0)) &&
+    ((bytes[position + 5] + bytes[position + 6] + bytes[position + 7] == 0)) &&
     ((number = bytes[position] + 256 * bytes[position + 1], position += 8))
 }
 

@@ -30,6 +30,7 @@ sections:
       - connection
       - broker
       - message_placement
+      - unattended
       - adopt
       - admin
       - platforms

@@ -113,13 +113,13 @@ options:
       probes:
         description:
           - Probes of the member container. Give the name of a preset, one of V(tcp), V(basic), V(tuned),
-            V(update) and V(quick).
-          - Without a preset, a new cluster with O(profile=v0_4) gets V(quick) and keeps it. Every other
-            cluster gets V(tuned).
+            V(update), V(quick) and V(raft).
+          - Without a preset, a new cluster with O(profile=v0_4) gets V(raft), and an existing one keeps
+            V(raft) or V(quick). Every other cluster gets V(tuned).
           - To adjust a preset, give a dictionary with the key C(preset), and with Kubernetes probe fields
             under C(readiness), C(liveness) and C(startup). These fields override the preset.
-          - With O(profile=v0_4), the readiness probe requests C(/health/ready) if the image tag is v0.4.12 or
-            newer. Otherwise it checks the port.
+          - With O(profile=v0_4) and another preset than V(raft), the readiness probe requests
+            C(/health/ready) if the image tag is v0.4.12 or newer. Otherwise it checks the port.
         type: raw
       resources:
         description: Resource requests and limits of the member container. By default it requests 512Mi of
@@ -149,8 +149,8 @@ options:
         description:
           - Keep the raft log while a member is absent, so that the member returns with all records. Only for
             RobustMQ 0.4.8 to 0.4.11. A change restarts the members one at a time.
-          - If unset, it is turned on together with O(statefulset.messages_on_broker), and otherwise stays as
-            it is.
+          - If unset, a new cluster has it, and an existing one gets it together with
+            O(statefulset.messages_on_broker).
         type: bool
         version_added: 0.3.0
       messages_on_broker:

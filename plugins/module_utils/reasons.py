@@ -246,6 +246,10 @@ RULES: t.Mapping[str, Rule] = {
         " fixed address. This restarts the members one at a time. The account needs the Role in"
         " docs/permissions/member-services.yml. Brokers need no change."
     ),
+    "restarts_unprotected": Rule(
+        "Run the ``deploy`` playbook with ``pc_probes=raft``. It restarts the members one at a time, and then"
+        " the managed broker."
+    ),
     "restart_unsafe": Rule(
         "First set meta_runtime.heartbeat_timeout_ms to 1000000000000 in ``pc_config``. A timeout this long"
         " turns off failover, so a restarting member keeps the MQTT messages that it stores. Next, run the"
@@ -585,8 +589,9 @@ RULES: t.Mapping[str, Rule] = {
         is_stuck=True,
     ),
     "leaders_apart": Rule(
-        "Run the ``gather`` playbook soon, which moves all raft leaders to one member. Until then, a broker"
-        " can fail to deliver messages, and a backup can omit a member's messages."
+        "Run the ``gather`` playbook soon, which moves all raft leaders to one member. Until then,"
+        " topics that"
+        " members store can fail to deliver messages, and a backup can omit those messages."
     ),
     "member_leads": Rule(
         "Check that you chose the right member: this one is a raft leader, so it has not lost its data. To"
@@ -608,7 +613,8 @@ RULES: t.Mapping[str, Rule] = {
         is_transient=True,
     ),
     "raft_stopped": Rule(
-        "Save the member's log. Restart the member once the other members can keep a majority without it.",
+        "Save the member's log. Unless its liveness probe restarts the member, restart it once the other"
+        " members can keep a majority without it.",
         fixable_by_new_pod=True,
     ),
     "wrong_id": Rule(
@@ -1162,7 +1168,8 @@ RULES: t.Mapping[str, Rule] = {
     "image_unpinned": Rule("Specify the image with a version tag or a complete digest."),
     "size_invalid": Rule("Write the size with a unit, for example ``20Gi`` or ``512Mi``."),
     "probes_invalid": Rule(
-        "Set ``pc_probes`` to one of the presets ``tcp``, ``basic``, ``tuned``, ``update`` and ``quick``, or"
+        "Set ``pc_probes`` to one of the presets ``tcp``, ``basic``, ``tuned``, ``update``,"
+        " ``quick`` and ``raft``, or"
         " to a dictionary with the keys preset, readiness, liveness and startup."
     ),
     "class_parameter": Rule("Correct or remove the parameter that the message names."),

@@ -121,6 +121,12 @@ summary:
   description: One-line summary of the changes.
   type: str
   returned: success
+broker_lacks_probes:
+  description: Whether the members have the probes V(raft), while the managed broker needs a restart to get
+    its probes. M(robustmq.placement_center.pc_broker) does that with the action C(add_probes).
+  type: bool
+  returned: success
+  version_added: 0.4.0
 template:
   description: The new pod template, to pass to M(robustmq.placement_center.pc_stage). Empty if there is
     nothing to stage.

@@ -28,9 +28,10 @@ options:
     description: >-
       C(deploy) creates or updates the broker, C(restart) restarts it, C(remove) unregisters brokers, and
       C(replace_password) replaces the published MQTT password. C(move_topics) deletes the topics on the
-      members that O(discard_messages) names, so that they are created again on the broker.
+      members that O(discard_messages) names, so that they are created again on the broker. C(add_probes)
+      restarts the broker only if it lacks the probes that belong to the members' preset C(raft).
     type: str
-    choices: [deploy, restart, replace_password, remove, move_topics]
+    choices: [deploy, restart, replace_password, remove, move_topics, add_probes]
     default: deploy
   tls_secret:
     description: >-

@@ -101,6 +101,11 @@ moves:
   elements: dict
   returned: when O(nodes) is given
   sample: [{"ordinal": 2, "node": "worker-3", "to": ["worker-1"], "bound": false, "volume_location": ""}]
+broker_outage_seconds:
+  description: How long MQTT clients were disconnected while the managed broker moved. Null in check mode.
+  type: float
+  returned: when the managed broker leaves O(nodes)
+  version_added: 0.4.0
 free:
   description: The nodes in O(nodes) that no longer run a member.
   type: list

@@ -55,8 +55,9 @@ options:
     description: Resource requests and limits of the member container. They replace the current ones.
     type: dict
   probes:
-    description: Probes of the member container. Give a preset (V(tcp), V(basic), V(tuned), V(update) or
-      V(quick)), or a dictionary that overrides a preset, as in M(robustmq.placement_center.pc_apply).
+    description: Probes of the member container. Give a preset (V(tcp), V(basic), V(tuned), V(update),
+      V(quick) or V(raft)), or a dictionary that overrides a preset, as in
+      M(robustmq.placement_center.pc_apply).
     type: raw
   env:
     description: Environment variables to merge into those of the member container.

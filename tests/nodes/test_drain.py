@@ -8,6 +8,7 @@ import time
 
 import pytest
 
+from tests.integration.broker.support import expect_sessions_to_survive
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks import backup_runs
@@ -22,6 +23,9 @@ from tests.integration.support.playbooks.upgrade_runs import (
 )
 from tests.messages import mentions
 from tests.phrases import Phrase
+from tests.real.support.broker import POD, ManagedBroker
+from tests.real.support.members import RealCluster
+from tests.real.support.servers import REFERENCE_SERVER
 
 from .support import (
     LOCAL_STORAGE,
@@ -128,3 +132,25 @@ def test_an_operation_and_somebodys_drain_both_end_right(cluster: Cluster, playb
             assert f"{NAME}-2" not in list_unready_members(cluster), "the stopped member is not back yet"
         assert (run.wait_for_exit(), drain.wait()) == (0, 0), run.output
     assert node not in read_member_nodes(cluster).values()
+
+
+def test_the_broker_avoids_the_members_and_leaves_a_drained_node(nodes, cluster):
+    members = RealCluster.for_server(REFERENCE_SERVER, cluster.namespace)
+    members.has_default_probes = True
+    kubectl("uncordon", SPARE_NODE)
+    members.play_successfully("deploy", **MOVABLE_STORAGE)
+    broker = ManagedBroker.deploy(members)
+    pod = members.get("pod", POD)
+    node = pod["spec"]["nodeName"]
+    assert node not in read_member_nodes(members).values()
+    assert pod["metadata"]["annotations"]["cluster-autoscaler.kubernetes.io/safe-to-evict"] == "false"
+
+    assert f"{POD} stays on node" in members.play_successfully("drain", pc_node=node).output
+    variables = {"pc_node": node, "pc_cordon": True}
+    assert "disconnects all MQTT clients" in members.play_successfully("drain", "--check", **variables).output
+    with expect_sessions_to_survive(broker):
+        run = members.play_successfully("drain", **variables)
+    print(run.output)
+    assert run.last_result("pc_restart")["broker_outage_seconds"] and "were disconnected for" in run.output
+    assert members.get("pod", POD)["spec"]["nodeName"] != node
+    assert members.play_successfully("drain", **variables).changed == 0

@@ -117,6 +117,8 @@ IO_FILES = {
     "deploy.member_dns",
     "deploy.member_services_run",
     "deploy.prune",
+    "deploy.restart_protection",
+    "upgrade.moves.broker_move",
     "deploy.run",
     "deploy.startup.bootstrap_run",
     "deploy.startup.member_startup",

@@ -133,18 +133,19 @@ variables:
       roles: [statefulset, upgrade]
       type: raw
       description: >-
-        A probe preset (tcp, basic, tuned, update or quick), or a dictionary with the keys preset, readiness and liveness. Without
-        a preset, a new v0_4 cluster gets quick and keeps it. Every other cluster gets tuned.
+        A probe preset (tcp, basic, tuned, update, quick or raft), or a dictionary with the keys preset, readiness and liveness. Without
+        a preset, a new v0_4 cluster gets raft, and an existing one keeps raft or quick. Every other cluster gets tuned.
       convert: structured
       differences:
         - roles: [upgrade]
           default: ""
           description: A probe preset or a dictionary. Empty keeps the current probes.
       page_description: >-
-        The members' Kubernetes probes. Give the name of a preset: ``tcp`` (no liveness probe), or ``basic``, ``tuned``, ``update``
+        The members' Kubernetes probes. Give the name of a preset: ``raft`` (checks raft and the volume; only ``v0_4``),
+        ``tcp`` (no liveness probe), or ``basic``, ``tuned``, ``update``
         or ``quick``, which differ in their timings (:doc:`profiles`). To adjust a preset, give a dictionary with the key ``preset``,
         and with probe fields under ``readiness``, ``liveness`` or ``startup``.
-      page_default: "``quick`` for a new ``v0_4`` cluster, otherwise ``tuned``; ``upgrade`` keeps the current probes"
+      page_default: "``raft`` for a new ``v0_4`` cluster, otherwise ``tuned``; ``upgrade`` keeps the current probes"
     pc_on_failure:
       roles: [restore, upgrade]
       type: str
@@ -469,8 +470,8 @@ variables:
       type: bool
       description: >-
         Keep the raft log while a member is absent, so that the member returns with all records. Only for RobustMQ 0.4.8 to 0.4.11.
-        By default, it is turned on together with C(pc_messages_on_broker), and otherwise stays as it is. A change restarts the
-        members one at a time.
+        By default, a new cluster has it, and an existing one gets it together with C(pc_messages_on_broker). A change restarts
+        the members one at a time.
       version_added: 0.3.0
     pc_messages_on_broker:
       roles: [statefulset]

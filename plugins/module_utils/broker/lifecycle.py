@@ -126,6 +126,13 @@ def restart(run: RunContext, members: Members, broker: Broker) -> None:
     start(run, members, prepared)
 
 
+def replace_pod(run: RunContext, members: Members, broker: Broker) -> None:
+    """Replace the pod as an eviction does, so that the broker also returns if this run is killed."""
+    request_restart(run.kube, broker)
+    with _report_outage_on_error():
+        finish_start(run, members, broker.name)
+
+
 def finish_restart(ctx: ModuleContext, result: Object) -> Object:
     """Start the managed broker if that is due, and return an operation's result with this step added."""
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
@@ -159,7 +166,8 @@ def _choose_scripts(ctx: ModuleContext, members: Members, broker: Broker) -> pod
     if cause := explain_unusable_image(ctx, profile, members.statefulset, image, working):
         ctx.warnings.append(
             "messages_at_risk: If the broker's PVC is deleted, Kubernetes can start the broker on an empty"
-            f" volume, and only the status playbook reports that. Cause: {cause}"
+            f" volume, and only the status playbook reports that. After a crash, persistent sessions get no"
+            f" messages until you run the broker playbook. Cause: {cause}"
         )
         return {}
     permit = f"{profile.config_dir}/{broker_names.PERMIT_FILE}"

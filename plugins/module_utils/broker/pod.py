@@ -26,6 +26,7 @@ from ..server.pod_scripts import Scripts, set_scripts
 from ..server.profiles import find_server_container
 from ..timing import STUCK_TIMEOUT_SECONDS
 from ..wait import describe_wait
+from . import self_recovery
 from .config import MQTT_PORTS
 from .members import Members
 from .volume import raise_if_lost
@@ -54,9 +55,11 @@ def scale_up(
 
     :param admits_clients: if False, the server listens on other MQTT ports than the clients use.
     """
-    spec = copy.deepcopy(broker.statefulset["spec"]["template"]["spec"])
-    container = find_server_container(spec, CONTAINER)
+    template = copy.deepcopy(broker.statefulset["spec"]["template"])
+    container = find_server_container(template["spec"], CONTAINER)
     set_scripts(container, scripts)
+    self_recovery.set_probes(members.spec.profile, container, bool(scripts) and admits_clients)
+    self_recovery.prepare_for_evictions(template, members.statefulset["spec"]["selector"])
     closed = [
         {"name": members.spec.profile.build_env_var_name(key), "value": str(port)}
         for key, port in CLOSED_PORT_BY_KEY.items()
@@ -66,9 +69,7 @@ def scale_up(
     )
     if probe := container.get("readinessProbe", {}).get("tcpSocket"):
         probe["port"] = "mqtt" if admits_clients else CLOSED_PORT
-    patch_statefulset(
-        run.kube, broker, {}, {"replicas": 1, "template": {"spec": {"containers": spec["containers"]}}}
-    )
+    patch_statefulset(run.kube, broker, {}, {"replicas": 1, "template": template})
 
 
 def wait_until_ready(run: RunContext, name: str) -> Broker:

@@ -12,7 +12,7 @@ from ..cluster.broker_names import BrokerSettings
 from ..cluster.managed_broker import Broker, find_managed_broker, read_broker, read_settings
 from ..cluster.model import Reason
 from ..context import ModuleContext
-from ..deploy import active_config, apply, message_placement, node_address
+from ..deploy import active_config, apply, message_placement, node_address, restart_protection
 from ..deploy.plan import ObjectChange
 from ..deploy.redacted_diff import build_diff
 from ..errors import Refused, report_changed_on_error
@@ -35,7 +35,7 @@ def run_action(ctx: ModuleContext) -> Object:
     with RunContext(ctx, "broker") as run:
         run.raise_if_restore_unfinished()
         action = ctx.params["action"]
-        members = read_members(ctx, must_be_healthy=action != "restart")
+        members = read_members(ctx, must_be_healthy=not _is_repair(ctx))
         result = ACTIONS[action](run, members)
         return {
             "changed": bool(result["plan"]),
@@ -159,6 +159,14 @@ def _deploy(run: RunContext, members: Members) -> Object:
     )
 
 
+def _is_repair(ctx: ModuleContext) -> bool:
+    """Return whether this run may end an outage of MQTT, and therefore needs only a quorum of members."""
+    if ctx.params["action"] != "deploy":
+        return bool(ctx.params["action"] == "restart")
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    return broker is not None and not broker.has_subscriptions
+
+
 def _choose_name(ctx: ModuleContext, members: Members) -> str:
     """Return the name under which a broker of this cluster has registered, or else a new broker's name."""
     names = broker_names.list_possible_names(ctx.name)
@@ -226,6 +234,13 @@ def _restart(run: RunContext, members: Members) -> Object:
     return {"plan": lines, "summary": _label_steps(ctx, lines)}
 
 
+def _add_probes(run: RunContext, members: Members) -> Object:
+    ctx, template = run.ctx, members.statefulset["spec"]["template"]
+    if restart_protection.is_broker_restart_needed(ctx, members.spec.profile, template):
+        return _restart(run, members)
+    return {"plan": [], "summary": []}
+
+
 def _replace_password(run: RunContext, members: Members) -> Object:
     login = plan_login(members, replace_published=True)
     if run.announce_plan(login.describe()):
@@ -275,6 +290,7 @@ def _list_warnings(members: Members) -> list[Reason]:
 ACTIONS: t.Mapping[str, t.Callable[[RunContext, Members], Object]] = {
     "deploy": _deploy,
     "restart": _restart,
+    "add_probes": _add_probes,
     "replace_password": _replace_password,
     "remove": _remove,
     "move_topics": _move_topics,

@@ -11,7 +11,13 @@ from ..aliases import Object
 from ..errors import Forbidden
 from ..k8s.client import Kube
 from ..k8s.objects import get_container_status
-from ..server.pod_scripts import EMPTY_VOLUME_EXIT_CODE, VOLUME_GUARD, get_scripts
+from ..server.pod_scripts import (
+    EMPTY_VOLUME_EXIT_CODE,
+    LOAD_SUBSCRIPTIONS,
+    VOLUME_GUARD,
+    find_probe,
+    get_scripts,
+)
 from ..server.profiles import find_server_container
 from . import broker_names, views
 from .broker_names import BROKER_LABEL, CONTAINER, BrokerSettings
@@ -53,6 +59,8 @@ class Broker:
     @property
     def has_subscriptions(self) -> bool:
         """Whether the stored subscriptions were sent to the server since its start."""
+        if self.pod and find_probe(find_server_container(self.pod["spec"], CONTAINER), LOAD_SUBSCRIPTIONS):
+            return bool(get_container_status(self.pod, CONTAINER).get("started"))
         return self.annotations.get(broker_names.SUBSCRIBED_ANNOTATION) == self.process_id
 
     @property

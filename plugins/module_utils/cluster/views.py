@@ -20,7 +20,7 @@ from ..k8s.api_server_peers import is_control_plane_node
 from ..k8s.event_messages import get_event_timestamp
 from ..k8s.objects import get_container_status, get_owner_uids, get_true_condition_types
 from ..k8s.selectors import matches_selector
-from ..server.pod_scripts import LOG_HOLD, get_scripts
+from ..server.pod_scripts import LOG_HOLD, MEMBER_READY, find_probe, get_scripts
 from ..server.profiles import Profile, find_server_container
 from .model import DisruptionBudget, Event, Node, Pod, Pvc, PvcMount, Reason, StatefulSetView, VolumeUsage
 from .names import (
@@ -219,7 +219,8 @@ def _compute_seconds_to_ready(container: Object, status: Object, ready_condition
 
     Return None if the pod is not Ready, or if its probes run less often than once a second.
     """
-    probes = [container[kind] for kind in ("startupProbe", "readinessProbe") if container.get(kind)]
+    kinds = {"startupProbe", "readinessProbe"} - {find_probe(container, MEMBER_READY)}  # that script waits
+    probes = [container[kind] for kind in kinds if container.get(kind)]
     if not probes or ready_condition.get("status") != "True":
         return None
     for probe in probes:

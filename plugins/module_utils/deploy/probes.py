@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from .. import errors
 from ..aliases import Object, Options
-from ..server import versions
+from ..server import pod_scripts, versions
+from ..server.pod_scripts import MEMBER_ALIVE, MEMBER_READY
 from ..server.profiles import Profile, Version, find_server_container
 from .config import FIRST_GENERATION, LATEST_GENERATION
 
@@ -18,7 +19,12 @@ PROBE_PRESETS: dict[str, dict[str, tuple[int, int, int, int, int]]] = {
     "update": {"readiness": (60, 10, 5, 1, 6), "liveness": (90, 30, 15, 1, 5)},
     # The startup probe already waits for the server, so the readiness probe needs no long initial delay.
     "quick": {"readiness": (1, 1, 3, 1, 10), "liveness": (90, 30, 15, 1, 5)},
+    # Scripts that read the raft status. They have their own, shorter timeouts.
+    "raft": {"readiness": (0, 15, 60, 1, 2), "liveness": (0, 8, 15, 1, 2)},
 }
+SCRIPT_PRESET = "raft"
+_SCRIPT_BY_PROBE = {"readiness": MEMBER_READY, "liveness": MEMBER_ALIVE}
+_HANDLER_KEYS = frozenset(("exec", "grpc", "httpGet", "tcpSocket"))
 EARLIER_DEFAULT_PRESET = "tuned"  # earlier releases of this collection used it for every profile
 _PROBE_TIMING_FIELDS = (
     "initialDelaySeconds",
@@ -50,17 +56,23 @@ HANG_PROBE_TIMING = {
 def fill_in_preset(profile: Profile, probes_option: str | Options | None, pod_spec: Object | None) -> Object:
     """Return the ``probes`` option as a dictionary that names a preset.
 
-    If the user chose no preset, a new cluster gets the profile's default. An existing cluster gets that
-    default only if its readiness probe was built from it, so that unchanged options restart no member. The
+    If the user chose no preset, a new cluster gets the best one for its profile. An existing cluster gets a
+    newer default only if its probes were built from it, so that unchanged options restart no member. The
     probe itself is the record, because it also survives a rollback, a restore and a deleted StatefulSet.
 
     :param pod_spec: the spec of the existing members; None for a new cluster.
     :raises BadInput: the option is invalid.
     """
     options = _parse_probes_option(probes_option)
-    if pod_spec is None:
-        return {"preset": profile.default_probe_preset, **options}
+    if options.get("preset") == SCRIPT_PRESET and not profile.has_probe_scripts:
+        text, hint = f"profile {profile.name} does not support this preset.", "Omit ``pc_probes``."
+        raise errors.BadInput("statefulset.probes", SCRIPT_PRESET, text, hint, "probes_invalid")
+    if pod_spec is None:  # overrides without a preset were not written for the scripts
+        has_scripts = profile.has_probe_scripts and not options
+        return {"preset": SCRIPT_PRESET if has_scripts else profile.default_probe_preset, **options}
     server = find_server_container(pod_spec, profile.container_name)
+    if has_script_probes(server):
+        return {"preset": SCRIPT_PRESET, **options}
     if "terminationGracePeriodSeconds" in server.get("livenessProbe", {}):  # see HANG_PROBE_TIMING
         return {"preset": profile.default_probe_preset, **options}
     current = server.get("readinessProbe") or {}
@@ -118,6 +130,8 @@ def build_probes(
     if generation > FIRST_GENERATION or overrides.get("startup"):
         probes["startupProbe"] = {**tcp_handler, **STARTUP_PROBE_TIMING, **(overrides.get("startup") or {})}
 
+    if preset == SCRIPT_PRESET:
+        return probes | _build_script_probes(profile, overrides)
     paths = {"readiness": _get_readiness_path(profile, version, generation), "liveness": profile.alive_path}
     for kind, path in paths.items():
         timing = PROBE_PRESETS[preset].get(kind)
@@ -132,6 +146,53 @@ def build_probes(
         handler = build_probe_handler(profile, profile.hang_probe_path)
         probes["livenessProbe"] = {**handler, **HANG_PROBE_TIMING, **(overrides.get("liveness") or {})}
     return probes
+
+
+def _build_script_probes(profile: Profile, overrides: Options) -> Object:
+    probes = {}
+    for kind, script in _SCRIPT_BY_PROBE.items():
+        fields = overrides.get(kind) or {}
+        timing = zip(_PROBE_TIMING_FIELDS, PROBE_PRESETS[SCRIPT_PRESET][kind])
+        probe: Object = {name: value for name, value in timing if value}  # the API server omits a 0
+        if kind == "liveness":
+            probe = HANG_PROBE_TIMING | probe
+        if _HANDLER_KEYS.isdisjoint(fields):
+            probe |= pod_scripts.build_probe(script, profile.data_dir, profile.grpc_port)
+        probes[f"{kind}Probe"] = probe | fields
+    return probes
+
+
+def has_script_probes(container: Object) -> bool:
+    """Return whether a member's container has a probe of the preset ``raft``."""
+    return any(pod_scripts.find_probe(container, script) for script in _SCRIPT_BY_PROBE.values())
+
+
+def has_earlier_default(profile: Profile, container: Object) -> bool:
+    """Return whether a member's readiness probe has the timing that an earlier release chose by default."""
+    timing = tuple(map((container.get("readinessProbe") or {}).get, _PROBE_TIMING_FIELDS))
+    presets = (EARLIER_DEFAULT_PRESET, profile.default_probe_preset)
+    return any(PROBE_PRESETS[preset]["readiness"] == timing for preset in presets)
+
+
+def keep_script_texts(container: Object, current: Object) -> None:
+    """Give the probes the texts that they have in ``current``, unless the image changes.
+
+    A new release of this collection therefore restarts no member.
+    """
+    for script in _SCRIPT_BY_PROBE.values():
+        key = pod_scripts.find_probe(container, script)
+        if key and key == pod_scripts.find_probe(current, script) and container["image"] == current["image"]:
+            container[key]["exec"] = current[key]["exec"]
+
+
+def remove_script_probes(profile: Profile, container: Object) -> None:
+    """Replace the probes that run a script with those of the profile's best other preset."""
+    plain = build_probes(
+        profile, profile.default_probe_preset, versions.parse_image_version(container["image"])
+    )
+    for script in _SCRIPT_BY_PROBE.values():
+        if key := pod_scripts.find_probe(container, script):
+            container[key] = plain[key]
 
 
 def build_probe_handler(profile: Profile, path: str | None) -> Object:

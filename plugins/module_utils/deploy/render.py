@@ -81,7 +81,12 @@ def list_option_warnings(cluster: ClusterSpec, params: Options) -> list[str]:
             " level. It only prints output when it crashes."
         )
 
-    if sts_options and profile.versioned_readiness_path and parse_image_version(sts_options) is None:
+    if (
+        sts_options
+        and profile.versioned_readiness_path
+        and parse_image_version(sts_options) is None
+        and probes.fill_in_preset(profile, sts_options["probes"], None)["preset"] != probes.SCRIPT_PRESET
+    ):
         text = (
             f"The tag of image {sts_options['image']} contains no version, so the readiness probe only"
             " checks that the port is open. A Ready pod may not be serving yet."

@@ -43,6 +43,7 @@ from . import (
     prune,
     redacted_diff,
     render,
+    restart_protection,
     schedules,
     script_setup,
     settings,
@@ -345,6 +346,13 @@ def _finish_deployment_and_build_result(
         "summary": f"{len(differing)} of {len(changes)} objects were missing or out of date.",
         "template": template,
         "bootstrapping": is_bootstrapping,
+        "broker_lacks_probes": any(
+            restart_protection.is_broker_restart_needed(
+                ctx, cluster.profile, each.desired["spec"]["template"]
+            )
+            for each in changes
+            if each.desired["kind"] == "StatefulSet"
+        ),
         "broker": _build_broker_connection_info(ctx, deploy_plan) if sts_options else None,
         "unguarded": apply.list_pvcs_not_yet_created(cluster, facts)
         if sts_options and sts_options["guard_claims"]

@@ -10,7 +10,7 @@ from ..server import engine_role, log_hold, pod_scripts
 from ..server.defaults import Settings
 from ..server.pod_scripts import ENGINE_ROLE, LOG_HOLD, get_scripts
 from ..server.profiles import Profile, find_server_container
-from . import preserved_settings
+from . import preserved_settings, probes
 from .image_check import explain_unusable_image
 
 _WARNINGS = {
@@ -26,6 +26,11 @@ _WARNINGS = {
         " When they are met, set pc_messages_on_broker to true."
     ),
 }
+_PROBES_WARNING = (
+    "restarts_unprotected: The members get the probes of the preset quick, so Kubernetes can evict a member"
+    " while another one is still catching up. Cause: {cause} With an image that has these programs, set"
+    " pc_probes to raft."
+)
 
 
 def choose_scripts(
@@ -44,7 +49,7 @@ def choose_scripts(
         wanted[ENGINE_ROLE] = ENGINE_ROLE in current if current_spec else not obstacles[ENGINE_ROLE]
     if wanted[LOG_HOLD] is None:  # with messages on the broker, clients keep writing while a member is down
         is_switching = wanted[ENGINE_ROLE] and not obstacles[ENGINE_ROLE] and ENGINE_ROLE not in current
-        wanted[LOG_HOLD] = LOG_HOLD in current or is_switching
+        wanted[LOG_HOLD] = (LOG_HOLD in current or is_switching) if current_spec else not obstacles[LOG_HOLD]
     return _split_by_obstacle({name: obstacles[name] for name in wanted if wanted[name]})
 
 
@@ -56,6 +61,7 @@ def add_to_pod_spec(profile: Profile, spec: Object, names: list[str], current_sp
     """
     server = find_server_container(spec, profile.container_name)
     current = find_server_container(current_spec, profile.container_name) if current_spec else {}
+    probes.keep_script_texts(server, current)
     scripts = get_scripts(current)
     if list(scripts) != names or current.get("image") != server["image"]:
         scripts = {
@@ -74,17 +80,20 @@ def remove_if_unusable(
     """
     server = find_server_container(statefulset["spec"]["template"]["spec"], profile.container_name)
     old = find_server_container(current["spec"], profile.container_name) if current else {}
-    scripts, working_image = get_scripts(server), old["image"] if get_scripts(old) else ""
-    if not scripts or server["image"] == working_image:
+    scripts, has_probes = get_scripts(server), probes.has_script_probes(server)
+    working_image = old["image"] if get_scripts(old) or probes.has_script_probes(old) else ""
+    if not (scripts or has_probes) or server["image"] == working_image:
         return []
-
     obstacles = {name: _explain_unknown_release(profile, name, server["image"]) for name in scripts}
-    if not all(obstacles.values()) and (
-        cause := explain_unusable_image(ctx, profile, statefulset, server["image"], working_image)
-    ):
-        obstacles = dict.fromkeys(scripts, cause)
-    names, warnings = _split_by_obstacle(obstacles)
-    pod_scripts.set_scripts(server, {name: scripts[name] for name in names})
+    cause = ""
+    if has_probes or not all(obstacles.values()):
+        cause = explain_unusable_image(ctx, profile, statefulset, server["image"], working_image)
+    names, warnings = _split_by_obstacle({name: obstacles[name] or cause for name in scripts})
+    if scripts:
+        pod_scripts.set_scripts(server, {name: scripts[name] for name in names})
+    if has_probes and cause:
+        probes.remove_script_probes(profile, server)
+        warnings.append(_PROBES_WARNING.format(cause=cause))
     return warnings
 
 

@@ -87,7 +87,7 @@ def check_drain_preconditions(
         node, pod = layout.nodes.get(move.node), layout.pods[move.ordinal]
         if node is None:
             continue
-        if not scheduling.explain_blocking_taint(_copy_as_cordoned(node), pod):
+        if can_return_to_node(node, pod, will_cordon=True):
             message = (
                 f"Cannot drain node {move.node}: member {move.ordinal} tolerates the taint of a cordoned"
                 " node, so its pod could be scheduled there again."
@@ -98,7 +98,7 @@ def check_drain_preconditions(
                 "Remove the toleration that matches node.kubernetes.io/unschedulable from the StatefulSet's"
                 " pod template.",
             )
-        elif not will_cordon and not scheduling.explain_blocking_taint(node, pod):
+        elif can_return_to_node(node, pod, will_cordon):
             message = (
                 f"Cannot drain node {move.node}: it is not cordoned, so member {move.ordinal} could be"
                 " scheduled there again."
@@ -155,6 +155,11 @@ def describe_destination_nodes(move: MemberMove) -> str:
 def is_node_schedulable(layout: NodeLayout, name: str) -> bool:
     """Return whether the node exists and is not cordoned."""
     return name in layout.nodes and not (layout.nodes[name].get("spec") or {}).get("unschedulable")
+
+
+def can_return_to_node(node: Object, pod: Object, will_cordon: bool) -> bool:
+    """Return whether a pod's replacement could be scheduled on a node that is being drained."""
+    return not scheduling.explain_blocking_taint(_copy_as_cordoned(node) if will_cordon else node, pod)
 
 
 def _get_node_name(pod: Object) -> str:

@@ -148,10 +148,12 @@ def assign_preferred_nodes(
     return affinities
 
 
-def build_preferred_anti_affinity(selector: Object) -> Object:
+def build_preferred_anti_affinity(
+    selector: Object, topology_keys: t.Sequence[str] = (ZONE_LABEL, HOSTNAME_LABEL)
+) -> Object:
     """Return an affinity that prefers a zone and a node without any pod that matches the selector."""
     terms = [
         {"weight": 100, "podAffinityTerm": {"labelSelector": selector, "topologyKey": key}}
-        for key in (ZONE_LABEL, HOSTNAME_LABEL)
+        for key in topology_keys
     ]
     return {"podAntiAffinity": {PREFERRED_AFFINITY_KEY: terms}}

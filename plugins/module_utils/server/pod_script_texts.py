@@ -8,27 +8,23 @@ Ansible ships only Python files with a module.
 from __future__ import annotations
 
 TEXT_BY_FILE = {
+    "broker-alive.sh": r"""
+source grpc.sh
+timeout_seconds=10
+print_frame | post broker.BrokerService/UpdateCache "127.0.0.1:$1" >/dev/null && exit
+read -r _ _ _ limit _ <<<"$(grep '^Max open files' /proc/1/limits)"
+set -- /proc/1/fd/*
+(($# + 100 > limit)) && exit
+echo "no_answer: the broker has not answered within $timeout_seconds seconds"
+exit 1
+""",
     "engine-role.sh": r"""
 source grpc.sh
+source leader.sh
 source node-list.sh
 port=$1
 shift
 only_meta=(1 0 0 0 0 0 0 0 4 0 0 0 0 0 0 0 109 101 116 97)
-find_leader() {
-local -A addresses=()
-local field group leader_id=none
-while read -r field; do
-case $group$field in
-*_[0-9]'"') group=${field//\"/} ;;
-'metadata_0"id"'*) own_id=${field#*:} ;;
-'metadata_0"current_leader"'*) leader_id=${field#*:} ;;
-metadata_0*rpc_addr*) field=${field:1} && addresses[${field%%\"*}]=${field##*\"} ;;
-esac
-done <<<"$(read_status "127.0.0.1:$port")"
-addresses[${own_id:-0}]=127.0.0.1:$port # its own Service may have no endpoint yet
-leader=${addresses[$leader_id]}
-[[ $leader ]]
-}
 remove_role() {
 local node own=() has_broker
 while read -r -a node; do
@@ -42,9 +38,6 @@ call RegisterNode "$(encode_field "${only_meta[@]}" "${own[@]:3}")" "$leader" | 
 echo "engine role: removed from this member's registration, so new topics go to the broker"
 return 1
 }
-is_port_open() {
-true 2>/dev/null <"/dev/tcp/127.0.0.1/$1"
-}
 follow_start() {
 local deadline=$((SECONDS + 2))
 until [[ $is_registered ]] || ((SECONDS >= deadline)); do
@@ -54,7 +47,8 @@ read -r -t 0.01 -u 3
 done
 }
 check() {
-find_leader || return
+read -r own_id leader <<<"$(print_leader metadata_0 "127.0.0.1:$port")"
+[[ $leader ]] || return
 case $({ read_key placement-center-messages "$leader" || echo failed; } | grep -aoE 'on-broker|failed') in
 "") return 0 ;;
 *failed) return 1 ;;
@@ -70,7 +64,7 @@ exec 3<> <(:) # a read from this pipe only waits
 until is_port_open "$port"; do read -r -t 0.05 -u 3; done
 SECONDS=0
 while :; do
-if check; then seconds=10; elif ((SECONDS < 60)); then seconds=0.1; else seconds=2; fi
+if check; then seconds=60; elif ((SECONDS < 60)); then seconds=0.1; else seconds=2; fi
 read -r -t "$seconds" -u 3
 done
 }
@@ -86,12 +80,18 @@ local frame
 printf -v frame '\\x%02x' 0 0 0 $(($# / 256)) $(($# % 256)) "$@"
 printf %b "$frame"
 }
+is_port_open() {
+true 2>/dev/null <"/dev/tcp/127.0.0.1/$1"
+}
+post() {
+local addresses=("${@:2}")
+curl -q -gs -m "${timeout_seconds:-2}" --limit-rate 4M --noproxy '*' \
+-H content-type:application/grpc-web --data-binary @- "${addresses[@]/%//$1}"
+}
 call() {
-local message addresses=("${@:3}")
+local message
 read -r -a message <<<"$2"
-print_frame "${message[@]}" |
-curl -q -gs -m 2 --noproxy '*' -H content-type:application/grpc-web --data-binary @- \
-"${addresses[@]/%//meta.service.common.MetaServiceService/$1}"
+print_frame "${message[@]}" | post "meta.service.common.MetaServiceService/$1" "${@:3}"
 }
 read_key() {
 local index=0 codes=()
@@ -103,9 +103,92 @@ call Get "$(encode_field "${codes[@]}")" "$2"
 }
 read_status() {
 call ClusterStatus "" "$@" | grep -aoE -e '"[a-z]+_[0-9]+"' -e '"(id|current_leader)":[0-9]+' \
--e '"(last_applied|purged)":\{[^}]*\},"index":[0-9]+' \
+-e '"(last_applied|purged)":\{[^}]*\},"index":[0-9]+' -e '"running_state":\{"Err' \
 -e '"[0-9]+":\{[^{}]*"rpc_addr":"[[:alnum:][][][:alnum:].:-]*'
 }
+""",
+    "leader.sh": r"""
+print_leader() {
+local -A addresses=()
+local field group own_id=0 leader_id=none
+while read -r field; do
+case $group$field in
+*_[0-9]'"') group=${field//\"/} ;;
+"$1"'"id"'*) own_id=${field#*:} ;;
+"$1"'"current_leader"'*) leader_id=${field#*:} ;;
+"$1"*rpc_addr*) field=${field:1} && addresses[${field%%\"*}]=${field##*\"} ;;
+esac
+done <<<"$(read_status "$2")"
+addresses[$own_id]=$2 # its own Service may have no endpoint yet
+echo "$own_id ${addresses[$leader_id]}"
+}
+""",
+    "load-subscriptions.sh": r"""
+source grpc.sh
+source leader.sh
+source record-stream.sh
+export LC_ALL=C
+config=$1 port=$2 mqtt_port=$3
+declare -A session_times=()
+count=0 batches=() batch_sizes=()
+fail() {
+echo "$1"
+exit 1
+}
+list_records() {
+local timeout_seconds=240
+for_each_record "$3" < <(print_frame | post "meta.service.mqtt.MqttService/$1" "$2" | to_hex)
+}
+list_from_leader() {
+local leader address addresses
+mapfile -t addresses <<<"$(grep -oE "[[:alnum:][][][:alnum:].:-]*:$port\>" "$config")"
+for address in $answering_address "${addresses[@]}"; do
+read -r _ leader <<<"$(print_leader "$1" "$address")"
+[[ $leader ]] && answering_address=$address && break
+done
+if ! { [[ $leader ]] && read_status "$leader" >/dev/null && list_records "$2" "$leader" "$3"; }; then
+fail "no_leader: cannot read the stored subscriptions, because no leader of raft group $1 answers"
+fi
+}
+read_record_number() {
+local bytes=${record:3*$1:24}
+[[ ${bytes:23} ]] && number=$((16#${bytes:13:2}${bytes:10:2}${bytes:7:2}${bytes:4:2}${bytes:1:2}))
+}
+read_client() {
+read_record_number 0 && ((position = 8 + number)) &&
+read_record_number "$position" && ((position += 8 + number)) && client=${record:0:3*position}
+}
+add_session() {
+local record=$1
+read_client && read_record_number "$position" && ((number)) || return
+[[ ${record:3*position+28:2} = 01 ]] && ((position += 8))
+read_record_number $((position + 10)) && session_times[$client]=$number
+}
+add_subscription() {
+local record=$1 header length=$((size + 2))
+read_client && [[ ${session_times[$client]} ]] && read_record_number -8 || return
+[[ $number -ge ${session_times[$client]} ]] || return
+printf -v header ' %02x' 10 $((length % 128 + 128)) $((length / 128 % 128 + 128)) $((length >> 14)) 24 2 34
+batches[count / 200]+=${header// /\\x}${2// /\\x}
+((batch_sizes[count / 200] += length + 4, count++))
+}
+send_batches() {
+local index size header timeout_seconds=3600
+for index in "${!batches[@]}"; do
+size=${batch_sizes[index]}
+printf -v header '\\x%02x' 0 $((size >> 24)) $((size >> 16 & 255)) $((size >> 8 & 255)) $((size & 255))
+printf %b "$header" "${batches[index]}" | post broker.BrokerService/UpdateCache "127.0.0.1:$port" |
+grep -aq 'grpc-status: *0' || return
+done
+}
+until is_port_open "$mqtt_port"; do
+((SECONDS < 10)) || fail "starting: the MQTT port is not open. The broker needs a quorum of members to start."
+sleep 0.1
+done
+list_from_leader data_0 ListSession add_session
+list_from_leader metadata_0 ListSubscribe add_subscription
+read -r -t 20 < <(exec 2>/dev/null && send_batches && echo)
+(($? != 1)) || fail "no_answer: the broker has not accepted the stored subscriptions"
 """,
     "log-hold.sh": r"""
 source grpc.sh
@@ -147,7 +230,7 @@ case $field in
 '"id"'*) own_id=${field#*:} ;;
 '"last_applied"'*) applied[$group]=${field##*:} ;;
 '"purged"'*) purged[$group]=${field##*:} ;;
-"\"$own_id\":"* | '"current_leader"'*) ;;
+"\"$own_id\":"* | '"current_leader"'* | '"running_state"'*) ;;
 *rpc_addr*) peers[${field##*\"}]=1 ;;
 *) for group in $groups; do end_hold "$group" "the server has extra raft groups"; done; return ;;
 esac
@@ -214,7 +297,9 @@ local -A ended=() may_finish=() checked_index=() held_since=() answered_at=()
 local tick group
 for ((tick = 1; ; tick++)); do
 read -r -t 1 -u 3
-for group in $groups; do serve_fifo "$group" $((tick % 2)); done
+for group in $groups; do
+[[ ${may_finish[$group]}${ended[$group]} || $((tick % 3)) = 1 ]] && serve_fifo "$group" $((tick % 2))
+done
 ((tick % 4)) || check_members
 done
 }
@@ -247,9 +332,102 @@ done
 fi
 exec "$@"
 """,
+    "member-alive.sh": r"""
+source grpc.sh
+source volume-state.sh
+export LC_ALL=C
+data=$1 port=$2 timeout_seconds=8
+{ call ClusterStatus "" "127.0.0.1:$port" || echo no-answer; } |
+grep -aoE '"running_state":\{"Err|no-answer$' | {
+read -r problem || exit 0
+if [[ $problem = no-answer ]]; then
+echo "no_answer: the server has not answered within $timeout_seconds seconds"
+elif [[ $(explain_unwritable_volume "$data") ]]; then
+exit 0 # the server would only stop again
+else
+echo "raft_stopped: raft has stopped in at least one group"
+fi
+exit 1
+}
+""",
+    "member-ready.sh": r"""
+source grpc.sh
+source volume-state.sh
+export LC_ALL=C
+data=$1 own_address=127.0.0.1:$2
+read -r -a process </proc/1/stat
+marker=/dev/shm/member-ready.$HOSTNAME.${process[21]}
+declare -A applied=() first_applied=() target=() peers=() answered=()
+read_own_state() {
+local field group=none timeout_seconds=9
+while read -r field; do
+case $field in
+*rpc_addr*) field=${field:1} && peers[${field%%\"*}]=${field##*\"} ;;
+'"id"'*) own_id=${field#*:} ;;
+'"last_applied"'*) applied[$group]=${field##*:} && : "${first_applied[$group]:=${field##*:}}" ;;
+'"running_state"'*) stopped_group=$group ;;
+*[0-9]'"') group=${field//\"/} ;;
+esac
+done <<<"$(read_status "$own_address")"
+unset 'peers[${own_id:-0}]'
+}
+read_peers() {
+local field group=none index
+[[ ${peers[*]} ]] && while read -r field; do
+case $field in
+"\"$own_id\":"*) ((10#${index:-0} > target[$group])) && target[$group]=$((10#$index)) ;;
+'"id"'*) answered[${field#*:}]=1 ;;
+'"last_applied"'*) index=${field##*:} ;;
+*[0-9]'"') group=${field//\"/} index= ;;
+esac
+done <<<"$(read_status "${peers[@]}")"
+}
+check_lag() {
+local group lag
+problem=
+for group in "${!target[@]}"; do
+((lag = target[$group] - applied[$group], lag > 0)) || continue
+[[ -e $marker && ${applied[$group]} != "${first_applied[$group]}" ]] && continue
+problem="lagging: raft group $group is $lag entries behind another member"
+done
+}
+fail() {
+local id
+rm -f "$marker"
+for id in "${!peers[@]}"; do
+((id > own_id)) && [[ -z ${answered[$id]} ]] && exit 0
+done
+echo "$1"
+exit 1
+}
+read_own_state
+[[ $own_id ]] || fail "no_answer: the server reports no raft status"
+read_peers
+problem=$(explain_unwritable_volume "$data")
+[[ $problem ]] && fail "storage_error: $problem"
+[[ $stopped_group ]] && fail "raft_stopped: raft has stopped in group $stopped_group"
+deadline=$((SECONDS + 4))
+until [[ ${answered[*]} || (-z ${peers[*]} && ${applied[*]}) ]]; do
+((SECONDS < deadline)) || { rm -f "$marker"; exit 0; }
+sleep 0.5
+read_own_state
+read_peers
+done
+deadline=$((SECONDS + 15))
+check_lag
+while [[ $problem ]]; do
+((SECONDS < deadline)) || fail "$problem"
+read_own_state
+check_lag
+[[ $problem ]] && sleep 0.3
+done
+true 2>/dev/null >"$marker"
+exit 0
+""",
     "node-list.sh": r"""
 read_number() {
-((position + 8 <= end)) && [[ ${bytes[*]:position+2:6} = "0 0 0 0 0 0" ]] &&
+((position + 8 <= end && bytes[position + 2] + bytes[position + 3] + bytes[position + 4] == 0)) &&
+((bytes[position + 5] + bytes[position + 6] + bytes[position + 7] == 0)) &&
 ((number = bytes[position] + 256 * bytes[position + 1], position += 8))
 }
 skip_strings() {
@@ -289,6 +467,33 @@ position=$end
 done
 }
 """,
+    "record-stream.sh": r"""
+to_hex() {
+od -An -v -tx1 -w256
+}
+fill_buffer() {
+local line
+until [[ ${buffer:3*$1-1:1} ]]; do
+read -r -N 769 line # without -N, Bash reads a pipe one byte at a time
+[[ $line ]] || return
+buffer+=${line%$'\n'}
+done
+}
+for_each_record() {
+local buffer size field
+while fill_buffer 5; do
+size=$((16#${buffer:4:2}${buffer:7:2}${buffer:10:2}${buffer:13:2}))
+((size < 1048576)) && fill_buffer $((size + 5)) || return
+if [[ ${buffer:1:2} = 80 ]]; then
+[[ $buffer = *" 73 74 61 74 75 73 3a 30"* ]] # "status:0"
+return
+fi
+field=${buffer:18:3*size-3} buffer=${buffer:3*size+15}
+"$1" "${field:3*(size < 130 ? 1 : size < 16387 ? 2 : 3)}" "$field"
+done
+return 1
+}
+""",
     "volume-guard.sh": r"""
 data=$1 permit=$2
 shift 2
@@ -297,5 +502,17 @@ for file in "$permit" "$data"/*; do
 done
 echo "volume guard: the broker does not start, because its volume is empty. Run the broker playbook."
 exit 78
+""",
+    "volume-state.sh": r"""
+explain_unwritable_volume() {
+local blocks block_size inodes all_inodes
+read -r blocks block_size inodes all_inodes <<<"$(stat -f -c '%a %S %d %c' "$1" 2>/dev/null)"
+[[ $blocks ]] || return 0
+if [[ ! -w $1 ]]; then
+echo "the volume is read-only"
+elif ((blocks * block_size < 1048576 || (all_inodes && !inodes))); then
+echo "the volume is full"
+fi
+}
 """,
 }

@@ -3,7 +3,8 @@
 """The Bash scripts that run in a server's container, and their place in its command. Pure.
 
 Each script is a prefix of the command: ``bash -c TEXT NAME ARGUMENT...``. It ends by executing the remaining
-words, so scripts can be chained, and the server stays the container's main process.
+words, so scripts can be chained, and the server stays the container's main process. A probe's script
+has the same form, but is a command of its own.
 """
 
 from __future__ import annotations
@@ -16,9 +17,15 @@ from .pod_script_texts import TEXT_BY_FILE
 
 SHELL = "/bin/bash"
 # Exits with 0 in an image that can run the scripts. EPOCHSECONDS needs Bash 5.
-IMAGE_TEST_COMMAND = (SHELL, "-c", "hash curl dd grep ln mkdir mkfifo mv od rm stat && ((EPOCHSECONDS))")
+IMAGE_TEST_COMMAND = (
+    SHELL,
+    "-c",
+    "hash curl dd grep ln mkdir mkfifo mv od rm sleep stat && ((EPOCHSECONDS))",
+)
 
 LOG_HOLD, ENGINE_ROLE, VOLUME_GUARD = "log-hold", "engine-role", "volume-guard"
+MEMBER_READY, MEMBER_ALIVE = "member-ready", "member-alive"
+LOAD_SUBSCRIPTIONS, BROKER_ALIVE = "load-subscriptions", "broker-alive"
 EMPTY_VOLUME_EXIT_CODE = 78  # of the volume guard
 # Pod templates and backups contain these commands, so a script's number of arguments must never change.
 _ARGUMENT_COUNTS = {LOG_HOLD: 5, ENGINE_ROLE: 1, VOLUME_GUARD: 2}
@@ -32,6 +39,19 @@ def build_words(name: str, *arguments: object) -> list[str]:
         r"(?m)^source (\S+)$", lambda match: TEXT_BY_FILE[match[1]].strip(), TEXT_BY_FILE[f"{name}.sh"]
     )
     return [SHELL, "-c", text.strip(), name, *map(str, arguments)]
+
+
+def build_probe(name: str, *arguments: object) -> Object:
+    """Return the probe handler that runs a script."""
+    return {"exec": {"command": build_words(name, *arguments)}}
+
+
+def find_probe(container: t.Mapping[str, t.Any], name: str) -> str:
+    """Return the container's key of the probe that runs this script; empty if there is none."""
+    for key in ("startupProbe", "readinessProbe", "livenessProbe"):
+        if (container.get(key) or {}).get("exec", {}).get("command", [])[3:4] == [name]:
+            return key
+    return ""
 
 
 def get_scripts(container: t.Mapping[str, t.Any]) -> Scripts:

@@ -135,7 +135,8 @@ class Profile:
     # From this release on, a new member exits if the only peer it reaches has no data; None: never.
     join_guard_min_version: Version | None = None
     metrics_path: str | None = None  # the Prometheus endpoint on the HTTP port; None if there is none
-    default_probe_preset: str = "tuned"  # for a new cluster, if the user chose no preset
+    default_probe_preset: str = "tuned"  # for a new cluster that does not get the preset "raft"
+    has_probe_scripts: bool = False  # the scripts of the preset "raft" can read this server's raft status
     hang_probe_path: str | None = None  # any HTTP path that shows that the process is not frozen
     log_hold_versions: tuple[Version, ...] = ()  # the releases on which the log hold may run
     engine_role_versions: tuple[Version, ...] = ()  # the releases whose node record may be rewritten
@@ -371,6 +372,7 @@ PROFILES: dict[str, Profile] = {
         # Earlier releases have only /api/health/ready, which answers the kubelet with HTTP 401.
         versioned_readiness_path=((0, 4, 12), "/health/ready"),
         default_probe_preset="quick",
+        has_probe_scripts=True,
         hang_probe_path="/metrics",  # answers without credentials, and without a quorum
         env_prefix="ROBUST_MQ_SERVER_",
         node_id_env_var="ROBUST_MQ_SERVER_BROKER_ID",

@@ -12,6 +12,7 @@ from dataclasses import replace
 from ..cluster import evaluation, held_logs, report, shard_loss
 from ..cluster.custom_checks import CustomChecks
 from ..cluster.findings import list_client_stall_warnings, tolerate_missing_volume_stats
+from ..cluster.managed_broker import find_managed_broker
 from ..cluster.model import Health, Observation, Reason
 from ..cluster.observe import COMPARE_AUTO, COMPARE_FULL, COMPARE_OFF, Observer
 from ..cluster.policy_reader import check_network_policy
@@ -19,7 +20,7 @@ from ..cluster.pvc_findings import DEFAULT_MIN_FREE_PERCENT
 from ..cluster.raft import MAX_LAG_SPEC, HealthLimits
 from ..cluster.shard_survey import read_shards_with_offsets
 from ..context import ModuleContext
-from ..deploy import node_address
+from ..deploy import message_placement, node_address, restart_protection
 from ..deploy.active_config import read_broker_connection_info, read_pod_template_config
 from ..errors import BadInput, PcError, Refused
 from ..redact import sanitize_line
@@ -178,6 +179,11 @@ def _explain_and_report(
         warnings += held_logs.list_status_warnings(observation, observer.profile)
         warnings += check_scripts_started(observer, observation)
         warnings += check_network_policy(ctx.kube, statefulset, observation)
+        if single_copies == [] and message_placement.has_script(observer.profile, statefulset):
+            # Different leaders then affect no client, and a membership change reports them itself.
+            health = replace(
+                health, concerns=tuple(each for each in health.concerns if each.code != "leaders_apart")
+            )
     notes = [broker["summary"]] if broker else []
     details = {
         "broker": broker,
@@ -196,6 +202,13 @@ def _explain_and_report(
         volume = check_broker_pvc(ctx, params["min_free_percent"])
         health = evaluation.add_health_problems(health, [*volume.reasons, *mqtt.problems])
         warnings += [*volume.concerns, *mqtt.warnings]
+        warnings += restart_protection.check_protection(
+            observer.profile,
+            statefulset,
+            find_managed_broker(ctx.kube, ctx.namespace, ctx.name),
+            observation.addresses.uses_services,
+            bool(single_copies),
+        )
         notes = [mqtt.describe(), *notes]
     if params["protection"] and not _is_api_unusable(observation):
         from .protection_reader import read_protection  # loads the backup package

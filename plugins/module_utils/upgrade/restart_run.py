@@ -24,6 +24,7 @@ from ..operation.service_removal import forecast_client_stall
 from ..progress import Progress
 from . import checks, forecast, restart, stage
 from .decide import UpgradeOptions
+from .moves.broker_move import move_broker
 from .moves.drain_gate import wait_until_write_rate_allows_drain
 from .moves.move_control import MoveControl
 from .moves.move_preparation import MovePreparation
@@ -83,7 +84,9 @@ def restart_members(ctx: ModuleContext) -> dict[str, t.Any]:
         initial = ClusterStateBeforeRestart(statefulset, observation, health)
         prepared_drain = _prepare_drain(run, request, initial) if request.node_names else None
     if prepared_drain:
-        return _run_drain(ctx, request, initial, prepared_drain)
+        result = _run_drain(ctx, request, initial, prepared_drain)
+        is_finished = ctx.check_mode or result["state"] == "done"
+        return move_broker(ctx, request.node_names, result) if is_finished else result
     return _run_restart(ctx, request.ordinal, initial)
 
 

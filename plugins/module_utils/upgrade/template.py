@@ -22,7 +22,7 @@ from ..cluster.names import (
 from ..deploy import config, field_ownership, render, settings
 from ..deploy.admin_credentials import MQTT_PASSWORD_PATH, is_mqtt_password_variable
 from ..deploy.preserved_settings import MemberConfig
-from ..deploy.probes import adapt_readiness_probe_to_version, build_probes, fill_in_preset
+from ..deploy.probes import adapt_readiness_probe_to_version, build_probes, fill_in_preset, keep_script_texts
 from ..deploy.settings import ClusterSpec
 from ..k8s.objects import build_merge_patch
 from ..k8s.option_validation import stringify_values, validate_resources
@@ -108,6 +108,9 @@ def _replace_probes(spec: ClusterSpec, current: Object, container: Object, reque
         for kind in PROBE_FIELDS:
             container.pop(kind, None)
         container |= build_probes(spec.profile, option, versions.parse_image_version(container["image"]))
+        keep_script_texts(
+            container, views.find_server_container(current["spec"], spec.profile.container_name)
+        )
 
 
 def _merge_env(container: Object, requested: Options) -> None:

@@ -42,8 +42,8 @@ argument_specs:
         type: str
       statefulset_probes:
         description: >-
-          A probe preset (tcp, basic, tuned, update or quick), or a dictionary with the keys preset, readiness and liveness. Without
-          a preset, a new v0_4 cluster gets quick and keeps it. Every other cluster gets tuned.
+          A probe preset (tcp, basic, tuned, update, quick or raft), or a dictionary with the keys preset, readiness and liveness.
+          Without a preset, a new v0_4 cluster gets raft, and an existing one keeps raft or quick. Every other cluster gets tuned.
         type: raw
       statefulset_resources:
         description: Resource requests and limits. The default is requests of 512Mi and 500m, and limits of 1Gi and 1000m.
@@ -151,8 +151,8 @@ argument_specs:
       statefulset_log_hold:
         description: >-
           Keep the raft log while a member is absent, so that the member returns with all records. Only for RobustMQ 0.4.8 to 0.4.11.
-          By default, it is turned on together with C(pc_messages_on_broker), and otherwise stays as it is. A change restarts the
-          members one at a time.
+          By default, a new cluster has it, and an existing one gets it together with C(pc_messages_on_broker). A change restarts
+          the members one at a time.
         type: bool
         version_added: 0.3.0
       statefulset_messages_on_broker:

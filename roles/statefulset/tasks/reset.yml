@@ -8,3 +8,4 @@
     statefulset_staged: {changed: false, skipped: true}
     statefulset_health: {changed: false, skipped: true}
     statefulset_recorded: {changed: false, skipped: true}
+    statefulset_broker: {changed: false, skipped: true}

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 
@@ -109,3 +110,22 @@ def assert_new_topics_go_to_the_broker(members, broker):
 
 def read_pod_uids(members):
     return {pod["metadata"]["name"]: pod["metadata"]["uid"] for pod in members.get("pod")["items"]}
+
+
+@contextlib.contextmanager
+def expect_sessions_to_survive(broker):
+    """Assert that persistent sessions get a queued and a new message after the block, without subscribing."""
+    topic = f"queued/{os.urandom(4).hex()}"
+    names = [f"plain-{topic[-8:]}", f"""zü'"$(id)`id` a[$x] {topic[-8:]}"""]
+    with broker.connect() as publisher:
+        publisher.publish_until_accepted(topic, "first")
+        for name in names:
+            with broker.connect(name, keep_session=True) as client:
+                client.subscribe(topic)
+                wait_for_payloads(client, [(topic, "first")])
+        publisher.publish_until_accepted(topic, "queued")
+    yield
+    for name in names:
+        with broker.connect(name, resume=True) as client:
+            client.publish_until_accepted(topic, name)
+            wait_for_payloads(client, [(topic, "queued"), (topic, name)])

@@ -14,7 +14,7 @@ from tests.integration.membership.support import (
 )
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.members import broker_records, faults, login
+from tests.integration.support.members import broker_records, faults, login, unplanned
 from tests.integration.support.members.crashes import count_restarts
 from tests.integration.support.members.member_processes import find_volume_mount
 from tests.integration.support.members.messages import Messages
@@ -35,6 +35,7 @@ from .support import (
     create_key_file,
     delete_namespace_and_volumes,
     deploy_with_messages,
+    expect_sessions_to_survive,
     list_topics_on_members,
     read_data_pvcs,
     restore,
@@ -54,7 +55,6 @@ def test_a_lost_namespace_comes_back_with_the_broker_its_messages_and_its_passwo
     broker, key = deploy_with_messages(members), create_key_file(tmp_path)
     superuser, host = broker.superuser, read_member_ip(members, 1)
     broker_records.create_session(host, "offline")
-    broker_records.subscribe(host, "without-session", "alarms")
     assert not list_topics_on_members(members)
     shard = find_saved_shard(members, 101)
     group = broker_records.subscribe(host, "offline", shard.topic)
@@ -64,10 +64,13 @@ def test_a_lost_namespace_comes_back_with_the_broker_its_messages_and_its_passwo
 
     delete_namespace_and_volumes(members)
     output = restore(members, backup["id"], **key).output
-    assert "moved 1 consumer offset(s)" in output and "restored 1 subscription(s)" in output
+    assert "moved 1 consumer offset(s)" in output
     assert broker.superuser == superuser
     assert_new_topics_go_to_the_broker(members, broker)
     assert_messages_kept(broker)
+    with expect_sessions_to_survive(broker):
+        for pod in (f"{NAME}-3", POD):
+            unplanned.evict(members, pod)
     assert members.play_successfully("broker").changed == 0
 
 

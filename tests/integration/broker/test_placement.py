@@ -42,6 +42,7 @@ def replace_pod(members, ordinal):
 
 
 def test_clients_of_a_new_cluster_do_not_notice_a_members_outage(members):
+    members.has_default_probes = False  # the liveness probe would restart a frozen leader before an election
     members.play_successfully("deploy")
     split_leaders(members)  # the server alone then never finishes deleting a topic
     pods = read_pod_uids(members)

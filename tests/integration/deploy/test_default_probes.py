@@ -19,7 +19,7 @@ VARIABLES = {
 @pytest.mark.parametrize(
     "first, delay_seconds",
     [
-        pytest.param({}, 1, id="new"),
+        pytest.param({}, 0, id="new"),
         pytest.param(
             {"pc_probes": "tuned"}, 45, id="the default of earlier releases", marks=pytest.mark.long
         ),
@@ -28,7 +28,7 @@ VARIABLES = {
 def test_a_cluster_keeps_the_probes_of_its_first_deployment(cluster, first, delay_seconds):
     cluster.play_successfully("deploy", quick=False, **VARIABLES, **first)
     pod = cluster.get("pod", f"{NAME}-1")
-    assert pod["spec"]["containers"][0]["readinessProbe"]["initialDelaySeconds"] == delay_seconds
+    assert pod["spec"]["containers"][0]["readinessProbe"].get("initialDelaySeconds", 0) == delay_seconds
     assert cluster.play_successfully("deploy", quick=False, **VARIABLES).changed == 0
 
     kubectl("delete", "statefulset", NAME, "-n", cluster.namespace, "--cascade=orphan")

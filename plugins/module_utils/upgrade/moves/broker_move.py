@@ -1,0 +1,80 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Moves the managed broker off drained nodes, after the members have moved."""
+
+from __future__ import annotations
+
+import time
+
+from ...aliases import Object
+from ...broker import lifecycle, volume
+from ...broker.members import read_members
+from ...cluster import node_search, scheduling
+from ...cluster.managed_broker import Broker, find_managed_broker, read_pvc
+from ...context import ModuleContext
+from ...errors import Forbidden, Refused, report_changed_on_error
+from ...nodes.drain import can_return_to_node
+from ...operation.run_context import run_with_lease
+from ..pull import pre_pull_image
+from .move_preparation import MAX_PULLING_NODES, PULL_TIMEOUT_SECONDS
+
+
+def move_broker(ctx: ModuleContext, node_names: list[str], result: Object) -> Object:
+    """Return a drain's result, with the broker's move added. A broker that cannot move gets a warning."""
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    if broker is None or broker.pod is None or broker.pod["spec"].get("nodeName") not in node_names:
+        return result
+    name, node = broker.pod["metadata"]["name"], broker.pod["spec"]["nodeName"]
+    try:
+        destinations = _check_move(ctx, broker, broker.pod, node_names)
+    except (Forbidden, Refused) as error:
+        ctx.warnings.append(f"{error.reason}: Broker pod {name} stays on node {node}. {error.full_message}")
+        return result
+    line = f"plan: {name} leaves node {node}, which disconnects all MQTT clients"
+    ctx.progress.log(line)
+    seconds = None
+    if not ctx.check_mode:
+        with report_changed_on_error(changed=True), run_with_lease(ctx, "drain") as run:
+            members, image = read_members(ctx, must_be_healthy=False), broker.container["image"]
+            nodes = destinations[:MAX_PULLING_NODES]
+            pre_pull_image(
+                ctx.kube,
+                members.spec.profile,
+                members.statefulset,
+                image,
+                nodes,
+                PULL_TIMEOUT_SECONDS,
+                run.log,
+            )
+            started_at = time.monotonic()
+            lifecycle.replace_pod(run, members, broker)
+            seconds = round(time.monotonic() - started_at, 1)
+        line = f"{name} has left node {node}. MQTT clients were disconnected for {seconds:.0f} s."
+    if result.get("reason") == "node_without_member":
+        result = {**result, "msg": f"No member runs on {', '.join(node_names)}."}
+    return {
+        **result,
+        "changed": True,
+        "broker_outage_seconds": seconds,
+        "summary": f"{result['summary']}\n{line}",
+    }
+
+
+def _check_move(ctx: ModuleContext, broker: Broker, pod: Object, node_names: list[str]) -> list[str]:
+    """Return the nodes to which the broker can move, or raise the error that says why it cannot."""
+    volume.raise_if_terminating(ctx, broker.name)
+    volume.raise_if_lost(ctx, broker)
+    volume_name = (read_pvc(ctx.kube, ctx.namespace, broker.name) or {}).get("spec", {}).get("volumeName")
+    disk = ctx.kube.get("PersistentVolume", volume_name) if volume_name else None
+    nodes = node_search.read_nodes_for_moves(ctx.kube, [node_search.PodToPlace(pod, disk, [])], node_names)
+    if any(can_return_to_node(nodes[name], pod, ctx.params["cordon"]) for name in nodes.keys() & node_names):
+        raise Refused("node_open", "The pod could be scheduled on a drained node again.")
+    others = [node for name, node in nodes.items() if name not in node_names]
+    if destinations := scheduling.list_schedulable_nodes(pod, disk, others, []):
+        return destinations
+    place = scheduling.describe_volume_location(disk) or "that can mount the broker's volume"
+    raise Refused(
+        "nowhere_to_go",
+        "No other node can both run the pod and mount its volume, so its eviction would stop MQTT.",
+        f"Add or uncordon a node {place}.",
+    )

@@ -1,0 +1,146 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the pods do by themselves after a crash or an eviction, with the default probes."""
+
+import concurrent.futures
+import itertools
+import signal
+import time
+
+import pytest
+
+from tests.integration.support.cluster import NAME
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members import broker_records, faults, unplanned
+from tests.integration.support.members.elections import split_leaders
+from tests.integration.support.members.member_processes import find_data_dir
+from tests.integration.support.members.unplanned import expect_restart, read_container, wait_for_probe_message
+from tests.integration.support.playbooks import releases
+from tests.integration.support.playbooks.health_cases import read_member_ip
+from tests.real.support.broker import POD, ManagedBroker
+from tests.real.support.servers import REFERENCE_SERVER
+
+from .support import expect_sessions_to_survive, read_pod_uids, run_status
+
+pytestmark = pytest.mark.long
+
+FIRST, SECOND, THIRD = MEMBERS = [f"{NAME}-{ordinal}" for ordinal in (1, 2, 3)]
+
+
+def wait_for_readiness(members, pod, is_ready):
+    wait_until(lambda: read_container(members, pod).get("ready") is is_ready, seconds=90, pause=1)
+
+
+def test_each_probe_result_of_a_member(members):
+    members.server = REFERENCE_SERVER  # only that server has faults that can be switched on
+    members.play_successfully("deploy", pc_storage_size="64Mi")
+    with faults.inject_fault(members, 2, "slow_catch_up", "500"):
+        for number in range(400):
+            members.write_key(f"key-{number}", "value")
+        time.sleep(45)
+        assert read_container(members, SECOND)["ready"], "a slow member that makes progress stays Ready"
+        with faults.inject_fault(members, 2, "peers_lost"):
+            wait_for_readiness(members, SECOND, False)
+            wait_for_probe_message(members, SECOND, "lagging: raft group metadata_0")
+            assert "disruption budget" in faults.try_to_evict(members, FIRST)
+            unplanned.delete_pods(members, THIRD)  # the unready member must not block that pod's creation
+    members.wait_until_healthy()
+    assert read_container(members, SECOND)["restartCount"] == 0
+
+    with expect_restart(members, THIRD), faults.fill_volume(find_data_dir(members, 3)):
+        faults.set_fault(members, 3, "raft_stopped")
+        wait_for_probe_message(members, THIRD, "storage_error: the volume is full")
+        wait_for_readiness(members, THIRD, False)
+        time.sleep(15)
+        assert read_container(members, THIRD)["restartCount"] == 0, "a restart frees no space"
+    wait_for_probe_message(members, THIRD, "Liveness probe failed: raft_stopped")
+
+    with expect_restart(members, THIRD):
+        unplanned.send_signal(members, THIRD, signal.SIGSTOP)
+    wait_for_probe_message(members, THIRD, "Liveness probe failed: no_answer")
+    assert [read_container(members, pod)["restartCount"] for pod in MEMBERS] == [0, 0, 2]
+
+
+def test_any_deleted_pods_return_and_a_lost_quorum_restarts_nothing(members):
+    members.play_successfully("deploy")
+    broker = ManagedBroker.deploy(members)
+    for pair in itertools.combinations(MEMBERS, 2):
+        unplanned.delete_pods(members, *pair)
+    before = [read_container(members, pod) for pod in (FIRST, POD)]
+    with unplanned.keep_members_dead(members, 2, 3):
+        time.sleep(45)
+        assert [read_container(members, pod) for pod in (FIRST, POD)] == before
+    members.wait_until_healthy()
+    with expect_sessions_to_survive(broker):
+        unplanned.delete_pods(members, *MEMBERS, POD)
+    members.wait_until_healthy()
+
+
+def test_the_broker_restores_many_subscriptions_and_needs_only_a_quorum(members):
+    members.play_successfully("deploy")
+    broker, host = ManagedBroker.deploy(members), read_member_ip(members, 1)
+
+    def store_subscriptions(number):
+        broker_records.create_session(host, f"device-{number}")
+        for topic in range(10):
+            broker_records.subscribe(host, f"device-{number}", f"commands/{number}/{topic}")
+
+    with (
+        expect_sessions_to_survive(broker),
+        unplanned.keep_members_dead(members, 3),
+        expect_restart(members, POD),
+    ):
+        unplanned.send_signal(members, POD, signal.SIGSTOP)
+    wait_for_probe_message(members, POD, "Liveness probe failed: no_answer")
+
+    members.wait_until_healthy()
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        list(pool.map(store_subscriptions, range(2000)))
+    with expect_sessions_to_survive(broker):
+        start = time.monotonic()
+        unplanned.evict(members, POD)
+        print(f"Ready {time.monotonic() - start:.0f} s after the eviction")
+    assert read_container(members, POD)["restartCount"] == 0
+    assert members.play_successfully("broker").changed == 0
+
+
+def test_different_leaders_affect_no_subscriber(members):
+    members.has_default_probes = False  # the liveness probe would restart a frozen leader before an election
+    members.play_successfully("deploy")
+    broker = ManagedBroker.deploy(members)
+    with expect_sessions_to_survive(broker):
+        print(split_leaders(members))
+    for number in range(20):
+        broker.assert_delivers(f"after-election/{number}")
+    with expect_sessions_to_survive(broker):
+        unplanned.evict(members, POD)
+    status = run_status(members)
+    assert len({group["leader"] for group in status["groups"]}) > 1 and "leaders_apart" not in status["codes"]
+
+
+def test_a_cluster_of_the_previous_release_opts_in_with_one_run(members, tmp_path):
+    members.env = releases.install_release(releases.FOURTH, tmp_path)
+    members.play_successfully("deploy")
+    broker = ManagedBroker.deploy(members)
+    members.env, pods = {}, read_pod_uids(members)
+    assert members.play_successfully("deploy").changed == members.play_successfully("broker").changed == 0
+
+    host = read_member_ip(members, 1)
+    broker_records.create_session(host, "offline")
+    for client in ("offline", "without-session"):
+        broker_records.subscribe(host, client, "alarms")
+    with unplanned.keep_members_dead(members, 3):  # an old broker still needs the playbook
+        with expect_restart(members, POD):
+            unplanned.send_signal(members, POD, signal.SIGKILL)
+        assert "restored 1 subscription(s)" in members.play_successfully("broker").output
+    members.wait_until_healthy()
+
+    switch = {"pc_probes": "raft", "pc_log_hold": "true", "pc_messages_on_broker": "true"}
+    assert " ".join(f"-e {name}={value}" for name, value in switch.items()) in run_status(members)["output"]
+    assert "disconnects all MQTT clients" in members.play_successfully("deploy", "--check", **switch).output
+    members.play_successfully("deploy", **switch)
+    assert not pods.items() & read_pod_uids(members).items()
+    assert members.play_successfully("deploy").changed == members.play_successfully("broker").changed == 0
+    with expect_sessions_to_survive(broker):
+        unplanned.evict(members, POD)
+    assert not {"restarts_unprotected", "broker_outdated", "log_not_held"} & set(run_status(members)["codes"])

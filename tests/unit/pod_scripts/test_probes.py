@@ -1,0 +1,156 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The probes' scripts, with replies that no working server gives. Cluster tests cover the real replies."""
+
+import contextlib
+import http.server
+import json
+import os
+import pathlib
+import subprocess
+import threading
+import uuid
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import pod_scripts, protocol
+
+from tests.integration.support.members.broker_records import NO, YES, encode_bincode
+
+TRAILER = b"\x80\0\0\0\x0fgrpc-status:0\r\n"
+HANGS, ENDLESS = "hangs", "endless"
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        method = self.path.rpartition("/")[2]
+        self.server.requests.append((method, self.rfile.read(int(self.headers["content-length"]))))
+        reply = self.server.replies.get(method, TRAILER)
+        if reply == HANGS:
+            self.rfile.read()
+            return
+        self.send_response(200)
+        self.end_headers()
+        with contextlib.suppress(OSError):
+            while reply == ENDLESS:
+                self.wfile.write(b"x" * 65536)
+            self.wfile.write(reply)
+
+
+@pytest.fixture
+def servers():
+    """Yield three HTTP servers by member id."""
+    made = {node: http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) for node in (1, 2, 3)}
+    for server in made.values():
+        server.replies, server.requests = {}, []
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+    for node in made:
+        set_status(made, node)
+    yield made
+    for server in made.values():
+        server.shutdown()
+        server.server_close()
+
+
+def set_status(servers, node, index=10, state="Ok", voters=(1, 2, 3)):
+    nodes = {each: {"node_id": each, "rpc_addr": f"127.0.0.1:{servers[each].server_port}"} for each in voters}
+    metrics = {
+        "running_state": {state: None},
+        "id": node,
+        "last_applied": {"leader_id": {"term": 1}, "index": index},
+        "current_leader": 1,
+        "membership_config": {"membership": {"nodes": nodes}},
+    }
+    status = json.dumps(dict.fromkeys(("data_0", "metadata_0"), metrics), separators=(",", ":"))
+    servers[node].replies["ClusterStatus"] = build_stream([status.encode()])
+
+
+def build_stream(records):
+    return (
+        b"".join(protocol.encode_frame(protocol.encode_message_field(1, each)) for each in records) + TRAILER
+    )
+
+
+def run_probe(name, *arguments):
+    """Return the reason code of a failure, or "" if the probe passes."""
+    environment = {"PATH": os.environ["PATH"], "HOSTNAME": uuid.uuid4().hex}
+    command = pod_scripts.build_words(name, *arguments)
+    run = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=120, check=False)
+    for marker in pathlib.Path("/dev/shm").glob(f"*{environment['HOSTNAME']}*"):
+        marker.unlink()
+    assert not run.stderr and bool(run.returncode) == bool(run.stdout)
+    return run.stdout.partition(":")[0]
+
+
+def check_readiness(servers, folder):
+    return run_probe(pod_scripts.MEMBER_READY, folder, servers[2].server_port)
+
+
+@pytest.mark.parametrize(
+    "reply",
+    [HANGS, ENDLESS, b"\xff\0<html>", b'"2":{"rpc_addr":"x" "a[$(id)]_0" "last_applied":{},"index":09'],
+    ids=["hangs", "endless", "html", "code"],
+)
+def test_a_broken_peer_does_not_make_a_member_unready(servers, tmp_path, reply):
+    servers[1].replies["ClusterStatus"] = reply
+    assert check_readiness(servers, tmp_path) == ""
+
+
+@pytest.mark.parametrize("missing, result", [(1, "raft_stopped"), (3, "")])
+def test_a_member_is_ready_while_a_later_pod_may_wait_for_it(servers, tmp_path, missing, result):
+    set_status(servers, 2, state="Err")
+    servers[missing].replies["ClusterStatus"] = b""
+    assert check_readiness(servers, tmp_path) == result
+
+
+@pytest.mark.parametrize("voters, result", [((1, 2, 3), "lagging"), ((1, 3), "")])
+def test_a_member_waits_only_for_peers_that_send_it_entries(servers, tmp_path, voters, result):
+    set_status(servers, 1, index=11, voters=voters)
+    assert check_readiness(servers, tmp_path) == result
+
+
+def test_liveness_passes_an_unknown_reply(servers, tmp_path):
+    servers[1].replies["ClusterStatus"] = b"<html>"
+    assert run_probe(pod_scripts.MEMBER_ALIVE, tmp_path, servers[1].server_port) == ""
+
+
+def load_subscriptions(server, folder):
+    """Return the probe's result, and the records that the broker got."""
+    (folder / "config").write_text(f'[meta_addrs]\n1 = "127.0.0.1:{server.server_port}"\n')
+    result = run_probe(pod_scripts.LOAD_SUBSCRIPTIONS, folder / "config", *[server.server_port] * 2)
+    return result, b"".join(body for method, body in server.requests if method == "UpdateCache")
+
+
+def test_only_the_subscriptions_of_current_persistent_sessions_are_loaded(servers, tmp_path):
+    def subscription(client, topic="t", created_at=100, tenant="default"):
+        return encode_bincode(tenant, client, topic, created_at)
+
+    odd = "'\"$(id) a[`id`] \\x00 %s ü\n"
+    sessions = [
+        encode_bincode("default", odd, 60, NO, NO, 100),
+        encode_bincode("default", "will", 60, YES, YES, 500, 100),
+        encode_bincode("default", "clean", 0, NO, NO, 100),
+        b"\xff" * 30,
+    ]
+    wanted = [
+        subscription(odd),
+        *(subscription("will", "t" * size) for size in (*range(1, 300), 16340, 16341)),
+    ]
+    unwanted = [
+        subscription("clean"),
+        subscription("gone"),
+        subscription("will", created_at=99),
+        subscription("will", tenant="other"),
+        b"\xff" * 30,
+    ]
+    servers[1].replies |= {
+        "ListSession": build_stream(sessions),
+        "ListSubscribe": build_stream(unwanted + wanted),
+    }
+    result, sent = load_subscriptions(servers[1], tmp_path)
+    assert (result, [each for each in unwanted + wanted if each in sent]) == ("", wanted)
+
+
+@pytest.mark.parametrize("reply", [b"", b"<html>", build_stream([b"record"])[:9], ENDLESS], ids=repr)
+def test_an_incomplete_list_loads_nothing_and_is_read_again(servers, tmp_path, reply):
+    servers[1].replies["ListSubscribe"] = reply
+    assert load_subscriptions(servers[1], tmp_path) == ("no_leader", b"")
