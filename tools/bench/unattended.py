@@ -27,6 +27,7 @@ from tests.real.support.members import RealCluster
 from tests.real.support.sensors import Sensors
 from tests.real.support.servers import REFERENCE_SERVER
 from tools.bench import clients, deploy
+from tools.bench.outages import DELIVERY_TIMEOUT_SECONDS
 from tools.bench.report import check_at_most, check_strictly, report_result
 from tools.bench.script_cost import measure_cost
 from tools.bench.unattended_events import EVENTS, POD_LABEL, SHORT_EVENTS
@@ -64,7 +65,7 @@ def measure_event(cluster: RealCluster, sensors: Sensors, name: str) -> bool:
     event.run(cluster)
     ready_at = time.monotonic()
     leaders = sorted(group["leader"] for group in cluster.wait_until_healthy()["groups"])
-    figures = sensors.measure()
+    figures = sensors.measure(DELIVERY_TIMEOUT_SECONDS)
     sensors.log.disconnects -= figures.disconnects
     text = f"{name} ({ready_at - start:.0f} s; then led by {leaders}): {figures}"
     if event.max_gap_seconds:

@@ -9,6 +9,7 @@ import time
 import typing as t
 
 from tests.integration.support.cluster import NAME, kubectl
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import unplanned
 from tests.real.support.broker import POD
 from tests.real.support.members import RealCluster
@@ -30,6 +31,7 @@ def drain_member_nodes(cluster: RealCluster) -> None:
     with unplanned.expect_restart(cluster, *(pod["metadata"]["name"] for pod in pods)):
         for pod in pods:
             node = pod["spec"]["nodeName"]
+            wait_until(lambda: cluster.get("pdb", NAME)["status"]["disruptionsAllowed"], seconds=300, pause=1)
             try:
                 kubectl("drain", node, selector, "--timeout=115s")
                 time.sleep(3)  # the next pod must be scheduled elsewhere
