@@ -3,6 +3,7 @@
 
 //! The calls with which brokers store their records in shape `v0_4`. Records are kept as they arrive; lists ignore filters.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use prost::Message;
@@ -11,11 +12,15 @@ use tonic::Status;
 use crate::app::App;
 use crate::calls::internal_error;
 use crate::engine::controller::check_leader;
-use crate::records::{Kind, decode, encode, now, unique_id};
+use crate::engine::model::EngineNode;
+use crate::records::{Kind, all, decode, encode, now, unique_id};
 use crate::wire::{
     BytesReply, CreateSessionsRequest, Empty, ExistsReply, NamedRecord, OffsetList, OffsetsRequest, RecordList,
     SaveOffsetsRequest, StoredOffset, TenantRecord,
 };
+
+/// The protocol of a share group whose request names none.
+const MQTT_GROUP: u32 = 0;
 
 /// A session up to its flag "persistent": tenant, client id, expiry, has a will, delay of the will, creation time.
 type SessionStart = (String, String, u64, bool, Option<u64>, u64, bool);
@@ -34,7 +39,7 @@ pub async fn store_named(app: Arc<App>, kind: Kind, request: NamedRecord) -> Res
     store(&app, kind, &format!("{}/{}", request.scope, request.name), &request.record).await
 }
 
-/// `DeleteUser` and `DeleteSubscribe`.
+/// `DeleteUser`, `DeleteSubscribe` and `DeleteShareGroup`.
 pub async fn delete_named(app: Arc<App>, kind: Kind, request: NamedRecord) -> Result<Empty, Status> {
     kind.delete(&app, &format!("{}/{}", request.scope, request.name)).await.map(|()| Empty {})
 }
@@ -47,6 +52,12 @@ pub async fn list_cached_records(app: Arc<App>, _: Empty) -> Result<BytesReply, 
         rows.extend(kind.list_rows(&app, "")?);
     }
     Ok(BytesReply { value: encode(&rows)? })
+}
+
+/// `CreateAcl`. The record is JSON. The reference broker enforces no rule.
+pub async fn create_access_rule(app: Arc<App>, request: TenantRecord) -> Result<Empty, Status> {
+    let rule: serde_json::Value = serde_json::from_slice(&request.record).map_err(internal_error)?;
+    store(&app, Kind::ACCESS_RULE, &format!("{}/{}", rule["tenant"], rule["name"]), &request.record).await
 }
 
 /// `CreateMail` and `CreateAgent`. Their records start with the tenant and a name.
@@ -83,12 +94,28 @@ pub async fn list_sessions(app: Arc<App>, _: Empty) -> Result<RecordList, Status
     Ok(RecordList { records: [transient, Kind::SESSION.list(&app, "")?].concat() })
 }
 
-/// `CreateShareGroup`. The member that is asked becomes the group's leader.
+/// `CreateShareGroup`. The registered node that leads the fewest groups of the tenant becomes the leader, whatever
+/// its roles. An existing group is returned unchanged.
 pub async fn create_share_group(app: Arc<App>, request: NamedRecord) -> Result<BytesReply, Status> {
-    let start = encode(&(unique_id(), &request.scope, &request.name, app.settings.id))?;
-    let value = [start, request.record, encode(&now())?].concat();
-    store(&app, Kind::SHARE_GROUP, &format!("{}/{}", request.scope, request.name), &value).await?;
+    let name = format!("{}/{}", request.scope, request.name);
+    if let Some(value) = Kind::SHARE_GROUP.get(&app, &name)? {
+        return Ok(BytesReply { value });
+    }
+    let start = encode(&(unique_id(), &request.scope, &request.name, choose_group_leader(&app, &request.scope)?))?;
+    let protocol = if request.record.is_empty() { encode(&MQTT_GROUP)? } else { request.record };
+    let value = [start, protocol, encode(&now())?].concat();
+    store(&app, Kind::SHARE_GROUP, &name, &value).await?;
     Ok(BytesReply { value })
+}
+
+fn choose_group_leader(app: &App, tenant: &str) -> Result<u64, Status> {
+    let mut counts: BTreeMap<u64, usize> = all::<EngineNode>(app)?.iter().map(|node| (node.id, 0)).collect();
+    for record in Kind::SHARE_GROUP.list(app, &format!("{tenant}/"))? {
+        let (.., leader): (String, String, String, u64) = decode(&record)?;
+        counts.entry(leader).and_modify(|count| *count += 1);
+    }
+    let least_loaded = counts.into_iter().min_by_key(|&(id, count)| (count, id));
+    least_loaded.map(|(id, _)| id).ok_or_else(|| internal_error("no node is registered"))
 }
 
 /// `AddShareGroupMember`.

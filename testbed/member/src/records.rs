@@ -29,6 +29,7 @@ impl Kind {
     pub const SHARD: Self = Self("shard", "metadata_0");
     pub const SEGMENT: Self = Self("segment", "metadata_0");
     pub const USER: Self = Self("user", "metadata_0");
+    pub const ACCESS_RULE: Self = Self("access-rule", "metadata_0");
     pub const SUBSCRIPTION: Self = Self("subscription", "metadata_0");
     pub const OFFSET: Self = Self("offset", "offset_0");
     pub const TOPIC: Self = Self("topic", "data_0");

@@ -4,6 +4,7 @@
 //! MQTT users in shape `v0_4`.
 
 use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
 use tonic::Status;
 
 use crate::app::App;
@@ -24,6 +25,15 @@ pub struct User {
     pub salt: Option<String>,
     pub is_superuser: bool,
     pub created_at: u64,
+}
+
+impl User {
+    /// Returns whether the password logs in. With a salt, the stored password is a SHA-256 hash in hexadecimal.
+    pub fn accepts(&self, password: &[u8]) -> bool {
+        let Some(salt) = &self.salt else { return password == self.password.as_bytes() };
+        let hash = Sha256::digest([salt.as_bytes(), password].concat());
+        hash.iter().map(|byte| format!("{byte:02x}")).collect::<String>() == self.password
+    }
 }
 
 /// Returns a user of the default tenant, or `None` if there is no readable record.

@@ -68,7 +68,7 @@ async fn try_serve(broker: &Arc<Broker>, stream: TcpStream) -> Outcome<()> {
     let mut stream = PacketStream::new(stream);
     let Packet::Connect(connect) = stream.read().await? else { return Err("the first packet is not CONNECT".into()) };
     let user = connect.username.and_then(|name| users::find(&broker.app, &name));
-    if user.is_none_or(|user| connect.password.as_deref() != Some(user.password.as_bytes())) {
+    if !user.zip(connect.password.as_deref()).is_some_and(|(user, password)| user.accepts(password)) {
         return stream.write(v5::Connack::new(false, ConnectReasonCode::NotAuthorized).into()).await;
     }
     let (outbox, mut outgoing) = mpsc::unbounded_channel();
