@@ -21,6 +21,7 @@ action_groups:
     - pc_hibernate
     - pc_history
     - pc_monitoring
+    - pc_mqtt_users
     - pc_partition_step
     - pc_pause
     - pc_placement
@@ -46,6 +47,7 @@ action_groups:
     - pc_broker
     - pc_hibernate
     - pc_monitoring
+    - pc_mqtt_users
     - pc_partition_step
     - pc_pvc_grow
     - pc_recover
@@ -94,6 +96,8 @@ plugin_routing:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_monitoring:
       action_plugin: robustmq.placement_center.pc_history
+    pc_mqtt_users:
+      action_plugin: robustmq.placement_center.pc_partition_step
     pc_pause:
       action_plugin: robustmq.placement_center.pc_history
     pc_placement:

@@ -29,6 +29,8 @@ sections:
       - deploy
       - connection
       - broker
+      - device_users
+      - shared_subscriptions
       - message_placement
       - unattended
       - adopt

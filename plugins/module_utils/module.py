@@ -55,7 +55,7 @@ class Kubeconfig(str):
 
 
 class Unlogged(Kubeconfig):
-    """An argument type that keeps a whole value out of logs and results, because it contains kubeconfigs."""
+    """An argument type that keeps a whole value out of logs and results, because it contains credentials."""
 
     def __call__(self, value: t.Any) -> str:
         """Store the value in ``content``, and return a placeholder."""

@@ -232,6 +232,14 @@ RULES: t.Mapping[str, Rule] = {
         " ``pc_broker_action=remove``. It lists the topics that each broker stores, and asks you which"
         " brokers to unregister."
     ),
+    "share_groups_at_risk": Rule(
+        "Run the ``broker`` playbook while all members are healthy. The playbook assigns the shared"
+        " subscriptions to the broker, which needs no restart."
+    ),
+    "acl_ineffective": Rule(
+        "Delete the rules with the broker's HTTP API, or replace them with Deny rules for an exact user and"
+        " topic. Give devices that must not see each other's messages separate clusters."
+    ),
     "broker_outdated": Rule(
         "Run the ``broker`` playbook to update the broker. The playbook's plan shows whether the broker will"
         " restart. A restart disconnects all MQTT clients."

@@ -30,7 +30,7 @@ def check_number(label: str, source: str, value: object, is_secret: bool = False
     match = _OCTAL.match(source)
     if match is None or not isinstance(value, int) or not int(match[0], 8) == value != int(match[0]):
         return []
-    if is_secret:
+    if is_secret or label.startswith("pc_broker_users"):
         text = f"Invalid variable {label}: YAML reads a number with a leading zero as an octal number."
         return [
             Refused("bad_input", text, "Remove the leading zero. If the value is text, put it in quotes.")

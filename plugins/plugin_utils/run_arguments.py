@@ -19,7 +19,14 @@ AWX_JOB_FOLDER = "/runner/"
 ENVIRONMENT_LOOKUP = re.compile(r"""\benv['"]""")
 PLAIN_VALUE = re.compile(r"[\w.,:/@+%-]*", re.ASCII)
 # The values of these variables can contain secrets, so they are never printed.
-SENSITIVE_VARIABLES = ("pc_env", "pc_config", "pc_broker_config", "pc_annotations", "pc_storage_parameters")
+SENSITIVE_VARIABLES = (
+    "pc_env",
+    "pc_config",
+    "pc_broker_config",
+    "pc_broker_users",
+    "pc_annotations",
+    "pc_storage_parameters",
+)
 # These variables name a file or a Secret, although the redactor takes them for credentials.
 REFERENCE_VARIABLES = (
     *("pc_admin_secret", "pc_backup_secret", "pc_broker_tls_secret", "pc_mqtt_secret", "pc_pull_secrets"),

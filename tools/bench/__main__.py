@@ -24,6 +24,7 @@ from tools.bench import (
     kubeconfig_reader,
     status,
     upgrade,
+    users,
 )
 
 # Each benchmark gets a namespace and the number of rounds, and yields whether each figure meets its target.
@@ -39,6 +40,7 @@ BENCHMARKS: dict[str, t.Callable[[str, int], t.Iterable[bool]]] = {
     "gaps": upgrade.benchmark_write_gaps,
     "backup": backup.measure,
     "volumes": all_volumes.measure,
+    "users": users.measure,
     "alerts": lambda _namespace, rounds: alerts.measure(rounds),
     "fleet": lambda _namespace, rounds: fleet.measure_fleet_playbook(rounds),
     "forks": lambda _namespace, rounds: fleet.measure(rounds),

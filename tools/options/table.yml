@@ -734,6 +734,7 @@ variables:
       roles: [broker]
       option: action
       type: str
+      default: deploy
       description: >-
         C(deploy) creates or updates the broker, C(restart) restarts it, C(remove) unregisters brokers, and C(replace_password)
         replaces the published MQTT password. C(move_topics) deletes the topics on the members that C(pc_discard_messages) names, so
@@ -752,6 +753,16 @@ variables:
       description: >-
         Type of the clients' Service, C(ClusterIP), C(NodePort) or C(LoadBalancer). If unset, the Service keeps its type, and a
         new one has C(ClusterIP).
+    pc_broker_users:
+      roles: [broker]
+      option: users
+      type: raw
+      convert: structured
+      default: []
+      description: >-
+        The devices' MQTT users. Each has a C(name), and a C(password) or a C(secret) with an optional C(key). Other users are
+        kept, unless you pass a dictionary with the list in C(declared) and with C(remove_undeclared) set to true.
+      version_added: 0.4.0
     pc_broker_resources:
       roles: [broker]
       option: resources

@@ -10,7 +10,8 @@ from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..deploy import message_placement
-from ..server import engine_role
+from ..errors import Refused
+from ..server import access_rules, engine_role
 from ..server.mqtt_calls import MqttClient
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..server.profiles import Profile, find_server_container
@@ -27,6 +28,16 @@ def check_published_password(mqtt: MqttClient) -> list[Reason]:
         " can log in."
     )
     return [Reason("mqtt_published", text)] if mqtt.accepts(PUBLISHED_LOGIN) else []
+
+
+def check_access_rules(mqtt: MqttClient) -> list[Reason]:
+    """Return a warning if a stored access rule has no effect."""
+    try:
+        rules = mqtt.read_list(access_rules.LIST_RULES, access_rules.decode_rule)
+        text = access_rules.describe_ineffective_rules(rules, mqtt.list_users()) if rules else ""
+    except Refused as error:  # only a raft leader lists the rules
+        return [Reason("unknown_fact", f"Cannot check the MQTT access rules. {error}")]
+    return [Reason("acl_ineffective", text)] if text else []
 
 
 def check_broker_count(mqtt: MqttClient) -> list[Reason]:

@@ -34,7 +34,7 @@ from ..server.pod_scripts import VOLUME_GUARD
 from ..server.protocol import GrpcCall
 from ..volumes import broker_pvc_act
 from ..wait import Waiter
-from . import placement, pod, volume
+from . import placement, pod, shared_subscriptions, volume
 from .growth_rules import build_size_record
 from .members import Members, read_members
 from .offsets import plan_rewinds
@@ -109,6 +109,7 @@ def finish_start(run: RunContext, members: Members, name: str) -> None:
     volume.record_use(run.ctx, name)
     if not broker.has_subscriptions:
         _announce_subscriptions(run, members, broker)
+    shared_subscriptions.repair(run, members)
     annotations = {broker_names.SUBSCRIBED_ANNOTATION: broker.process_id, RESTART_ANNOTATION: None}
     broker_pvc_act.add_guard(run.ctx, members.statefulset)
     size = build_size_record(broker_pvc_act.read_view(run.ctx, name))

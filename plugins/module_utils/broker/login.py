@@ -44,7 +44,7 @@ def plan_login(members: Members, replace_published: bool = False) -> LoginPlan:
     :raises Refused: the Secret is invalid.
     """
     cluster, mqtt = members.spec, members.mqtt
-    secret = mqtt.kube.get("Secret", get_login_secret_name(cluster.name), cluster.namespace)
+    secret = _read_secret(members)
     login = _parse_secret(secret) if secret else _recover_login(members)
     if login is None:
         login = Login(
@@ -57,6 +57,19 @@ def plan_login(members: Members, replace_published: bool = False) -> LoginPlan:
         if admin is None or admin.accepts(PUBLISHED_LOGIN.password):
             users.append(Login(PUBLISHED_LOGIN.username, _generate_password()))
     return LoginPlan(login, None if secret else admin_credentials.build_mqtt_secret(cluster, login), users)
+
+
+def read_superuser_names(members: Members) -> set[str]:
+    """Return the names of the users that ``plan_login`` may write.
+
+    :raises Refused: the Secret is invalid.
+    """
+    secret = _read_secret(members)
+    return {PUBLISHED_LOGIN.username, SECOND_USERNAME, *([_parse_secret(secret).username] if secret else [])}
+
+
+def _read_secret(members: Members) -> Object | None:
+    return members.mqtt.kube.get("Secret", get_login_secret_name(members.spec.name), members.spec.namespace)
 
 
 def _generate_password() -> str:

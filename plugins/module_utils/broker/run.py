@@ -20,7 +20,7 @@ from ..k8s.option_validation import validate_resources
 from ..operation.run_context import RunContext
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..volumes.broker_pvc_act import describe_missing_guard
-from . import findings, lifecycle, plan, removal
+from . import findings, lifecycle, plan, removal, shared_subscriptions
 from .config import MQTT_PORTS
 from .growth import parse_size, plan_growth
 from .login import plan_login
@@ -77,6 +77,7 @@ def deploy_broker(
     lines = [
         *login.describe(),
         *roles.lines,
+        *shared_subscriptions.describe_repair(ctx, members),
         *volume.describe(),
         *growth.lines,
         *describe_missing_guard(ctx, members.statefulset),
@@ -89,6 +90,7 @@ def deploy_broker(
         with report_changed_on_error(changed=True):
             login.carry_out(members)
             roles.carry_out(run, members)
+            shared_subscriptions.reserve_for_new_broker(run, members)
             if prepared:
                 growth.grow_before_start(run)
                 _keep_stopped(changes[-1], volume)
@@ -228,7 +230,7 @@ def _restart(run: RunContext, members: Members) -> Object:
     broker = _require_managed_broker(ctx)
     if ctx.check_mode:
         lifecycle.prepare_start(run, members, broker)
-    lines = [lifecycle.describe_restart(broker.name)]
+    lines = [lifecycle.describe_restart(broker.name), *shared_subscriptions.describe_repair(ctx, members)]
     if run.announce_plan(lines):
         lifecycle.restart(run, members, broker)
     return {"plan": lines, "summary": _label_steps(ctx, lines)}
@@ -283,6 +285,7 @@ def _list_warnings(members: Members) -> list[Reason]:
     config = active_config.read_pod_template_config(members.mqtt.kube, profile, members.statefulset)
     return [
         *findings.check_published_password(members.mqtt),
+        *findings.check_access_rules(members.mqtt),
         *node_address.list_unsafe_restart_warnings(profile, config, has_single_copies=True),
     ]
 

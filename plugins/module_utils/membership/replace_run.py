@@ -7,6 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..broker import findings
+from ..broker.shared_subscriptions import repair_after_membership_change
 from ..cluster.managed_broker import find_managed_broker, request_restart
 from ..cluster.shard_survey import read_shard_placement
 from ..context import ModuleContext
@@ -51,8 +52,8 @@ def run_replacement(ctx: ModuleContext) -> dict[str, t.Any]:
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name) if may_have_discarded else None
     if broker and _may_store_topics(ctx, options.ordinal):
         request_restart(ctx.kube, broker)  # it caches offsets of the discarded messages
-        return findings.add_warning_if_outdated(ctx, result)
-    return result
+        result = findings.add_warning_if_outdated(ctx, result)
+    return repair_after_membership_change(ctx, result)
 
 
 def _may_store_topics(ctx: ModuleContext, ordinal: int) -> bool:

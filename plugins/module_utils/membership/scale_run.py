@@ -9,6 +9,7 @@ import typing as t
 
 from ..aliases import Object
 from ..broker.findings import add_warning_if_outdated
+from ..broker.shared_subscriptions import repair_after_membership_change
 from ..cluster import content, names, shard_loss
 from ..cluster.model import Member, Reason
 from ..cluster.names import ReplacementRecord
@@ -381,4 +382,4 @@ def scale_cluster(ctx: ModuleContext) -> Object:
     result = run_after_moving_leaders_if_needed(
         ctx, current_ordinals[replicas:], lambda: ScaleOperation(ctx, replicas).execute()
     )
-    return add_warning_if_outdated(ctx, result)
+    return add_warning_if_outdated(ctx, repair_after_membership_change(ctx, result))

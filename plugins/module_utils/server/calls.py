@@ -187,7 +187,6 @@ class KeyValueClient:
         path, body = call
         last_error = "There is no member pod to send the write to."
         for _attempt in poll_until_timeout(self.write_timeout_seconds, WRITE_RETRY_INTERVAL_SECONDS):
-            describe_wait("No member has accepted the playbook's write request yet.")
             for pod in pods:
                 try:
                     result = protocol.parse_write_reply(*self._send_request(pod, path, body, retry=False))
@@ -197,6 +196,7 @@ class KeyValueClient:
                 if result.acknowledged:
                     return
                 last_error = result.message
+            describe_wait("No member has accepted the playbook's write request yet.")
         raise Refused("write_refused", end_sentence(f"No member accepted the write: {last_error}"))
 
     def get(self, pod: str, key: str) -> str:

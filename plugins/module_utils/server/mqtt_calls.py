@@ -56,18 +56,34 @@ class MqttClient:
         user = self.find_user(login.username)
         return user is not None and user.accepts(login.password)
 
+    def list_users(self) -> list[User]:
+        """Return the users of all tenants."""
+        return self.read_list(build_request("ListUser"), mqtt_records.decode_user)
+
     def set_superuser(self, login: Login) -> None:
-        """Replace or create a superuser. The server has no call that changes a password."""
-        if self.find_user(login.username):
-            self.write(build_request("DeleteUser", TENANT, login.username))
-        record = mqtt_records.encode_superuser(login, int(self.kube.now()))
+        """Replace or create a superuser without a salt, so that a lost Secret can be rebuilt."""
+        self.store_user(User(TENANT, login.username, login.password), bool(self.find_user(login.username)))
+
+    def store_user(self, user: User, exists: bool) -> None:
+        """Create or replace a user. The server has no call that changes a password."""
+        if exists:
+            self.delete_user(user.name)
+        record = mqtt_records.encode_user(user, int(self.kube.now()))
         try:
-            self.write(build_request("CreateUser", TENANT, login.username, record))
+            self.write(build_request("CreateUser", TENANT, user.name, record))
         except Refused as error:
-            if not self.accepts(login):  # only the reply may have been lost
+            if self.find_user(user.name) != user:  # only the reply may have been lost
                 raise Refused(
-                    error.reason, Redactor([login.password]).redact_known_secrets(str(error))
+                    error.reason, Redactor([user.password]).redact_known_secrets(str(error))
                 ) from None
+
+    def delete_user(self, name: str) -> None:
+        """Delete a user of the default tenant."""
+        try:
+            self.write(build_request("DeleteUser", TENANT, name))
+        except Refused:
+            if self.find_user(name):  # only the reply may have been lost
+                raise
 
     def list_subscriptions(self) -> list[Subscription]:
         """Return all stored subscriptions."""

@@ -38,9 +38,12 @@ class User:
 
     def accepts(self, password: str) -> bool:
         """Return whether this password logs in."""
-        if self.salt is not None:
-            password = hashlib.sha256(f"{self.salt}{password}".encode()).hexdigest()
-        return password == self.password
+        return self.password == (password if self.salt is None else hash_password(password, self.salt))
+
+
+def hash_password(password: str, salt: str) -> str:
+    """Return the only kind of hash that the server can check."""
+    return hashlib.sha256(f"{salt}{password}".encode()).hexdigest()
 
 
 class Session(t.NamedTuple):
@@ -82,14 +85,15 @@ def build_request(method: str, *fields: str | bytes) -> GrpcCall:
     return GrpcCall(f"{MQTT_SERVICE}/{method}", encode_frame(b"".join(encoded)))
 
 
-def encode_superuser(login: Login, now: int) -> bytes:
-    """Return the record of a superuser without a salt, as the server itself creates it."""
-    texts = (text.encode() for text in (TENANT, login.username, login.password))
-    return (
-        b"".join(len(text).to_bytes(8, "little") + text for text in texts)
-        + b"\0\1"
-        + now.to_bytes(8, "little")
-    )
+def encode_user(user: User, now: int) -> bytes:
+    """Return a user's record."""
+    texts = b"".join(map(_encode_string, (user.tenant, user.name, user.password)))
+    salt = b"\0" if user.salt is None else b"\1" + _encode_string(user.salt)
+    return texts + salt + bytes([user.is_superuser]) + now.to_bytes(8, "little")
+
+
+def _encode_string(text: str) -> bytes:
+    return len(text.encode()).to_bytes(8, "little") + text.encode()
 
 
 def decode_user(record: bytes) -> User:

@@ -19,11 +19,11 @@ from . import protocol
 from .profiles import Profile
 from .protocol import MalformedReply
 
-_COMMON_SERVICE = "/meta.service.common.MetaServiceService"
+COMMON_SERVICE = "/meta.service.common.MetaServiceService"
 MQTT_SERVICE = "/meta.service.mqtt.MqttService"
 _MQ9_SERVICE = "/meta.service.mq9.Mq9Service"
-GET_OFFSETS_PATH = f"{_COMMON_SERVICE}/GetOffsetData"
-SAVE_OFFSETS_PATH = f"{_COMMON_SERVICE}/SaveOffsetData"
+GET_OFFSETS_PATH = f"{COMMON_SERVICE}/GetOffsetData"
+SAVE_OFFSETS_PATH = f"{COMMON_SERVICE}/SaveOffsetData"
 
 TOPICS = "topics"
 USERS = "users"
@@ -31,6 +31,8 @@ SUBSCRIPTIONS = "subscriptions"
 SHARE_GROUPS = "share_groups"
 NATS_SUBSCRIPTIONS = "nats_subscriptions"
 OFFSETS = "offsets"
+# Starts the name of an empty share group that only steers new groups to the broker (``server/share_groups``).
+PLACEHOLDER_GROUP_PREFIX = "placement-center-placeholder-"
 
 _TIMESTAMP_BYTES = 8  # bytes of a timestamp, and of every other 64-bit number
 _SHARED_SUBSCRIPTION_PREFIXES = (b"$share/", b"$queue/")
@@ -133,10 +135,10 @@ RECORD_KINDS: t.Mapping[str, RecordKind] = {
     USERS: RecordKind(f"{MQTT_SERVICE}/ListUser", _extract_tenant_and_name, bytes),
     SUBSCRIPTIONS: RecordKind(f"{MQTT_SERVICE}/ListSubscribe", _extract_mqtt_subscription_identity),
     "connectors": RecordKind(f"{MQTT_SERVICE}/ListConnectors", _extract_tenant_and_name),
-    "schemas": RecordKind(f"{_COMMON_SERVICE}/ListSchema", _extract_tenant_and_name),
+    "schemas": RecordKind(f"{COMMON_SERVICE}/ListSchema", _extract_tenant_and_name),
     "sessions": RecordKind(f"{MQTT_SERVICE}/ListSession", _extract_session_identity, bytes),
-    SHARE_GROUPS: RecordKind(f"{_COMMON_SERVICE}/ListShareGroup", _extract_id_tenant_and_name, bytes),
-    "share_group_members": RecordKind(f"{_COMMON_SERVICE}/ListShareGroupMember", bytes),
+    SHARE_GROUPS: RecordKind(f"{COMMON_SERVICE}/ListShareGroup", _extract_id_tenant_and_name, bytes),
+    "share_group_members": RecordKind(f"{COMMON_SERVICE}/ListShareGroupMember", bytes),
     NATS_SUBSCRIPTIONS: RecordKind(
         "/meta.service.nats.NatsService/ListNatsSubscribe", _extract_nats_subscription_identity
     ),
@@ -154,6 +156,11 @@ def list_record_kinds(profile: Profile) -> tuple[str, ...]:
     The result is empty before RobustMQ 0.4.
     """
     return RECORD_KIND_NAMES if "data_0" in profile.raft_groups else ()
+
+
+def is_placeholder_group(name: str) -> bool:
+    """Return whether the collection created this share group. An MQTT client's group always has a slash."""
+    return name.startswith(PLACEHOLDER_GROUP_PREFIX) and "/" not in name
 
 
 class ConsumerGroup(t.NamedTuple):
@@ -208,7 +215,8 @@ class ConsumerGroupCollector:
         if kind == TOPICS:
             self._first_topic_levels_by_tenant.setdefault(second, set()).add(third.partition(b"/")[0])
         elif kind == SHARE_GROUPS:
-            self._add_group_name_prefix(second, third, b"group " + first)
+            if not is_placeholder_group(third.decode(errors="replace")):  # a placeholder has no offsets
+                self._add_group_name_prefix(second, third, b"group " + first)
         else:
             self._add_subscription(first, second, third, b"subscription " + record[-_TIMESTAMP_BYTES:][::-1])
 

@@ -209,15 +209,28 @@ def decode_broker(record: bytes) -> RegisteredBroker | None:
     :raises MalformedReply: the record has no known layout.
     """
     reader = ByteReader(record)
-    if "broker" not in [reader.read_string() for _index in range(reader.read_integer(8))]:
-        return None
+    return RegisteredBroker(*_read_id_and_host(record, reader)) if "broker" in _read_roles(reader) else None
+
+
+def decode_node_id(record: bytes) -> int:
+    """Return the id in a record of a ``NodeList`` reply, or raise MalformedReply."""
+    reader = ByteReader(record)
+    _read_roles(reader)
+    return _read_id_and_host(record, reader)[0]
+
+
+def _read_roles(reader: ByteReader) -> list[str]:
+    return [reader.read_string() for _index in range(reader.read_integer(8))]
+
+
+def _read_id_and_host(record: bytes, reader: ByteReader) -> tuple[int, str]:
     # The listeners' addresses, whose number depends on the release, precede the id, host and gRPC address.
     while True:
         rest = ByteReader(record, reader.position)
         with contextlib.suppress(MalformedReply):
-            broker = RegisteredBroker(rest.read_integer(8), rest.read_string())
-            if broker.id and broker.address and broker.address in rest.read_string():
-                return broker
+            node_id, host = rest.read_integer(8), rest.read_string()
+            if node_id and host and host in rest.read_string():
+                return node_id, host
         reader.read_string()
 
 

@@ -8,7 +8,7 @@ import time
 import typing as t
 
 from ..aliases import Object
-from ..broker import findings
+from ..broker import findings, shared_subscriptions
 from ..broker.members import build_members
 from ..broker.volume import check_not_lost
 from ..cluster import broker_names, views
@@ -68,6 +68,8 @@ def check_mqtt_service(
         warnings += findings.check_broker_count(mqtt)
         warnings += findings.check_published_password(mqtt)
         warnings += findings.check_placement(ctx, members, broker) if broker else []
+        warnings += shared_subscriptions.check(mqtt) if broker else []
+        warnings += findings.check_access_rules(mqtt)
     except PcError as error:
         warnings.append(Reason("unknown_fact", f"Cannot check the brokers and the MQTT password. {error}"))
     counts = [each.value for each in message_watch.read_failure_counters(ctx, observation).values()]

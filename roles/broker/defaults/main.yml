@@ -5,3 +5,5 @@
 broker_namespace: robustmq
 broker_name: placement-center
 broker_profile: auto
+broker_action: deploy
+broker_users: []

@@ -35,6 +35,7 @@ argument_specs:
           replaces the published MQTT password. C(move_topics) deletes the topics on the members that C(pc_discard_messages) names,
           so that they are created again on the broker.
         type: str
+        default: deploy
       broker_tls_secret:
         description: >-
           Secret with the broker's C(tls.crt) and C(tls.key). If unset, the broker keeps its Secret, and a new broker gets a self-signed
@@ -45,6 +46,13 @@ argument_specs:
           Type of the clients' Service, C(ClusterIP), C(NodePort) or C(LoadBalancer). If unset, the Service keeps its type, and
           a new one has C(ClusterIP).
         type: str
+      broker_users:
+        description: >-
+          The devices' MQTT users. Each has a C(name), and a C(password) or a C(secret) with an optional C(key). Other users are
+          kept, unless you pass a dictionary with the list in C(declared) and with C(remove_undeclared) set to true.
+        type: raw
+        default: []
+        version_added: 0.4.0
       broker_resources:
         description: >-
           Requests and limits of the broker's container. If unset, the broker keeps its values. A new broker requests 100m and

@@ -7,6 +7,18 @@
 
 - name: Manage the broker and report the result
   block:
+    # The users come first, so that an invalid user stops the run before the broker restarts.
+    - name: Store the declared MQTT users
+      robustmq.placement_center.pc_mqtt_users:
+        # make reference writes the remaining options of pc_mqtt_users.
+        namespace: "{{ broker_namespace }}"
+        name: "{{ broker_name }}"
+        profile: "{{ broker_profile }}"
+        step_timeout: "{{ broker_step_timeout | default(omit) }}"
+        users: "{{ broker_users }}"
+      register: broker_users_result
+      when: broker_users not in [[], none] and broker_action | trim | lower == 'deploy'
+
     - name: Manage the broker
       robustmq.placement_center.pc_broker:
         # make reference writes the remaining options of pc_broker.
@@ -15,7 +27,7 @@
         profile: "{{ broker_profile }}"
         adopt: "{{ broker_adopt | default(omit) }}"
         step_timeout: "{{ broker_step_timeout | default(omit) }}"
-        action: "{{ broker_action | default(omit) }}"
+        action: "{{ broker_action }}"
         tls_secret: "{{ broker_tls_secret | default(omit) }}"
         service_type: "{{ broker_service_type | default(omit) }}"
         resources: "{{ broker_resources | default(omit) }}"
@@ -28,11 +40,12 @@
       ansible.builtin.set_stats:
         aggregate: false
         data:
-          placement_center_broker: "{{ [broker_result | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+          placement_center_broker: >-
+            {{ [broker_users_result | default({}), broker_result | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}
 
     - name: Show the summary
       robustmq.placement_center.pc_summary:
         operation: broker
         namespace: "{{ broker_namespace }}"
         name: "{{ broker_name }}"
-        results: ["{{ broker_result | default({}) }}"]
+        results: ["{{ broker_users_result | default({}) }}", "{{ broker_result | default({}) }}"]

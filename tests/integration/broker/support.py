@@ -33,6 +33,14 @@ def can_log_in(broker, credentials):
     return True
 
 
+def build_deny_rule(name, topic, **changes):
+    """Return an access rule for the user ``door``."""
+    subject = {"tenant": "default", "resource_type": "User", "resource_name": "door", "ip": "*"}
+    return (
+        {"name": name, "desc": "", "topic": topic, "action": "All", "permission": "Deny"} | subject | changes
+    )
+
+
 def create_key_file(folder):
     (folder / "key").write_text(os.urandom(32).hex())
     return {"pc_backup_signing_key_file": str(folder / "key")}

@@ -1,0 +1,40 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Access rules that have no effect."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.access_rules import (
+    AccessRule,
+    decode_rule,
+    describe_ineffective_rules,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.mqtt_records import User
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.protocol import MalformedReply
+
+RULE = AccessRule("rule-1", "default", "User", "door", "plant/valve", "Deny")
+USERS = [User("default", "admin", "x"), User("default", "door", "x", is_superuser=False)]
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        *({"topic": topic} for topic in ("", "#", "plant/+/a", "plant/*")),
+        *({"resource_name": name} for name in ("*", "admin")),
+        {"permission": "Allow"},
+    ],
+)
+def test_a_rule_without_effect_is_named(change):
+    assert RULE.name in describe_ineffective_rules([RULE._replace(**change)], USERS)
+
+
+def test_rules_that_can_work_are_not_named():
+    rules = [RULE, RULE._replace(topic="own", permission="Allow"), RULE._replace(topic="*")]
+    assert not describe_ineffective_rules(rules, USERS)
+
+
+@pytest.mark.parametrize("record", [b"", b"\xff", b"[]", b'{"name": 1}'])
+def test_a_damaged_rule_is_a_malformed_reply(record):
+    with pytest.raises(MalformedReply):
+        decode_rule(record)
