@@ -110,9 +110,15 @@ async fn start_and_serve(settings: Settings, faults: Arc<Faults>, slot: &OnceLoc
         admin::serve(app.clone(), admin),
         grpc::serve(app.clone(), grpc),
         serve_http(app.clone(), http),
-        entry::enter(&app, has_data),
+        enter_and_serve_clients(&app, has_data),
     )?;
     Ok(())
+}
+
+async fn enter_and_serve_clients(app: &Arc<App>, has_data: bool) -> Result<(), String> {
+    entry::enter(app, has_data).await?;
+    let Roles::Standalone(mqtt) = &app.settings.roles else { return Ok(()) };
+    broker::serve_clients(app.clone(), mqtt).await
 }
 
 async fn serve_http(app: Arc<App>, gate: Option<BlockableListener>) -> Result<(), String> {

@@ -41,6 +41,11 @@ struct Broker {
 /// Registers the broker, and then serves MQTT until the process exits.
 pub async fn serve(app: Arc<App>, mqtt: &MqttSettings) -> Result<(), String> {
     replica::start(app.clone()).await?;
+    serve_clients(app, mqtt).await
+}
+
+/// Serves MQTT on a registered node until the process exits.
+pub async fn serve_clients(app: Arc<App>, mqtt: &MqttSettings) -> Result<(), String> {
     while let Err(status) = prepare(&app, mqtt).await {
         tracing::info!(reason = status.message(), "waiting for the members");
         tokio::time::sleep(REFRESH_INTERVAL).await;
@@ -79,9 +84,10 @@ async fn prepare(app: &App, mqtt: &MqttSettings) -> Result<(), Status> {
 }
 
 async fn refresh_cache(app: &App) -> Result<(), Status> {
+    let Some(cache) = &app.cache else { return Ok(()) };
     let reply: BytesReply = app.meta.call(CACHED_RECORDS, Empty {}).await?;
     let marked: Vec<String> = list_marked(app).iter().map(Record::name).collect();
-    app.cache.as_ref().expect("a broker has a cache").update(decode(&reply.value)?, &marked);
+    cache.update(decode(&reply.value)?, &marked);
     Ok(())
 }
 

@@ -50,7 +50,9 @@ async fn create(app: &App, name: &str) -> Result<Topic, Status> {
     let topic = find(app, name)?.unwrap_or_else(|| new_topic(app, name));
     let record = NamedRecord { scope: topic.tenant.clone(), name: name.into(), record: encode(&topic)? };
     let Empty {} = app.meta.call(CREATE_TOPIC, record).await?;
-    app.cache.as_ref().expect("a broker has a cache").insert(records::row(&topic)?);
+    if let Some(cache) = &app.cache {
+        cache.insert(records::row(&topic)?);
+    }
     let (replicas, storage, retention) = (topic.replicas, topic.storage, topic.retention.clone());
     let config = encode(&ShardConfig { replicas, storage, retention, min_in_sync: 1, is_system: false })?;
     for shard in topic.shards.values().cloned() {

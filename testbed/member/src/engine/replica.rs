@@ -40,12 +40,13 @@ async fn describe_self(app: &App) -> EngineNode {
         None => own_ip(settings.own_address()).await,
     };
     let mut client_addresses: [String; 11] = Default::default();
-    if let Roles::Broker(mqtt) = &settings.roles {
+    if let Roles::Broker(mqtt) | Roles::Standalone(mqtt) = &settings.roles {
         client_addresses[0] = format!("{ip}:{}", settings.grpc_port);
         client_addresses[1] = format!("{ip}:{}", mqtt.port);
     }
     let roles = match settings.roles {
         Roles::Complete => vec!["meta".into(), "engine".into()],
+        Roles::Standalone(_) => vec!["meta".into(), "broker".into(), "engine".into()],
         Roles::MetaOnly => vec!["meta".into()],
         Roles::Broker(_) => vec!["broker".into(), "engine".into()],
     };

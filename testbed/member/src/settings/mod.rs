@@ -37,6 +37,8 @@ pub enum Roles {
     MetaOnly,
     /// `broker` and `engine`, without raft.
     Broker(MqttSettings),
+    /// `meta`, `broker` and `engine` in a cluster of one process.
+    Standalone(MqttSettings),
 }
 
 /// A broker's MQTT port, and the superuser that the broker creates.

@@ -104,6 +104,7 @@ impl File {
         let engine_path = self.storage_runtime.as_ref().is_some_and(|engine| !engine.data_path.is_empty());
         match (has("meta"), has("engine")) {
             (_, true) if !engine_path => Err("[storage_runtime] data_path: the engine role needs at least one".into()),
+            (true, true) if has("broker") && self.meta_addrs.len() == 1 => Ok(Roles::Standalone(self.mqtt())),
             (true, true) => Ok(Roles::Complete),
             (true, false) => Ok(Roles::MetaOnly),
             (false, true) if has("broker") => Ok(Roles::Broker(self.mqtt())),
