@@ -31,6 +31,7 @@ sections:
       - broker
       - device_users
       - shared_subscriptions
+      - broker_changes
       - message_placement
       - unattended
       - adopt

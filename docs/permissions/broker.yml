@@ -11,6 +11,7 @@ metadata:
 rules:
   - {apiGroups: [apps], resources: [statefulsets], verbs: [create, patch, delete]}
   - {apiGroups: [""], resources: [pods], verbs: [delete]}
+  - {apiGroups: [""], resources: [pods], verbs: [create]} # optional: tests new settings on a trial server
   - {apiGroups: [""], resources: [services, configmaps], verbs: [get, create, patch, delete]}
   - {apiGroups: [""], resources: [secrets], verbs: [get, create, patch]}
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, patch, delete]}

@@ -57,7 +57,7 @@ options:
     version_added: "0.4.0"
   config:
     description: >-
-      Server settings that are merged over the broker's current configuration.
+      Server settings that are merged over the broker's current configuration. A null resets a setting.
     type: dict
     default: {}
   step_timeout:

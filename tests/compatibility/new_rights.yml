@@ -131,6 +131,8 @@ optional:
     without: Only a managed broker needs these rights, and no earlier release created one.
   - rights: ["broker: namespace create persistentvolumeclaims"]
     without: Kubernetes creates the PVC for the broker's earlier volume from the volumeClaimTemplate, as before, with a warning (broker/volume.py).
+  - rights: ["broker: namespace create pods"]
+    without: New settings are not tested on a trial server, with a warning (broker/trial.py). A failed start is still undone.
   - rights: ["client-probe: *"]
     without: A rolling update runs as before, and warns that MQTT clients are not measured (upgrade/client_gate.py).
   - rights: ["member-services: *"]

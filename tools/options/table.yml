@@ -785,7 +785,7 @@ variables:
       roles: [broker]
       option: config
       type: dict
-      description: Server settings that are merged over the broker's current configuration.
+      description: Server settings that are merged over the broker's current configuration. A null resets a setting.
 
   Members and nodes:
     pc_ordinal:

@@ -22,6 +22,7 @@ else:
     HAS_CRYPTOGRAPHY = True
 
 LIFETIME = datetime.timedelta(days=3650)  # nothing renews the certificate
+CLOCK_SKEW_SECONDS = 300  # the issuer's clock may be ahead
 
 
 def create_self_signed(hosts: t.Sequence[str], now: float) -> dict[str, str]:
@@ -60,6 +61,24 @@ def check_secret(name: str, secret: Object | None) -> Object:
     except (ValueError, TypeError, UnsupportedAlgorithm):
         pass
     raise Refused("tls_secret_invalid", f"TLS Secret {name} {problem}.")
+
+
+def explain_invalid_dates(encoded: str, now: float) -> str:
+    """Return why a Secret's ``tls.crt`` is not valid at this time; empty if it is valid or unreadable."""
+    _require_library()
+    try:
+        certificate = x509.load_pem_x509_certificate(base64.b64decode(encoded))
+    except ValueError:
+        return ""
+    start, end = (  # cryptography has the attributes with a time zone since version 42
+        getattr(certificate, f"{name}_utc", None) or getattr(certificate, name).replace(tzinfo=datetime.UTC)
+        for name in ("not_valid_before", "not_valid_after")
+    )
+    if end.timestamp() < now:
+        return f"expired on {end:%Y-%m-%d at %H:%M} UTC"
+    if start.timestamp() > now + CLOCK_SKEW_SECONDS:
+        return f"is not valid before {start:%Y-%m-%d at %H:%M} UTC"
+    return ""
 
 
 def _require_library() -> None:

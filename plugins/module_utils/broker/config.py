@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 from ..aliases import Object, Options
@@ -13,7 +14,7 @@ from ..deploy.settings import ClusterSpec
 from ..errors import BadInput, Refused
 from ..server import defaults, toml
 from ..server.config_keys import KEYS_BY_PROFILE
-from ..server.profiles import Version
+from ..server.profiles import Profile, Version
 
 MQTT_PORTS = {"mqtt": 1883, "mqtts": 1885}
 ENGINE_PORT = defaults.ENGINE_PORT_WITHOUT_TABLE
@@ -37,9 +38,18 @@ _DEFAULTS = {
     "mqtt_runtime.protocol.max_session_expiry_interval": RETENTION_SECONDS,
     "mqtt_runtime.protocol.max_message_expiry_interval": RETENTION_SECONDS,
 }
-# Each connection belongs to one handler, and a CONNECT that waits for raft blocks its other clients.
-# The server has 64 handlers by default. It allocates their queues at its start, so these are shorter.
-_NEW_BROKER_DEFAULTS = {"broker_network.handler_thread_num": 2048, "broker_network.queue_size": 64}
+_NEW_BROKER_DEFAULTS = {
+    # Each connection belongs to one handler, and a CONNECT that waits for raft blocks its other clients.
+    # The server has 64 handlers by default. It allocates their queues at its start, so these are shorter.
+    "broker_network.handler_thread_num": 2048,
+    "broker_network.queue_size": 64,
+    # An unfinished TLS handshake occupies one acceptor, without a timeout. The server has one by default.
+    "broker_network.accept_thread_num": 1024,
+}
+_TOPIC_KEYS = (
+    defaults.TOPIC_PARTITIONS_KEY,
+    defaults.TOPIC_REPLICAS_KEY,
+)  # the members supply their defaults
 
 
 def render_config(
@@ -53,6 +63,7 @@ def render_config(
     """Return the defaults, overridden by the current file, by the user's values and by the managed keys.
 
     :param access: the members' ``cluster_name`` and ``meta_addrs``.
+    :param overrides: None returns a key or a table to the default of a new broker.
     :raises PcError: a value or the current file is invalid.
     """
     managed = _list_managed_values(cluster, access)
@@ -60,17 +71,83 @@ def render_config(
         if config.get_by_dotted_path(overrides, path) is not None:
             hint = "Remove the key from ``pc_broker_config``."
             raise BadInput(f"config.{path}", "...", "the collection manages this key.", hint, "config_owned")
-    config.validate_keys_and_types("config", overrides, KEYS_BY_PROFILE[cluster.profile.name], version)
+    config.validate_keys_and_types(
+        "config", _drop_nulls(overrides), KEYS_BY_PROFILE[cluster.profile.name], version
+    )
 
-    topic_keys = (defaults.TOPIC_PARTITIONS_KEY, defaults.TOPIC_REPLICAS_KEY)
-    tables = _set_values({}, {**_DEFAULTS, **{path: member_settings[path] for path in topic_keys}})
-    tables = _set_values(tables, {} if current else _NEW_BROKER_DEFAULTS)
-    try:
-        tables = config.deep_merge(config.deep_merge(tables, toml.parse(current)), overrides)
+    values = {**_DEFAULTS, **{path: member_settings[path] for path in _TOPIC_KEYS}}
+    initial = _set_values({}, values | _NEW_BROKER_DEFAULTS)
+    with _refuse_invalid_toml():
+        tables = config.deep_merge(_set_values({}, values), toml.parse(current)) if current else initial
+        tables = _apply_overrides(tables, overrides, initial)
         return toml.render(_sort_keys(_set_values(tables, managed)))
+
+
+def render_trial_config(profile: Profile, text: str, password: str) -> str:
+    """Return the broker's configuration for a server that is its own cluster, and knows no other address."""
+    values = {
+        "cluster_name": "trial",
+        "roles": ["meta", "broker", "engine"],
+        "broker_id": 1,
+        profile.advertised_address_key: "127.0.0.1",
+        "meta_addrs": {"1": f"127.0.0.1:{profile.grpc_port}"},
+        **dict.fromkeys(SECRET_KEY_BY_PATH, password),
+    }
+    with _refuse_invalid_toml():
+        tables = toml.parse(text)
+        if (config.get_by_dotted_path(tables, defaults.TOPIC_REPLICAS_KEY) or 0) > 1:
+            values[defaults.TOPIC_REPLICAS_KEY] = 1
+        return toml.render(_set_values(tables, values))
+
+
+def list_changed_settings(old: str, new: str) -> list[str]:
+    """Return the dotted keys in which two configuration files differ."""
+    with _refuse_invalid_toml():
+        before, after = (_flatten(toml.parse(text)) for text in (old, new))
+    return sorted(path for path in before | after if before.get(path) != after.get(path))
+
+
+def list_undeclared_settings(
+    cluster: ClusterSpec, member_settings: defaults.Settings, text: str, overrides: Options
+) -> list[str]:
+    """Return the dotted keys of a rendered file whose values are neither the user's nor a default."""
+    tables = toml.parse(text)
+    declared = _flatten(toml.parse(render_config(cluster, tables, member_settings, "", overrides, None)))
+    return [path for path, value in _flatten(tables).items() if value != declared.get(path)]
+
+
+@contextlib.contextmanager
+def _refuse_invalid_toml() -> t.Iterator[None]:
+    try:
+        yield
     except (ValueError, TypeError, AttributeError):
         hint = "Correct ``pc_broker_config``, or delete the broker's ConfigMap to return to the defaults."
         raise Refused("config_invalid", "The broker's configuration is not valid TOML.", hint) from None
+
+
+def _apply_overrides(tables: Object, overrides: Options, initial: Options) -> Object:
+    """Return the tables with the user's values, in which None stands for the value in ``initial``, if any."""
+    merged = dict(tables)
+    for key, value in overrides.items():
+        if isinstance(value, t.Mapping):
+            inner = _apply_overrides(tables.get(key, {}), value, initial.get(key, {}))
+            # The server's defaults differ between an empty and a missing table.
+            merged[key] = None if value and not inner else inner
+        else:
+            merged[key] = initial.get(key) if value is None else value
+    return {key: value for key, value in merged.items() if value is not None}
+
+
+def _drop_nulls(tables: Options) -> Object:
+    return _apply_overrides({}, tables, {})
+
+
+def _flatten(tables: Options, prefix: str = "") -> Object:
+    values: Object = {}
+    for key, value in tables.items():
+        path = f"{prefix}{key}"
+        values |= _flatten(value, f"{path}.") if isinstance(value, t.Mapping) else {path: value}
+    return values
 
 
 def _list_managed_values(cluster: ClusterSpec, access: Object) -> Object:

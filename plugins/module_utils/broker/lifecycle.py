@@ -34,10 +34,11 @@ from ..server.pod_scripts import VOLUME_GUARD
 from ..server.protocol import GrpcCall
 from ..volumes import broker_pvc_act
 from ..wait import Waiter
-from . import placement, pod, shared_subscriptions, volume
+from . import last_working, placement, pod, shared_subscriptions, volume
 from .growth_rules import build_size_record
 from .members import Members, read_members
 from .offsets import plan_rewinds
+from .server_exit import MEMORY_HINT
 from .topics import unregister_with_topics, wait_for_deletions
 
 
@@ -87,20 +88,37 @@ def prepare_start(
 
 
 def start(run: RunContext, members: Members, prepared: PreparedStart) -> None:
-    """Stop the broker if it runs, correct the consumer offsets, and start the broker."""
-    broker = pod.require_broker(run, prepared.name)
+    """Stop the broker if it runs, correct the consumer offsets, and start the broker.
+
+    :raises Refused: the broker does not start. If its settings were new, it has its last working ones again.
+    """
+    broker, failure = pod.require_broker(run, prepared.name), None
     with _report_outage_on_error():
+        saved = run.waiter.retry(lambda: last_working.read(run.ctx, broker))
+        files = run.waiter.retry(lambda: last_working.read_files(run.ctx, broker))
+        fallback = None if saved == (files, broker.template) else saved
         stop(run.kube, broker, run.waiter)
         _rewind(run, members, prepared.rewinds)
         if prepared.volume_plan.deletes_topics:
             unregister_with_topics(members, {BROKER_ID})
         if prepared.volume_plan.is_empty:
             wait_for_deletions(members, run.waiter)
-        if OFFSETS_ANNOTATION in broker.annotations:
-            _rewind_to_own_volume(run, members, broker, prepared.scripts)
-        pod.scale_up(run, members, broker, prepared.scripts, admits_clients=True)
-        pod.wait_until_ready(run, broker.name)
+        try:
+            running = _start_pod(run, members, broker, prepared.scripts, can_undo=bool(fallback))
+        except pod.StartFailed as error:
+            if fallback is None:
+                raise
+            running, files, failure = _undo(run, members, broker.name, fallback, error), fallback.files, error
+    last_working.save(run.ctx, running, files)
     finish_start(run, members, broker.name)
+    if failure:
+        hint = "Correct the variables or the TLS Secret, and run the ``broker`` playbook again."
+        raise Refused(
+            failure.reason,
+            f"{failure} The broker serves again, with its last working settings and certificate.",
+            MEMORY_HINT if failure.hint == MEMORY_HINT else hint,
+            {"changed": True},
+        )
 
 
 def finish_start(run: RunContext, members: Members, name: str) -> None:
@@ -155,6 +173,29 @@ def _report_outage_on_error() -> t.Iterator[None]:
         error.args = (
             f"{end_sentence(str(error))} MQTT clients cannot connect until the broker has started.",
         )
+        raise
+
+
+def _start_pod(
+    run: RunContext, members: Members, broker: Broker, scripts: pod_scripts.Scripts, can_undo: bool
+) -> Broker:
+    if OFFSETS_ANNOTATION in broker.annotations:
+        _rewind_to_own_volume(run, members, broker, scripts)
+    pod.scale_up(run, members, broker, scripts, admits_clients=True)
+    return pod.wait_until_ready(run, broker.name, can_undo)
+
+
+def _undo(
+    run: RunContext, members: Members, name: str, saved: last_working.LastWorking, failure: Refused
+) -> Broker:
+    """Replace a pod that does not start with one that has the last working settings."""
+    run.log(f"returning to the last working settings and certificate. {failure}")
+    try:
+        stop(run.kube, pod.require_broker(run, name), run.waiter)
+        broker = last_working.put_back(run.ctx, pod.require_broker(run, name), saved)
+        return _start_pod(run, members, broker, pod_scripts.get_scripts(broker.container), can_undo=False)
+    except PcError as error:
+        error.args = (f"{failure} The return to the last working settings failed too: {error}",)
         raise
 
 

@@ -29,15 +29,23 @@ from ..wait import describe_wait
 from . import self_recovery
 from .config import MQTT_PORTS
 from .members import Members
+from .server_exit import LOG_IN_STATUS, MEMORY_HINT, explain_exit
 from .volume import raise_if_lost
 
 POLL_SECONDS = 0.5
+SETTLE_SECONDS = 3.0  # the server opens its first port before it loads the key
+# A start that can be undone waits no longer than this. An autoscaler needs time to add a node.
+UNDO_SECONDS_BY_CODE = {"pod_crashing": STUCK_TIMEOUT_SECONDS, "pod_unschedulable": 180}
 # No Service leads to these ports.
 CLOSED_PORT = MQTT_PORTS["mqtt"] + 1
 CLOSED_PORT_BY_KEY = {
     "mqtt_runtime.server.tcp_port": CLOSED_PORT,
     "mqtt_runtime.server.tls_port": MQTT_PORTS["mqtts"] + 1,
 }
+
+
+class StartFailed(Refused):
+    """The broker's pod does not become Ready."""
 
 
 def require_broker(run: RunContext, name: str) -> Broker:
@@ -60,6 +68,7 @@ def scale_up(
     set_scripts(container, scripts)
     self_recovery.set_probes(members.spec.profile, container, bool(scripts) and admits_clients)
     self_recovery.prepare_for_evictions(template, members.statefulset["spec"]["selector"])
+    container.update(LOG_IN_STATUS)
     closed = [
         {"name": members.spec.profile.build_env_var_name(key), "value": str(port)}
         for key, port in CLOSED_PORT_BY_KEY.items()
@@ -72,10 +81,11 @@ def scale_up(
     patch_statefulset(run.kube, broker, {}, {"replicas": 1, "template": template})
 
 
-def wait_until_ready(run: RunContext, name: str) -> Broker:
+def wait_until_ready(run: RunContext, name: str, can_undo: bool = False) -> Broker:
     """Wait until the broker runs its latest pod template and is Ready.
 
-    :raises Refused: the broker does not start.
+    :param can_undo: the pod has new settings, so it must stay Ready briefly, and a failure counts sooner.
+    :raises StartFailed: the broker does not start.
     """
     kube, namespace, pod_name = run.kube, run.ctx.namespace, broker_names.get_pod_name(name)
     started_at = time.monotonic()
@@ -84,15 +94,22 @@ def wait_until_ready(run: RunContext, name: str) -> Broker:
         if broker.is_volume_empty:
             raise_if_lost(run.ctx, broker)
         cause = _replace_or_explain_pod(kube, broker)
+        if can_undo and not cause:
+            run.waiter.sleep(SETTLE_SECONDS)
+            process_id, broker = broker.process_id, require_broker(run, name)
+            cause = "" if broker.is_ready and broker.process_id == process_id else "it did not stay Ready"
         if not cause:
             return broker
         describe_wait(end_sentence(f"Pod {pod_name} is not ready: {cause}"))
-        if time.monotonic() - started_at > max(STUCK_TIMEOUT_SECONDS, choose_pending_timeout(cause)):
+        limit_seconds = max(STUCK_TIMEOUT_SECONDS, choose_pending_timeout(cause))
+        if can_undo:
+            limit_seconds = UNDO_SECONDS_BY_CODE.get(cause.partition(":")[0], limit_seconds)
+        if time.monotonic() - started_at > limit_seconds:
             break
-    raise Refused(
+    raise StartFailed(
         "clients_stalled",
         end_sentence(f"The broker in pod {pod_name} did not start: {cause}"),
-        "Raise the memory limit in ``pc_broker_resources``."
+        MEMORY_HINT
         if "OOMKilled" in cause
         else f"Find the cause with ``kubectl logs {pod_name} -n {namespace}``, and correct it.",
     )
@@ -116,4 +133,6 @@ def _replace_or_explain_pod(kube: Kube, broker: Broker) -> str:
         return ""
     if pod.phase == "Pending":
         return helper_pods.explain_failure(kube, broker.pod)
+    if last_exit := explain_exit(broker.pod):
+        return f"pod_crashing: {last_exit}" if pod.restart_count and not pod.container_running else last_exit
     return f"{pod.problem_code}: {pod.message}" if pod.problem_code else "its MQTT port is not open"

@@ -24,6 +24,11 @@ DEFAULT_RESOURCES = {"requests": {"cpu": "100m", "memory": "256Mi"}, "limits": {
 INHERITED_FIELDS = ("securityContext", "imagePullSecrets", "nodeSelector", "tolerations", "priorityClassName")
 
 
+def compute_digest(config: str, certificate: str) -> str:
+    """Return the value of the pod's digest annotation. The certificate is in base64."""
+    return hashlib.sha256(json.dumps([config, certificate]).encode()).hexdigest()[:16]
+
+
 @dataclass(frozen=True)
 class BrokerObjects:
     """The builder of one broker's objects."""
@@ -90,7 +95,7 @@ class BrokerObjects:
         :param size: of the volume; empty for the members' size.
         """
         name, member_spec = self.settings.name, self.members["spec"]["template"]["spec"]
-        digest = hashlib.sha256(json.dumps([self.settings.config, certificate]).encode()).hexdigest()[:16]
+        digest = compute_digest(self.settings.config, certificate)
         inherited = object_defaults.inherit_from_statefulset(self.members, object_defaults.ObjectDefaults())
         template = {
             "metadata": {

@@ -12,20 +12,30 @@ from ..cluster.broker_names import BrokerSettings
 from ..cluster.managed_broker import Broker, find_managed_broker, read_broker, read_settings
 from ..cluster.model import Reason
 from ..context import ModuleContext
-from ..deploy import active_config, apply, message_placement, node_address, restart_protection
+from ..deploy import (
+    active_config,
+    apply,
+    message_placement,
+    node_address,
+    preserved_settings,
+    restart_protection,
+)
 from ..deploy.plan import ObjectChange
 from ..deploy.redacted_diff import build_diff
 from ..errors import Refused, report_changed_on_error
 from ..k8s.option_validation import validate_resources
 from ..operation.run_context import RunContext
 from ..server.mqtt_records import PUBLISHED_LOGIN
+from ..server.pod_scripts import get_scripts
 from ..volumes.broker_pvc_act import describe_missing_guard
-from . import findings, lifecycle, plan, removal, shared_subscriptions
-from .config import MQTT_PORTS
+from . import certificate, findings, last_working, lifecycle, plan, removal, shared_subscriptions
+from .config import MQTT_PORTS, list_undeclared_settings
 from .growth import parse_size, plan_growth
 from .login import plan_login
 from .members import Members, read_members
 from .placement import plan_placement
+from .precautions import Precautions, plan_precautions
+from .server_files import ServerFiles
 from .topic_move import move_topics
 from .volume import VolumePlan, plan_volume, raise_if_terminating
 
@@ -74,7 +84,14 @@ def deploy_broker(
     needs_start |= growth.needs_restart
     if needs_start:
         raise_if_terminating(ctx, name)
+    desired = Broker(changes[-1].dry_run_result, None)
+    precautions = Precautions(current, desired)
+    if run.operation == "broker":  # a restore has no variables for the broker, and no broker to protect
+        files = ServerFiles.from_tls_secret(config, _find_tls_secret(ctx, desired, changes))
+        precautions = plan_precautions(ctx, current, desired, files, needs_start)
+        _warn_about_undeclared_settings(ctx, members, config, overrides)
     lines = [
+        *precautions.describe(),
         *login.describe(),
         *roles.lines,
         *shared_subscriptions.describe_repair(ctx, members),
@@ -85,8 +102,8 @@ def deploy_broker(
         *(_describe_pod_change(current, needs_start) if current else ()),
     ]
     if run.announce_plan(lines):
-        desired = Broker(changes[-1].dry_run_result, None)
         prepared = lifecycle.prepare_start(run, members, desired, volume) if needs_start else None
+        precautions.carry_out(run, members, has_bash=bool(prepared and prepared.scripts))
         with report_changed_on_error(changed=True):
             login.carry_out(members)
             roles.carry_out(run, members)
@@ -176,6 +193,26 @@ def _choose_name(ctx: ModuleContext, members: Members) -> str:
     return next((name for name in names if broker_names.get_pod_name(name) in pods), names[0])
 
 
+def _find_tls_secret(ctx: ModuleContext, broker: Broker, changes: list[ObjectChange]) -> Object | None:
+    """Return the broker's TLS Secret, which may be among the objects that are still to be created."""
+    name = last_working.get_mounted_tls_secret(broker.template)
+    planned = (each.desired for each in changes if each.desired["metadata"]["name"] == name)
+    return ctx.kube.get("Secret", name, ctx.namespace) or next(planned, None)
+
+
+def _warn_about_undeclared_settings(
+    ctx: ModuleContext, members: Members, config: str, overrides: Options
+) -> None:
+    profile = members.spec.profile
+    member_config = active_config.read_pod_template_config(ctx.kube, profile, members.statefulset)
+    member_settings = preserved_settings.get_effective_settings(profile, member_config)
+    if paths := list_undeclared_settings(members.spec, member_settings, config, overrides):
+        ctx.warnings.append(
+            f"The broker keeps settings that pc_broker_config does not name: {', '.join(paths)}. Add each"
+            " setting to that variable: with its value to keep it, or with null to return to the default."
+        )
+
+
 def _needs_new_pod(current: Broker, change: ObjectChange) -> bool:
     statefulset = current.statefulset
     is_outdated = statefulset["spec"]["template"] != change.dry_run_result["spec"]["template"]
@@ -230,8 +267,19 @@ def _restart(run: RunContext, members: Members) -> Object:
     broker = _require_managed_broker(ctx)
     if ctx.check_mode:
         lifecycle.prepare_start(run, members, broker)
-    lines = [lifecycle.describe_restart(broker.name), *shared_subscriptions.describe_repair(ctx, members)]
+    files = last_working.read_files(ctx, broker)
+    if broker.is_ready:  # otherwise a failed start returns to the last working certificate
+        certificate.check_secret(
+            last_working.get_mounted_tls_secret(broker.template), _find_tls_secret(ctx, broker, [])
+        )
+    precautions = plan_precautions(ctx, broker, broker, files, needs_start=True)
+    lines = [
+        *precautions.describe(),
+        lifecycle.describe_restart(broker.name),
+        *shared_subscriptions.describe_repair(ctx, members),
+    ]
     if run.announce_plan(lines):
+        precautions.carry_out(run, members, has_bash=bool(get_scripts(broker.container)))
         lifecycle.restart(run, members, broker)
     return {"plan": lines, "summary": _label_steps(ctx, lines)}
 

@@ -41,6 +41,11 @@ class Broker:
         return dict(self.statefulset["metadata"].get("annotations") or {})
 
     @property
+    def template(self) -> Object:
+        """The pod template."""
+        return dict(self.statefulset["spec"]["template"])
+
+    @property
     def container(self) -> Object:
         """The server's container in the pod template."""
         return find_server_container(self.statefulset["spec"]["template"]["spec"], CONTAINER)

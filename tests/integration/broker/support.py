@@ -137,3 +137,15 @@ def expect_sessions_to_survive(broker):
         with broker.connect(name, resume=True) as client:
             client.publish_until_accepted(topic, name)
             wait_for_payloads(client, [(topic, "queued"), (topic, name)])
+
+
+def assert_refused_without_change(members, reason, **variables):
+    """Run the ``broker`` playbook, and return its error message."""
+
+    def read_state():
+        return members.read_resource_versions(), read_pod_uids(members)
+
+    before, run = read_state(), members.play("broker", "--diff", "-vv", **variables)
+    assert run.failure()["reason"] == reason and "PRIVATE KEY" not in run.output, run.output
+    wait_until(read_state, lambda state: state == before)  # Kubernetes deletes the trial server's objects
+    return run.failure()["msg"]

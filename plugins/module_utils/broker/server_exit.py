@@ -1,0 +1,37 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Explains from a pod's status why the broker's server has exited. Pure."""
+
+from __future__ import annotations
+
+import re
+
+from ..aliases import Object
+from ..cluster.broker_names import CONTAINER
+from ..k8s.objects import get_container_status
+from ..k8s.pod_diagnosis import OOM_KILLED
+from ..redact import format_safe_excerpt, sanitize_line
+
+# The kubelet then copies the end of the log into the pod's status, so no right to read logs is needed.
+LOG_IN_STATUS = {"terminationMessagePolicy": "FallbackToLogsOnError"}
+MEMORY_HINT = "Raise the memory limit in ``pc_broker_resources``."
+_PANIC = re.compile(r"panicked at [^\n]*\n(.+?)(?:\nnote: |\Z)", re.DOTALL)
+_ERROR_LINE = re.compile(r"\bERROR\b(.+)")
+
+
+def explain_exit(pod: Object) -> str:
+    """Return a clause that quotes the server's last error; empty if the server has never exited."""
+    status = get_container_status(pod, CONTAINER)
+    ended = status.get("state", {}).get("terminated") or status.get("lastState", {}).get("terminated")
+    if not ended:
+        return ""
+    if ended.get("reason") == OOM_KILLED:
+        return f"the server exceeded its memory limit ({OOM_KILLED})"
+    lines = [sanitize_line(line) for line in (ended.get("message") or "").splitlines()]
+    log = "\n".join(lines)
+    error = format_safe_excerpt(
+        " ".join(_PANIC.findall(log)[:1] or _ERROR_LINE.findall(log)[-2:] or lines[-3:])
+    )
+    return f"the server exited with code {ended.get('exitCode')}" + (
+        f' and reported "{error}"' if error else ""
+    )

@@ -1,0 +1,92 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A change of the broker is tested first, and undone if the broker does not start."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from tests.integration.support.cluster import kubectl
+from tests.integration.support.members.login import apply_secret
+from tests.integration.support.playbooks.killed_runs import run_until_killed
+from tests.real.support.broker import POD
+from tests.real.support.certificates import create_tls_data
+
+from .support import assert_messages_kept, assert_refused_without_change, deploy_with_messages, read_pod_uids
+
+OUT_OF_RANGE = {"runtime": {"default_topic_partition_num": -1}}
+
+
+@pytest.mark.long
+def test_a_bad_change_leaves_a_serving_broker(members, operator):
+    broker = deploy_with_messages(members)
+    account = operator("observe", "broker").kubeconfig
+    check_a_broker_without_a_copy_gets_one(members)
+    check_bad_input_is_refused(members, account)
+    check_an_undeclared_setting_is_reported_and_removed(members)
+    forbid_creating_pods(members)
+    check_a_failed_start_is_undone_after_kills(members, account)
+    assert_messages_kept(broker)
+
+
+def check_a_broker_without_a_copy_gets_one(members):
+    pods = read_pod_uids(members)
+    kubectl("delete", "secret", "broker-last-working", "-n", members.namespace)
+    members.play_successfully("broker")
+    assert members.get("secret", "broker-last-working")["data"]["tls.key"] and read_pod_uids(members) == pods
+
+
+def check_bad_input_is_refused(members, account):
+    message = assert_refused_without_change(
+        members, "config_invalid", pc_broker_config=OUT_OF_RANGE, pc_kubeconfig=account
+    )
+    assert "runtime.default_topic_partition_num" in message and "expected u32" in message
+    apply_secret(members, "old", **create_tls_data(days=(-9, -1)))
+    assert "expired" in assert_refused_without_change(
+        members, "tls_secret_invalid", pc_broker_tls_secret="old"
+    )
+
+
+def check_an_undeclared_setting_is_reported_and_removed(members):
+    def set_value(value):
+        return members.play_successfully(
+            "broker", pc_broker_config={"mqtt_runtime": {"keep_alive": {"max_time": value}}}
+        )
+
+    before = members.get("configmap", "broker")["data"]
+    output = set_value(900).output
+    assert "keep_alive.max_time" not in output and "unknown_fact" not in output
+    run = members.play_successfully("broker")
+    assert "mqtt_runtime.keep_alive.max_time" in run.output and run.changed == 0
+    set_value(None)
+    assert members.get("configmap", "broker")["data"] == before
+
+
+def forbid_creating_pods(members):
+    """Reduce the account's Role to that of release 0.3.0, under which no trial server runs."""
+    for role in members.get("role")["items"]:
+        role["rules"] = [
+            each for each in role["rules"] if (each["resources"], each["verbs"]) != (["pods"], ["create"])
+        ]
+        kubectl("replace", "-f", "-", text=json.dumps(role))
+
+
+def check_a_failed_start_is_undone_after_kills(members, account):
+    def read_state():
+        return members.get("configmap", "broker")["data"], members.get("pod", POD)["spec"]["containers"]
+
+    before, writes = read_state(), []
+    options = {
+        "config": OUT_OF_RANGE,
+        "resources": {"limits": {"memory": "1Gi", "cpu": "1"}},
+        "kubeconfig": str(account),
+    }
+    while "patch ConfigMap broker" not in writes:  # the first write that puts a setting back
+        writes.append(run_until_killed(members, "pc_broker", writes, **options))
+        assert writes[-1]
+    failure = members.play("broker", pc_broker_config=OUT_OF_RANGE, pc_kubeconfig=account).failure()
+    assert failure["reason"] == "clients_stalled" and "expected u32" in failure["msg"]
+    assert read_state() == before
+    assert members.play_successfully("broker").changed == 0

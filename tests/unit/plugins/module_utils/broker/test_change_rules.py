@@ -1,0 +1,98 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The broker's configuration, its certificate's dates, the trial server's objects and the quoted error."""
+
+from __future__ import annotations
+
+import base64
+import json
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import (
+    certificate,
+    config,
+    trial_objects,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.server_exit import explain_exit
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.server_files import (
+    ServerFiles,
+    encode,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import ClusterSpec
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+
+CLUSTER = ClusterSpec("mq", "pc", 3, "", PROFILES["v0_4"])
+MEMBER_SETTINGS = {defaults.TOPIC_PARTITIONS_KEY: 1, defaults.TOPIC_REPLICAS_KEY: 3}
+CUSTOM = {"broker_network": {"queue_size": 9}, "mqtt_runtime": {"keep_alive": {"enable": False}}}
+
+
+def render(current="", overrides=None):
+    access = {"cluster_name": "pc", "meta_addrs": {"1": "member.mq.svc:1228"}}
+    return config.render_config(CLUSTER, access, MEMBER_SETTINGS, current, overrides or {}, None)
+
+
+def test_an_existing_broker_gets_no_new_default():
+    old = render().replace("accept_thread_num = 1024\n", "")
+    assert render(old) == old != render()
+    assert not config.list_undeclared_settings(CLUSTER, MEMBER_SETTINGS, old, {})
+
+
+def test_only_settings_that_the_variable_omits_are_undeclared():
+    arguments = CLUSTER, MEMBER_SETTINGS, render("", CUSTOM)
+    assert not config.list_undeclared_settings(*arguments, CUSTOM)
+    assert config.list_undeclared_settings(*arguments, {}) == [
+        "broker_network.queue_size",
+        "mqtt_runtime.keep_alive.enable",
+    ]
+
+
+@pytest.mark.parametrize(
+    "nulls",
+    [
+        {"broker_network": {"queue_size": None}, "mqtt_runtime": {"keep_alive": {"enable": None}}},
+        {"broker_network": None, "mqtt_runtime": None, "roles": None},
+    ],
+)
+def test_null_returns_to_the_default(nulls):
+    assert render(render("", CUSTOM), nulls) == render(render(), nulls) == render()
+
+
+@pytest.mark.parametrize(
+    ("days", "problem"), [(-2, "is not valid before"), (-1.001, ""), (3650, "expired on")]
+)
+def test_certificate_dates(days, problem):
+    now = 1_800_000_000
+    encoded = encode(certificate.create_self_signed(["broker"], now)["tls.crt"])
+    assert certificate.explain_invalid_dates(encoded, now + days * 86400).partition(" 20")[0] == problem
+
+
+def test_the_trial_server_has_no_route_volume_or_password_of_the_cluster():
+    container = {"name": "broker", "image": "server", "env": [{"name": "live"}]}
+    template = {
+        "metadata": {"labels": {"app": "live"}},
+        "spec": {"containers": [container], "volumes": [{"name": "live"}]},
+    }
+    statefulset = {"metadata": {"name": "pc", "namespace": "mq"}, "spec": {"template": template}}
+    pod = trial_objects.build_pod(statefulset, CLUSTER.profile, Broker(statefulset, None), "a", has_bash=True)
+    pod["metadata"]["uid"] = "1"
+    policy, secret = trial_objects.build_dependents(pod, CLUSTER.profile, ServerFiles(render()), "password")
+    assert "live" not in json.dumps(pod)
+    assert b"member.mq" not in base64.b64decode(secret["data"]["server.toml"])
+    assert policy["spec"].pop("podSelector")["matchLabels"].items() <= pod["metadata"]["labels"].items()
+    assert policy["spec"] == {"policyTypes": ["Ingress", "Egress"]}
+
+
+@pytest.mark.parametrize(
+    ("log", "quoted"),
+    [
+        ("INFO other\nthread 'main' panicked at a.rs:1:2:\nbad\nvalue\nnote: other", '"bad value"'),
+        ("\x1b[31mERROR\x1b[0m no key\nINFO other", '"no key"'),
+        ('7 | default_password = "other"', "default_password"),
+    ],
+)
+def test_only_the_servers_error_is_quoted(log, quoted):
+    status = {"name": "broker", "lastState": {"terminated": {"exitCode": 1, "message": log}}}
+    text = explain_exit({"status": {"containerStatuses": [status]}})
+    assert quoted in text and "other" not in text
