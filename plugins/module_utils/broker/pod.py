@@ -33,7 +33,9 @@ from .server_exit import LOG_IN_STATUS, MEMORY_HINT, explain_exit
 from .volume import raise_if_lost
 
 POLL_SECONDS = 0.5
-SETTLE_SECONDS = 3.0  # the server opens its first port before it loads the key
+# The server opens its first port before it loads the key, and a busy kubelet reports an exit late.
+SETTLE_SECONDS = 15
+SETTLE_SECONDS_AFTER_CRASH = 45
 # A start that can be undone waits no longer than this. An autoscaler needs time to add a node.
 UNDO_SECONDS_BY_CODE = {"pod_crashing": STUCK_TIMEOUT_SECONDS, "pod_unschedulable": 180}
 # No Service leads to these ports.
@@ -94,10 +96,8 @@ def wait_until_ready(run: RunContext, name: str, can_undo: bool = False) -> Brok
         if broker.is_volume_empty:
             raise_if_lost(run.ctx, broker)
         cause = _replace_or_explain_pod(kube, broker)
-        if can_undo and not cause:
-            run.waiter.sleep(SETTLE_SECONDS)
-            process_id, broker = broker.process_id, require_broker(run, name)
-            cause = "" if broker.is_ready and broker.process_id == process_id else "it did not stay Ready"
+        if can_undo and not cause and not _is_stable(run, broker):
+            cause = "it did not stay Ready"
         if not cause:
             return broker
         describe_wait(end_sentence(f"Pod {pod_name} is not ready: {cause}"))
@@ -113,6 +113,17 @@ def wait_until_ready(run: RunContext, name: str, can_undo: bool = False) -> Brok
         if "OOMKilled" in cause
         else f"Find the cause with ``kubectl logs {pod_name} -n {namespace}``, and correct it.",
     )
+
+
+def _is_stable(run: RunContext, broker: Broker) -> bool:
+    """Watch a Ready broker for a while, and return whether its server has kept running."""
+    seconds = SETTLE_SECONDS_AFTER_CRASH if explain_exit(broker.pod or {}) else SETTLE_SECONDS
+    for _attempt in run.waiter.poll(POLL_SECONDS, seconds):
+        describe_wait(f"The broker is Ready, and must stay Ready for {seconds} s.")
+        latest = require_broker(run, broker.name)
+        if not latest.is_ready or latest.process_id != broker.process_id:
+            return False
+    return True
 
 
 def _replace_or_explain_pod(kube: Kube, broker: Broker) -> str:

@@ -20,6 +20,7 @@ from .render import compute_digest
 from .server_exit import MEMORY_HINT
 from .server_files import ServerFiles
 
+_CERTIFICATE = "certificate"
 _TLS_ERROR = re.compile(r"private key|certificate", re.IGNORECASE)
 
 
@@ -30,7 +31,7 @@ class Precautions(t.NamedTuple):
     desired: Broker
     files_to_test: ServerFiles | None = None
     files_to_save: ServerFiles | None = None
-    changed_settings: t.Sequence[str] = ()
+    changes: t.Sequence[str] = ()  # what the trial tests
 
     def describe(self) -> list[str]:
         """Return the plan lines."""
@@ -53,7 +54,7 @@ class Precautions(t.NamedTuple):
 
     def _build_refusal(self, cause: str) -> Refused:
         outcome = f"in a trial, {cause}. The broker was not changed."
-        if _TLS_ERROR.search(cause):
+        if _TLS_ERROR.search(cause) or (self.changes == [_CERTIFICATE] and OOM_KILLED not in cause):
             secret = last_working.get_mounted_tls_secret(self.desired.template)
             hint = (
                 "Put a certificate with an RSA 2048 or ECDSA P-256 key into the Secret. If the"
@@ -61,11 +62,10 @@ class Precautions(t.NamedTuple):
                 " this Secret, do so before Kubernetes restarts the broker's pod."
             )
             return Refused("tls_secret_invalid", f"Cannot use TLS Secret {secret}: {outcome}", hint)
-        names = f" ({', '.join(self.changed_settings)})" if self.changed_settings else ""
         hint = (
             "Correct the setting in ``pc_broker_config``, or set it to null there to return to its default."
         )
-        text = f"Cannot use the broker's new settings{names}: {outcome}"
+        text = f"Cannot use the broker's new settings ({', '.join(self.changes)}): {outcome}"
         return Refused("config_invalid", text, MEMORY_HINT if OOM_KILLED in cause else hint)
 
 
@@ -77,9 +77,8 @@ def plan_precautions(
     :raises Refused: a new certificate has expired or is not valid yet.
     """
     saved = last_working.read(ctx, current) if current else None
-    if (
-        current and saved and not current.is_ready
-    ):  # a trial would prolong the outage, and a failed start is undone
+    # A trial would prolong an outage, and a failed start is undone.
+    if current and saved and not current.is_ready:
         _check_dates(ctx, desired, files, is_refused=False)
         return Precautions(current, desired)
 
@@ -90,13 +89,19 @@ def plan_precautions(
         ctx, desired, files, is_refused=is_first_or_serving and files.certificate != working.certificate
     )
     if current and current.is_ready:
-        is_new = files != working or any(
-            current.container.get(key) != desired.container.get(key) for key in ("image", "resources")
-        )
+        changes = _list_changes(current, desired, working, files)
     else:  # the defaults need no trial
-        is_new = any(ctx.params[option] for option in ("config", "tls_secret"))
-    changed = list_changed_settings(working.config, files.config) if working.config else []
-    return Precautions(current, desired, files if needs_start and is_new else None, to_save, changed)
+        name_by_option = {"config": "pc_broker_config", "tls_secret": _CERTIFICATE}
+        changes = [name for option, name in name_by_option.items() if ctx.params[option]]
+    return Precautions(current, desired, files if needs_start and changes else None, to_save, changes)
+
+
+def _list_changes(current: Broker, desired: Broker, old: ServerFiles, new: ServerFiles) -> list[str]:
+    return [
+        *(list_changed_settings(old.config, new.config) if old.config else ["configuration"]),
+        *(key for key in ("image", "resources") if current.container.get(key) != desired.container.get(key)),
+        *([_CERTIFICATE] if (old.certificate, old.key) != (new.certificate, new.key) else []),
+    ]
 
 
 def _read_unsaved_files(

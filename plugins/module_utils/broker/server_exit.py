@@ -9,14 +9,15 @@ import re
 from ..aliases import Object
 from ..cluster.broker_names import CONTAINER
 from ..k8s.objects import get_container_status
-from ..k8s.pod_diagnosis import OOM_KILLED
+from ..k8s.pod_diagnosis import OOM_KILLED, START_FAILURE_REASONS
 from ..redact import format_safe_excerpt, sanitize_line
 
 # The kubelet then copies the end of the log into the pod's status, so no right to read logs is needed.
 LOG_IN_STATUS = {"terminationMessagePolicy": "FallbackToLogsOnError"}
 MEMORY_HINT = "Raise the memory limit in ``pc_broker_resources``."
 _PANIC = re.compile(r"panicked at [^\n]*\n(.+?)(?:\nnote: |\Z)", re.DOTALL)
-_ERROR_LINE = re.compile(r"\bERROR\b(.+)")
+_HARMLESS_MODULE = "common_base::version"  # also logs errors in a working server
+_ERROR_LINE = re.compile(r"(?:\bERROR\b|^Error:)(.+)", re.MULTILINE)
 
 
 def explain_exit(pod: Object) -> str:
@@ -27,11 +28,12 @@ def explain_exit(pod: Object) -> str:
         return ""
     if ended.get("reason") == OOM_KILLED:
         return f"the server exceeded its memory limit ({OOM_KILLED})"
-    lines = [sanitize_line(line) for line in (ended.get("message") or "").splitlines()]
-    log = "\n".join(lines)
-    error = format_safe_excerpt(
-        " ".join(_PANIC.findall(log)[:1] or _ERROR_LINE.findall(log)[-2:] or lines[-3:])
-    )
-    return f"the server exited with code {ended.get('exitCode')}" + (
-        f' and reported "{error}"' if error else ""
-    )
+    if ended.get("reason") in START_FAILURE_REASONS:
+        return f"the container could not start: {format_safe_excerpt(ended.get('message', ''))}"
+    lines = map(sanitize_line, (ended.get("message") or "").splitlines())
+    log = "\n".join(line for line in lines if _HARMLESS_MODULE not in line)
+    parts = _PANIC.findall(log)[:1] or _ERROR_LINE.findall(log)[-2:]
+    error = format_safe_excerpt(" ".join(parts))
+    # The server does not flush its log before it exits, so a busy node can lose the error.
+    report = f'reported "{error}"' if error else "logged no error"
+    return f"the server exited with code {ended.get('exitCode')} and {report}"

@@ -65,7 +65,7 @@ argument_specs:
         type: str
         version_added: 0.4.0
       broker_config:
-        description: Server settings that are merged over the broker's current configuration.
+        description: Server settings that are merged over the broker's current configuration. A null resets a setting.
         type: dict
       broker_discard_messages:
         description: The brokers that the action C(remove) removes, such as C(broker-102). Their messages are lost.

@@ -89,7 +89,8 @@ def test_the_trial_server_has_no_route_volume_or_password_of_the_cluster():
     [
         ("INFO other\nthread 'main' panicked at a.rs:1:2:\nbad\nvalue\nnote: other", '"bad value"'),
         ("\x1b[31mERROR\x1b[0m no key\nINFO other", '"no key"'),
-        ('7 | default_password = "other"', "default_password"),
+        ("ERROR common_base::version: other", "logged no error"),
+        ('panicked at a.rs\n7 | default_password = "other"', "default_password"),
     ],
 )
 def test_only_the_servers_error_is_quoted(log, quoted):
