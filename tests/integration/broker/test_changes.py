@@ -23,11 +23,11 @@ OUT_OF_RANGE = {"runtime": {"default_topic_partition_num": -1}}
 def test_a_bad_change_leaves_a_serving_broker(members, operator):
     broker = deploy_with_messages(members)
     account = operator("observe", "broker").kubeconfig
-    check_a_broker_without_a_copy_gets_one(members)
     check_bad_input_is_refused(members, account)
-    check_an_undeclared_setting_is_reported_and_removed(members)
     forbid_creating_pods(members)
     check_a_failed_start_is_undone_after_kills(members, account)
+    check_an_undeclared_setting_is_reported_and_removed(members)
+    check_a_broker_without_a_copy_gets_one(members)
     assert_messages_kept(broker)
 
 
