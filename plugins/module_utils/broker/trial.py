@@ -33,7 +33,9 @@ def explain_failed_start(
     kube, profile = run.kube, members.spec.profile
     try:
         pod = kube.create(
-            trial_objects.build_pod(members.statefulset, profile, broker, secrets.token_hex(3), has_bash)
+            trial_objects.build_pod(
+                members.statefulset, profile, broker.template["spec"], secrets.token_hex(3), has_bash
+            )
         )
         run.log(f"testing the broker's settings and certificate in pod {pod['metadata']['name']}")
         for dependent in trial_objects.build_dependents(pod, profile, files, secrets.token_hex(32)):

@@ -8,13 +8,12 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster.broker_names import CONTAINER
-from ..cluster.managed_broker import Broker
 from ..cluster.names import ROLE_LABEL, SEED_LABEL
 from ..deploy.config import render_logger_config
 from ..k8s.quantities import parse_quantity
 from ..operation import pod_specs
 from ..server.pod_scripts import SHELL
-from ..server.profiles import Profile
+from ..server.profiles import Profile, find_server_container
 from .config import MQTT_PORTS, TLS_DIR, render_trial_config
 from .render import DEFAULT_RESOURCES, INHERITED_FIELDS
 from .server_exit import LOG_IN_STATUS
@@ -31,10 +30,11 @@ _CONNECT_COMMAND = (
 )
 
 
-def build_pod(members: Object, profile: Profile, broker: Broker, suffix: str, has_bash: bool) -> Object:
+def build_pod(members: Object, profile: Profile, broker_spec: Object, suffix: str, has_bash: bool) -> Object:
     """Return the pod, which has neither the broker's labels nor its volume or passwords.
 
     :param members: their StatefulSet.
+    :param broker_spec: the spec in the broker's pod template.
     :param suffix: makes the pod's name unique.
     """
     metadata = pod_specs.build_helper_metadata(members["metadata"]["name"], ROLE)
@@ -44,11 +44,12 @@ def build_pod(members: Object, profile: Profile, broker: Broker, suffix: str, ha
         if has_bash
         else {"tcpSocket": {"port": MQTT_PORTS["mqtt"]}}
     )
+    server = find_server_container(broker_spec, CONTAINER)
     container = {
         "name": CONTAINER,
-        "image": broker.container["image"],
+        "image": server["image"],
         "command": profile.build_command(),
-        "resources": _build_resources(broker.container.get("resources", {}).get("limits", {})),
+        "resources": _build_resources(server.get("resources", {}).get("limits", {})),
         # The server opens this port before it loads the key, so one success is not enough.
         "readinessProbe": {**check, "periodSeconds": 1, "timeoutSeconds": 5, "successThreshold": 3},
         "volumeMounts": [
@@ -60,7 +61,7 @@ def build_pod(members: Object, profile: Profile, broker: Broker, suffix: str, ha
     }
     spec = {
         **pod_specs.build_short_lived_pod_spec(members, profile, container, "", DEADLINE_SECONDS),
-        **{key: value for key, value in broker.template["spec"].items() if key in INHERITED_FIELDS},
+        **{key: value for key, value in broker_spec.items() if key in INHERITED_FIELDS},
         "volumes": [{"name": "files", "secret": {"secretName": name}}, {"name": "scratch", "emptyDir": {}}],
     }
     return pod_specs.build_helper_pod(members, metadata, spec)

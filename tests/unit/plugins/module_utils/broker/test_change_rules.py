@@ -18,7 +18,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.s
     ServerFiles,
     encode,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -75,7 +74,7 @@ def test_the_trial_server_has_no_route_volume_or_password_of_the_cluster():
         "spec": {"containers": [container], "volumes": [{"name": "live"}]},
     }
     statefulset = {"metadata": {"name": "pc", "namespace": "mq"}, "spec": {"template": template}}
-    pod = trial_objects.build_pod(statefulset, CLUSTER.profile, Broker(statefulset, None), "a", has_bash=True)
+    pod = trial_objects.build_pod(statefulset, CLUSTER.profile, template["spec"], "a", has_bash=True)
     pod["metadata"]["uid"] = "1"
     policy, secret = trial_objects.build_dependents(pod, CLUSTER.profile, ServerFiles(render()), "password")
     assert "live" not in json.dumps(pod)
