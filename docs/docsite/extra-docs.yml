@@ -32,6 +32,7 @@ sections:
       - device_users
       - shared_subscriptions
       - broker_changes
+      - listeners
       - message_placement
       - unattended
       - adopt

@@ -119,6 +119,7 @@ broker_action: "{{ pc_broker_action | default('') | robustmq.placement_center.gi
 broker_tls_secret: "{{ pc_broker_tls_secret | default('') | robustmq.placement_center.given(omit) }}"
 broker_service_type: "{{ pc_broker_service_type | default('') | robustmq.placement_center.given(omit) }}"
 broker_users: "{{ pc_broker_users | default('') | robustmq.placement_center.structured([]) }}"
+broker_expose: "{{ pc_broker_expose | default('') | robustmq.placement_center.structured(omit) }}"
 broker_resources: "{{ pc_broker_resources | default('') | robustmq.placement_center.structured(omit) }}"
 broker_storage_size: "{{ pc_broker_storage_size | default('') | robustmq.placement_center.given(omit) }}"
 broker_config: "{{ pc_broker_config | default('') | robustmq.placement_center.structured(omit) }}"

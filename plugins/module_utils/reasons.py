@@ -249,6 +249,20 @@ RULES: t.Mapping[str, Rule] = {
         " ``pc_broker_tls_secret`` to the Secret's name. The broker loads the certificate the next time you"
         " run ``robustmq.placement_center.broker``."
     ),
+    "certificate_outdated": Rule(
+        "Make sure that the broker's TLS Secret has a renewed certificate, then run the ``broker``"
+        " playbook. It"
+        " restarts the broker, which disconnects all MQTT clients."
+    ),
+    "plaintext_exposed": Rule(
+        "Set ``pc_broker_expose`` to {listeners: {mqtts: {}}}, and run the ``broker`` playbook."
+        " If your load"
+        " balancer terminates TLS, you can ignore this warning."
+    ),
+    "service_not_restored": Rule(
+        "Put the Service's listeners, annotations and source ranges into ``pc_broker_expose``. Then set"
+        " ``pc_broker_service_type``, and run the ``broker`` playbook."
+    ),
     "restart_stalls_clients": Rule(
         "Run the ``deploy`` playbook with ``pc_member_services=true``, to give each member a Service with a"
         " fixed address. This restarts the members one at a time. The account needs the Role in"

@@ -44,6 +44,13 @@ options:
       keeps its type, and a new one has C(ClusterIP).
     type: str
     choices: [ClusterIP, NodePort, LoadBalancer]
+  expose:
+    description: >-
+      The Service's C(listeners), C(annotations) and C(source_ranges). C(listeners) maps any of C(mqtt),
+      C(mqtts), C(ws) and C(wss) to an optional C(port) and C(node_port), and closes the other listeners.
+      An unset key keeps its current value. A new broker exposes C(mqtt) and C(mqtts).
+    type: dict
+    version_added: "0.4.0"
   resources:
     description: >-
       Requests and limits of the broker's container. If unset, the broker keeps its values. A new broker
@@ -102,7 +109,7 @@ summary:
   returned: success
 connection:
   description: The keys C(host), C(port), C(tls_port) and C(username), and C(secret_name) for the Secret that
-    has the password.
+    has the password. The port of a listener that is not exposed is null.
   type: dict
   returned: success, with O(action=deploy)
 concerns:
@@ -135,6 +142,7 @@ SPEC: dict[str, t.Any] = {
     "action": {"type": "str", "choices": list(ACTIONS), "default": "deploy"},
     "tls_secret": {"type": "str", "no_log": False},  # the Secret's name, not its content
     "service_type": {"type": "str", "choices": list(SERVICE_TYPES)},
+    "expose": {"type": "dict"},
     "resources": {"type": "dict"},
     "storage_size": {"type": "str"},
     "config": {"type": "dict", "default": {}},

@@ -184,6 +184,23 @@ broker_failed_writes:
     there is no broker, or if neither O(protection) nor O(probe) is set.
   type: int
   returned: success
+broker_listeners:
+  description: For each exposed listener of the managed broker, whether it passed its test; null if untested.
+  type: dict
+  returned: success
+  version_added: "0.4.0"
+broker_certificate:
+  description: The certificate that the managed broker serves, with C(expires) in Unix time, C(expiring) and
+    C(matches_secret). Null if it was not read.
+  type: dict
+  returned: success
+  version_added: "0.4.0"
+broker_statistics:
+  description: The managed broker's C(connections), C(sessions), C(subscriptions), C(topics),
+    C(received_messages), C(sent_messages) and C(failed_logins). Null if they were not read.
+  type: dict
+  returned: success
+  version_added: "0.4.0"
 healthy:
   description: Whether the cluster passed all health checks.
   type: bool

@@ -59,7 +59,14 @@ def test_a_backup_has_every_volume_and_the_brokers_settings(step, schema, method
     assert [
         manifests.find_volume_for_member(manifest, each)["source"]["ordinal"] for each in ORDINALS
     ] == ORDINALS
-    assert manifests.read_broker_settings(manifest) == read_broker_settings()
+    assert manifests.read_broker_settings(manifest) == read_broker_settings()._replace(service={})
+
+
+def test_a_new_manifest_adds_the_service_outside_the_settings_that_the_release_validates():
+    (old, _row), settings = load_manifest(WITH_BROKER, "backup"), read_broker_settings()
+    new = old | manifests.build_broker_keys(settings)
+    assert new["broker"] == old["broker"] and manifests.read_broker_settings(new) == settings
+    assert not manifests.read_broker_settings(new | {"broker_service": {"ports": [1]}}).service
 
 
 @pytest.mark.parametrize("release, members", [(FOURTH, 1), (WITH_BROKER, 3)])

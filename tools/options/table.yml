@@ -763,6 +763,15 @@ variables:
         The devices' MQTT users. Each has a C(name), and a C(password) or a C(secret) with an optional C(key). Other users are
         kept, unless you pass a dictionary with the list in C(declared) and with C(remove_undeclared) set to true.
       version_added: 0.4.0
+    pc_broker_expose:
+      roles: [broker]
+      option: expose
+      type: dict
+      description: >-
+        The Service's C(listeners), C(annotations) and C(source_ranges). C(listeners) maps any of C(mqtt),
+        C(mqtts), C(ws) and C(wss) to an optional C(port) and C(node_port), and closes the other listeners.
+        An unset key keeps its current value. A new broker exposes C(mqtt) and C(mqtts).
+      version_added: 0.4.0
     pc_broker_resources:
       roles: [broker]
       option: resources

@@ -65,7 +65,7 @@ def build_all_volumes_manifest(captured: CapturedVolumes, main_manifest: Object)
     are_all_opened &= broker is None or broker.raft_state is not None
     return {
         **main_manifest,
-        **({"broker": broker.settings._asdict()} if broker else {}),
+        **(manifests.build_broker_keys(broker.settings) if broker else {}),
         **({"broker_omitted": captured.broker.unusable_reason} if captured.broker and not broker else {}),
         **({"broker_omitted": captured.broker_omission} if captured.broker_omission else {}),
         "schema": manifests.SCHEMA_WITH_BROKER if broker else manifests.SCHEMA_ALL_VOLUMES,

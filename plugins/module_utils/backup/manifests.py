@@ -20,6 +20,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from ..aliases import Object
+from ..cluster import broker_service
 from ..cluster.broker_names import BROKER_ID, BrokerSettings, are_valid_settings
 from ..cluster.names import KEY_PREFIX
 from ..copies.mover_output import HashedFile
@@ -372,9 +373,20 @@ def _has_broker(manifest: t.Mapping[str, t.Any]) -> bool:
     return bool(schema == SCHEMA_WITH_BROKER or (schema == SCHEMA_MANY_FILES and "broker" in manifest))
 
 
+def build_broker_keys(settings: BrokerSettings) -> Object:
+    """Return a manifest's keys for the broker's settings. Release 0.3.0 rejects a new field in ``broker``."""
+    fields = settings._asdict()
+    return {"broker_service": fields.pop("service"), "broker": fields}
+
+
 def read_broker_settings(manifest: t.Mapping[str, t.Any]) -> BrokerSettings | None:
     """Return the settings of the broker whose volume is in the backup; None if there is no such broker."""
-    return BrokerSettings(**manifest["broker"]) if _has_broker(manifest) else None
+    if not _has_broker(manifest):
+        return None
+    service = manifest.get("broker_service", {})
+    return BrokerSettings(
+        **manifest["broker"], service=service if broker_service.are_valid_fields(service) else {}
+    )
 
 
 def list_member_volumes(manifest: t.Mapping[str, t.Any]) -> list[Object]:

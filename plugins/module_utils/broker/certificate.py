@@ -10,6 +10,7 @@ import typing as t
 
 from ..aliases import Object
 from ..errors import Refused
+from .certificate_rules import CertificateFacts
 
 try:
     from cryptography import x509
@@ -23,6 +24,22 @@ else:
 
 LIFETIME = datetime.timedelta(days=3650)  # nothing renews the certificate
 CLOCK_SKEW_SECONDS = 300  # the issuer's clock may be ahead
+
+
+def parse_facts(pem: bytes) -> CertificateFacts | None:
+    """Return the facts of the first certificate; None if there is no readable certificate."""
+    _require_library()
+    try:
+        certificate = x509.load_pem_x509_certificate(pem)
+    except (ValueError, x509.InvalidVersion):
+        return None
+    start, end = (  # the attributes with a time zone need cryptography 42
+        getattr(certificate, f"{name}_utc", None) or getattr(certificate, name).replace(tzinfo=datetime.UTC)
+        for name in ("not_valid_before", "not_valid_after")
+    )
+    return CertificateFacts(
+        certificate.fingerprint(hashes.SHA256()), int(start.timestamp()), int(end.timestamp())
+    )
 
 
 def create_self_signed(hosts: t.Sequence[str], now: float) -> dict[str, str]:

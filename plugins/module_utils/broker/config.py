@@ -14,9 +14,10 @@ from ..deploy.settings import ClusterSpec
 from ..errors import BadInput, Refused
 from ..server import defaults, toml
 from ..server.config_keys import KEYS_BY_PROFILE
+from ..server.listeners import MQTT, MQTTS
 from ..server.profiles import Profile, Version
 
-MQTT_PORTS = {"mqtt": 1883, "mqtts": 1885}
+MQTT_PORTS = {each.name: each.default_port for each in (MQTT, MQTTS)}
 ENGINE_PORT = defaults.ENGINE_PORT_WITHOUT_TABLE
 TLS_DIR = "/robustmq/tls"
 DAY_SECONDS = 86400

@@ -9,10 +9,10 @@ import typing as t
 from dataclasses import replace
 
 from ..aliases import Object, Options
-from ..cluster import broker_names
+from ..cluster import broker_names, broker_service
 from ..cluster.broker_names import BROKER_ID, BrokerSettings
 from ..cluster.managed_broker import Broker, is_managed
-from ..deploy import active_config, admin_credentials, network, preserved_settings
+from ..deploy import active_config, admin_credentials, convergence, network, preserved_settings
 from ..deploy.plan import ObjectChange
 from ..errors import Refused, raise_first
 from ..k8s.client import Kube
@@ -20,7 +20,8 @@ from ..k8s.selectors import matches_selector
 from ..server import toml, versions
 from ..server.mqtt_records import Login
 from ..server.pod_scripts import get_scripts, set_scripts
-from . import certificate, config
+from . import certificate, config, exposure
+from .expose_option import parse_expose_option
 from .members import Members
 from .render import BrokerObjects
 
@@ -39,6 +40,12 @@ def check_no_other_broker(members: Members, name: str) -> None:
             if other.id != BROKER_ID or not other.address.startswith(host)
         ]
     )
+
+
+def apply_expose_option(kube: Kube, settings: BrokerSettings, value: Options | None) -> BrokerSettings:
+    """Return the settings with the option ``expose``, and with the cluster's labels and annotations."""
+    defaults = kube.inject_defaults({"kind": "Service", "metadata": {}})
+    return exposure.apply_option(settings, parse_expose_option(value), defaults["metadata"])
 
 
 def plan_objects(
@@ -75,9 +82,9 @@ def plan_objects(
         )
 
     member_settings = preserved_settings.get_effective_settings(cluster.profile, member_config)
-    settings = settings._replace(
-        config=config.render_config(cluster, access, member_settings, settings.config, overrides, version),
-        tls_secret=settings.tls_secret or get_default_tls_secret(settings.name),
+    settings = exposure.replace_config(
+        settings._replace(tls_secret=settings.tls_secret or get_default_tls_secret(settings.name)),
+        config.render_config(cluster, access, member_settings, settings.config, overrides, version),
     )
     builder = BrokerObjects(cluster, members.statefulset, settings)
     new_tls_secrets, tls_secret = _read_or_build_tls_secret(kube, builder)
@@ -87,13 +94,14 @@ def plan_objects(
     )
     _check_members_admit_broker(statefulset, access["client_labels"])
     objects = [
+        builder.build_client_service(),  # first, because a dry run does not check the range of node ports
         *new_tls_secrets,
         _build_credentials(kube, builder, login),
         builder.build_config_map(),
         builder.build_network_policy(
             network.is_egress_restricted(policies, replace(cluster, name=settings.name))
         ),
-        *builder.build_services(),
+        builder.build_headless_service(),
         statefulset,
     ]
     return [_dry_run(kube, obj, cluster.name, adopt) for obj in objects]
@@ -146,6 +154,15 @@ def _build_credentials(kube: Kube, builder: BrokerObjects, login: Login) -> Obje
     )
 
 
+def _dry_run_service_patch(kube: Kube, desired: Object, current: Object) -> ObjectChange:
+    """Plan a merge patch, because a server-side apply cannot remove a port that a user has edited."""
+    fields = {broker_service.SOURCE_RANGES: [], **broker_service.extract_fields(desired)}
+    planned = broker_service.replace_fields(current, desired["spec"]["type"], fields)
+    planned["spec"]["selector"] = desired["spec"]["selector"]
+    convergence.patch_object(kube, current, planned, dry_run=True)
+    return ObjectChange(desired, current, planned, needs_apply=False)
+
+
 def _dry_run(kube: Kube, desired: Object, cluster_name: str, adopt: bool) -> ObjectChange:
     kind, metadata = desired["kind"], desired["metadata"]
     current = kube.get(kind, metadata["name"], metadata["namespace"])
@@ -159,6 +176,8 @@ def _dry_run(kube: Kube, desired: Object, cluster_name: str, adopt: bool) -> Obj
             "If that object belongs to this cluster's broker, run the ``broker`` playbook with"
             " ``pc_adopt=true`` to let the playbook manage the object.",
         )
+    if kind == "Service" and "ports" in desired["spec"]:
+        return _dry_run_service_patch(kube, desired, current)
     if kind == "StatefulSet":  # this field is immutable, and the members' volumes may have grown since
         desired["spec"]["volumeClaimTemplates"] = current["spec"].get("volumeClaimTemplates")
         old, new = (Broker(each, None).container for each in (current, desired))

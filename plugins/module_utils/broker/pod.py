@@ -15,6 +15,7 @@ from ..cluster.managed_broker import (
     patch_statefulset,
     read_broker,
 )
+from ..deploy.message_placement import read_broker_config
 from ..errors import Conflict, Refused, end_sentence
 from ..k8s.client import Kube
 from ..k8s.event_messages import format_relevant_event
@@ -22,12 +23,12 @@ from ..k8s.lookups import list_object_events
 from ..operation import helper_pods
 from ..operation.pending_pods import choose_pending_timeout
 from ..operation.run_context import RunContext
+from ..server import listeners
 from ..server.pod_scripts import Scripts, set_scripts
 from ..server.profiles import find_server_container
 from ..timing import STUCK_TIMEOUT_SECONDS
 from ..wait import describe_wait
 from . import self_recovery
-from .config import MQTT_PORTS
 from .members import Members
 from .server_exit import LOG_IN_STATUS, MEMORY_HINT, explain_exit
 from .volume import raise_if_lost
@@ -38,12 +39,6 @@ SETTLE_SECONDS = 15
 SETTLE_SECONDS_AFTER_CRASH = 45
 # A start that can be undone waits no longer than this. An autoscaler needs time to add a node.
 UNDO_SECONDS_BY_CODE = {"pod_crashing": STUCK_TIMEOUT_SECONDS, "pod_unschedulable": 180}
-# No Service leads to these ports.
-CLOSED_PORT = MQTT_PORTS["mqtt"] + 1
-CLOSED_PORT_BY_KEY = {
-    "mqtt_runtime.server.tcp_port": CLOSED_PORT,
-    "mqtt_runtime.server.tls_port": MQTT_PORTS["mqtts"] + 1,
-}
 
 
 class StartFailed(Refused):
@@ -71,15 +66,13 @@ def scale_up(
     self_recovery.set_probes(members.spec.profile, container, bool(scripts) and admits_clients)
     self_recovery.prepare_for_evictions(template, members.statefulset["spec"]["selector"])
     container.update(LOG_IN_STATUS)
-    closed = [
-        {"name": members.spec.profile.build_env_var_name(key), "value": str(port)}
-        for key, port in CLOSED_PORT_BY_KEY.items()
-    ]
-    container["env"] = [each for each in container["env"] if each not in closed] + (
-        [] if admits_clients else closed
-    )
+    overrides = listeners.build_closing_overrides(read_broker_config(run.ctx, broker.name))
+    closed = {members.spec.profile.build_env_var_name(key): value for key, value in overrides.items()}
+    container["env"] = [each for each in container["env"] if each["name"] not in closed]
+    if not admits_clients:
+        container["env"] += [{"name": name, "value": value} for name, value in closed.items()]
     if probe := container.get("readinessProbe", {}).get("tcpSocket"):
-        probe["port"] = "mqtt" if admits_clients else CLOSED_PORT
+        probe["port"] = "mqtt" if admits_clients else listeners.MQTT.closed_port
     patch_statefulset(run.kube, broker, {}, {"replicas": 1, "template": template})
 
 

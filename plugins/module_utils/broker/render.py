@@ -10,13 +10,15 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..cluster import broker_names, names, object_defaults
+from ..cluster import broker_names, broker_service, names, object_defaults
 from ..cluster.broker_names import BROKER_ID, BROKER_LABEL, BrokerSettings
 from ..deploy import admin_credentials, network
 from ..deploy.config import render_logger_config
 from ..deploy.settings import ClusterSpec
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT
+from ..server.listeners import parse_pod_ports
 from ..server.profiles import find_server_container
+from . import exposure, ingress_rules
 from .config import ENGINE_PORT, MQTT_PORTS, SECRET_KEY_BY_PATH, TLS_DIR
 
 DEFAULT_RESOURCES = {"requests": {"cpu": "100m", "memory": "256Mi"}, "limits": {"memory": "2Gi"}}
@@ -60,24 +62,32 @@ class BrokerObjects:
         }
         return self._build("v1", "ConfigMap", self.settings.name, data=files)
 
-    def build_services(self) -> list[Object]:
-        """Return the clients' Service, and the headless Service that gives the pod its DNS name."""
-        name, ports = self.settings.name, [{"name": key, "port": port} for key, port in MQTT_PORTS.items()]
-        client = {"type": self.settings.service_type, "selector": self.selector, "ports": ports}
-        headless = {"clusterIP": "None", "publishNotReadyAddresses": True, "selector": self.selector}
-        return [
-            self._build("v1", "Service", name, spec=client),
-            self._build("v1", "Service", f"{name}-headless", spec=headless),
-        ]
+    def build_client_service(self) -> Object:
+        """Return the Service to which MQTT clients connect."""
+        settings = self.settings
+        service = self._build("v1", "Service", settings.name, spec={"selector": self.selector})
+        labels = settings.service.get("labels", {}) | service["metadata"]["labels"]
+        fields = {**settings.service, "labels": labels, "ports": exposure.list_service_ports(settings)}
+        return broker_service.replace_fields(service, settings.service_type, fields)
+
+    def build_headless_service(self) -> Object:
+        """Return the Service that gives the pod its DNS name."""
+        spec = {"clusterIP": "None", "publishNotReadyAddresses": True, "selector": self.selector}
+        return self._build("v1", "Service", f"{self.settings.name}-headless", spec=spec)
 
     def build_network_policy(self, is_egress_restricted: bool) -> Object:
         """Return the policy that opens only MQTT. The other ports, such as Kafka's, need no credentials."""
         peers = [{"podSelector": self.members["spec"]["selector"]}]
+        pod_ports = parse_pod_ports(self.settings.config)
+        ports = [
+            ingress_rules.build_port(pod_ports[each])
+            for each in exposure.find_exposed_listeners(self.settings)
+        ]
         spec: Object = {
             "podSelector": {"matchLabels": self.selector},
             "policyTypes": ["Ingress"],
             "ingress": [
-                {"ports": [{"port": port, "protocol": "TCP"} for port in MQTT_PORTS.values()]},
+                *([{"ports": ports}] if ports else []),
                 network.build_ingress_rule(peers, self.cluster.profile.grpc_port, ENGINE_PORT),
             ],
         }

@@ -25,11 +25,12 @@ from ..deploy.redacted_diff import build_diff
 from ..errors import Refused, report_changed_on_error
 from ..k8s.option_validation import validate_resources
 from ..operation.run_context import RunContext
+from ..server.listeners import MQTT, MQTTS
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..server.pod_scripts import get_scripts
 from ..volumes.broker_pvc_act import describe_missing_guard
-from . import certificate, findings, last_working, lifecycle, plan, removal, shared_subscriptions
-from .config import MQTT_PORTS, list_undeclared_settings
+from . import certificate, exposure, findings, last_working, lifecycle, plan, removal, shared_subscriptions
+from .config import list_undeclared_settings
 from .growth import parse_size, plan_growth
 from .login import plan_login
 from .members import Members, read_members
@@ -119,6 +120,9 @@ def deploy_broker(
                 lifecycle.finish_start(run, members, name)
             lines += growth.finish(run)
 
+    ctx.warnings.extend(
+        f"{each.code}: {each.message} {each.format_hint()}" for each in exposure.check_plaintext(settings)
+    )
     connection, summary = _describe_connection(ctx, settings, login.login.username)
     return {
         "plan": lines,
@@ -134,22 +138,26 @@ def _describe_connection(
     name = settings.name
     host = f"{name}.{ctx.namespace}.svc"
     tls_secret = settings.tls_secret or plan.get_default_tls_secret(name)
+    ports = {each: port["port"] for each, port in exposure.find_exposed_listeners(settings).items()}
+    urls = [
+        f"{each.name}://{host}:{port}{'/mqtt' if each.is_websocket else ''}" for each, port in ports.items()
+    ]
     connection = {
         "host": host,
-        "port": MQTT_PORTS["mqtt"],
-        "tls_port": MQTT_PORTS["mqtts"],
+        "port": ports.get(MQTT),
+        "tls_port": ports.get(MQTTS),
         "username": username,
         "secret_name": broker_names.get_login_secret_name(ctx.name),
     }
+    if not ports:
+        return connection, ["No MQTT listener is exposed. Set the key listeners in ``pc_broker_expose``."]
+    forwarded_port = ports.get(MQTT) or max(ports.values())  # a low port would need root
     summary = [
-        (
-            f"MQTT clients connect to {host}:{MQTT_PORTS['mqtt']}, or with TLS to port {MQTT_PORTS['mqtts']}"
-            f" (the certificate is in Secret {tls_secret})."
-        ),
+        f"MQTT clients connect to {' or '.join(urls)} (the certificate is in Secret {tls_secret}).",
         *_describe_outside_access(ctx.kube.get("Service", name, ctx.namespace)),
         *_describe_login(ctx, username),
         "To connect from this machine, run:",
-        f"``kubectl port-forward service/{name} {MQTT_PORTS['mqtt']} -n {ctx.namespace}``",
+        f"``kubectl port-forward service/{name} {forwarded_port} -n {ctx.namespace}``",
     ]
     return connection, summary
 
@@ -171,6 +179,7 @@ def _deploy(run: RunContext, members: Members) -> Object:
     settings = settings._replace(
         **{key: params[key] for key in ("tls_secret", "service_type") if params[key]}
     )
+    settings = plan.apply_expose_option(ctx.kube, settings, params["expose"])
     if params["resources"]:
         settings = settings._replace(resources=validate_resources("resources", params["resources"]))
     return deploy_broker(
@@ -312,7 +321,9 @@ def _describe_outside_access(service: Object | None) -> list[str]:
     if service is None or service["spec"]["type"] == "ClusterIP":
         return []
     if service["spec"]["type"] == "NodePort":
-        ports = ", ".join(f"{port['nodePort']} ({port['name']})" for port in service["spec"]["ports"])
+        ports = ", ".join(
+            f"{port['nodePort']} ({port.get('name', port['port'])})" for port in service["spec"]["ports"]
+        )
         return [f"From outside Kubernetes, MQTT clients connect to any node, on port {ports}."]
     addresses = [
         each.get("hostname") or each["ip"] for each in service["status"]["loadBalancer"].get("ingress", ())

@@ -35,11 +35,13 @@ class BrokerSettings(t.NamedTuple):
     tls_secret: str = ""
     service_type: str = "ClusterIP"
     policy: t.Mapping[str, list[Object]] = {}  # the NetworkPolicy's ``ingress``, which users may edit
+    service: Object = {}  # see ``broker_service``; empty if unknown. A manifest stores this field separately.
 
 
 def are_valid_settings(fields: t.Any, cluster_name: str) -> bool:
     """Return whether untrusted data has the fields of ``BrokerSettings`` for this cluster."""
     types = {**dict.fromkeys(BrokerSettings._fields, str), "resources": dict, "policy": dict}
+    del types["service"]
     return (
         is_dict_with_value_types(fields, types)
         and fields.keys() == types.keys()

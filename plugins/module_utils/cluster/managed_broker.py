@@ -19,7 +19,7 @@ from ..server.pod_scripts import (
     get_scripts,
 )
 from ..server.profiles import find_server_container
-from . import broker_names, views
+from . import broker_names, broker_service, views
 from .broker_names import BROKER_LABEL, CONTAINER, BrokerSettings
 
 
@@ -49,6 +49,14 @@ class Broker:
     def container(self) -> Object:
         """The server's container in the pod template."""
         return find_server_container(self.statefulset["spec"]["template"]["spec"], CONTAINER)
+
+    @property
+    def tls_secret(self) -> str:
+        """The name of the Secret with the certificate; empty if the pod template has none."""
+        volumes = {
+            each["name"]: each for each in self.statefulset["spec"]["template"]["spec"].get("volumes", ())
+        }
+        return str(volumes.get("tls", {}).get("secret", {}).get("secretName", ""))
 
     @property
     def is_ready(self) -> bool:
@@ -155,15 +163,15 @@ def read_settings(kube: Kube, namespace: str, name: str) -> BrokerSettings:
     config_map, service, policy, statefulset = (
         kube.get(kind, name, namespace) for kind in ("ConfigMap", "Service", "NetworkPolicy", "StatefulSet")
     )
-    pod_spec = statefulset["spec"]["template"]["spec"] if statefulset else {}
-    volumes = {each["name"]: each for each in pod_spec.get("volumes", ())}
+    broker = Broker(statefulset, None) if statefulset else None
     return BrokerSettings(
         name,
         (config_map or {}).get("data", {}).get(broker_names.CONFIG_FILE, ""),
-        find_server_container(pod_spec, CONTAINER).get("resources", {}) if pod_spec else {},
-        volumes.get("tls", {}).get("secret", {}).get("secretName", ""),
+        broker.container.get("resources", {}) if broker else {},
+        broker.tls_secret if broker else "",
         service["spec"]["type"] if service else "ClusterIP",
         {"ingress": policy["spec"].get("ingress", [])} if policy else {},
+        broker_service.extract_fields(service) if service else {},
     )
 
 

@@ -208,7 +208,7 @@ def patch_object(kube: Kube, current: Object, planned: Object, dry_run: bool = F
     meta = current["metadata"]
     patch = object_defaults.build_metadata_patch(current, planned) or {}
     old_spec, new_spec = ({**obj.get("spec", {}), "template": None} for obj in (current, planned))
-    if current["kind"] == "StatefulSet" and old_spec != new_spec:
+    if current["kind"] in ("StatefulSet", "Service") and old_spec != new_spec:
         patch["spec"] = build_merge_patch(old_spec, new_spec)
     if patch:
         write = partial(kube.merge_patch, current["kind"], meta["namespace"], meta["name"], dry_run=dry_run)

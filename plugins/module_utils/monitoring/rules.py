@@ -48,7 +48,12 @@ class Alert(t.NamedTuple):
 
 def build_rule_groups(target: Target) -> Object:
     """Return the content of a Prometheus rule file, which is also the ``spec`` of a PrometheusRule."""
-    alerts = (*_list_member_alerts(target), *_list_data_alerts(target), *_list_process_alerts(target))
+    alerts = (
+        *_list_member_alerts(target),
+        *_list_data_alerts(target),
+        *_list_listener_alerts(target),
+        *_list_process_alerts(target),
+    )
     rules = [
         {
             "alert": ALERT_PREFIX + alert.name,
@@ -266,6 +271,40 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
         "5m",
         _unless(f"min by (operation, reason) ({results}) == 0", hibernating),
         "the last {{ $labels.operation }} failed with reason code {{ $labels.reason }}.",
+    )
+
+
+def _list_listener_alerts(target: Target) -> t.Iterator[Alert]:
+    hibernating = f"{_query_replicas(target)} == 0"
+    down = f"min by (listener) ({target.query_status('broker_listener_up')}) == 0"
+    yield Alert(
+        "ListenerDown",
+        "critical",
+        "2m",
+        _unless(_ignore_disturbed_status(target, down), hibernating, _query_operation_running(target)),
+        "the broker's listener {{ $labels.listener }} does not serve new clients.",
+    )
+    expired = f"min({target.query_status('broker_certificate_expiry_timestamp_seconds')}) < time()"
+    yield Alert(
+        "CertificateExpired",
+        "critical",
+        "2m",
+        _unless(expired, hibernating),
+        "the broker serves an expired certificate, so TLS clients cannot connect.",
+    )
+    yield Alert(
+        "CertificateExpiring",
+        "warning",
+        "15m",
+        _unless(f"max({target.query_status('broker_certificate_expiring')}) == 1", expired, hibernating),
+        "the certificate that the broker serves is about to expire.",
+    )
+    yield Alert(
+        "CertificateNotLoaded",
+        "warning",
+        "15m",
+        _unless(f"min({target.query_status('broker_certificate_current')}) == 0", hibernating),
+        "the broker does not serve the certificate that its TLS Secret has.",
     )
 
 

@@ -17,6 +17,7 @@ SAMPLE_LABELS = (
     "pod",
     "exported_pod",
     "group",
+    "listener",
     "operation",
     "state",
     "reason",

@@ -6,16 +6,18 @@ from __future__ import annotations
 
 from ..aliases import Object
 from ..backup import manifests
-from ..broker import findings, lifecycle, volume
+from ..broker import exposure, findings, lifecycle, volume
 from ..broker.login import plan_login
 from ..broker.members import Members, read_members
+from ..broker.render import BrokerObjects
 from ..broker.run import deploy_broker
 from ..cluster import broker_names
-from ..cluster.managed_broker import Broker, find_managed_broker, read_broker
+from ..cluster.broker_names import BrokerSettings
+from ..cluster.managed_broker import Broker, find_managed_broker, read_broker, read_settings
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..deploy import admin_credentials
-from ..errors import Forbidden, Refused
+from ..errors import Forbidden, InvalidObject, Refused, end_sentence
 from ..k8s.quantities import parse_quantity
 from ..operation.run_context import RunContext
 from ..server.profiles import Profile
@@ -95,8 +97,42 @@ def restore_mqtt_service(
             text = f"TLS Secret {settings.tls_secret} was lost, so the broker has a self-signed certificate."
             warnings.append(Reason("tls_secret_invalid", text))
             settings = settings._replace(tls_secret="")
+        settings, service_warnings = _restore_service(run, members, settings)
+        warnings += service_warnings
         lines += deploy_broker(run, members, settings, {})["plan"]
     return lines, warnings
+
+
+def _restore_service(
+    run: RunContext, members: Members, saved: BrokerSettings
+) -> tuple[BrokerSettings, list[Reason]]:
+    """Recreate a lost external Service if possible. Return the settings to deploy, and the warnings.
+
+    An existing Service or NetworkPolicy stays as it is.
+    """
+    ctx = run.ctx
+    current = read_settings(ctx.kube, ctx.namespace, saved.name)
+    settings = saved._replace(policy=current.policy or saved.policy)
+    if current.service:
+        return settings._replace(service=current.service, service_type=current.service_type), []
+    if settings.service_type == "ClusterIP":
+        return settings, []
+
+    cause = "The backup does not have the Service's ports, annotations and source ranges."
+    if settings.service:
+        service = BrokerObjects(members.spec, members.statefulset, settings).build_client_service()
+        try:
+            ctx.kube.create(service, dry_run=ctx.check_mode)
+        except (InvalidObject, Forbidden) as error:  # a node port is unavailable, or a quota is exhausted
+            cause = end_sentence(str(error))
+        else:
+            run.log(f"create Service {saved.name} with the type {saved.service_type}")
+            return settings, []
+    text = (
+        f"MQTT clients outside Kubernetes cannot connect: Service {saved.name} has the type ClusterIP instead"
+        f" of {saved.service_type}. {cause}"
+    )
+    return exposure.limit_to_cluster(settings), [Reason("service_not_restored", text)]
 
 
 def _start_broker(run: RunContext, members: Members, broker: Broker) -> list[str]:

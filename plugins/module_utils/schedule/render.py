@@ -48,6 +48,7 @@ class ScheduleSpec:
     pushgateway_image: str = DEFAULT_PUSHGATEWAY_IMAGE
     scrapers: t.Sequence[Object] | None = ()  # NetworkPolicy peers; None creates no NetworkPolicy
     pod_secrets: t.Sequence[str] = ()  # the Secrets that a drill copies for its test members
+    tls_secret: str = ""  # the managed broker's, which ``status`` compares with the served certificate
     user_id: int = DEFAULT_RUN_AS_USER
     namespace_uid: str = ""
     # Adds the user's and the members' labels and scheduling settings to a Job.
@@ -101,7 +102,7 @@ def _build_account(spec: ScheduleSpec, playbook: str, variables: Options) -> lis
     account = _build_object(spec, "v1", "ServiceAccount", name, spec.namespace)
     own_rules = rights.build_namespace_rules(playbook, spec.name, variables, spec.pod_secrets)
     if variables.get("pc_status_probe"):
-        own_rules += rights.build_probe_rules(spec.name, variables.get("pc_mqtt_secret", ""))
+        own_rules += rights.build_probe_rules(spec.name, variables.get("pc_mqtt_secret", ""), spec.tls_secret)
     roles = [
         ("Role", name, spec.namespace, own_rules),
         ("ClusterRole", global_name, "", rights.build_cluster_rules(playbook, variables)),

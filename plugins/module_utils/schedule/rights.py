@@ -92,11 +92,12 @@ def build_namespace_rules(
     return rules
 
 
-def build_probe_rules(name: str, mqtt_secret: str) -> list[Object]:
-    """Return the further rules with which ``status`` sends MQTT test messages."""
+def build_probe_rules(name: str, mqtt_secret: str, tls_secret: str) -> list[Object]:
+    """Return the further rules with which ``status`` sends MQTT test messages and checks the certificate."""
     secrets = (
         [mqtt_secret] if mqtt_secret else [f"{broker}-credentials" for broker in list_possible_names(name)]
     )
+    secrets += [tls_secret] if tls_secret else []
     return [_build_rule("", "pods/portforward", "get create"), _build_rule("", "secrets", "get", secrets)]
 
 

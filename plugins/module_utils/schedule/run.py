@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 from ..aliases import Object
 from ..cluster import names, schedule_names
 from ..cluster.custom_checks import CustomChecks
+from ..cluster.managed_broker import find_managed_broker
 from ..cluster.model import Reason
 from ..cluster.object_defaults import OBJECT_DEFAULTS_SPEC
 from ..cluster.scrapers import choose_scrapers
@@ -122,10 +124,20 @@ def _build_spec(
         pushgateway_image=pushgateway_image,
         scrapers=choose_scrapers(ctx.kube, params["http_clients"]) if params["network_policy"] else None,
         pod_secrets=sorted(name for name in secrets if not names.is_admin_secret_copy(name, ctx.name)),
+        tls_secret=_find_tls_secret(ctx) if variables.get("status", {}).get("pc_status_probe") else "",
         user_id=get_openshift_project_uid(namespace) or DEFAULT_RUN_AS_USER,
         namespace_uid=namespace.get("metadata", {}).get("uid", ""),
         add_defaults=ctx.object_defaults.add_defaults,
     )
+
+
+def _find_tls_secret(ctx: ModuleContext) -> str:
+    """Return the name of the broker's TLS Secret; empty unless this account can read it, and so grant it."""
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    with contextlib.suppress(Forbidden):
+        if broker and ctx.kube.get("Secret", broker.tls_secret, ctx.namespace):
+            return broker.tls_secret
+    return ""
 
 
 def _check_custom_checks(checks: t.Any) -> None:

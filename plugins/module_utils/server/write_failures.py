@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads a broker's count of failed message writes from its Prometheus endpoint.
+"""Reads a broker's count of failed message writes, and other totals, from its Prometheus endpoint.
 
 The server counts writes to its own volume and writes to a member. It does not count a message that fails
 before the write, for example because its topic cannot be created.
@@ -17,13 +17,32 @@ from .profiles import Profile
 PORT_FORWARD_TIMEOUT_SECONDS = 4.0
 PROXY_TIMEOUT_SECONDS = 1.0  # short, because the broker's NetworkPolicy usually drops the pod proxy's packets
 MAX_REPLY_BYTES = 1 << 25  # other metrics have a series for each topic or connection
-_SAMPLE_PATTERN = re.compile(rb'^storage_engine_ops_fail_total\{operation="write"\} (\d{1,20})\n', re.M)
+_FAILED_WRITES = 'storage_engine_ops_fail_total{operation="write"}'
+_METRIC_BY_STATISTIC = {
+    "connections": "mqtt_connections_count",
+    "sessions": "mqtt_sessions_count",
+    "subscriptions": "mqtt_subscribers_count",
+    "topics": "mqtt_topics_count",
+    "received_messages": "mqtt_messages_received_total",
+    "sent_messages": "mqtt_messages_sent_total",
+    "failed_logins": "mqtt_auth_failed_total",
+}
 
 
 def read_failed_write_count(kube: Kube, namespace: str, pod: str, profile: Profile) -> int | None:
     """Return how many writes have failed since the server in this pod started; None if that is unknown."""
+    return _find_sample(_read_metrics(kube, namespace, pod, profile), _FAILED_WRITES)
+
+
+def read_statistics(kube: Kube, namespace: str, pod: str, profile: Profile) -> dict[str, int | None]:
+    """Return the broker's totals, which name no client and no topic. An unknown value is None."""
+    text = _read_metrics(kube, namespace, pod, profile)
+    return {name: _find_sample(text, metric + "{}") for name, metric in _METRIC_BY_STATISTIC.items()}
+
+
+def _read_metrics(kube: Kube, namespace: str, pod: str, profile: Profile) -> bytes:
     if not profile.http_port or not profile.metrics_path:
-        return None
+        return b""
     try:
         can_forward = kube.is_allowed("get", "", "pods/portforward", namespace)
         if can_forward:  # skips the proxy's head start
@@ -37,7 +56,11 @@ def read_failed_write_count(kube: Kube, namespace: str, pod: str, profile: Profi
             timeout_seconds=PORT_FORWARD_TIMEOUT_SECONDS if can_forward else PROXY_TIMEOUT_SECONDS,
         )
     except (Forbidden, Unreachable):
-        return None
+        return b""
+    return reply.body if reply.status == 200 else b""
+
+
+def _find_sample(text: bytes, series: str) -> int | None:
     # The server does not escape label values, so a client could forge a second sample with a topic name.
-    samples = _SAMPLE_PATTERN.findall(reply.body) if reply.status == 200 else []
+    samples = re.findall(rb"^%s (\d{1,20})\n" % re.escape(series.encode()), text, re.M)
     return int(samples[0]) if len(samples) == 1 else None

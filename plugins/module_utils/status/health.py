@@ -191,6 +191,9 @@ def _explain_and_report(
         "credentials_expire": ctx.kube.read_credential_expiry() if statefulset else None,
         "messages_flow": None,
         "broker_failed_writes": None,
+        "broker_listeners": None,
+        "broker_certificate": None,
+        "broker_statistics": None,
     }
     if statefulset and has_message_storage(observer.profile) and (params["protection"] or params["probe"]):
         from ..volumes.broker_pvc_act import check_broker_pvc
@@ -199,6 +202,7 @@ def _explain_and_report(
         mqtt = check_mqtt_service(ctx, observer, observation, statefulset)
         details["messages_flow"] = mqtt.messages_flow
         details["broker_failed_writes"] = mqtt.failed_writes
+        details |= mqtt.details
         volume = check_broker_pvc(ctx, params["min_free_percent"])
         health = evaluation.add_health_problems(health, [*volume.reasons, *mqtt.problems])
         warnings += [*volume.concerns, *mqtt.warnings]

@@ -18,6 +18,17 @@ DESCRIPTIONS = {
     "writes_possible": "1 if every raft group has a leader that a majority follows.",
     "messages_flow": "1 if MQTT test messages passed through a broker on every test topic.",
     "broker_failed_writes": "The number of messages that the broker has failed to store since it started.",
+    "broker_listener_up": "1 if an exposed listener of the broker passed its test.",
+    "broker_certificate_expiry_timestamp_seconds": "When the certificate that the broker serves expires.",
+    "broker_certificate_expiring": "1 if the served certificate has expired or is about to expire.",
+    "broker_certificate_current": "1 if the broker serves the certificate that its TLS Secret has.",
+    "broker_connections": "The number of connections to the broker.",
+    "broker_sessions": "The number of MQTT sessions in the broker.",
+    "broker_subscriptions": "The number of subscriptions in the broker.",
+    "broker_topics": "The number of topics that the broker knows.",
+    "broker_received_messages": "The number of messages that the broker has received since it started.",
+    "broker_sent_messages": "The number of messages that the broker has sent since it started.",
+    "broker_failed_logins": "The number of MQTT logins that the broker has rejected since it started.",
     "quorum_at_risk": "1 if the failure of one more member would stop writes, or if writes have stopped.",
     "hibernated": "1 if the hibernate playbook has stopped the cluster.",
     "raft_voters": "The number of voters in a raft group.",
@@ -87,6 +98,7 @@ def _list_samples(result: Object, name: str, now: float) -> t.Iterator[Sample]:
     yield "credentials_expiry_timestamp_seconds", {"used_by": "status"}, result.get("credentials_expire")
     if was_read and "members" in result:
         yield from _list_raft_samples(result)
+        yield from _list_broker_samples(result)
         yield from _list_member_samples(result)
         yield from _list_protection_samples(result.get("protection") or {}, result.get("operations") or {})
 
@@ -106,6 +118,17 @@ def _list_raft_samples(result: Object) -> t.Iterator[Sample]:
             member_labels = {**labels, "pod": member["name"]}
             yield "raft_leader", member_labels, member["ordinal"] == group["leader"]
             yield "raft_lag_entries", member_labels, member["lags"].get(group["name"])
+
+
+def _list_broker_samples(result: Object) -> t.Iterator[Sample]:
+    for name, is_serving in (result.get("broker_listeners") or {}).items():
+        yield "broker_listener_up", {"listener": name}, is_serving
+    if certificate := result.get("broker_certificate"):
+        yield "broker_certificate_expiry_timestamp_seconds", {}, certificate["expires"]
+        yield "broker_certificate_expiring", {}, certificate["expiring"]
+        yield "broker_certificate_current", {}, certificate["matches_secret"]
+    for name, value in (result.get("broker_statistics") or {}).items():
+        yield f"broker_{name}", {}, value
 
 
 def _list_member_samples(result: Object) -> t.Iterator[Sample]:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks the brokers for ``status``: their number, password, failed writes and, on request, message flow."""
+"""Checks the brokers for ``status``: their number, password, listeners, metrics and message flow."""
 
 from __future__ import annotations
 
@@ -19,7 +19,10 @@ from ..context import ModuleContext
 from ..errors import PcError
 from ..operation import message_risk, message_watch
 from ..operation.clients.model import NoBrokerRegistered, ProbeDisconnected, ProbeUnusable
+from ..server.mqtt_calls import MqttClient
+from ..server.write_failures import read_statistics
 from ..wait import describe_wait, poll_until_timeout
+from .listeners import PORT_FORWARD_HINT, ListenerCheck
 
 if t.TYPE_CHECKING:
     from ..operation.clients.probe import ClientProbe
@@ -42,6 +45,7 @@ class MqttStatus(t.NamedTuple):
     problems: list[Reason]
     messages_flow: bool | None = None  # None if that was not tested
     failed_writes: int | None = None  # since the broker started; None if unknown or without a broker
+    details: Object = {}  # the result's keys about a managed broker
 
     def describe(self) -> str:
         """Return the line for the status screen."""
@@ -77,15 +81,50 @@ def check_mqtt_service(
     warnings += message_risk.check_failed_writes(failed_writes, "since it started")
     if broker and failed_writes is None:
         warnings.append(_explain_unknown_count(broker))
-    if not ctx.params["probe"] or ctx.check_mode:
-        return MqttStatus(warnings, [], failed_writes=failed_writes)
+    status, probe = MqttStatus(warnings, [], failed_writes=failed_writes), None
+    if ctx.params["probe"] and not ctx.check_mode:
+        probe, reason = _run_probe(ctx, observation, mqtt)
+        if reason and reason.code == "clients_not_measured":
+            status.warnings.append(reason)
+        else:
+            status = status._replace(problems=[reason] if reason else [], messages_flow=reason is None)
+    if broker is None or not broker.is_ready:
+        return status
+    return _add_broker_checks(ctx, status, broker, mqtt, probe if status.messages_flow else None)
 
+
+def _add_broker_checks(
+    ctx: ModuleContext, status: MqttStatus, broker: Broker, mqtt: MqttClient, probe: ClientProbe | None
+) -> MqttStatus:
+    """Return the status with the managed broker's listeners, certificate and statistics."""
+    check = ListenerCheck(ctx, broker)
+    check.run(mqtt, probe)
+    if probe and not probe.has_topic_on(broker_names.BROKER_ID):
+        text = "Cannot test the broker's own volume, because the server has put no usable test topic there."
+        hint = "Watch ``broker_failed_writes``, which also counts failed writes to that volume."
+        check.warnings.append(Reason("clients_not_measured", text, hint=hint))
+    details: Object = {"broker_listeners": check.is_serving, "broker_certificate": check.certificate}
+    if status.failed_writes is not None:  # the broker's metrics can be read
+        pod = broker_names.get_pod_name(broker.name)
+        details["broker_statistics"] = read_statistics(ctx.kube, ctx.namespace, pod, mqtt.profile)
+    return status._replace(
+        warnings=status.warnings + check.warnings,
+        problems=status.problems + check.problems,
+        messages_flow=False if check.problems else status.messages_flow,
+        details=details,
+    )
+
+
+def _run_probe(
+    ctx: ModuleContext, observation: Observation, mqtt: MqttClient
+) -> tuple[ClientProbe, Reason | None]:
+    """Return the stopped probe, and why its messages did not flow."""
     # Imported here, so that a status run without the probe does not load this code.
     from ..operation.clients.broker_lookup import BrokerLookup
     from ..operation.clients.probe import ClientProbe
 
     lookup = BrokerLookup(
-        ctx.create_api_client(), ctx.namespace, observer.profile, ctx.params["mqtt_secret"], mqtt.pods
+        ctx.create_api_client(), ctx.namespace, ctx.name, mqtt.profile, ctx.params["mqtt_secret"], mqtt.pods
     )
     probe = ClientProbe(
         lookup,
@@ -94,12 +133,9 @@ def check_mqtt_service(
     )
     probe.start()
     try:
-        reason = _watch_probe(probe)
+        return probe, _watch_probe(probe)
     finally:
         probe.stop()
-    if reason and reason.code == "clients_not_measured":
-        return MqttStatus([*warnings, reason], [], failed_writes=failed_writes)
-    return MqttStatus(warnings, [reason] if reason else [], reason is None, failed_writes)
 
 
 def _explain_unknown_count(broker: Broker) -> Reason:
@@ -107,10 +143,7 @@ def _explain_unknown_count(broker: Broker) -> Reason:
         "Cannot tell whether the broker has failed to store messages, because the metrics of pod"
         f" {broker_names.get_pod_name(broker.name)} could not be read."
     )
-    hint = (
-        "The broker's NetworkPolicy admits only a port-forward to its metrics. Grant this account the Role in"
-        " ``docs/permissions/port-forward.yml``, and install the Python package websocket-client."
-    )
+    hint = f"The broker's NetworkPolicy admits only a port-forward to its metrics. {PORT_FORWARD_HINT}"
     return Reason("unknown_fact", text, hint=hint)
 
 

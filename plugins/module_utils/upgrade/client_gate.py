@@ -121,7 +121,9 @@ class ClientGate:
         ctx = self._run.ctx
         pods = self._list_member_pods(observation)
         self._probe = ClientProbe(
-            BrokerLookup(ctx.create_api_client(), ctx.namespace, ctx.profile, options.mqtt_secret, pods),
+            BrokerLookup(
+                ctx.create_api_client(), ctx.namespace, ctx.name, ctx.profile, options.mqtt_secret, pods
+            ),
             {member.id: member.ordinal for member in observation.members},
             lambda topic_count: client_rules.compute_publish_interval_seconds(
                 topic_count, options.probe_writes_per_second

@@ -53,6 +53,13 @@ argument_specs:
         type: raw
         default: []
         version_added: 0.4.0
+      broker_expose:
+        description: >-
+          The Service's C(listeners), C(annotations) and C(source_ranges). C(listeners) maps any of C(mqtt), C(mqtts), C(ws) and
+          C(wss) to an optional C(port) and C(node_port), and closes the other listeners. An unset key keeps its current value.
+          A new broker exposes C(mqtt) and C(mqtts).
+        type: dict
+        version_added: 0.4.0
       broker_resources:
         description: >-
           Requests and limits of the broker's container. If unset, the broker keeps its values. A new broker requests 100m and

@@ -30,6 +30,7 @@
         action: "{{ broker_action }}"
         tls_secret: "{{ broker_tls_secret | default(omit) }}"
         service_type: "{{ broker_service_type | default(omit) }}"
+        expose: "{{ broker_expose | default(omit) }}"
         resources: "{{ broker_resources | default(omit) }}"
         storage_size: "{{ broker_storage_size | default(omit) }}"
         config: "{{ broker_config | default(omit) }}"

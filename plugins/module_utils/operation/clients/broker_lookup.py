@@ -29,6 +29,7 @@ class BrokerLookup:
 
     kube: Kube
     namespace: str
+    cluster_name: str
     profile: Profile
     secret_name: str
     member_pods: t.Sequence[str] = ()  # the members to ask, best first
@@ -84,4 +85,4 @@ class BrokerLookup:
                 return data
             return {key: base64.b64decode(value).decode(errors="replace") for key, value in data.items()}
 
-        return broker_pod.build_login(pod, read_data, self.namespace, self.secret_name)
+        return broker_pod.build_login(pod, read_data, self.namespace, self.cluster_name, self.secret_name)

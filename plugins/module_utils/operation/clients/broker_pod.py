@@ -13,6 +13,7 @@ import re
 import typing as t
 
 from ...aliases import Object
+from ...cluster.broker_names import list_possible_names
 from ...server import toml
 from .model import BrokerLogin, ProbeUnusable
 
@@ -21,7 +22,6 @@ ReadData: t.TypeAlias = t.Callable[[str, str], t.Mapping[str, str]]
 
 DEFAULT_MQTT_PORT = 1883
 DEFAULT_USERNAME = "admin"
-DEFAULT_BROKER_LABELS = "app=robustmq,component=broker"
 ENV_PREFIX = "ROBUST_MQ_SERVER_"
 MAX_VALUE_LENGTH = 4096
 _DNS_NAME_PATTERN = re.compile(r"[a-z0-9-]{1,63}(\.[a-z0-9-]{1,63}){0,9}\.?")
@@ -58,7 +58,9 @@ def _split_dns_name(host: str) -> list[str]:
     return []
 
 
-def build_login(pod: Object, read_data: ReadData, cluster_namespace: str, secret_name: str) -> BrokerLogin:
+def build_login(
+    pod: Object, read_data: ReadData, cluster_namespace: str, cluster_name: str, secret_name: str
+) -> BrokerLogin:
     """Return the MQTT port and credentials for a broker's pod.
 
     :param secret_name: the Secret that replaces the credentials in the broker's configuration, if any.
@@ -83,11 +85,13 @@ def build_login(pod: Object, read_data: ReadData, cluster_namespace: str, secret
                 " password."
             )
         labels = {f"{key}={value}" for key, value in (meta.get("labels") or {}).items()}
-        if not labels.issuperset(map(str.strip, secret.get("labels", DEFAULT_BROKER_LABELS).split(","))):
+        defaults = [f"app=robustmq,component={name}" for name in list_possible_names(cluster_name)]
+        selectors = [secret["labels"]] if "labels" in secret else defaults
+        if not any(labels.issuperset(map(str.strip, each.split(","))) for each in selectors):
             raise ProbeUnusable(
                 f"The MQTT credentials in Secret {secret_name} are not sent to the registered broker,"
                 f" {title}, because its pod does not have the labels that the Secret requires. The required"
-                f" labels are in the Secret's key 'labels' (default: {DEFAULT_BROKER_LABELS})."
+                f" labels are in the Secret's key 'labels' (default: {' or '.join(defaults)})."
             )
     else:
         username = settings.get_login_setting("default_user") or DEFAULT_USERNAME

@@ -9,9 +9,9 @@ import time
 import typing as t
 
 from ...k8s.client import Kube
-from ...k8s.http.pod_request import PortForwardUnavailable
-from ...k8s.http.socket_relay import forward_unix_socket
-from .model import BrokerLogin, ProbeDisconnected, ProbeFailure, ProbeUnusable
+from ...server.listeners import MQTT, Listener
+from .model import BrokerLogin, ProbeFailure, ProbeUnusable
+from .pod_stream import ANSWER_TIMEOUT_SECONDS, open_stream
 
 try:
     from paho import mqtt
@@ -22,9 +22,9 @@ try:
 except ImportError:
     HAS_PAHO = False
 else:
-    HAS_PAHO = not mqtt.__version__.startswith(("1.", "2.0."))  # Unix sockets need 2.1
+    HAS_PAHO = not mqtt.__version__.startswith(("1.", "2.0."))
 
-ANSWER_TIMEOUT_SECONDS = 15.0
+UNUSED_HOST = "broker.invalid"
 KEEPALIVE_SECONDS = 120  # a stalled broker can leave a ping unanswered for a minute
 MESSAGE_EXPIRY_SECONDS = 300  # the broker replays unexpired messages to the next run
 POLL_SECONDS = 0.05
@@ -36,19 +36,19 @@ _CONNECT_ID = 0  # CONNECT has no packet id, and no other packet has this one
 class MqttConnection(contextlib.ExitStack):
     """One connection, for use by one thread. Every method raises ProbeFailure if the connection fails."""
 
-    def __init__(self, login: BrokerLogin, client_id: str) -> None:
+    def __init__(self, login: BrokerLogin, client_id: str, listener: Listener = MQTT) -> None:
         super().__init__()
         if not HAS_PAHO:
             raise ProbeUnusable("The Python package paho-mqtt 2.1 or later is not installed.")
         self.deliveries: list[tuple[str, bytes]] = []  # topic and payload; the caller removes them
-        self._login = login
+        self._login, self._listener = login, listener
         self._title = f"The broker in pod {login.namespace}/{login.pod}"
         self._codes: dict[int, int] = {}  # the broker's reason codes by packet id
         self._client = client = paho.Client(
             paho.CallbackAPIVersion.VERSION2,
             client_id,
             protocol=paho.MQTTv5,
-            transport="unix",
+            transport="websockets" if listener.is_websocket else "tcp",
             reconnect_on_failure=False,
         )
         client.username_pw_set(login.username, login.password)
@@ -63,18 +63,21 @@ class MqttConnection(contextlib.ExitStack):
     def connect(self, kube: Kube) -> None:
         """Open the port-forward and log in."""
         login = self._login
-        try:
-            path = self.enter_context(forward_unix_socket(kube, login.namespace, login.pod, login.port))
-        except PortForwardUnavailable as error:
-            failure = ProbeUnusable if error.is_permanent else ProbeDisconnected
-            raise failure(f"Cannot forward a port of pod {login.namespace}/{login.pod}: {error}.") from error
+        stream = self.enter_context(
+            open_stream(kube, login.namespace, login.pod, login.port, self._listener.has_tls)
+        )
         # A port-forward selects its pod by name, and the credentials belong to one pod of that name.
         pods = kube.list_objects("Pod", login.namespace, field_selector=f"metadata.name={login.pod}").items
         if [pod["metadata"]["uid"] for pod in pods] != [login.uid]:
             raise ProbeFailure(f"{self._title} is restarting.")
 
         properties = _build_properties(PacketTypes.CONNECT, SessionExpiryInterval=0)
-        self._client.connect(path, keepalive=KEEPALIVE_SECONDS, clean_start=True, properties=properties)
+        # paho has no public way to use WebSocket on a given socket.
+        vars(self._client)["_create_socket_connection"] = lambda: stream
+        self._client.connect_timeout = ANSWER_TIMEOUT_SECONDS
+        self._client.connect(
+            UNUSED_HOST, keepalive=KEEPALIVE_SECONDS, clean_start=True, properties=properties
+        )
         self.callback(self._client.disconnect)
         self.wait_for_success(_CONNECT_ID, "login")
 
@@ -88,6 +91,18 @@ class MqttConnection(contextlib.ExitStack):
         """Send a message at QoS 1, and return its packet id."""
         properties = _build_properties(PacketTypes.PUBLISH, MessageExpiryInterval=MESSAGE_EXPIRY_SECONDS)
         return self._client.publish(topic, payload, qos=1, properties=properties).mid
+
+    def send_and_receive(self, topic: str, payload: bytes) -> None:
+        """Subscribe to a topic, and block until a new message has come back."""
+        self.subscribe([topic])
+        self.wait_for_success(self.publish(topic, payload), "message")
+        deadline = time.monotonic() + ANSWER_TIMEOUT_SECONDS
+        while (topic, payload) not in self.deliveries:
+            if time.monotonic() > deadline:
+                raise ProbeFailure(
+                    f"{self._title} did not deliver the probe's message in {ANSWER_TIMEOUT_SECONDS:.0f} s."
+                )
+            self.poll()
 
     def poll(self) -> None:
         """Wait briefly for packets from the broker, and process them."""

@@ -9,8 +9,11 @@ import secrets
 import threading
 import time
 import typing as t
+from dataclasses import replace
 
 from ...errors import Forbidden, PcError, end_sentence
+from ...k8s.client import Kube
+from ...server.listeners import Listener
 from ...server.shards import PROBE_TOPICS, find_nodes_with_client_topics
 from . import topics
 from .broker_lookup import BrokerLookup
@@ -93,6 +96,23 @@ class ClientProbe:
             figures = self._log.measure(since, time.monotonic())
         return {**figures, "broker": self._broker, "members": self._list_ordinals(self._topics)}
 
+    def has_topic_on(self, node_id: int) -> bool:
+        """Return whether the test messages pass through this node's storage."""
+        return any(node_id in leaders for leaders in self._topics.values())
+
+    def try_listener(self, kube: Kube, listener: Listener, port: int) -> None:
+        """Pass a message through a listener, or raise ProbeFailure. Call this after messages have flowed."""
+        from . import mqtt_connection
+
+        topic, client_id = next(iter(self._topics)), f"{self._client_id}-{listener.name}"
+        try:
+            _host, login = replace(self.lookup, kube=kube).find_broker()
+            with mqtt_connection.MqttConnection(replace(login, port=port), client_id, listener) as connection:
+                connection.connect(kube)
+                connection.send_and_receive(topic, _build_payload(topic))
+        except Exception as error:
+            raise _convert_to_failure(error) from None
+
     def _list_ordinals(self, topic_names: t.Iterable[str]) -> list[int]:
         nodes = {node for topic in topic_names for node in self._topics[topic]}
         return sorted(ordinal for node, ordinal in self._ordinal_by_id.items() if node in nodes)
@@ -108,15 +128,8 @@ class ClientProbe:
         while not self._stop_event.is_set():
             try:
                 self._run_connection()
-            except ProbeFailure as failure:
-                self._failure = failure
-            except PcError as error:
-                failure_class = ProbeUnusable if isinstance(error, Forbidden) else ProbeDisconnected
-                self._failure = failure_class(end_sentence(str(error)))
-            except Exception as error:  # paho raises many types for a malformed packet, and may quote it
-                self._failure = ProbeFailure(
-                    f"The MQTT client that sends the test messages failed with {type(error).__name__}."
-                )
+            except Exception as error:
+                self._failure = _convert_to_failure(error)
             self._stop_event.wait(RECONNECT_SECONDS)
             with self._lock:
                 self._advance_clock(is_excluded=isinstance(self._failure, ProbeDisconnected))
@@ -197,7 +210,7 @@ class ClientProbe:
                     if topic in latest and not self._is_next_message_due(latest[topic], now):
                         continue
                     messages = self._log.messages.setdefault(topic, [])
-                    payload = json.dumps({"probe": secrets.token_hex(8), "topic": topic}).encode()
+                    payload = _build_payload(topic)
                     latest[topic] = self._undelivered[topic, payload] = Message(now)
                     messages.append(latest[topic])
                     in_flight[connection.publish(topic, payload)] = latest[topic]
@@ -220,3 +233,18 @@ class ClientProbe:
                 message.delivered_at = now
             elif payload != FIRST_PAYLOAD and f'"{topic}"'.encode() not in payload:
                 self.misdelivered_count += 1
+
+
+def _build_payload(topic: str) -> bytes:
+    return json.dumps({"probe": secrets.token_hex(8), "topic": topic}).encode()
+
+
+def _convert_to_failure(error: Exception) -> ProbeFailure:
+    if isinstance(error, ProbeFailure):
+        return error
+    if isinstance(error, PcError):
+        return (ProbeUnusable if isinstance(error, Forbidden) else ProbeDisconnected)(
+            end_sentence(str(error))
+        )
+    # paho raises many types for a malformed packet, and may quote it.
+    return ProbeFailure(f"The MQTT client that sends the test messages failed with {type(error).__name__}.")

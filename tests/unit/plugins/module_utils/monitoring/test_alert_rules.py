@@ -201,6 +201,22 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
         "SeveralBrokers",
     ),
     "messages stall": ({name_status("messages_flow"): during(0, 1)}, "MessagesNotFlowing"),
+    "a listener fails": ({name_status("broker_listener_up", listener="wss"): during(0, 1)}, "ListenerDown"),
+    "the certificate expires between two checks": (
+        {name_status("broker_certificate_expiry_timestamp_seconds"): always(1.5 * HOUR)},
+        "CertificateExpired",
+    ),
+    "a renewal is overdue": (
+        {
+            name_status("broker_certificate_expiry_timestamp_seconds"): always(DAY),
+            name_status("broker_certificate_expiring"): during(1, 0),
+        },
+        "CertificateExpiring",
+    ),
+    "the TLS Secret is renewed": (
+        {name_status("broker_certificate_current"): during(0, 1)},
+        "CertificateNotLoaded",
+    ),
     "the broker fails to write": ({name_status("broker_failed_writes"): during(3, 0)}, "BrokerWritesFailed"),
     "a restarted broker fails again": (
         {name_status("broker_failed_writes"): during(3, 9)},

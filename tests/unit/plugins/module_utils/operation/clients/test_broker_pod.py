@@ -39,7 +39,7 @@ class DocumentedBroker:
 
     def build_login(self, secret: str = "", cluster_namespace: str = "mq") -> BrokerLogin:
         return broker_pod.build_login(
-            self.pod, lambda *key: self.data.get(key, {}), cluster_namespace, secret
+            self.pod, lambda *key: self.data.get(key, {}), cluster_namespace, "east", secret
         )
 
 
@@ -102,7 +102,14 @@ def test_the_configuration_can_be_one_key_of_a_secret(broker: DocumentedBroker, 
 
 @pytest.mark.parametrize(
     "component, labels, is_sent",
-    [("broker", None, True), ("web", None, False), ("web", "component=web", True), ("broker", "", False)],
+    [
+        ("broker", None, True),
+        ("east-broker", None, True),
+        ("west-broker", None, False),
+        ("web", None, False),
+        ("web", "component=web", True),
+        ("broker", "", False),
+    ],
 )
 def test_other_credentials_go_only_to_a_pod_with_their_labels(
     broker: DocumentedBroker, component: str, labels: str | None, is_sent: bool

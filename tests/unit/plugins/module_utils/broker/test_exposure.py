@@ -1,0 +1,99 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which listeners the broker exposes, and what ``status`` says about their certificate."""
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import (
+    certificate_rules,
+    expose_option,
+    exposure,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
+    BrokerSettings,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import listeners
+
+DAY = 86400
+NEW, APPS = BrokerSettings("broker", service_type="NodePort"), [{"podSelector": {}}]
+MOVED_WEBSOCKET = "[mqtt_runtime.server]\nwebsocket_port = {}\n"
+
+
+def declare(settings=NEW, **option):
+    return exposure.apply_option(settings, expose_option.parse_expose_option(option), {})
+
+
+def build_rule(*ports, sources=()):
+    return {"from": sources, "ports": [{"port": port, "protocol": "TCP"} for port in ports]}
+
+
+@pytest.mark.parametrize(
+    "option, text",
+    [
+        ({"listeners": {"mqtt": None, "mqtts": {"port": "1883"}}}, "mqtt and mqtts cannot both"),
+        ({"listeners": {"ws": {"node_port": 30001}, "wss": {"node_port": 30001}}}, "ws and wss cannot both"),
+        *(({"listeners": {"ws": {"port": port}}}, "1 to 65535") for port in (0, 65536, True, 1.5, "x")),
+        ({"listeners": {"mqtt": False}}, "dictionary"),
+        ({"listeners": {"quic": {}}}, "mqtt, mqtts, ws, wss"),
+        ({"listeners": {}}, "at least one"),
+        ({"listener": {}}, "possible keys"),
+        ({"annotations": {"a": []}}, "string"),
+        ({"source_ranges": "10.0.0.0/8"}, "list"),
+        ({"source_ranges": ["10.1.2.3/8"]}, "host bits"),
+        ({"source_ranges": ["10.0.0.0/8"]}, "only a load balancer"),
+    ],
+)
+def test_bad_input_is_rejected(option, text):
+    with pytest.raises(BadInput, match=text):
+        declare(**option)
+
+
+@pytest.mark.parametrize(
+    "before, names, after",
+    [
+        ([build_rule(1883, 1885, 9, sources=APPS)], "wss", [build_rule(9, 8085, sources=APPS)]),
+        ([build_rule("mqtt", sources=APPS), build_rule(1885)], "mqtts", [build_rule(1885)]),
+        (
+            [build_rule(1883, sources=APPS), build_rule(1885)],
+            "ws wss",
+            [build_rule(8083, sources=APPS), build_rule(8085)],
+        ),
+        ([{"from": APPS}], "ws", [{"from": APPS}]),
+        ([], "mqtts", [{"ports": build_rule(1885)["ports"]}]),
+    ],
+)
+def test_the_policy_follows_the_listeners_and_keeps_its_sources(before, names, after):
+    declared = dict.fromkeys(names.split())
+    settings = declare(NEW._replace(policy={"ingress": before}), listeners=declared)
+    assert settings.policy["ingress"] == after
+    assert declare(settings, listeners=declared) == declare(settings) == settings
+
+
+def test_plaintext_causes_a_warning_only_if_it_leaves_kubernetes():
+    assert "mqtt (port 1883)" in exposure.check_plaintext(NEW)[0].message
+    assert not exposure.check_plaintext(exposure.limit_to_cluster(NEW))
+    assert not exposure.check_plaintext(declare()._replace(policy={"ingress": [build_rule(1885)]}))
+
+
+def test_the_service_and_the_policy_follow_a_listener_that_the_configuration_moves():
+    settings = declare(NEW._replace(policy={"ingress": [build_rule(1883)]}), listeners={"ws": {}})
+    moved = exposure.replace_config(settings, MOVED_WEBSOCKET.format(9001))
+    assert exposure.find_exposed_listeners(moved)[listeners.WS]["targetPort"] == 9001
+    with pytest.raises(BadInput, match="mqtt and ws cannot both"):
+        exposure.replace_config(settings, MOVED_WEBSOCKET.format(1883))
+
+
+def test_a_start_without_clients_adds_only_the_keys_that_the_file_does_not_have():
+    values = listeners.build_closing_overrides(MOVED_WEBSOCKET.format(9001))
+    assert values["mqtt_runtime.server.tcp_port"] == "1884\nwebsockets_port = 1888"
+    assert values["mqtt_runtime.server.websocket_port"] == "1887"
+
+
+@pytest.mark.parametrize(
+    "lifetime_days, age_days, text",
+    [(90, 75, ""), (90, 77, "expires"), (6, 4, ""), (6, 5, "expires"), (6, 7, "expired"), (6, -1, "before")],
+)
+def test_a_certificate_is_reported_when_its_renewal_is_overdue(lifetime_days, age_days, text):
+    served = certificate_rules.CertificateFacts(b"", 0, lifetime_days * DAY)
+    findings = certificate_rules.check_served_certificate(served, "tls", False, age_days * DAY)
+    assert [text in each.message for each in findings] == ([True] if text else [])
