@@ -69,7 +69,7 @@ def _parse_ports(listener: Listener, entry: object) -> dict[str, int]:
 
 
 def _parse_ranges(value: object) -> list[str]:
-    hint = "Set source_ranges in ``pc_broker_expose`` to a list of CIDRs, such as [10.0.0.0/8]."
+    hint = "Set the source ranges in ``pc_broker_expose`` to a list of CIDRs, such as [10.0.0.0/8]."
     if not isinstance(value, list):
         raise BadInput("expose.source_ranges", value, "it must be a list.", hint)
     try:

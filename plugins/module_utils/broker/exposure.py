@@ -138,11 +138,12 @@ def _check_service(service_type: str, service: Object) -> None:
             "expose", [(port.get("name", ""), port[field]) for port in ports if field in port]
         )
     if service_type == "ClusterIP" and any("nodePort" in port for port in ports):
-        hint = "Set ``pc_broker_service_type=NodePort``, or remove node_port from ``pc_broker_expose``."
+        hint = "Set ``pc_broker_service_type=NodePort``, or remove the node port from ``pc_broker_expose``."
         raise BadInput("service_type", service_type, "such a Service has no node ports.", hint)
     if service_type != "LoadBalancer" and service.get(SOURCE_RANGES):
         hint = (
-            "Set ``pc_broker_service_type=LoadBalancer``, or set source_ranges: [] in ``pc_broker_expose``."
+            "Set ``pc_broker_service_type=LoadBalancer``, or set the source ranges to [] in"
+            " ``pc_broker_expose``."
         )
         raise BadInput("service_type", service_type, "only a load balancer enforces source ranges.", hint)
 
