@@ -10,7 +10,7 @@ import typing as t
 
 from ..aliases import Object
 from ..errors import Refused
-from .certificate_rules import CertificateFacts
+from .certificate_rules import CertificateFacts, format_time
 
 try:
     from cryptography import x509
@@ -82,19 +82,11 @@ def check_secret(name: str, secret: Object | None) -> Object:
 
 def explain_invalid_dates(encoded: str, now: float) -> str:
     """Return why a Secret's ``tls.crt`` is not valid at this time; empty if it is valid or unreadable."""
-    _require_library()
-    try:
-        certificate = x509.load_pem_x509_certificate(base64.b64decode(encoded))
-    except ValueError:
-        return ""
-    start, end = (  # cryptography has the attributes with a time zone since version 42
-        getattr(certificate, f"{name}_utc", None) or getattr(certificate, name).replace(tzinfo=datetime.UTC)
-        for name in ("not_valid_before", "not_valid_after")
-    )
-    if end.timestamp() < now:
-        return f"expired on {end:%Y-%m-%d at %H:%M} UTC"
-    if start.timestamp() > now + CLOCK_SKEW_SECONDS:
-        return f"is not valid before {start:%Y-%m-%d at %H:%M} UTC"
+    facts = parse_facts(base64.b64decode(encoded))
+    if facts and facts.valid_until < now:
+        return f"expired at {format_time(facts.valid_until)}"
+    if facts and facts.valid_from > now + CLOCK_SKEW_SECONDS:
+        return f"is not valid before {format_time(facts.valid_from)}"
     return ""
 
 

@@ -35,11 +35,11 @@ def check_served_certificate(
 ) -> list[Reason]:
     """Return at most one finding. ``differs`` says that the Secret does not have the served certificate."""
     if now < served.valid_from:
-        state = f"is not valid before {_format_time(served.valid_from)}, so TLS clients cannot connect"
+        state = f"is not valid before {format_time(served.valid_from)}, so TLS clients cannot connect"
     elif now > served.valid_until:
-        state = f"expired at {_format_time(served.valid_until)}, so TLS clients cannot connect"
+        state = f"expired at {format_time(served.valid_until)}, so TLS clients cannot connect"
     elif differs or served.is_expiring(now):
-        state = f"expires at {_format_time(served.valid_until)}"
+        state = f"expires at {format_time(served.valid_until)}"
     else:
         return []
     source = (
@@ -50,5 +50,6 @@ def check_served_certificate(
     return [Reason("certificate_outdated", f"The broker serves a certificate that {state}. {source}")]
 
 
-def _format_time(seconds: int) -> str:
+def format_time(seconds: int) -> str:
+    """Return a Unix time as a date for messages."""
     return f"{datetime.datetime.fromtimestamp(seconds, datetime.UTC):%Y-%m-%d %H:%M} UTC"

@@ -47,10 +47,8 @@ _NEW_BROKER_DEFAULTS = {
     # An unfinished TLS handshake occupies one acceptor, without a timeout. The server has one by default.
     "broker_network.accept_thread_num": 1024,
 }
-_TOPIC_KEYS = (
-    defaults.TOPIC_PARTITIONS_KEY,
-    defaults.TOPIC_REPLICAS_KEY,
-)  # the members supply their defaults
+# The members supply the defaults of these keys.
+_TOPIC_KEYS = (defaults.TOPIC_PARTITIONS_KEY, defaults.TOPIC_REPLICAS_KEY)
 
 
 def render_config(

@@ -43,8 +43,7 @@ def check_roles(engine_pods: t.Sequence[str]) -> list[Reason]:
     """Return a warning if members that run the script are still registered as storage engines."""
     text = (
         f"New MQTT topics can be stored on {', '.join(engine_pods)}, because the script in the pod"
-        " has not removed"
-        " the role engine from the member's registration."
+        " has not removed the role engine from the member's registration."
     )
     hint = "Run the ``broker`` playbook, which corrects the registration without a restart."
     return [Reason("messages_on_members", text, hint=hint)] if engine_pods else []

@@ -57,9 +57,8 @@ class Precautions(t.NamedTuple):
         if _TLS_ERROR.search(cause) or (self.changes == [_CERTIFICATE] and OOM_KILLED not in cause):
             secret = last_working.get_mounted_tls_secret(self.desired.template)
             hint = (
-                "Put a certificate with an RSA 2048 or ECDSA P-256 key into the Secret. If the"
-                " broker already uses"
-                " this Secret, do so before Kubernetes restarts the broker's pod."
+                "Put a certificate with an RSA 2048 or ECDSA P-256 key into the Secret. If the broker"
+                " already uses this Secret, do so before Kubernetes restarts the broker's pod."
             )
             return Refused("tls_secret_invalid", f"Cannot use TLS Secret {secret}: {outcome}", hint)
         hint = (

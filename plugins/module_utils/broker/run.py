@@ -296,7 +296,12 @@ def _restart(run: RunContext, members: Members) -> Object:
 def _add_probes(run: RunContext, members: Members) -> Object:
     ctx, template = run.ctx, members.statefulset["spec"]["template"]
     if restart_protection.is_broker_restart_needed(ctx, members.spec.profile, template):
-        return _restart(run, members)
+        if ctx.kube.is_allowed("get", "", "secrets", ctx.namespace):  # a restart first checks the certificate
+            return _restart(run, members)
+        ctx.warnings.append(
+            "restarts_unprotected: The broker was not restarted, so it still forgets its subscriptions in a"
+            " crash. Grant this account the Role in docs/permissions/broker.yml, and run the playbook again."
+        )
     return {"plan": [], "summary": []}
 
 

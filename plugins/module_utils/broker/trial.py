@@ -59,8 +59,7 @@ def explain_failed_start(
         delete_pods(run)
     run.ctx.warnings.append(
         "unknown_fact: The broker's new settings and certificate were not tested in advance, because"
-        " the trial"
-        f" server could not run: {end_sentence(obstacle)}"
+        f" the trial server could not run: {end_sentence(obstacle)}"
     )
     return ""
 

@@ -110,7 +110,7 @@ def _add_broker_checks(
     return status._replace(
         warnings=status.warnings + check.warnings,
         problems=status.problems + check.problems,
-        messages_flow=False if check.problems else status.messages_flow,
+        messages_flow=False if check.problems or not broker.has_subscriptions else status.messages_flow,
         details=details,
     )
 
