@@ -78,7 +78,8 @@ def test_a_cluster_of_the_previous_release_is_switched_under_load(members, tmp_p
     members.env = releases.install_release(releases.FOURTH, tmp_path)
     broker = deploy_with_messages(members)
     members.env, pods = {}, read_pod_uids(members)
-    assert members.play_successfully("deploy").changed == members.play_successfully("broker").changed == 0
+    members.play_successfully("broker")  # saves the working settings, and reserves shared subscriptions
+    assert members.play_successfully("deploy").changed == 0 and read_pod_uids(members) == pods
     assert "pc_messages_on_broker=true" in run_status(members)["output"]
     assert "3.1.1" in members.play_successfully("deploy", "--check", pc_messages_on_broker=True).output
 

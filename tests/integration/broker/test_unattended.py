@@ -123,7 +123,8 @@ def test_a_cluster_of_the_previous_release_opts_in_with_one_run(members, tmp_pat
     members.play_successfully("deploy")
     broker = ManagedBroker.deploy(members)
     members.env, pods = {}, read_pod_uids(members)
-    assert members.play_successfully("deploy").changed == members.play_successfully("broker").changed == 0
+    members.play_successfully("broker")  # saves the working settings, and reserves shared subscriptions
+    assert members.play_successfully("deploy").changed == 0 and read_pod_uids(members) == pods
 
     host = read_member_ip(members, 1)
     broker_records.create_session(host, "offline")

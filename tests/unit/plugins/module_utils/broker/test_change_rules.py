@@ -59,7 +59,7 @@ def test_null_returns_to_the_default(nulls):
 
 
 @pytest.mark.parametrize(
-    ("days", "problem"), [(-2, "is not valid before"), (-1.001, ""), (3650, "expired on")]
+    ("days", "problem"), [(-2, "is not valid before"), (-1.001, ""), (3650, "expired at")]
 )
 def test_certificate_dates(days, problem):
     now = 1_800_000_000
