@@ -23,8 +23,9 @@ remove_role() {
     [[ ${node[1]} = *,broker,* && ${node[1]} = *,engine,* ]] && has_broker=1
   done <<<"$(call NodeList "" "$leader" | list_nodes)"
   [[ ${own[0]} ]] || return
+  [[ ${own[1]} = ,meta,engine, || ${own[1]} = ,engine,meta, ]] || return 0
   # Without another engine, a member that must create a system topic would exit.
-  [[ $has_broker && (${own[1]} = ,meta,engine, || ${own[1]} = ,engine,meta,) ]] || return 0
+  [[ $has_broker ]] || return
   call RegisterNode "$(encode_field "${only_meta[@]}" "${own[@]:3}")" "$leader" | grep -aq 'grpc-status: *0' &&
     echo "engine role: removed from this member's registration, so new topics go to the broker"
   return 1
