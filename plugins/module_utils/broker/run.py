@@ -30,7 +30,7 @@ from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..server.pod_scripts import get_scripts
 from ..volumes.broker_pvc_act import describe_missing_guard
 from . import certificate, exposure, findings, last_working, lifecycle, plan, removal, shared_subscriptions
-from .config import list_undeclared_settings
+from .config import find_missing_defaults, list_undeclared_settings
 from .growth import parse_size, plan_growth
 from .login import plan_login
 from .members import Members, read_members
@@ -90,7 +90,8 @@ def deploy_broker(
     if run.operation == "broker":  # a restore has no variables for the broker, and no broker to protect
         files = ServerFiles.from_tls_secret(config, _find_tls_secret(ctx, desired, changes))
         precautions = plan_precautions(ctx, current, desired, files, needs_start)
-        _warn_about_undeclared_settings(ctx, members, config, overrides)
+        if ctx.params["action"] == "deploy":
+            _warn_about_undeclared_settings(ctx, members, config, overrides)
     lines = [
         *precautions.describe(),
         *login.describe(),
@@ -295,14 +296,18 @@ def _restart(run: RunContext, members: Members) -> Object:
 
 def _add_probes(run: RunContext, members: Members) -> Object:
     ctx, template = run.ctx, members.statefulset["spec"]["template"]
-    if restart_protection.is_broker_restart_needed(ctx, members.spec.profile, template):
-        if ctx.kube.is_allowed("get", "", "secrets", ctx.namespace):  # a restart first checks the certificate
-            return _restart(run, members)
+    unchanged: Object = {"plan": [], "summary": []}
+    if not restart_protection.is_broker_restart_needed(ctx, members.spec.profile, template):
+        return unchanged
+    if not ctx.kube.is_allowed("patch", "", "secrets", ctx.namespace):  # only the broker's Role has this
         ctx.warnings.append(
             "restarts_unprotected: The broker was not restarted, so it still forgets its subscriptions in a"
             " crash. Grant this account the Role in docs/permissions/broker.yml, and run the playbook again."
         )
-    return {"plan": [], "summary": []}
+        return unchanged
+    settings = read_settings(ctx.kube, ctx.namespace, _require_managed_broker(ctx).name)
+    missing = find_missing_defaults(settings.config)  # without these, a member's outage stalls clients
+    return deploy_broker(run, members, settings, missing) if missing else _restart(run, members)
 
 
 def _replace_password(run: RunContext, members: Members) -> Object:

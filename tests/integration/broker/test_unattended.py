@@ -142,6 +142,7 @@ def test_a_cluster_of_the_previous_release_opts_in_with_one_run(members, tmp_pat
     assert "disconnects all MQTT clients" in members.play_successfully("deploy", "--check", **switch).output
     members.play_successfully("deploy", **switch)
     assert not pods.items() & read_pod_uids(members).items()
+    assert "handler_thread_num = 2048" in members.get("configmap", "broker")["data"]["server.toml"]
     assert members.play_successfully("deploy").changed == members.play_successfully("broker").changed == 0
     with expect_sessions_to_survive(broker):
         unplanned.evict(members, POD)
