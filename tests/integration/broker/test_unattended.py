@@ -34,7 +34,7 @@ def wait_for_readiness(members, pod, is_ready):
 def test_each_probe_result_of_a_member(members):
     members.server = REFERENCE_SERVER  # only that server has faults that can be switched on
     members.play_successfully("deploy", pc_storage_size="64Mi")
-    with faults.inject_fault(members, 2, "slow_catch_up", "500"):
+    with faults.inject_fault(members, 2, "slow_catch_up", "--value", "500"):
         for number in range(400):
             members.write_key(f"key-{number}", "value")
         time.sleep(45)
