@@ -50,6 +50,7 @@ def check_protection(
     effects = [effect for applies, effect, _variable in gaps if applies]
     variables = [f"``{variable}``" for applies, _effect, variable in gaps if applies]
     hint = f"Run the ``deploy`` playbook with {' and '.join(variables or ['``pc_probes=raft``'])}."
+    hint += " Also pass the cluster's usual variables."
     if variables:
         hint += " It restarts the members one at a time."
     if needs_restart:

@@ -14,6 +14,7 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import broker_records, faults, unplanned
 from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.members.member_processes import find_data_dir
+from tests.integration.support.members.raw_grpc import put_key
 from tests.integration.support.members.unplanned import expect_restart, read_container, wait_for_probe_message
 from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.health_cases import read_member_ip
@@ -35,8 +36,9 @@ def test_each_probe_result_of_a_member(members):
     members.server = REFERENCE_SERVER  # only that server has faults that can be switched on
     members.play_successfully("deploy", pc_storage_size="64Mi")
     with faults.inject_fault(members, 2, "slow_catch_up", "--value", "500"):
-        for number in range(400):
-            members.write_key(f"key-{number}", "value")
+        leader = read_member_ip(members, 1)
+        for number in range(600):
+            put_key(leader, f"key-{number}", "value")
         time.sleep(45)
         assert read_container(members, SECOND)["ready"], "a slow member that makes progress stays Ready"
         with faults.inject_fault(members, 2, "peers_lost"):
@@ -138,7 +140,7 @@ def test_a_cluster_of_the_previous_release_opts_in_with_one_run(members, tmp_pat
     members.wait_until_healthy()
 
     switch = {"pc_probes": "raft", "pc_log_hold": "true", "pc_messages_on_broker": "true"}
-    assert " ".join(f"-e {name}={value}" for name, value in switch.items()) in run_status(members)["output"]
+    assert " and ".join(f"{name}={value}" for name, value in switch.items()) in run_status(members)["output"]
     assert "disconnects all MQTT clients" in members.play_successfully("deploy", "--check", **switch).output
     members.play_successfully("deploy", **switch)
     assert not pods.items() & read_pod_uids(members).items()

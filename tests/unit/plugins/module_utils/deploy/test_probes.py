@@ -59,8 +59,15 @@ def test_an_unknown_preset_is_refused(wish: t.Any) -> None:
     assert told.value.reason == "probes_invalid"
 
 
-@pytest.mark.parametrize("profile", sorted(PROFILES))
-@pytest.mark.parametrize("preset", sorted(probes.PROBE_PRESETS))
+@pytest.mark.parametrize(
+    "profile, preset",
+    [
+        (name, preset)
+        for name in PROFILES
+        for preset in probes.PROBE_PRESETS
+        if preset != "raft" or name == "v0_4"
+    ],
+)
 def test_no_other_probe_judges_a_member_that_does_not_listen_yet(profile: str, preset: str) -> None:
     startup = probes.build_probes(PROFILES[profile], preset, None)["startupProbe"]
     assert (
@@ -135,14 +142,15 @@ def build_pod_spec(option: t.Any) -> dict[str, t.Any]:
 EACH_SECOND = {"readiness": {"initialDelaySeconds": 1, "periodSeconds": 1}}
 # case -> profile, the option that built the existing members, today's option, the expected preset
 CHOICES: dict[str, tuple[str, t.Any, t.Any, str]] = {
-    "new": ("v0_4", None, None, "quick"),
+    "new": ("v0_4", None, None, "raft"),
+    "with scripts": ("v0_4", "raft", EACH_SECOND, "raft"),
     "new, with overrides": ("v0_4", None, EACH_SECOND, "quick"),
     "new, with a preset": ("v0_4", None, "tuned", "tuned"),
     "new contract": ("contract", None, None, "tuned"),
     "new v0_1": ("v0_1", None, None, "tuned"),
     "from an earlier release": ("v0_4", "tuned", None, "tuned"),
     "from an earlier release, then edited": ("v0_4", {"preset": "tuned", **EACH_SECOND}, None, "tuned"),
-    "from this release": ("v0_4", "quick", None, "quick"),
+    "from release 0.3.0": ("v0_4", "quick", None, "quick"),
     "an override is removed": ("v0_4", {"readiness": {"failureThreshold": 3}}, None, "quick"),
     "a preset is removed": ("v0_4", "basic", None, "tuned"),
     "the user asks for the new preset": ("v0_4", "tuned", "quick", "quick"),
@@ -167,3 +175,17 @@ def test_unchanged_overrides_change_no_probe(default: str, other: str, count: in
         template.build_updated_template(cluster, current, template.TemplateOptions(probes=option), "")
         == current
     )
+
+
+@pytest.mark.parametrize("image, is_kept", [("robustmq:v0.4.11", True), ("robustmq:v0.4.10", False)])
+def test_a_probe_keeps_an_earlier_script_until_the_image_changes(image, is_kept):
+    current, desired = (build_pod_spec("raft")["containers"][0] for _index in range(2))
+    current["readinessProbe"]["exec"]["command"][2], current["image"] = "earlier", image
+    probes.keep_script_texts(desired, current)
+    assert ("earlier" in desired["readinessProbe"]["exec"]["command"]) == is_kept
+
+
+def test_an_image_without_bash_gets_the_preset_quick():
+    spec = build_pod_spec("raft")
+    probes.remove_script_probes(PROFILES["v0_4"], spec["containers"][0])
+    assert spec == build_pod_spec("quick")

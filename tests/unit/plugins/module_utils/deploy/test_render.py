@@ -59,7 +59,8 @@ def test_members_start_as_the_user_that_was_named(user: int | None, no_root: boo
 
 NOTES: list[tuple[str, str, dict[str, t.Any], dict[str, t.Any], str]] = [
     ("nothing to say", "v0_4", {}, {"image": "r/r:v0.4.12"}, ""),
-    ("no version", "v0_4", {}, {"image": "r/r@sha256:" + "0" * 64}, "r/r@sha256:"),
+    ("no version", "v0_4", {}, {"image": "r/r@sha256:" + "0" * 64, "probes": "quick"}, "r/r@sha256:"),
+    ("no version, but scripts as probes", "v0_4", {}, {"image": "r/r:edge"}, ""),
     ("no matter where nothing depends on it", "contract", {}, {"image": "r/r:edge"}, ""),
     (
         "a table that nobody reads",

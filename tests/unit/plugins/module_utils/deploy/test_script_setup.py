@@ -42,7 +42,7 @@ def choose(current, settings=(), **options):
     [
         (None, {}, BOTH),
         (None, {"log_hold": False}, [ENGINE_ROLE]),
-        (None, {"messages_on_broker": False}, []),
+        (None, {"messages_on_broker": False}, [LOG_HOLD]),
         *((scripts, {}, scripts) for scripts in ([], [LOG_HOLD], [ENGINE_ROLE], BOTH)),
         ([], {"messages_on_broker": True}, BOTH),
         ([], {"messages_on_broker": True, "log_hold": False}, [ENGINE_ROLE]),
@@ -64,7 +64,7 @@ def test_a_new_cluster_gets_both_scripts_and_an_existing_one_only_on_request(cur
     ],
 )
 def test_an_unsuitable_cluster_stays_as_it_is_and_a_request_gets_a_warning(obstacle):
-    assert choose(None, **obstacle) == ([], [])
+    assert choose(None, **obstacle) == ([] if obstacle.get("image") == "robustmq:latest" else [LOG_HOLD], [])
     scripts, (warning,) = choose([], messages_on_broker=True, **obstacle)
     assert not scripts and warning.startswith("messages_on_members:")
 
@@ -85,7 +85,7 @@ def test_a_broker_that_replicates_topics_needs_the_members(replicas):
     assert message_placement.is_wanted(V0_4, members, config) == (replicas == 1)
 
 
-@pytest.mark.parametrize("metadata, scripts", [({}, BOTH), ({"uid": "of an early release"}, [])])
+@pytest.mark.parametrize("metadata, scripts", [({}, BOTH), ({"uid": "of an early release"}, [LOG_HOLD])])
 def test_a_cluster_that_is_recovered_without_its_pvcs_gets_the_scripts(metadata, scripts):
     settings = preserved_settings.read_settings_from_pvcs(V0_4, [{"metadata": metadata}], IMAGE)
     assert choose(None, settings)[0] == scripts
