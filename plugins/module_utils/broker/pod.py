@@ -124,7 +124,8 @@ def _replace_or_explain_pod(kube: Kube, broker: Broker) -> str:
     metadata, status = broker.statefulset["metadata"], broker.statefulset.get("status", {})
     if broker.pod is None or status.get("observedGeneration") != metadata["generation"]:
         events = list_object_events(kube, metadata["namespace"], metadata["uid"])
-        return format_relevant_event(events, metadata["uid"]) or "it does not exist yet"
+        warnings = [each for each in events if each.get("type") == "Warning"]
+        return format_relevant_event(warnings, metadata["uid"]) or "it does not exist yet"
     pod = views.parse_pod(broker.pod, CONTAINER)
     if pod.terminating:
         return "it is terminating"

@@ -160,6 +160,11 @@ def _describe_connection(
         "To connect from this machine, run:",
         f"``kubectl port-forward service/{name} {forwarded_port} -n {ctx.namespace}``",
     ]
+    if settings.service_type != "ClusterIP" and tls_secret == plan.get_default_tls_secret(name):
+        summary.insert(
+            2,
+            "Devices outside Kubernetes need a certificate that names this address, in pc_broker_tls_secret.",
+        )
     return connection, summary
 
 

@@ -21,8 +21,8 @@ OUT_OF_RANGE = {"runtime": {"default_topic_partition_num": -1}}
 
 @pytest.mark.long
 def test_a_bad_change_leaves_a_serving_broker(members, operator):
-    broker = deploy_with_messages(members)
     account = operator("observe", "broker").kubeconfig
+    broker = deploy_with_messages(members)
     check_bad_input_is_refused(members, account)
     forbid_creating_pods(members)
     check_a_failed_start_is_undone_after_kills(members, account)
