@@ -308,7 +308,7 @@ class RecordComparer:
     namespace: str
     profile: Profile
     thread_pool: ThreadPoolExecutor
-    list_timeout_seconds: float = 10.0
+    list_timeout_seconds: float = 30.0  # a busy server needs over 10 s for 20,000 subscriptions
     # If True, the content of records is compared too. Two releases may encode the same record differently.
     members_run_same_release: bool = False
     # If True, the other members are asked only for the key prefixes under which the leader has records.

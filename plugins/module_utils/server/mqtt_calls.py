@@ -11,7 +11,7 @@ from ..errors import Refused, Unreachable, end_sentence
 from ..k8s.client import Kube
 from ..redact import Redactor
 from . import engine_role, mqtt_records, shards
-from .calls import KeyValueClient
+from .calls import LONG_LIST_TIMEOUT_SECONDS, KeyValueClient
 from .mqtt_records import TENANT, Login, Subscription, User, build_request
 from .profiles import Profile
 from .protocol import GrpcCall, MalformedReply, encode_request_with_string_fields
@@ -87,7 +87,9 @@ class MqttClient:
 
     def list_subscriptions(self) -> list[Subscription]:
         """Return all stored subscriptions."""
-        return self.read_list(build_request("ListSubscribe"), mqtt_records.decode_subscription)
+        return self.read_list(
+            build_request("ListSubscribe"), mqtt_records.decode_subscription, LONG_LIST_TIMEOUT_SECONDS
+        )
 
     def announce(self, subscription: Subscription) -> bool:
         """Send a subscription to the brokers again. Return False if its session no longer exists."""
@@ -104,12 +106,16 @@ class MqttClient:
         """Send a write to each member in turn, until one acknowledges it."""
         KeyValueClient(self.kube, self.namespace, self.profile).write(self.pods, call)
 
-    def read_list(self, call: GrpcCall, decode: t.Callable[[bytes], T]) -> list[T]:
+    def read_list(
+        self, call: GrpcCall, decode: t.Callable[[bytes], T], timeout_seconds: float | None = None
+    ) -> list[T]:
         """Return the decoded records of the first member that answers."""
         cause = "no member answers"
         for pod in self.pods:
             try:
-                messages = call_streaming_method(self.kube, self.namespace, pod, self.profile, call)
+                messages = call_streaming_method(
+                    self.kube, self.namespace, pod, self.profile, call, timeout_seconds
+                )
                 return list(map(decode, shards.list_records(messages)))
             except (Unreachable, MalformedReply) as error:
                 cause = str(error)

@@ -70,8 +70,21 @@ def read_shard_offsets(
 
 
 def call_streaming_method(
-    kube: Kube, namespace: str, pod: str, profile: Profile, call: GrpcCall
+    kube: Kube,
+    namespace: str,
+    pod: str,
+    profile: Profile,
+    call: GrpcCall,
+    timeout_seconds: float | None = None,
 ) -> list[bytes]:
     """Return the messages of a member's reply."""
-    reply = kube.proxy(namespace, pod, profile.grpc_port, *call, GRPC_WEB_HEADERS, max_bytes=MAX_REPLY_BYTES)
+    reply = kube.proxy(
+        namespace,
+        pod,
+        profile.grpc_port,
+        *call,
+        GRPC_WEB_HEADERS,
+        max_bytes=MAX_REPLY_BYTES,
+        timeout_seconds=timeout_seconds,
+    )
     return shards.split_grpc_reply_into_messages(*reply)
