@@ -9,6 +9,7 @@ from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..server import engine_role, log_hold
+from ..server.defaults import Settings
 from ..server.pod_scripts import ENGINE_ROLE, LOG_HOLD, get_scripts
 from ..server.profiles import Profile, find_server_container
 from .probes import has_earlier_default, has_script_probes
@@ -19,7 +20,7 @@ def check_protection(
     members: Object,
     broker: Broker | None,
     has_fixed_addresses: bool,
-    has_single_copies: bool,
+    settings: Settings,
 ) -> list[Reason]:
     """Return one warning that offers everything that the cluster can have and lacks.
 
@@ -32,7 +33,11 @@ def check_protection(
     ):
         return []
     scripts, image = get_scripts(server), server["image"]
-    can_move_topics = broker and has_single_copies and engine_role.supports_image(profile, image)
+    can_move_topics = (
+        broker
+        and not engine_role.explain_unsuitable_settings(settings)
+        and engine_role.supports_image(profile, image)
+    )
     gaps = [
         (not has_probes, "a member is Ready before it has caught up", "pc_probes=raft"),
         (

@@ -96,6 +96,11 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
         started = _should_continue_bootstrap(ctx, deploy_plan) and bootstrap_run.start_members(ctx)
     result = _finish_deployment_and_build_result(ctx, deploy_plan, revive_actions)
     result["warnings"] += _lift_eviction_block(ctx, deploy_plan)
+    if result["broker_lacks_probes"]:
+        result["warnings"].append(
+            "The broker gets its probes through one restart after the members', which disconnects"
+            " all MQTT clients."
+        )
     if options := ctx.params["statefulset"]:
         result["changed"] |= record_guard_choice(
             ctx.kube, ctx.namespace, ctx.name, options["guard_claims"], ctx.check_mode

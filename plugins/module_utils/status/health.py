@@ -20,7 +20,7 @@ from ..cluster.pvc_findings import DEFAULT_MIN_FREE_PERCENT
 from ..cluster.raft import MAX_LAG_SPEC, HealthLimits
 from ..cluster.shard_survey import read_shards_with_offsets
 from ..context import ModuleContext
-from ..deploy import message_placement, node_address, restart_protection
+from ..deploy import message_placement, node_address, preserved_settings, restart_protection
 from ..deploy.active_config import read_broker_connection_info, read_pod_template_config
 from ..errors import BadInput, PcError, Refused
 from ..redact import sanitize_line
@@ -211,7 +211,7 @@ def _explain_and_report(
             statefulset,
             find_managed_broker(ctx.kube, ctx.namespace, ctx.name),
             observation.addresses.uses_services,
-            bool(single_copies),
+            preserved_settings.get_effective_settings(observer.profile, config),
         )
         notes = [mqtt.describe(), *notes]
     if params["protection"] and not _is_api_unusable(observation):

@@ -21,7 +21,6 @@
     statefulset_archive: "{{ evidence_archive | default({}) }}"
     statefulset_update_failed: "{{ statefulset_moved and upgrade_steps | default({}) is failed }}"
     statefulset_wait_failed: "{{ statefulset_update_failed or statefulset_health | default({}) is failed }}"
-    statefulset_broker_note: This change includes one restart of the broker, which disconnects all MQTT clients.
     statefulset_admin_note: >-
       Created random administrator credentials in Secret {{ statefulset_applied.admin_secret.name | default('') }} in namespace
       {{ statefulset_namespace }}, with the keys username, password and jwt_secret.
@@ -80,7 +79,6 @@
         artifact: *artifact
         results: "{{ statefulset_results + [statefulset_back if statefulset_update_failed else {}] }}"
         notes:
-          - "{{ statefulset_broker_note if statefulset_applied.broker_lacks_probes | default(false) else '' }}"
           - "{{ statefulset_admin_note if statefulset_applied.admin_secret.made | default(false) and not ansible_check_mode else '' }}"
           - "{{ statefulset_applied.broker.summary | default('') if not statefulset_wait_failed else '' }}"
           - "{{ upgrade_rollback_note | default('') if statefulset_update_failed else '' }}"

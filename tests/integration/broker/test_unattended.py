@@ -140,7 +140,8 @@ def test_a_cluster_of_the_previous_release_opts_in_with_one_run(members, tmp_pat
     members.wait_until_healthy()
 
     switch = {"pc_probes": "raft", "pc_log_hold": "true", "pc_messages_on_broker": "true"}
-    assert " and ".join(f"{name}={value}" for name, value in switch.items()) in run_status(members)["output"]
+    output = run_status(members)["output"]
+    assert " and ".join(f"{name}={value}" for name, value in switch.items()) in output, output
     assert "disconnects all MQTT clients" in members.play_successfully("deploy", "--check", **switch).output
     members.play_successfully("deploy", **switch)
     assert not pods.items() & read_pod_uids(members).items()
