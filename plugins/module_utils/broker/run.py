@@ -87,7 +87,7 @@ def deploy_broker(
         raise_if_terminating(ctx, name)
     desired = Broker(changes[-1].dry_run_result, None)
     precautions = Precautions(current, desired)
-    if run.operation == "broker":  # a restore has no variables for the broker, and no broker to protect
+    if "action" in ctx.params:  # a restore has no variables for the broker, and no broker to protect
         files = ServerFiles.from_tls_secret(config, _find_tls_secret(ctx, desired, changes))
         precautions = plan_precautions(ctx, current, desired, files, needs_start)
         if ctx.params["action"] == "deploy":
