@@ -57,10 +57,10 @@ def check_protection(
     hint = f"Run the ``deploy`` playbook with {' and '.join(variables or ['``pc_probes=raft``'])}."
     hint += " Also pass the cluster's usual variables."
     if variables:
-        hint += " It restarts the members one at a time."
+        hint += " That run restarts the members one at a time."
     if needs_restart:
         effects.append("a crashed broker forgets its subscriptions")
-        hint += " It restarts the broker once, which disconnects all MQTT clients."
+        hint += " That run restarts the broker once, which disconnects all MQTT clients."
     text = f"The cluster is not prepared for a node upgrade or a crash: {'; '.join(effects)}."
     return [Reason("restarts_unprotected", text, hint=hint)]
 

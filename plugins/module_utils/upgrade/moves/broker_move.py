@@ -56,7 +56,7 @@ def move_broker(ctx: ModuleContext, node_names: list[str], result: Object) -> Ob
         **result,
         "changed": True,
         "broker_outage_seconds": seconds,
-        "summary": f"{result['summary']}\n{line}",
+        "summary": f"{result['summary']}; {line}",
     }
 
 
