@@ -3,6 +3,7 @@
 
 """Manage the testbed's cgroups. Every process in them belongs to the testbed, regardless of its name."""
 
+import contextlib
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -70,7 +71,8 @@ def list_pids(cgroup: str = CGROUP) -> set[int]:
     pids: set[int] = set()
     for group in _list_cgroup_dirs(cgroup):
         for folder in _walk_bottom_up(group):
-            pids.update(int(pid) for pid in (folder / "cgroup.procs").read_text().split())
+            with contextlib.suppress(OSError):  # the kubelet removes a deleted pod's cgroup at any time
+                pids.update(int(pid) for pid in (folder / "cgroup.procs").read_text().split())
     return pids
 
 
