@@ -17,6 +17,8 @@ from . import ingress_rules
 from .expose_option import ExposeOption
 from .ingress_rules import find_listener
 
+DEFAULT_NODE_PORTS = range(30000, 32768)
+
 
 def list_service_ports(settings: BrokerSettings) -> list[Object]:
     """Return the Service's ports. A lost Service gets the listeners that the NetworkPolicy names."""
@@ -102,6 +104,22 @@ def check_plaintext(settings: BrokerSettings) -> list[Reason]:
         " passwords and messages can be read on the network."
     )
     return [Reason("plaintext_exposed", text)] if plain and settings.service_type != "ClusterIP" else []
+
+
+def check_new_node_ports(current_service: Object | None, service: Object) -> list[Reason]:
+    """Return a warning about new node ports that most clusters reject. A dry run accepts any node port."""
+    current = {port.get("nodePort") for port in current_service["spec"]["ports"]} if current_service else ()
+    unusual = [
+        str(number)
+        for port in service["spec"]["ports"]
+        if (number := port.get("nodePort")) and number not in DEFAULT_NODE_PORTS and number not in current
+    ]
+    text = (
+        f"Check mode cannot tell whether this Kubernetes cluster allows node port {' and '.join(unusual)}. By"
+        f" default, Kubernetes allows only {DEFAULT_NODE_PORTS[0]} to {DEFAULT_NODE_PORTS[-1]}."
+    )
+    hint = "Unless your cluster has another range, correct the node port in ``pc_broker_expose``."
+    return [Reason("unknown_fact", text, hint=hint)] if unusual else []
 
 
 def _build_service_port(listener: Listener, pod_port: int) -> Object:

@@ -63,8 +63,12 @@ def deploy_broker(
     overrides: Options,
     adopt: bool = False,
     size: str = "",
+    is_restore: bool = False,
 ) -> Object:
-    """Create or update the broker, wait until it serves, and return the keys for the result."""
+    """Create or update the broker, wait until it serves, and return the keys for the result.
+
+    :param is_restore: there are no variables for the broker, and no running broker to protect.
+    """
     ctx, name = run.ctx, settings.name
     current = read_broker(ctx.kube, ctx.namespace, name)
     login = plan_login(members)
@@ -87,7 +91,7 @@ def deploy_broker(
         raise_if_terminating(ctx, name)
     desired = Broker(changes[-1].dry_run_result, None)
     precautions = Precautions(current, desired)
-    if "action" in ctx.params:  # a restore has no variables for the broker, and no broker to protect
+    if not is_restore:
         files = ServerFiles.from_tls_secret(config, _find_tls_secret(ctx, desired, changes))
         precautions = plan_precautions(ctx, current, desired, files, needs_start)
         if ctx.params["action"] == "deploy":
@@ -121,9 +125,10 @@ def deploy_broker(
                 lifecycle.finish_start(run, members, name)
             lines += growth.finish(run)
 
-    ctx.warnings.extend(
-        f"{each.code}: {each.message} {each.format_hint()}" for each in exposure.check_plaintext(settings)
-    )
+    warnings = exposure.check_plaintext(settings)
+    if ctx.check_mode:
+        warnings += exposure.check_new_node_ports(changes[0].current, changes[0].desired)
+    ctx.warnings.extend(f"{each.code}: {each.message} {each.format_hint()}" for each in warnings)
     connection, summary = _describe_connection(ctx, settings, login.login.username)
     return {
         "plan": lines,

@@ -99,7 +99,7 @@ def restore_mqtt_service(
             settings = settings._replace(tls_secret="")
         settings, service_warnings = _restore_service(run, members, settings)
         warnings += service_warnings
-        lines += deploy_broker(run, members, settings, {})["plan"]
+        lines += deploy_broker(run, members, settings, {}, is_restore=True)["plan"]
     return lines, warnings
 
 

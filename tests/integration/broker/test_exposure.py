@@ -61,6 +61,8 @@ def check_edits_and_variables(members, account):
     for fields, code in [({"port": 8883}, "bad_input"), ({"node_port": 80}, "invalid_object")]:
         run = members.play("broker", pc_broker_expose={"listeners": {"mqtts": {}, "wss": fields}})
         assert run.failure()["reason"] == code
+    low_port = {"listeners": {"mqtts": {"node_port": 80}}}
+    assert "node port 80" in members.play_successfully("broker", "--check", pc_broker_expose=low_port).output
     expose = {
         "listeners": {"mqtts": {}, "wss": {"port": 443}},
         "annotations": {"internal": True, "old": None},

@@ -75,6 +75,15 @@ def test_plaintext_causes_a_warning_only_if_it_leaves_kubernetes():
     assert not exposure.check_plaintext(declare()._replace(policy={"ingress": [build_rule(1885)]}))
 
 
+@pytest.mark.parametrize(
+    "current, desired, has_warning",
+    [(None, 80, True), (30000, 32768, True), (80, 80, False), (80, 32767, False), (80, None, False)],
+)
+def test_a_new_node_port_outside_the_default_range_causes_a_warning(current, desired, has_warning):
+    old, new = ({"spec": {"ports": [{"nodePort": number}]}} for number in (current, desired))
+    assert bool(exposure.check_new_node_ports(old if current else None, new)) == has_warning
+
+
 def test_the_service_and_the_policy_follow_a_listener_that_the_configuration_moves():
     settings = declare(NEW._replace(policy={"ingress": [build_rule(1883)]}), listeners={"ws": {}})
     moved = exposure.replace_config(settings, MOVED_WEBSOCKET.format(9001))
