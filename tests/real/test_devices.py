@@ -105,7 +105,9 @@ def test_shared_subscriptions_work_after_a_repair_scaling_and_a_restore(members,
     # The broker gets the placeholders, as in a scale-in. The member returns without any, as in a scale-out.
     call_grpc(read_member_ip(members, 1), f"{SERVICE}/UnRegisterNode", encode_field(3, 3))
     wait_until(lambda: 3 in Messages(members).read_registered_hosts(), seconds=120)
-    assert "reserve the broker" in members.play_successfully("scale", pc_replicas=3).output
+    for flags in (["--check"], []):
+        run = members.play_successfully("scale", *flags, pc_replicas=3)
+        assert "reserve the broker" in run.output and run.changed
     assert_workers_get_jobs(broker, "scaled")
 
     restore(members, create_backup(members)["id"])

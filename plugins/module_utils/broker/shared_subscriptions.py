@@ -30,6 +30,7 @@ from .members import Members, read_members
 RAFT_GROUP = "data_0"
 CATCH_UP_SECONDS = 20.0  # short, because the broker can be restarted while a member is down
 MAX_ROUNDS = 8  # a repair needs two, unless clients create groups meanwhile
+LATER_REPAIR_LINE = "afterwards, reserve the broker for shared subscriptions again if that is necessary"
 
 
 def check(mqtt: MqttClient) -> list[Reason]:
@@ -77,13 +78,17 @@ def repair_after_membership_change(ctx: ModuleContext, result: Object) -> Object
 
     A new member has no placeholders, and the server gives those of a removed member to the broker.
     """
-    if ctx.check_mode or result.get("state") != "done" or not shards.has_message_storage(ctx.profile):
+    if result.get("state") not in ("done", "planned") or not shards.has_message_storage(ctx.profile):
         return result
     with _warn_on_error(ctx), RunContext(ctx, "broker") as run:
         if find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
+            if ctx.check_mode and result["changed"]:  # the steps depend on the members after the change
+                run.announce_plan([LATER_REPAIR_LINE])
+                return result
             members = read_members(ctx, must_be_healthy=False)
-            if members.mqtt.list_brokers() and run.announce_plan(describe_repair(ctx, members)):
-                result = {**result, "changed": True}
+            lines = describe_repair(ctx, members) if members.mqtt.list_brokers() else []
+            result = {**result, "changed": result["changed"] or bool(lines)}
+            if run.announce_plan(lines):
                 repair(run, members)
     return result
 

@@ -107,6 +107,7 @@ def test_share_groups_go_to_the_broker_and_a_repair_waits_for_all_members(member
     assert "$share/late/" in members.play_successfully("broker").output
     assert members.play_successfully("broker").changed == 0
     assert create_groups(members, "late", 32 + 200) == {101}
-    members.play_successfully("scale", pc_replicas=5)
+    assert "reserve the broker" in members.play_successfully("scale", "--check", pc_replicas=5).output
+    assert "reserve the broker" in members.play_successfully("scale", pc_replicas=5).output
     assert create_groups(members, "scaled", 200) == {101}
     assert members.get("pod", POD)["metadata"]["uid"] == uid
