@@ -61,6 +61,7 @@ def test_status_uses_every_listener_and_exports_the_brokers_metrics(members, bro
         status = run_status(members)
     assert not status["healthy"]
     assert status["broker_listeners"] == {"mqtt": None, "mqtts": False, "ws": None, "wss": True}
+    assert "mqtt not tested, mqtts does NOT work, ws not tested, wss works" in status["output"]
 
 
 def test_a_start_without_clients_keeps_websocket_clients_out(members, broker):

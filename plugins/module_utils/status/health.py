@@ -199,21 +199,22 @@ def _explain_and_report(
         from ..volumes.broker_pvc_act import check_broker_pvc
         from .mqtt_service import check_mqtt_service  # a plain health check does not load this code
 
-        mqtt = check_mqtt_service(ctx, observer, observation, statefulset)
+        managed_broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+        mqtt = check_mqtt_service(ctx, observer, observation, statefulset, managed_broker)
         details["messages_flow"] = mqtt.messages_flow
         details["broker_failed_writes"] = mqtt.failed_writes
         details |= mqtt.details
-        volume = check_broker_pvc(ctx, params["min_free_percent"])
+        volume = check_broker_pvc(ctx, managed_broker, params["min_free_percent"])
         health = evaluation.add_health_problems(health, [*volume.reasons, *mqtt.problems])
         warnings += [*volume.concerns, *mqtt.warnings]
         warnings += restart_protection.check_protection(
             observer.profile,
             statefulset,
-            find_managed_broker(ctx.kube, ctx.namespace, ctx.name),
+            managed_broker,
             observation.addresses.uses_services,
             preserved_settings.get_effective_settings(observer.profile, config),
         )
-        notes = [mqtt.describe(), *notes]
+        notes = [*mqtt.describe(), *notes]
     if params["protection"] and not _is_api_unusable(observation):
         from .protection_reader import read_protection  # loads the backup package
         from .scheduled_jobs import check_scheduled_jobs

@@ -12,7 +12,7 @@ from ..broker import findings, shared_subscriptions
 from ..broker.members import build_members
 from ..broker.volume import check_not_lost
 from ..cluster import broker_names, views
-from ..cluster.managed_broker import Broker, find_managed_broker
+from ..cluster.managed_broker import Broker
 from ..cluster.model import Observation, Reason
 from ..cluster.observe import Observer
 from ..context import ModuleContext
@@ -36,6 +36,12 @@ STALL_HINT = (
     "If all members are healthy, run the ``broker`` playbook with ``pc_broker_action=restart``, which"
     " disconnects all MQTT clients. If you run your own broker, delete its pod instead."
 )
+_FLOW_TEXTS = {
+    True: "flowing",
+    False: "NOT flowing",
+    None: "not tested (pc_status_probe=true sends test messages)",
+}
+_LISTENER_TEXTS = {True: "works", False: "does NOT work", None: "not tested"}
 
 
 class MqttStatus(t.NamedTuple):
@@ -47,20 +53,29 @@ class MqttStatus(t.NamedTuple):
     failed_writes: int | None = None  # since the broker started; None if unknown or without a broker
     details: Object = {}  # the result's keys about a managed broker
 
-    def describe(self) -> str:
-        """Return the line for the status screen."""
-        if self.messages_flow is None:
-            return "MQTT messages: not tested (pc_status_probe=true sends test messages)"
-        return f"MQTT messages: {'flowing' if self.messages_flow else 'NOT flowing'}"
+    def describe(self) -> list[str]:
+        """Return the lines for the status screen."""
+        lines = [f"MQTT messages: {_FLOW_TEXTS[self.messages_flow]}"]
+        if listeners := self.details.get("broker_listeners"):
+            states = (f"{name} {_LISTENER_TEXTS[is_serving]}" for name, is_serving in listeners.items())
+            lines.append(f"MQTT listeners: {', '.join(states)}")
+        return lines
 
 
 def check_mqtt_service(
-    ctx: ModuleContext, observer: Observer, observation: Observation, statefulset: Object
+    ctx: ModuleContext,
+    observer: Observer,
+    observation: Observation,
+    statefulset: Object,
+    broker: Broker | None,
 ) -> MqttStatus:
-    """Return the findings. This sends messages only with the option ``probe``, and never in check mode."""
+    """Return the findings. This sends messages only with the option ``probe``, and never in check mode.
+
+    :param broker: the managed broker; None if the cluster has none.
+    """
     members = build_members(observer, observation, statefulset)
     mqtt, warnings = members.mqtt, []
-    if broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
+    if broker:
         if losses := check_not_lost(ctx, broker):
             return MqttStatus([], losses, False)
         if not broker.is_ready and statefulset["spec"]["replicas"]:

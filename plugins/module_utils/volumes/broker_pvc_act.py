@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster import broker_names, names, views
-from ..cluster.managed_broker import Broker, find_managed_broker, read_pvc
+from ..cluster.managed_broker import Broker, read_pvc
 from ..cluster.model import Pvc, Reason
 from ..context import ModuleContext
 from ..errors import Refused, call_or_return_failure, retry_on_conflict
@@ -37,9 +37,8 @@ def add_usage(ctx: ModuleContext, broker: Broker, pvc: Pvc) -> Pvc:
     return replace(pvc, mounts=mounts, usage=views.find_pvc_usage(pvc.name, mounts, {node: usage}))
 
 
-def check_broker_pvc(ctx: ModuleContext, min_free_percent: int | None) -> PvcFindings:
+def check_broker_pvc(ctx: ModuleContext, broker: Broker | None, min_free_percent: int | None) -> PvcFindings:
     """Return what ``status`` reports about the PVC; nothing if the cluster has no managed broker."""
-    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
     if broker is None or (pvc := read_view(ctx, broker.name)) is None:
         return PvcFindings(())
     measured = pvc if min_free_percent == 0 else add_usage(ctx, broker, pvc)
