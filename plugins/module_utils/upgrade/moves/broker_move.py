@@ -15,8 +15,7 @@ from ...context import ModuleContext
 from ...errors import Forbidden, Refused, report_changed_on_error
 from ...nodes.drain import can_return_to_node
 from ...operation.run_context import run_with_lease
-from ..pull import pre_pull_image
-from .move_preparation import MAX_PULLING_NODES, PULL_TIMEOUT_SECONDS
+from .move_preparation import pull_on_destinations
 
 
 def move_broker(ctx: ModuleContext, node_names: list[str], result: Object) -> Object:
@@ -36,16 +35,7 @@ def move_broker(ctx: ModuleContext, node_names: list[str], result: Object) -> Ob
     if not ctx.check_mode:
         with report_changed_on_error(changed=True), run_with_lease(ctx, "drain") as run:
             members, image = read_members(ctx, must_be_healthy=False), broker.container["image"]
-            nodes = destinations[:MAX_PULLING_NODES]
-            pre_pull_image(
-                ctx.kube,
-                members.spec.profile,
-                members.statefulset,
-                image,
-                nodes,
-                PULL_TIMEOUT_SECONDS,
-                run.log,
-            )
+            pull_on_destinations(run, members.statefulset, image, destinations, ctx.warnings.append)
             started_at = time.monotonic()
             lifecycle.replace_pod(run, members, broker)
             seconds = round(time.monotonic() - started_at, 1)

@@ -7,7 +7,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...aliases import Object
+from ...aliases import Log, Object
 from ...cluster import members, views
 from ...cluster.content import has_incomplete_snapshots
 from ...cluster.model import Observation, Pvc
@@ -28,6 +28,28 @@ from .node_changes import NO_NODE_CHANGES, UNMEASURED_BASIS, MoveCosts, NodeChan
 MEASUREMENT, MEASURED_STEP = "move", "move_seconds"
 MAX_PULLING_NODES = 20  # a large cluster has hundreds of possible destinations
 PULL_TIMEOUT_SECONDS = 300.0
+
+
+def pull_on_destinations(
+    run: RunContext, statefulset: Object, image: str, nodes: t.Sequence[str], warn: Log
+) -> dict[str, float]:
+    """Pull the image on the first of these nodes, and return each pull's seconds; none after a warning.
+
+    :raises Refused: a node cannot pull the image, so the pod could not start there.
+    """
+    timeout_seconds = min(PULL_TIMEOUT_SECONDS, run.waiter.timeout_seconds)
+    try:
+        return pre_pull_image(
+            run.kube, run.ctx.profile, statefulset, image, nodes[:MAX_PULLING_NODES], timeout_seconds, run.log
+        )
+    except PcError as error:
+        if error.reason == "image_unavailable":
+            raise
+        warn(
+            "Cannot pre-pull the image on the destination nodes, so a moving pod may be down for longer while"
+            f" its image is pulled. {end_sentence(str(error))}"
+        )
+        return {}
 
 
 class MovePreparation:
@@ -124,7 +146,6 @@ class MovePreparation:
         self, statefulset: Object, image: str, layout: NodeLayout, moves: t.Iterable[MemberMove]
     ) -> float:
         """Pull the image on the destinations. Return how long a pull takes if a destination is left out."""
-        ctx = self._ctx
         pods = [member.pod for member in self._observation.members if member.pod and member.pod.ready]
         nodes_with_image = {pod.node for pod in pods if pod.image == image}
         missing = sorted(
@@ -138,25 +159,7 @@ class MovePreparation:
         )
         if not missing:
             return 0.0
-        timeout_seconds = min(PULL_TIMEOUT_SECONDS, self._run.waiter.timeout_seconds)
-        try:
-            seconds_by_node = pre_pull_image(
-                ctx.kube,
-                ctx.profile,
-                statefulset,
-                image,
-                missing[:MAX_PULLING_NODES],
-                timeout_seconds,
-                self._run.log,
-            )
-        except PcError as error:
-            if error.reason == "image_unavailable":
-                raise
-            self._warn(
-                "Cannot pre-pull the image on the destination nodes, so a moving member may be down for"
-                f" longer while its image is pulled. {end_sentence(str(error))}"
-            )
-            return 0.0
+        seconds_by_node = pull_on_destinations(self._run, statefulset, image, missing, self._warn)
         return max(seconds_by_node.values(), default=0.0) if len(missing) > MAX_PULLING_NODES else 0.0
 
     def _measure_move(
