@@ -16,7 +16,7 @@ from functools import partial
 
 from ..aliases import Object
 from ..cluster.broker_names import BROKER_LABEL, CONFIG_FILE, CONTAINER, MEMBERS_ANNOTATION
-from ..cluster.managed_broker import Broker, is_managed
+from ..cluster.managed_broker import Broker, get_secret_of_volume, is_managed
 from ..context import ModuleContext
 from ..errors import Conflict, Forbidden, InvalidObject
 from ..k8s.preconditions import write_unless_edited
@@ -43,8 +43,7 @@ def get_secret_name(broker_name: str) -> str:
 
 def get_mounted_tls_secret(template: Object) -> str:
     """Return the name of the Secret from which a pod gets its certificate; empty if there is none."""
-    volumes = {each["name"]: each for each in template["spec"].get("volumes", ())}
-    return str(volumes.get(_find_tls_mount(template).get("name"), {}).get("secret", {}).get("secretName", ""))
+    return get_secret_of_volume(template, _find_tls_mount(template).get("name", ""))
 
 
 def read_files(ctx: ModuleContext, broker: Broker) -> ServerFiles:

@@ -24,7 +24,7 @@ from ..cluster.managed_broker import (
 )
 from ..context import ModuleContext
 from ..deploy import message_placement
-from ..deploy.image_check import explain_unusable_image
+from ..deploy.image_check import explain_unusable_image, find_working_image
 from ..errors import Forbidden, PcError, Refused, end_sentence, report_changed_on_error
 from ..k8s.client import Kube
 from ..operation.pod_termination import wait_until_pods_are_gone
@@ -202,9 +202,7 @@ def _undo(
 def _choose_scripts(ctx: ModuleContext, members: Members, broker: Broker) -> pod_scripts.Scripts:
     """Return the volume guard, unless the broker's image cannot run it."""
     profile, image = members.spec.profile, broker.container["image"]
-    working = next(
-        (each["image"] for each in (broker.container, members.container) if pod_scripts.get_scripts(each)), ""
-    )
+    working = find_working_image(broker.container, members.container)
     if cause := explain_unusable_image(ctx, profile, members.statefulset, image, working):
         ctx.warnings.append(
             "messages_at_risk: If the broker's PVC is deleted, Kubernetes can start the broker on an empty"

@@ -53,10 +53,7 @@ class Broker:
     @property
     def tls_secret(self) -> str:
         """The name of the Secret with the certificate; empty if the pod template has none."""
-        volumes = {
-            each["name"]: each for each in self.statefulset["spec"]["template"]["spec"].get("volumes", ())
-        }
-        return str(volumes.get("tls", {}).get("secret", {}).get("secretName", ""))
+        return get_secret_of_volume(self.template, "tls")
 
     @property
     def is_ready(self) -> bool:
@@ -110,6 +107,12 @@ class Broker:
         if BROKER_LABEL in (pvc["metadata"].get("labels") or {}) or has_passed_guard:
             return ""
         return f"PVC {name} was deleted and created again"
+
+
+def get_secret_of_volume(template: Object, volume_name: str) -> str:
+    """Return the name of the Secret in a pod template's volume; empty if there is none."""
+    volumes = {each["name"]: each for each in template["spec"].get("volumes", ())}
+    return str(volumes.get(volume_name, {}).get("secret", {}).get("secretName", ""))
 
 
 def read_broker(kube: Kube, namespace: str, name: str) -> Broker | None:

@@ -15,12 +15,21 @@ from ..operation.pending_pods import has_ended
 from ..server import pod_scripts
 from ..server.profiles import Profile
 from ..wait import poll_until_timeout
+from .probes import has_script_probes
 
 TEST_ROLE = "image"
 TEST_TIMEOUT_SECONDS = 120  # includes the image pull
 POLL_SECONDS = 0.2
 # These are Debian with curl. Without a test pod, a slow pull or a missing permission cannot cost the scripts.
 PUBLISHED_IMAGES = re.compile(r"ghcr\.io/robustmq/robustmq:v0\.4\.(10|11)(@sha256:\w+)?")
+
+
+def find_working_image(*containers: Object) -> str:
+    """Return the image of the first server container that runs a script; empty if none does."""
+    images = (
+        each["image"] for each in containers if pod_scripts.get_scripts(each) or has_script_probes(each)
+    )
+    return next(images, "")
 
 
 def explain_unusable_image(

@@ -11,7 +11,7 @@ from ..server.defaults import Settings
 from ..server.pod_scripts import ENGINE_ROLE, LOG_HOLD, get_scripts
 from ..server.profiles import Profile, find_server_container
 from . import preserved_settings, probes
-from .image_check import explain_unusable_image
+from .image_check import explain_unusable_image, find_working_image
 
 _WARNINGS = {
     LOG_HOLD: (
@@ -81,7 +81,7 @@ def remove_if_unusable(
     server = find_server_container(statefulset["spec"]["template"]["spec"], profile.container_name)
     old = find_server_container(current["spec"], profile.container_name) if current else {}
     scripts, has_probes = get_scripts(server), probes.has_script_probes(server)
-    working_image = old["image"] if get_scripts(old) or probes.has_script_probes(old) else ""
+    working_image = find_working_image(old)
     if not (scripts or has_probes) or server["image"] == working_image:
         return []
     obstacles = {name: _explain_unknown_release(profile, name, server["image"]) for name in scripts}
