@@ -37,6 +37,7 @@ SPEC: dict[str, t.Any] = {
     "name": {"type": "str", "default": ""},
     "results": {"type": "list", "elements": "dict", "default": []},
     "notes": {"type": "list", "elements": "str", "default": []},
+    "screen_shown": {"type": "bool", "default": False},
     "data": {"type": "dict", "default": {}},
     "artifact": {"type": "dict"},
     "fail": {"type": "str"},
@@ -79,7 +80,13 @@ class ActionModule(ActionBase):
         variable_checks = options["results"] if is_fleet else [variables.get("pc_shared_variable_check", {})]
         ambiguity = next((check.get("ambiguity", "") for check in variable_checks), "")
         run = run_summary.PlaybookRun(
-            options["operation"], options["results"], target, options["notes"], check_mode, ambiguity
+            options["operation"],
+            options["results"],
+            target,
+            options["notes"],
+            check_mode,
+            ambiguity,
+            screen_shown=options["screen_shown"],
         )
         cluster = "/".join(filter(None, (options["namespace"], options["name"])))
         subject = " for ".join(filter(None, (options["operation"], cluster)))

@@ -45,6 +45,13 @@ options:
     type: list
     elements: str
     default: []
+  screen_shown:
+    description:
+      - Whether the status screens in O(results) have been printed. If so, the summary counts their warnings
+        and does not repeat them.
+    type: bool
+    default: false
+    version_added: "0.4.0"
   data:
     description: Values to show as JSON after the summary.
     type: dict

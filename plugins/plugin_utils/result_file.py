@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import itertools
 import os
 import pathlib
@@ -22,6 +23,7 @@ def save_failure(run: run_summary.PlaybookRun) -> None:
     path, last_result = os.environ.get(RESULT_FILE_VARIABLE), run.completed_results[-1]
     if not path or not last_result.get("failed"):
         return
+    run = dataclasses.replace(run, screen_shown=False)  # the file is read without the Job's output
     rows = itertools.takewhile(lambda row: row.label != "Next", run_summary.build_summary_rows(run))
     summary = strip_backticks(" ".join(run_summary.format_row(row).strip() for row in rows))
     pathlib.Path(path).write_text(f"{last_result.get('reason') or ''}\n{summary}\n", encoding="utf-8")

@@ -75,6 +75,7 @@ class PlaybookRun:
     notes: t.Sequence[str] = ()
     check_mode: bool = False
     ambiguity: str = ""  # why the user may have meant another cluster; empty if the target is clear
+    screen_shown: bool = False  # the results' status screens, which have the warnings, were printed
 
     @property
     def completed_results(self) -> list[Result]:
@@ -106,7 +107,7 @@ def build_summary_rows(run: PlaybookRun) -> list[SummaryRow]:
         )
     if counts:
         rows.append(SummaryRow("Messages", _format_failed_writes(failed_writes)))
-    rows += [SummaryRow("Warning", text) for text in warnings if text != run.ambiguity]
+    rows += _describe_warnings(run, warnings)
 
     if failure:
         advice, to_paste = _suggest_next_step_after_failure(run, failure)
@@ -196,6 +197,21 @@ def _format_warning_or_error(finding: str | Result, hint: str = "") -> str:
         return str(finding).strip()
     text = ": ".join(filter(None, (finding.get("code") or finding.get("reason"), finding.get("message"))))
     return f"{end_sentence(text)} {hint}" if hint else text
+
+
+def _describe_warnings(run: PlaybookRun, warnings: t.Sequence[str]) -> list[SummaryRow]:
+    """Return a row for each warning. Warnings that a status screen has shown are only counted."""
+    shown = {
+        text
+        for result in run.completed_results
+        if run.screen_shown and result.get("screen")
+        for text in _list_warnings({"concerns": result.get("concerns")})
+    }
+    rows = [SummaryRow("Warning", text) for text in warnings if text not in shown and text != run.ambiguity]
+    if shown:
+        count = f"{len(shown)} warning{'s' * (len(shown) > 1)}"
+        rows.insert(0, SummaryRow("Warning", f"See the {count} above, after the table of members."))
+    return rows
 
 
 def _list_warnings(result: Result) -> list[str]:

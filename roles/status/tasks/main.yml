@@ -56,4 +56,5 @@
         namespace: "{{ status_namespace }}"
         name: "{{ status_name }}"
         results: "{{ status_results }}"
+        screen_shown: "{{ status_format | robustmq.placement_center.canonical('format') == 'screen' }}"
         data: "{{ status_data if status_format | robustmq.placement_center.canonical('format') == 'json' else {} }}"

@@ -33,11 +33,15 @@ def test_screen_layout_of_status_says_how_a_cluster_is_and_what_to_do(cluster: C
     ]
     assert [line.split()[0] for line in lines[at + 2 : at + 5]] == [f"{NAME}-{o}" for o in range(3)]
     assert lines[at + 2].split()[1:5:2] == ["yes", "0.3.0"] and "% free" in lines[at + 2]
+    warnings = [warning for task in whole.tasks for warning in task.get("concerns", ())]
+    summary = whole.output.partition("Summary of")[2]
+    assert warnings and not any(warning["message"] in summary for warning in warnings), summary
+    assert all(f"{warning['code']}: " in whole.output for warning in warnings), whole.output
     kubectl("delete", "pdb", NAME, "-n", cluster.namespace)
     with suspend_members(cluster, 2):  # a pod that is deleted may be back before anybody looks
         hurt = cluster.play("status", pc_must_pass=True)
     assert hurt.exit_code != 0 and "not healthy: " in hurt.output and "    next: " in hurt.output
-    assert "budget_missing: No PodDisruptionBudget covers the members" in hurt.output
+    assert hurt.output.count("budget_missing: No PodDisruptionBudget covers the members") == 1
 
 
 def test_the_facts_are_left_to_programs_even_when_the_play_fails(cluster: Cluster) -> None:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands, run_summary
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands, result_file, run_summary
 
 TARGET = commands.ClusterArguments({"pc_name": "pc"}, is_command_line_complete=True)
 
@@ -26,6 +26,35 @@ def test_warnings_of_every_form_are_shown_once():
     first = {"concerns": ["a", {"code": "b", "message": "c"}], "warnings": ["d"]}
     rows = summarize("upgrade", first, {"concerns": ["a"], "receipt": {"concerns": ["e"]}})
     assert texts(rows, "Warning") == ["a", "b: c", "d", "e"]
+
+
+def build_screen_result(*codes, **more):
+    concerns = [{"code": code, "message": "Text."} for code in codes]
+    return {"concerns": concerns, "screen": [{"text": f"{code}: Text."} for code in codes], **more}
+
+
+def test_warnings_of_a_printed_screen_are_counted_and_not_repeated():
+    results = build_screen_result("a"), build_screen_result("b", warnings=["c"])
+    rows = summarize("status", *results, screen_shown=True)
+    assert texts(rows, "Warning") == ["See the 2 warnings above, after the table of members.", "c"]
+    assert texts(rows, "Next") == ["Review the warnings."]
+    assert texts(summarize("status", *results), "Warning") == ["a: Text.", "b: Text.", "c"]
+
+
+def test_a_warning_of_a_result_without_a_screen_is_in_the_summary():
+    assert texts(summarize("status", {"concerns": ["a"]}, screen_shown=True), "Warning") == ["a"]
+
+
+def test_an_urgent_warning_of_a_printed_screen_still_has_its_command():
+    rows = summarize("status", build_screen_result("broker_outdated"), screen_shown=True)
+    assert list_playbooks(rows) == ["broker"]
+
+
+def test_the_result_file_of_a_job_has_the_warnings_of_a_printed_screen(tmp_path, monkeypatch):
+    monkeypatch.setenv(result_file.RESULT_FILE_VARIABLE, str(tmp_path / "result"))
+    failure = build_screen_result("a", failed=True, reason="no_leader")
+    result_file.save_failure(run_summary.PlaybookRun("status", [failure], TARGET, screen_shown=True))
+    assert "a: Text." in (tmp_path / "result").read_text()
 
 
 @pytest.mark.parametrize("level, warnings, playbook", [(0, 1, "backup"), (1, 1, "drill"), (2, 0, "drill")])
