@@ -27,6 +27,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
     module_start,
     progress_reader,
+    run_timer,
     terminal,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.host_templates import CachingRenderer
@@ -44,6 +45,7 @@ class ActionModule(module_start.LaunchingAction, pc_variables.ActionModule):
         """Run the module and return its result."""
         variables = task_vars or {}
         result: dict[str, t.Any] = ActionBase.run(self, tmp, task_vars)
+        run_timer.start_with_role(self._task, variables)
         args = dict(self._task.args)
         warnings: list[str] = []
         if args.get("clusters") is None:

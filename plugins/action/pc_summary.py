@@ -19,6 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
     result_file,
     run_arguments,
     run_summary,
+    run_timer,
     terminal,
     unused_variables,
 )
@@ -70,9 +71,9 @@ class ActionModule(ActionBase):
         if is_fleet:
             result["ansible_stats"] = outcome.build_fleet_stats(options["results"])
 
+        duration_seconds = run_timer.stop(variables)
         # The outer role's summary includes the results of a role that it has included.
-        parents = variables.get("ansible_parent_role_names") or ()
-        if self._task.no_log or any(name.startswith(f"{commands.COLLECTION}.") for name in parents):
+        if self._task.no_log or terminal.is_in_included_role(variables):
             return result
 
         target = self._build_cluster_arguments(options, variables)
@@ -87,6 +88,7 @@ class ActionModule(ActionBase):
             check_mode,
             ambiguity,
             screen_shown=options["screen_shown"],
+            duration_seconds=duration_seconds,
         )
         cluster = "/".join(filter(None, (options["namespace"], options["name"])))
         subject = " for ".join(filter(None, (options["operation"], cluster)))

@@ -25,6 +25,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
     ignored_variables,
     result_file,
     run_summary,
+    run_timer,
     terminal,
     unused_variables,
     variable_sources,
@@ -71,8 +72,11 @@ class ActionModule(ActionBase):
         _checked, options = self.validate_argument_spec(argument_spec=SPEC)
         try:
             if options["role"]:
+                run_timer.start_with_role(self._task, task_vars or {})
                 self._check_role_variables(options["role"], task_vars or {})
                 return {**result, "context": ""}
+            if "pc_shared_connection" in (task_vars or {}):  # in a playbook of this collection
+                run_timer.start(task_vars or {})
             self._check_playbook_variables(task_vars or {}, options["own"])
             result["ambiguity"], warnings = self._collect_warnings(task_vars or {}, options["own"])
             if warnings:
@@ -84,8 +88,11 @@ class ActionModule(ActionBase):
 
         # No role runs after this failure, so this task prints the summary.
         host = (task_vars or {}).get("inventory_hostname", "")
+        seconds = run_timer.stop(task_vars or {})
         if not self._task.no_log:
-            run = run_summary.PlaybookRun("", [failure], commands.ClusterArguments({}))
+            run = run_summary.PlaybookRun(
+                "", [failure], commands.ClusterArguments({}), duration_seconds=seconds
+            )
             terminal.print_summary(f"the variable check (host {host})", run_summary.build_summary_rows(run))
             result_file.save_failure(run)
         return terminal.shorten_failure_output(self._task, failure, host)

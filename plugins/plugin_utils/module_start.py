@@ -19,6 +19,7 @@ import typing as t
 from ansible import constants
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import module_loader
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import run_timer
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import (
     IS_ANSIBLE_TESTED,
 )
@@ -39,6 +40,7 @@ class LaunchingAction(ActionBase):
 
     def _execute_module(self, *, task_vars: dict[str, t.Any] | None, **options: t.Any) -> dict[str, t.Any]:
         """Run the task's module and return its result."""
+        run_timer.start_with_role(self._task, task_vars or {})
         if not self._can_launch(task_vars or {}):
             return super()._execute_module(task_vars=task_vars, **options)
         with _provide_launch_script(self._task) as name:

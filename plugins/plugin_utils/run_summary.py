@@ -76,6 +76,7 @@ class PlaybookRun:
     check_mode: bool = False
     ambiguity: str = ""  # why the user may have meant another cluster; empty if the target is clear
     screen_shown: bool = False  # the results' status screens, which have the warnings, were printed
+    duration_seconds: float = 0.0
 
     @property
     def completed_results(self) -> list[Result]:
@@ -97,10 +98,11 @@ def build_summary_rows(run: PlaybookRun) -> list[SummaryRow]:
 
     rows = _describe_failure(failure, results) if failure else _describe_success(run, results)
     rows += [SummaryRow("Note", note) for note in run.notes if note]
+    rows.append(SummaryRow("Duration", f"{run.duration_seconds:.1f} s"))
     counts = _list_failed_write_counts(run)
     failed_writes = add_counts(counts)
     for result in results:
-        rows += _describe_duration_and_data_impact(
+        rows += _describe_data_impact(
             result,
             is_plan=run.check_mode or result.get("state") in ("planned", "held"),
             may_have_lost_messages=failed_writes != 0,
@@ -226,19 +228,12 @@ def _list_warnings(result: Result) -> list[str]:
     return warnings
 
 
-def _describe_duration_and_data_impact(
-    result: Result, is_plan: bool, may_have_lost_messages: bool
-) -> list[SummaryRow]:
+def _describe_data_impact(result: Result, is_plan: bool, may_have_lost_messages: bool) -> list[SummaryRow]:
     receipt = result.get("receipt") or {}
-    seconds = result.get("seconds") or receipt.get("seconds")
-    if isinstance(seconds, t.Mapping):
-        seconds = seconds.get("whole")
     gap_ms = (receipt.get("totals") or {}).get("longest_write_gap_ms")
     lost_writes = (receipt.get("writer") or {}).get("lost")
 
     rows = []
-    if seconds:
-        rows.append(SummaryRow("Duration", f"{seconds:.1f} s"))
     if gap_ms is not None:
         rows.append(SummaryRow("Write gap", f"{gap_ms:.0f} ms at most"))
     if receipt.get("clients"):

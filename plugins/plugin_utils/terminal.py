@@ -66,9 +66,13 @@ def is_followed_by_summary(task: t.Any, task_vars: t.Mapping[str, t.Any]) -> boo
         return False
     if task._role is None or not task._role.get_name().startswith(f"{COLLECTION}."):
         return False
-    parents = task_vars.get("ansible_parent_role_names") or ()
     runs_main_tasks = task._role._from_files.get("tasks") in (None, "main", "main.yml")
-    return runs_main_tasks or any(name.startswith(f"{COLLECTION}.") for name in parents)
+    return runs_main_tasks or is_in_included_role(task_vars)
+
+
+def is_in_included_role(task_vars: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a role of this collection has included the task's role."""
+    return any(name.startswith(f"{COLLECTION}.") for name in task_vars.get("ansible_parent_role_names") or ())
 
 
 def shorten_failure_output(task: t.Any, result: dict[str, t.Any], host: str) -> dict[str, t.Any]:

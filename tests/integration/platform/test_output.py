@@ -28,6 +28,7 @@ def test_a_failure_is_shown_once_with_its_code_and_a_command_that_works(running:
     assert run.exit_code == 2 and failure["reason"] == "ordinal_unknown" and failure["hint"] in failure["msg"]
     assert run.output.count(failure["msg"].removesuffix(failure["hint"]).strip()) == 1, run.output
     assert "ordinal_unknown" in summary and "FAILED! =>" not in run.output and "``" not in run.output
+    assert summary.count("Duration:") == 1
 
     command = next(line for line in summary.splitlines() if f"{COLLECTION}.status" in line)
     status = playbook_runs.run(shlex.split(command), {})
@@ -51,9 +52,9 @@ def test_ordinary_runs_end_with_a_summary_and_skip_no_task(cluster: Cluster, tmp
         assert run.exit_code == 0 and "``" not in run.output, run.output
         assert flags or "skipping:" not in run.output, run.output
         summaries[playbook] = read_summary(run.output)
-        assert "Next:" in summaries[playbook]
+        assert "Next:" in summaries[playbook] and summaries[playbook].count("Duration:") == 1
     assert run_summary.WARNING_BY_BACKUP_LEVEL[1] in summaries["backup"]
-    assert "Duration:" in summaries["upgrade"] and "Kept:" in summaries["destroy"]
+    assert "Kept:" in summaries["destroy"]
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,11 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands, result_file, run_summary
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
+    commands,
+    result_file,
+    run_summary,
+)
 
 TARGET = commands.ClusterArguments({"pc_name": "pc"}, is_command_line_complete=True)
 
@@ -98,10 +102,23 @@ def test_the_longest_label_is_followed_by_a_space():
     assert run_summary.format_row(run_summary.SummaryRow("Would keep", "volumes")).endswith(": volumes")
 
 
+@pytest.mark.parametrize(
+    "results",
+    [
+        [],
+        [{"state": "planned"}],
+        [{"failed": True, "reason": "timeout"}],
+        [{"seconds": {"whole": 3}}, {"receipt": {"seconds": 4}}],
+    ],
+)
+def test_a_summary_has_one_duration_for_the_entire_run(results):
+    assert texts(summarize("restore", *results, duration_seconds=9), "Duration") == ["9.0 s"]
+
+
 def test_the_cost_is_shown():
-    receipt = {"seconds": 12.34, "totals": {"longest_write_gap_ms": 850}, "writer": {"lost": 2}}
+    receipt = {"totals": {"longest_write_gap_ms": 850}, "writer": {"lost": 2}}
     result = {"receipt": receipt, "kept": [{"volume": "pv-1"}], "lost": [{"group": "g", "entries": 7}]}
-    rows = summarize("restore", result)
+    rows = summarize("restore", result, duration_seconds=12.34)
     assert texts(rows, "Duration") == ["12.3 s"] and "850" in texts(rows, "Write gap")[0]
     assert [text.split()[0] for text in texts(rows, "Data lost")] == ["2", "7"]
     assert "pv-1" in texts(rows, "Kept")[0]
