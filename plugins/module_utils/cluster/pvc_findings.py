@@ -17,6 +17,7 @@ from dataclasses import replace
 from ..errors import Forbidden, end_sentence
 from ..untrusted import parse_json_object
 from . import names
+from .broker_names import BROKER_ID
 from .model import Pvc, Reason, VolumeUsage
 from .names import GUARD_FINALIZER, PVC_RECORD_ANNOTATION, ReplacementRecord
 from .views import HOST_PATH_HAS_NO_STATS, parse_timestamp
@@ -59,17 +60,21 @@ def check_retention_policy(deletion_triggers: t.Iterable[str]) -> t.Iterator[Rea
         )
 
 
+def _name_owner(ordinal: int) -> str:
+    return "the broker" if ordinal == BROKER_ID else f"member {ordinal}"
+
+
 def build_missing_pvc_finding(pvc_name: str, ordinal: int) -> Reason:
     """Return the finding for a member whose PVC does not exist."""
-    text = f"PVC {pvc_name} of member {ordinal} does not exist."
+    text = f"PVC {pvc_name} of {_name_owner(ordinal)} does not exist."
     return Reason("claim_missing", text, ordinal, pvc=pvc_name)
 
 
 def build_shared_pvc_finding(pvc_name: str, ordinal: int, pod_name: str) -> Reason:
     """Return the finding that a member's PVC is mounted by a pod other than the member's own."""
     text = (
-        f"Pod {pod_name} mounts PVC {pvc_name}, which belongs to member {ordinal}. If two server processes"
-        " run on that volume, they destroy the member's data."
+        f"Pod {pod_name} mounts PVC {pvc_name}, which belongs to {_name_owner(ordinal)}. If two server"
+        " processes run on that volume, they destroy the member's data."
     )
     return Reason("claim_shared", text, ordinal, pvc=pvc_name)
 

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster import broker_names, names, pvc_findings
-from ..cluster.broker_names import BROKER_ID, BROKER_LABEL
+from ..cluster.broker_names import BROKER_LABEL
 from ..cluster.model import Pvc, Reason
 from ..k8s.quantities import format_quantity, parse_quantity
 from .findings import PvcFindings, evaluate_pvcs
@@ -60,12 +60,8 @@ def build_for_volume(volume: Object, cluster_name: str, broker_name: str, is_gua
 def adapt_finding(finding: Reason, pvc: Pvc | None) -> Reason:
     """Return a finding about a PVC with the advice for the broker, and without a member's ordinal."""
     size = format_quantity(2 * parse_quantity(pvc.requested_size)) if pvc else ""
-    return replace(
-        finding,
-        message=finding.message.replace(f"member {BROKER_ID}", "the broker"),
-        member=None,
-        hint=HINT_BY_CODE.get(finding.code, "").format(size=size) or finding.hint,
-    )
+    hint = HINT_BY_CODE.get(finding.code, "").format(size=size) or finding.hint
+    return replace(finding, member=None, hint=hint)
 
 
 def check_for_status(pvc: Pvc, now: float, min_free_percent: int | None) -> PvcFindings:

@@ -30,6 +30,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import (
+    build_missing_pvc_finding,
+    build_shared_pvc_finding,
     mark_usage_unavailable,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Unreachable
@@ -355,3 +357,9 @@ def test_the_claims_of_a_set_that_was_made_by_hand_may_have_another_name() -> No
     api.pods[0]["spec"]["volumes"][0]["persistentVolumeClaim"]["claimName"] = name
     verdict, check = said(api)
     assert not [r for r in (*verdict, *check) if r.pvc]
+
+
+@pytest.mark.parametrize("ordinal, owner", [(2, "member 2"), (101, "the broker")])
+def test_a_finding_names_the_owner_of_the_pvc(ordinal: int, owner: str) -> None:
+    assert owner in build_missing_pvc_finding("data", ordinal).message
+    assert owner in build_shared_pvc_finding("data", ordinal, "other").message
