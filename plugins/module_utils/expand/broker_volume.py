@@ -49,7 +49,7 @@ def grow_broker_volume(ctx: ModuleContext, growth: GrowthPlan | None, result: Ob
 
     outcome = f"{'Planned' if ctx.check_mode else 'Done'} for the broker: {'; '.join(lines)}."
     sentences = (
-        result["summary"].replace("Every PVC", "Every member's PVC"),
+        result["summary"],
         outcome if lines else "The broker's PVC keeps its size (pc_broker_storage_size).",
     )
     changed = result["changed"] or bool(lines)

@@ -51,7 +51,8 @@ def expand_volumes(ctx: ModuleContext) -> Object:
     if ctx.params["size"] or not ctx.params["broker_size"]:
         size = option_validation.validate_size("size", ctx.params["size"] or "")
         growth = plan_broker_growth(ctx)
-        return grow_broker_volume(ctx, growth, _expand_member_volumes(ctx, size))
+        subject = "Every PVC" if growth is None else "Every member's PVC"
+        return grow_broker_volume(ctx, growth, _expand_member_volumes(ctx, size, subject))
     result: Object = {
         "changed": False,
         "state": "planned" if ctx.check_mode else "done",
@@ -66,18 +67,20 @@ def expand_volumes(ctx: ModuleContext) -> Object:
     return grow_broker_volume(ctx, plan_broker_growth(ctx), result)
 
 
-def _expand_member_volumes(ctx: ModuleContext, size: str) -> Object:
+def _expand_member_volumes(ctx: ModuleContext, size: str, subject: str) -> Object:
     """Expand the members' PVCs and return the result.
 
     Some file systems do not grow while they are mounted. If the ``restart`` option is set, the affected
     member is restarted and the expansion continues.
+
+    :param subject: what the summary calls the members' PVCs.
     """
     params = ctx.params
     options = ExpandOptions(size, params["measure"], **read_timing_options(params))
     while True:
         with report_changed_on_error(changed=bool(options.restarted_ordinals)):
             try:
-                result = run_procedure(_ExpandProcedure(ctx, options))
+                result = run_procedure(_ExpandProcedure(ctx, options, subject))
                 return {**result, "changed": result["changed"] or bool(options.restarted_ordinals)}
             except Refused as error:
                 if error.reason != "resize_offline" or not params["restart"]:
@@ -96,10 +99,11 @@ class _ExpandProcedure(Procedure[ExpandState]):
     receipt_keys = ("plan", "claims", "template")
     final_keys = ("claims",)
 
-    def __init__(self, ctx: ModuleContext, options: ExpandOptions) -> None:
+    def __init__(self, ctx: ModuleContext, options: ExpandOptions, subject: str) -> None:
         super().__init__(RunContext(ctx, "expand"))
         self._ctx = ctx
         self._options = options
+        self._subject = subject
         self._refusals: list[Refused] = []
         self._template_name = ""
         self._needs_expansion = False
@@ -141,7 +145,8 @@ class _ExpandProcedure(Procedure[ExpandState]):
             "template": {"from": template.size if template else "", "to": options.size},
             "claims": _build_pvc_rows(state, {}),
         }
-        summary = f"Every PVC {'would have' if self._needs_expansion else 'has'} a size of {options.size}."
+        verb = "would have" if self._needs_expansion else "has"
+        summary = f"{self._subject} {verb} a size of {options.size}."
         return Plan(self._needs_expansion or repaired, {"summary": summary})
 
     def _finish_interrupted_recreation(self) -> bool:
@@ -177,7 +182,7 @@ class _ExpandProcedure(Procedure[ExpandState]):
 
     def describe_end(self, loop_result: LoopResult[ExpandState]) -> Ending:
         """Return a successful Ending that states the new size."""
-        return Ending("done", f"Every PVC has a size of {self._options.size}.")
+        return Ending("done", f"{self._subject} has a size of {self._options.size}.")
 
     def follow_up(self, loop_result: LoopResult[ExpandState]) -> None:
         """Record on the StatefulSet which PVC each member uses. If that fails, only add a warning."""
