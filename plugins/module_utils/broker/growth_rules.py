@@ -29,13 +29,11 @@ class Resize(enum.Enum):
 
 def get_resize_stage(pvc: Pvc, now: float = 0.0) -> Resize:
     """Return the stage of the PVC's resize. ``now`` matters only for a PVC with an Event."""
-    codes = {each.code for each in pvc_findings.check_pvc_resize_finished(pvc)}
-    if not codes:
+    if not any(pvc_findings.check_pvc_resize_finished(pvc)):
         return Resize.DONE
     if pvc_findings.needs_remount_to_resize(pvc):
         return Resize.WAITS_FOR_NODE
-    is_failing = "resize_failed" in codes or pvc_findings.has_recent_resize_warning(pvc, now)
-    return Resize.FAILING if is_failing else Resize.WAITS_FOR_DRIVER
+    return Resize.FAILING if pvc_findings.is_resize_failing(pvc, now) else Resize.WAITS_FOR_DRIVER
 
 
 def needs_request(pvc: Pvc, size: str, now: float = 0.0) -> bool:

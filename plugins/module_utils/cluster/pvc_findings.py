@@ -244,7 +244,15 @@ def check_pvc_resize_finished(pvc: Pvc) -> t.Iterator[Reason]:
         yield build_pvc_finding(pvc, "resize_pending", text)
 
 
-def has_recent_resize_warning(pvc: Pvc, now: float) -> bool:
+def is_resize_failing(pvc: Pvc, now: float) -> bool:
+    """Return whether the PVC has an unfinished resize for which its status or an Event shows an error."""
+    return any(
+        finding.code == "resize_failed" or _has_recent_resize_warning(pvc, now)
+        for finding in check_pvc_resize_finished(pvc)
+    )
+
+
+def _has_recent_resize_warning(pvc: Pvc, now: float) -> bool:
     """Return whether a recent Event reports that the PVC's resize failed.
 
     Events are checked because a retryable CSI driver error sets no condition on the PVC. Such an error only

@@ -15,7 +15,7 @@ from ..cluster.pvc_findings import (
     KUBELET_RESIZE_WAIT_SECONDS,
     check_pvc_resize_finished,
     check_space_measurable,
-    has_recent_resize_warning,
+    is_resize_failing,
     mark_usage_unavailable,
     needs_remount_to_resize,
 )
@@ -203,10 +203,8 @@ def get_resize_status(pvc: Pvc, state: ExpandState, options: ExpandOptions) -> s
     if parse_quantity(pvc.requested_size) != parse_quantity(options.size):
         return RESIZE_NEEDED
     now = state.storage.observed_at
-    codes = {reason.code for reason in check_pvc_resize_finished(pvc)}
-    if codes:
-        failed = "resize_failed" in codes or has_recent_resize_warning(pvc, now)
-        return RESIZE_FAILED if failed else RESIZE_IN_PROGRESS
+    if any(check_pvc_resize_finished(pvc)):
+        return RESIZE_FAILED if is_resize_failing(pvc, now) else RESIZE_IN_PROGRESS
 
     trusts_pvc_status = not options.measure_filesystem or any(
         check_space_measurable(mark_usage_unavailable(pvc, now))
