@@ -26,7 +26,7 @@ from ..k8s.http.rest import FIELD_MANAGER
 from ..k8s.namespace_limits import QuotaDemand, find_exceeded_quotas
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import format_quantity, parse_quantity
-from ..operation.model import Hold, Wait
+from ..operation.member_progress import format_elapsed_time, format_wait_or_stop_line
 from ..reasons import get_rule
 from ..untrusted import is_dict_with_value_types, parse_json, parse_json_object
 from ..volumes import findings, model
@@ -246,11 +246,12 @@ def build_progress_lines(
         is_idle = name not in logged_phases and phase in (RESIZE_NEEDED, RESIZE_COMPLETE)
         if is_idle or phase == logged_phases.get(name):
             continue
-        elapsed_seconds = int(state.storage.observed_at - requested_at[name]) if name in requested_at else 0
-        minutes, seconds = divmod(elapsed_seconds, 60)
-        lines.append(f"{name}  {_format_size_change(pvc, options)}  {text}, {minutes:02}:{seconds:02}")
+        elapsed_seconds = state.storage.observed_at - requested_at[name] if name in requested_at else 0
+        lines.append(
+            f"{name}  {_format_size_change(pvc, options)}  {text}, {format_elapsed_time(elapsed_seconds)}"
+        )
 
-    wait_or_stop_line = _format_wait_or_stop_line(action)
+    wait_or_stop_line = format_wait_or_stop_line(action, "expand")
     if wait_or_stop_line and wait_or_stop_line != logged_phases.get(""):
         lines.append(wait_or_stop_line)
     phases[""] = wait_or_stop_line
@@ -289,20 +290,6 @@ def _describe_resize_phase(pvc: Pvc, state: ExpandState, options: ExpandOptions)
     return f"{status} {pvc.resize_status}", RESIZE_STATUS_DESCRIPTIONS.get(
         pvc.resize_status, pvc.resize_status
     )
-
-
-def _format_wait_or_stop_line(action: Action) -> str:
-    """Return the progress line that says why the expansion is waiting or has stopped.
-
-    Return an empty string for any other action, or if a PVC's own progress line already shows the reason.
-    """
-    if not isinstance(action, (Hold, Wait)):
-        return ""
-    reason = action.reasons[0]
-    text = f"{reason.code}: {reason.message}"
-    if isinstance(action, Hold):
-        return f"stopped: {text}"
-    return "" if "expand" in get_rule(reason.code).silent_in_operations else f"waiting: {text}"
 
 
 INVALID_CONFIGMAP_HINT = (

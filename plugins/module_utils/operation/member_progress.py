@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from ..cluster.evaluation import compute_max_lag
 from ..cluster.model import Health, Member, Observation, StatefulSetView
-from ..reasons import RULES
-from .model import Stability
+from ..reasons import RULES, get_rule
+from .model import Hold, Stability, Wait
 
 # If a pod has one of these problems, the reason code is also the member's state key.
 STUCK_REASON_CODES = {code for code, rule in RULES.items() if rule.is_stuck}
@@ -61,6 +61,20 @@ def _describe_member_raft_state(
     if member.pod is None or not member.pod.ready:
         return "caught up", "member has caught up, but its pod is not Ready yet"
     return "whole", "member is Ready and caught up"
+
+
+def format_wait_or_stop_line(action: object, operation: str) -> str:
+    """Return the progress line that says why an operation is waiting or has stopped.
+
+    Return an empty string for any other action, and for a wait whose reason is silent in this operation.
+    """
+    if not isinstance(action, (Hold, Wait)) or not action.reasons:
+        return ""
+    reason = action.reasons[0]
+    if isinstance(action, Hold):
+        return f"stopped: {reason.code}: {reason.message}"
+    is_silent = operation in get_rule(reason.code).silent_in_operations
+    return "" if is_silent else f"waiting: {reason.code}: {reason.message}"
 
 
 def format_elapsed_time(seconds: float) -> str:

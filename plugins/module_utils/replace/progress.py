@@ -13,9 +13,8 @@ from dataclasses import dataclass
 from ..cluster import names
 from ..cluster.names import PHASE_DONE, PHASE_LEFT, PHASE_RELEASED, PHASE_SEEDED
 from ..operation import member_progress
-from ..operation.model import Hold, Wait
+from ..operation.model import Wait
 from ..operation.raft_membership import RaftMembership
-from ..reasons import get_rule
 from . import decide
 from .model import (
     Action,
@@ -88,7 +87,8 @@ def build_progress_lines(
         )
         lines.append(f"{target.sts.name}-{options.ordinal}  {line}, {elapsed}")
 
-    wait_line = _format_waiting_or_stopped_line(action, bool(phase))
+    has_member_line = isinstance(action, Wait) and bool(phase)
+    wait_line = "" if has_member_line else member_progress.format_wait_or_stop_line(action, "replace")
     if wait_line and wait_line != logged.last_line:
         lines.append(wait_line)
     return LoggedProgress(
@@ -174,20 +174,6 @@ def _describe_phase_change(action: SaveReplacementRecord, state: ReplaceState) -
     volume_suffix = f" (PersistentVolume {record.volumes[-1]})" if record.volumes else ""
     cause = f"member {action.problem}; " if action.problem else ""
     return f"{cause}starting to replace the member's PVC{volume_suffix}"
-
-
-def _format_waiting_or_stopped_line(action: Action, has_member_line: bool) -> str:
-    """Return the line that says why the run waits or has stopped, or an empty string.
-
-    A wait is not logged if the member's own progress line already explains it.
-    """
-    if not isinstance(action, (Hold, Wait)):
-        return ""
-    reason = action.reasons[0]
-    if isinstance(action, Hold):
-        return f"stopped: {reason.code}: {reason.message}"
-    is_silent = has_member_line or "replace" in get_rule(reason.code).silent_in_operations
-    return "" if is_silent else f"waiting: {reason.code}: {reason.message}"
 
 
 def summarize_raft_groups(state: ReplaceState, options: ReplaceOptions) -> list[dict[str, t.Any]]:

@@ -22,8 +22,8 @@ from ..cluster.views import find_server_container
 from ..errors import Refused, end_sentence
 from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
 from ..k8s.storage.volume_commands import format_delete_pv_command
+from ..operation.member_progress import format_wait_or_stop_line
 from ..operation.model import Hold, Wait
-from ..reasons import get_rule
 from ..server import versions
 from ..server.profiles import PROFILES, Profile
 from ..untrusted import is_dict_with_value_types
@@ -457,16 +457,8 @@ def format_progress_update(previous_key: str, state: RestoreState, action: model
     if not isinstance(action, (Wait, Hold)):
         return _describe_action(state, action), type(action).__name__
 
-    reason = action.reasons[0]
-    is_silent = False
-    prefix = "stopped"
-    if isinstance(action, Wait):
-        is_silent = "restore" in get_rule(reason.code).silent_in_operations
-        prefix = "waiting"
-    key = f"{prefix} {reason.code}"
-    if is_silent or previous_key == key:
-        return "", key
-    return f"{prefix}: {reason.code}: {reason.message}", key
+    key = f"{type(action).__name__} {action.reasons[0].code}"
+    return "" if key == previous_key else format_wait_or_stop_line(action, "restore"), key
 
 
 def _describe_action(state: RestoreState, action: model.Action) -> str:

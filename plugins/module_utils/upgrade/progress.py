@@ -10,7 +10,12 @@ from dataclasses import dataclass, field, replace
 from ..cluster.evaluation import compute_max_lag
 from ..cluster.members import find_member, is_up_to_date
 from ..cluster.model import Health, Member, Observation
-from ..operation.member_progress import MEMBER_DOWN_STATES, describe_member_state, format_elapsed_time
+from ..operation.member_progress import (
+    MEMBER_DOWN_STATES,
+    describe_member_state,
+    format_elapsed_time,
+    format_wait_or_stop_line,
+)
 from ..operation.model import Hold, Stability, Wait
 from ..operation.receipt import (
     MemberRestartRecord,
@@ -19,7 +24,6 @@ from ..operation.receipt import (
     append_replication_lag_point,
     collect_raft_group_statuses,
 )
-from ..reasons import get_rule
 from ..server.versions import parse_image_tag
 from .decide import Action, Done, ReachedTarget, ReplacePod, RestoreStrategy
 
@@ -69,28 +73,16 @@ def build_progress_lines(
             started_at.pop(member.ordinal, None)
         phases[member.ordinal] = phase
 
-    wait_line = "" if started_at and not isinstance(action, Hold) else _format_waiting_or_stopped_line(action)
+    has_member_line = isinstance(action, Wait) and (bool(started_at) or _is_about_stopped_member(action))
+    wait_line = "" if has_member_line else format_wait_or_stop_line(action, "upgrade")
     if wait_line and wait_line != logged.last_wait_line:
         lines.append(wait_line)
     return LoggedProgress(phases, started_at, initial_versions, wait_line), lines
 
 
-def _format_waiting_or_stopped_line(action: Action) -> str:
-    """Return a line that says why the update is waiting or has stopped.
-
-    Return an empty string for any other action, and for a wait that another progress line already explains.
-    """
-    if not isinstance(action, (Hold, Wait)) or not action.reasons:
-        return ""
-
-    reason = action.reasons[0]
-    if isinstance(action, Hold):
-        return f"stopped: {reason.code}: {reason.message}"
+def _is_about_stopped_member(wait: Wait) -> bool:
     # A member that waits for a lower write rate is still serving, so that member has no line of its own.
-    has_member_line = reason.member is not None and reason.code != "log_window"
-    if has_member_line or "upgrade" in get_rule(reason.code).silent_in_operations:
-        return ""
-    return f"waiting: {reason.code}: {reason.message}"
+    return any(reason.member is not None and reason.code != "log_window" for reason in wait.reasons[:1])
 
 
 StepReceipts = tuple[MemberRestartRecord, ...]
