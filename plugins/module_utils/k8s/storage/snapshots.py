@@ -23,6 +23,7 @@ from .volume_specs import ReadySnapshot
 
 SNAPSHOT_API_VERSION = "snapshot.storage.k8s.io/v1"
 DEFAULT_CLASS_ANNOTATION = "snapshot.storage.kubernetes.io/is-default-class"  # on a VolumeSnapshotClass
+DELETE_POLICY_PATCH: Object = {"spec": {"deletionPolicy": "Delete"}}
 POLL_INTERVAL_SECONDS = 0.2
 SLOW_SNAPSHOT_SECONDS = 10.0  # after this long, the wait is logged and the snapshot is read less often
 SLOW_POLL_INTERVAL_SECONDS = 2.0
@@ -241,11 +242,8 @@ class VolumeSnapshotClient:
             content_name, snapshot_name, {"metadata": {"annotations": dict(annotations)}}
         )
 
-    def delete_snapshot(self, snapshot: Object, keep_data: bool = False) -> None:
-        """Delete a VolumeSnapshot and its VolumeSnapshotContent.
-
-        The snapshot in the storage backend is deleted too, unless ``keep_data`` is set.
-        """
+    def delete_snapshot(self, snapshot: Object) -> None:
+        """Delete a VolumeSnapshot, its VolumeSnapshotContent and the snapshot in the storage backend."""
         content_name = snapshot.get("status", {}).get("boundVolumeSnapshotContentName")
         if not content_name:
             content_name = f"snapcontent-{snapshot['metadata']['uid']}"
@@ -253,22 +251,18 @@ class VolumeSnapshotClient:
         uid = snapshot["metadata"]["uid"]
         # Set the policy first. If the run is interrupted here, the next run still finds the VolumeSnapshot
         # and finishes the deletion.
-        self._patch_snapshot_content(content_name, name, _build_deletion_policy_patch(keep_data), uid)
+        self._patch_snapshot_content(content_name, name, DELETE_POLICY_PATCH, uid)
         self.kube.delete({**snapshot, "kind": "VolumeSnapshot"})
-        self.delete_snapshot_content(content_name, name, keep_data, uid)
+        self.delete_snapshot_content(content_name, name, uid)
 
-    def delete_snapshot_content(
-        self, content_name: str, snapshot_name: str, keep_data: bool = False, snapshot_uid: str = ""
-    ) -> None:
-        """Delete a VolumeSnapshotContent and, unless ``keep_data`` is set, the stored snapshot.
+    def delete_snapshot_content(self, content_name: str, snapshot_name: str, snapshot_uid: str = "") -> None:
+        """Delete a VolumeSnapshotContent and the stored snapshot.
 
         A content that belongs to another VolumeSnapshot is left unchanged.
 
         :param snapshot_uid: the UID of the VolumeSnapshot, or an empty string if it is unknown.
         """
-        content = self._patch_snapshot_content(
-            content_name, snapshot_name, _build_deletion_policy_patch(keep_data), snapshot_uid
-        )
+        content = self._patch_snapshot_content(content_name, snapshot_name, DELETE_POLICY_PATCH, snapshot_uid)
         if content is not None:
             self.kube.delete({**content, "kind": "VolumeSnapshotContent"})
 
@@ -351,10 +345,6 @@ def _build_timeout_error(name: str, error: str, timeout_seconds: float) -> PcErr
         return TimedOut(message, hint)
     excerpt = format_safe_excerpt(error, MAX_LINE_LENGTH)
     return Refused("snapshot_failed", end_sentence(f"{message} The CSI driver's last error was: {excerpt}"))
-
-
-def _build_deletion_policy_patch(keep_data: bool) -> Object:
-    return {"spec": {"deletionPolicy": "Retain" if keep_data else "Delete"}}
 
 
 def get_snapshot_handle(content: Object) -> str | None:
