@@ -45,8 +45,6 @@ from .plan import BackupOptions
 from .source_member import MissingRecordChecker, ObservationWithHealth, RaftMonitor
 from .store import BackupStore
 
-T = t.TypeVar("T")
-
 
 @dataclass
 class CopyContext:

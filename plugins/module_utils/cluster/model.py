@@ -32,7 +32,6 @@ class Pod:
     image: str
     revision: str
     node: str
-    ip: str
     created_at: str  # RFC 3339
     container_running: bool
     problem_code: str = ""  # reason code for what keeps the pod from running

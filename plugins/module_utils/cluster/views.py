@@ -186,7 +186,6 @@ def parse_pod(pod: Object, container_name: str) -> Pod:
         image=container["image"],
         revision=metadata.get("labels", {}).get("controller-revision-hash", ""),
         node=spec.get("nodeName", ""),
-        ip=status.get("podIP", ""),
         created_at=metadata.get("creationTimestamp", ""),
         container_running="running" in container_status.get("state", {}),
         problem_code=problem_code,

@@ -335,7 +335,7 @@ class VolumeCopier:
             )
             self.kube.create(snapshot, True)
 
-            placeholder_snapshot = ReadySnapshot(name, "", "", "", "", 0)
+            placeholder_snapshot = ReadySnapshot(name, "", "", "", 0)
             pvc = self.build_pvc(name, statefulset, source_pvc, placeholder_snapshot)
             self.kube.create(pvc, True)
 

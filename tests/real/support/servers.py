@@ -30,11 +30,6 @@ class Server:
         """The tag of the image, which names the release."""
         return self.image.rpartition(":")[2]
 
-    @property
-    def has_next(self) -> bool:
-        """Whether ``next`` is a different release, and not only another tag of the same image."""
-        return not self.next.startswith(self.image)
-
     def skip_unless_profile(self, profile: str, reason: str) -> None:
         """Report the test as not applicable unless the server has this profile."""
         if self.profile != profile:

@@ -142,7 +142,7 @@ class VolumeSnapshotClient:
         """
         snapshot = self._wait_for_status_field(name, "readyToUse")
         return self._retain_snapshot_content(
-            name, snapshot["status"]["boundVolumeSnapshotContentName"], snapshot, labels
+            name, snapshot["status"]["boundVolumeSnapshotContentName"], labels
         )
 
     @wait_scope()
@@ -214,7 +214,7 @@ class VolumeSnapshotClient:
         return snapshot
 
     def _retain_snapshot_content(
-        self, name: str, content_name: str, snapshot: Object, labels: t.Mapping[str, str]
+        self, name: str, content_name: str, labels: t.Mapping[str, str]
     ) -> ReadySnapshot:
         """Label the VolumeSnapshotContent and set its deletion policy to Retain.
 
@@ -227,7 +227,6 @@ class VolumeSnapshotClient:
             content_name=content_name,
             handle=get_snapshot_handle(content) or "",
             driver=content["spec"]["driver"],
-            creation_time=snapshot.get("status", {}).get("creationTime", ""),
             restore_size_bytes=int(content.get("status", {}).get("restoreSize") or 0),
         )
 

@@ -76,5 +76,4 @@ class ReadySnapshot(t.NamedTuple):
     content_name: str
     handle: str
     driver: str
-    creation_time: str  # when the CSI driver took the snapshot, in RFC 3339 format
     restore_size_bytes: int  # minimum size of a volume restored from the snapshot; 0 if unknown

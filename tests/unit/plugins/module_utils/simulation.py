@@ -436,7 +436,6 @@ class World:
             "img:1",
             pod.revision,
             node,
-            "10.0.0.1",
             _format_timestamp(pod.created_at),
             is_running,
             problem_code,

@@ -40,7 +40,7 @@ MOVED = FACTS._replace(endpoint_cidrs=("192.0.2.2/32",))
 
 
 def build_member(ordinal: int, state: str, node: str) -> Member:
-    pod = Pod(f"p{ordinal}", "uid", "Running", state != "unready", False, 0, "i", "r", node, "", "", True)
+    pod = Pod(f"p{ordinal}", "uid", "Running", state != "unready", False, 0, "i", "r", node, "", True)
     pod = dataclasses.replace(pod, ready_since=0.0 if pod.ready else None)
     if state == "answers":
         return Member(

@@ -68,7 +68,6 @@ def pod(ordinal: int, ready: bool = True) -> Pod:
         "img:1",
         "rev",
         "node",
-        "10.0.0.1",
         "",
         True,
     )

@@ -141,7 +141,7 @@ def test_a_member_of_any_name_is_taken_for_the_pod() -> None:
     assert pod["spec"]["containers"][0]["securityContext"] == secured
 
 
-SERVES = Pod("pc-0", "u", "Running", True, False, 0, "i:2", "rev", "n", "", "", container_running=True)
+SERVES = Pod("pc-0", "u", "Running", True, False, 0, "i:2", "rev", "n", "", container_running=True)
 
 
 @pytest.mark.parametrize(
