@@ -26,11 +26,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import pod_diagnosis
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import (
     HEALTH_PERMISSIONS,
-    HISTORY_PERMISSIONS,
     Permission,
 )
 
-from tests.permissions import EVIDENCE_PERMISSIONS
+from tests.permissions import EVIDENCE_PERMISSIONS, HISTORY_PERMISSIONS
 from tools.interface import merge_options
 from tools.package import YAML_EXAMPLE_PATTERN
 

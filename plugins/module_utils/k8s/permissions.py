@@ -47,6 +47,3 @@ MEMBER_DNS_PERMISSIONS = (
     *(Permission(verb, kind) for kind in ("services", "endpoints") for verb in ("get", "create", "patch")),
     Permission("delete", "endpointslices", "discovery.k8s.io"),
 )
-
-
-HISTORY_PERMISSIONS = (Permission("list", "controllerrevisions", "apps"),)
