@@ -8,6 +8,7 @@ import contextlib
 import hashlib
 import os
 import tempfile
+import typing as t
 
 from .errors import BadInput
 
@@ -64,14 +65,22 @@ def write_atomically(path: str, text: str, mode: int = 0o600) -> None:
 
     :raises OSError: the file cannot be written.
     """
-    directory = os.path.dirname(path)
-    _create_private_directories(directory)
-    descriptor, temp_path = tempfile.mkstemp(dir=directory, prefix=f".{os.path.basename(path)}-")  # mode 0600
+    _create_private_directories(os.path.dirname(path))
+    with open_atomically(path) as file:
+        file.write(text.encode("utf-8"))
+        os.fchmod(file.fileno(), mode)
 
+
+@contextlib.contextmanager
+def open_atomically(path: str) -> t.Iterator[t.BinaryIO]:
+    """Yield a new file with mode 0600, which replaces ``path`` if the block ends without an error.
+
+    :raises OSError: the file cannot be written.
+    """
+    descriptor, temp_path = tempfile.mkstemp(dir=os.path.dirname(path), prefix=f".{os.path.basename(path)}-")
     try:
-        with open(descriptor, "w", encoding="utf-8") as file:
-            file.write(text)
-            os.fchmod(descriptor, mode)
+        with open(descriptor, "wb") as file:
+            yield file
         os.replace(temp_path, path)
     except BaseException:
         with contextlib.suppress(OSError):

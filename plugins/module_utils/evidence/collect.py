@@ -7,7 +7,6 @@ An item that fails is recorded and does not affect the other items.
 
 from __future__ import annotations
 
-import contextlib
 import io
 import os
 import tarfile
@@ -22,6 +21,7 @@ from ..cluster.observe import Observer
 from ..cluster.raft import HealthLimits
 from ..context import ModuleContext
 from ..errors import BadInput, Unreachable
+from ..local_files import open_atomically
 from ..untrusted import parse_json
 from . import selection
 from .oc import CliClient
@@ -178,18 +178,11 @@ def write_archive(path: str, files: t.Mapping[str, bytes], mtime: int) -> int:
     """
     root = os.path.basename(path).removesuffix(".tar.gz")
     try:
-        descriptor, temp_path = tempfile.mkstemp(dir=os.path.dirname(path), prefix=f".{root}-")  # mode 0600
-        try:
-            with open(descriptor, "wb") as file, tarfile.open(fileobj=file, mode="w:gz") as archive:
-                for name, content in files.items():
-                    entry = tarfile.TarInfo(f"{root}/{name}")
-                    entry.size, entry.mtime, entry.mode = len(content), mtime, 0o600
-                    archive.addfile(entry, io.BytesIO(content))
-            os.replace(temp_path, path)
-        except BaseException:
-            with contextlib.suppress(OSError):
-                os.unlink(temp_path)
-            raise
+        with open_atomically(path) as file, tarfile.open(fileobj=file, mode="w:gz") as archive:
+            for name, content in files.items():
+                entry = tarfile.TarInfo(f"{root}/{name}")
+                entry.size, entry.mtime, entry.mode = len(content), mtime, 0o600
+                archive.addfile(entry, io.BytesIO(content))
         return os.path.getsize(path)
     except OSError as exc:
         raise BadInput(
