@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import contextvars
 import fcntl
 import os
 import time
@@ -12,6 +13,18 @@ import typing as t
 
 from .aliases import PROGRESS_LOCK_SUFFIX
 from .redact import sanitize_line
+
+_PREFIX = contextvars.ContextVar("prefix", default="")
+
+
+@contextlib.contextmanager
+def prefix_lines(subject: str) -> t.Iterator[None]:
+    """Start each line that this thread logs during the block with the subject."""
+    token = _PREFIX.set(f"{subject}: ")
+    try:
+        yield
+    finally:
+        _PREFIX.reset(token)
 
 
 class Progress:
@@ -34,6 +47,7 @@ class Progress:
 
     def log(self, line: str) -> None:
         """Append one line that reports a step or a change."""
+        line = _PREFIX.get() + line
         self.last_line, self.last_line_at = line, time.monotonic()
         self.append(line)
 

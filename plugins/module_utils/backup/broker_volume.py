@@ -75,7 +75,6 @@ def plan_broker_copy(run: BackupRun, any_member: Member) -> tuple[BrokerVolumeCo
     broker_run = replace(
         run,
         name_suffix="-b",
-        log=lambda line: run.log(f"broker: {line}"),
         # No raft index would show that the copy misses unsynced messages.
         disk_sync_seconds=run.options.max_unsynced_seconds(run.raft_monitor.observer.profile),
     )

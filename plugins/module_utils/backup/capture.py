@@ -17,6 +17,7 @@ from ..cluster.model import Member
 from ..copies import commit_index
 from ..errors import PcError, Refused, end_sentence
 from ..k8s.namespace_limits import is_quota_error
+from ..progress import prefix_lines
 from ..reasons import get_rule
 from ..server.shard_calls import read_shards
 from ..server.shards import Shard, has_message_storage
@@ -134,9 +135,9 @@ def verify_volumes(run: BackupRun, captured: CapturedVolumes, statefulset: Objec
             volume.run.record_checker = replace(run.record_checker)
     _run_in_parallel(verify_or_postpone, volumes)
     for volume in postponed:
-        volume.run.log(
-            "verifying this volume copy separately, because the ResourceQuota does not allow verifying all"
-            " copies at once"
+        run.log(
+            f"{_name_owner(volume)}: verifying this volume copy separately, because the ResourceQuota does"
+            " not allow verifying all copies at once"
         )
         volume.run.name_suffix += "q"  # the first attempt's objects may still be terminating
         _run_in_parallel(lambda volume: volume.verify(captured.main_copy, statefulset), [volume])
@@ -158,7 +159,7 @@ def _try_capture_volumes(
     )
 
     if not has_message_storage(observer.profile):
-        volumes[main_member.ordinal].capture(attempt)
+        _run_in_parallel(lambda volume: volume.capture(attempt), [volumes[main_member.ordinal]])
     else:
         pod = f"{observer.name}-{main_member.ordinal}"
         captured.shards = read_shards(run.kube, observer.namespace, pod, observer.profile)
@@ -187,9 +188,7 @@ def _plan_secondary_volume_copy(
 
     A cold backup stops only the main member, so the volumes of the other members are read while in use.
     """
-    member_run = replace(
-        run, name_suffix=f"-m{member.ordinal}", log=lambda line: run.log(f"member {member.ordinal}: {line}")
-    )
+    member_run = replace(run, name_suffix=f"-m{member.ordinal}")
     source = "snapshot" if run.options.source == "snapshot" else "live"
     return VolumeCopy(member_run, member, source, previous_bytes.get(member.ordinal), False, is_caught_up)
 
@@ -272,6 +271,10 @@ def _explain_why_snapshots_need_retry(captured: CapturedVolumes) -> str:
     return layout.explain_inconsistent_copies(captured.build_copy_set(log_ends))
 
 
+def _name_owner(volume: VolumeCopy) -> str:
+    return "broker" if isinstance(volume, BrokerVolumeCopy) else f"member {volume.member.ordinal}"
+
+
 def _run_in_parallel(step: t.Callable[[VolumeCopy], None], volumes: t.Sequence[VolumeCopy]) -> None:
     """Run a step for every volume in parallel.
 
@@ -281,7 +284,8 @@ def _run_in_parallel(step: t.Callable[[VolumeCopy], None], volumes: t.Sequence[V
 
     def run_step(volume: VolumeCopy) -> None:
         try:
-            step(volume)
+            with prefix_lines(_name_owner(volume)):
+                step(volume)
         except PcError as error:
             if volume.is_required_for_backup or get_rule(error.reason).control_lost:
                 raise

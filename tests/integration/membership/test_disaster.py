@@ -153,7 +153,9 @@ def test_the_first_volume_is_lost_while_all_are_down(three: RealCluster, tmp_pat
 @pytest.mark.parametrize("profile", ["contract", "v0_1", pytest.param("v0_4", marks=pytest.mark.core)])
 def test_two_volumes_are_lost_and_the_survivor_has_more_than_the_backup(cluster, profile, tmp_path):
     three = deploy_generation(cluster, profile)
-    three.play_successfully("backup")
+    lines = three.play_successfully("backup").output.splitlines()
+    hashed = [line for line in lines if Phrase.FILES_HASHED in line and Phrase.STILL_WAITING not in line]
+    assert hashed and all(line.startswith("  member ") for line in hashed), hashed
     old = write_past_log_retention(three)
     assert count_missing_values(three, old) == {}
     survivor = list_followers(three)[0]
