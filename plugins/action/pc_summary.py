@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import functools
 import os
 import typing as t
@@ -22,6 +23,9 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
     run_timer,
     terminal,
     unused_variables,
+)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.implied_selectors import (
+    find_implied_selectors,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import is_unset
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.started_playbook import (
@@ -117,7 +121,7 @@ class ActionModule(ActionBase):
         extra_vars = list(self._read_extra_vars())
         if started.name and run_arguments.is_kubeconfig_stored(variables.get("pc_kubeconfig"), extra_vars):
             connection = run_arguments.remove_kubeconfig_placeholder(connection)
-        return commands.ClusterArguments(
+        target = commands.ClusterArguments(
             selectors,
             connection,
             playbook_folder=started.folder,
@@ -133,6 +137,9 @@ class ActionModule(ActionBase):
             check_mode=bool(self._task.check_mode),
             list_used_variables=functools.cache(self._list_used_variables),
         )
+        if not started.name:  # a user's own playbook can set variables that a command would not get
+            return target
+        return dataclasses.replace(target, implied_names=find_implied_selectors(target, variables))
 
     def _describe_connection(
         self, operation: str, variables: t.Mapping[str, t.Any]

@@ -13,6 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_
 )
 
 CLUSTER_SELECTORS = ("pc_kubeconfig", "pc_context", "pc_namespace", "pc_name")
+DEFAULT_NAMES = {"pc_namespace": "robustmq", "pc_name": "placement-center"}
 MAX_NAMED_HOSTS = 3
 Settings = t.Mapping[str, str]  # playbook variables as text; empty means unset
 

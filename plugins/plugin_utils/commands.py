@@ -28,12 +28,22 @@ PLAYBOOKS = (
 )
 # A hint never changes these variables, because they select the cluster.
 TARGET_VARIABLES = ("pc_namespace", "pc_name", "pc_kubeconfig", "pc_context", "pc_hosts")
+CONFIRMATIONS = frozenset(
+    {"pc_confirm", "pc_confirm_backup", "pc_discard", "pc_discard_messages", "pc_node_off"}
+)
 # These variables confirm a risk, or choose what one run does. They never reach a different playbook.
 SINGLE_RUN_VARIABLES = frozenset(
-    {"pc_confirm", "pc_confirm_backup", "pc_discard", "pc_discard_messages", "pc_node_off", "pc_force"}
+    {*CONFIRMATIONS, "pc_force"}
     | {"pc_accept_unsigned", "pc_destroy_claims", "pc_delete_kept", "pc_list_kept", "pc_broker_action"}
     | {"pc_backup_id", "pc_restore_again", "pc_restore_clone", "pc_restore_rollback", "pc_revision"}
     | {"pc_ordinal", "pc_node", "pc_lost", "pc_survivor", "pc_volumes", "pc_fence", "pc_paused", "pc_canary"}
+)
+# These variables tune one run or its output, and a different playbook works without them. Timeouts and health
+# limits are not listed, because a cluster that needed them once needs them again.
+TUNING_VARIABLES = frozenset(
+    {"pc_stable_seconds", "pc_on_failure", "pc_serial", "pc_order", "pc_max_write_gap_ms", "pc_must_pass"}
+    | {"pc_evidence", "pc_evidence_dest", "pc_evidence_tail", "pc_receipt_dest", "pc_metrics_dest"}
+    | {"pc_status_format", "pc_status_probe", "pc_history_format", "pc_what_if"}
 )
 
 # A playbook cannot run without these variables. If the hint has no value, the command shows a placeholder.
@@ -73,6 +83,8 @@ class ClusterArguments:
     is_command_line_complete: bool = False
     check_mode: bool = False
     list_used_variables: t.Callable[[str], t.Container[str]] = lambda _playbook: ()
+    # The variables that get the run's values from the files and inventories above, or by default.
+    implied_names: t.AbstractSet[str] = frozenset()
 
     def list_unprintable_variables(self) -> list[str]:
         """Return the ``-e`` variables and files that commands leave out."""
@@ -81,7 +93,7 @@ class ClusterArguments:
 
 
 def build_playbook_command(
-    target: ClusterArguments, playbook: str, settings: t.Mapping[str, str], extra_vars: t.Iterable[ExtraVar]
+    target: ClusterArguments, playbook: str, settings: t.Mapping[str, str], extra_vars: t.Sequence[ExtraVar]
 ) -> str:
     """Return an ansible-playbook command line that runs the playbook on the target cluster."""
     folder = target.playbook_folder
@@ -89,12 +101,27 @@ def build_playbook_command(
     words += [word for inventory in target.inventories for word in ("-i", inventory)]
     words += target.vault_options
 
-    values = {**target.variables, **target.connection.variables, **settings}
+    values = {**_choose_cluster_variables(target, settings, extra_vars), **settings}
     arguments = [each.argument for each in extra_vars if each.argument and each.name not in values]
     arguments += [format_extra_var(name, value) for name, value in values.items()]  # the last -e wins
     words += [word for argument in arguments for word in ("-e", argument)]
     assignments = [f"{name}={shlex.quote(value)}" for name, value in target.connection.environment.items()]
     return " ".join([*assignments, shlex.join(words)])
+
+
+def _choose_cluster_variables(
+    target: ClusterArguments, settings: t.Mapping[str, str], extra_vars: t.Sequence[ExtraVar]
+) -> dict[str, str]:
+    """Return the variables that a command must set to reach the target cluster.
+
+    The command also sets the implied variables in two cases: the user must add arguments, which could select
+    another cluster, or the command confirms a risk, which must not follow a later edit of a file.
+    """
+    names = {each.name for each in extra_vars} | {name for name, value in settings.items() if value}
+    is_incomplete = DEPLOY_VARIABLES_PLACEHOLDER in names or target.list_unprintable_variables()
+    implied = () if is_incomplete or names & CONFIRMATIONS else target.implied_names
+    values = {**target.variables, **target.connection.variables}
+    return {name: value for name, value in values.items() if name not in implied}
 
 
 def build_rerun_command(target: ClusterArguments, playbook: str, settings: t.Mapping[str, str]) -> str:
@@ -184,7 +211,7 @@ def _is_passed_on(target: ClusterArguments, variable: ExtraVar, playbook: str, c
     if variable.is_file or variable.name in TARGET_VARIABLES:
         return True
     # deploy would apply the image or the size that the current run was asked for.
-    if playbook == "deploy" or variable.name in SINGLE_RUN_VARIABLES:
+    if playbook == "deploy" or variable.name in SINGLE_RUN_VARIABLES | TUNING_VARIABLES:
         return False
     if (current, variable.name) == ("upgrade", "pc_image"):  # recover needs the image that wrote the data
         return False

@@ -14,8 +14,7 @@ import typing as t
 
 from ansible.errors import AnsibleError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object, Options
-
-_DEFAULT_NAMES = {"pc_namespace": "robustmq", "pc_name": "placement-center"}
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.cluster_choice import DEFAULT_NAMES
 
 
 class _Host(t.NamedTuple):
@@ -100,7 +99,7 @@ def _read_host(name: str, dest_variable: str, task_vars: Options) -> _Host | Non
             return str(variables.get(variable) or "").strip()
 
         return _Host(
-            tuple(read(variable) or default for variable, default in _DEFAULT_NAMES.items()),
+            tuple(read(variable) or default for variable, default in DEFAULT_NAMES.items()),
             (read("pc_kubeconfig"), read("pc_context")),
             read(dest_variable),
             frozenset(variables["group_names"]),

@@ -11,7 +11,10 @@ import pathlib
 import re
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.commands import COLLECTION
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.commands import (
+    COLLECTION,
+    CONFIRMATIONS,
+)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import (
     INTERNAL_PREFIX,
     PREFIX,
@@ -22,9 +25,6 @@ WORD = re.compile(r"(?<![\w.])\w+")  # after a dot, the word is a module or a ke
 COMMENT = re.compile(r"(?:^|\s)# .*")
 INCLUDED_ROLE = re.compile(rf"name:\s{re.escape(COLLECTION)}\.(\w+)(?:,?\s+tasks_from:\s(\w+))?")
 PLAY_ROLE = re.compile(r"(?:-\srole|import_role:\s+name):\s(.*)")
-CONFIRMATIONS = frozenset(
-    {"pc_confirm", "pc_confirm_backup", "pc_discard", "pc_discard_messages", "pc_node_off"}
-)
 # A switch in names.yml -> the variable that sets it, and the variables that have no effect if it is false.
 DEPLOY_SWITCHES = {
     "pc_shared_managed": (

@@ -102,7 +102,10 @@ RUNS = {
 
 @pytest.mark.parametrize("line", RUNS.values(), ids=RUNS)
 def test_the_offered_playbook_reaches_the_same_server(shell, line):
-    output = shell.paste(shell.run(line), "/settings.yml")
+    failure = shell.run(line)
+    (command,) = (each for each in COMMAND.findall(failure) if "/settings.yml" in each)
+    assert ("pc_namespace=" in command) == ("ticket" in line), command  # settings.yml has the namespace
+    output = shell.paste(failure, "/settings.yml")
     assert "healthy: 3 members" in output and "extra variable" not in output
 
 

@@ -146,6 +146,38 @@ def test_a_confirmation_never_reaches_a_different_playbook():
     ]
 
 
+def test_only_a_repeated_run_keeps_the_tuning_of_the_run():
+    target = build_target(pc_stable_seconds="1", pc_receipt_dest="/r", pc_keep_last="90")
+    assert derive("Run the backup playbook.", target) == ["backup -e @vars.yml -e pc_keep_last=90"]
+    assert "-e pc_stable_seconds=1 -e pc_receipt_dest=/r " in derive("Set ``pc_force=true``.", target)[0]
+
+
+def test_advice_can_set_a_tuning_variable():
+    offered = derive("Run the status playbook with pc_status_probe=true.", build_target(pc_must_pass="true"))
+    assert offered == ["status -e @vars.yml -e pc_status_probe=true"]
+
+
+@pytest.mark.parametrize(
+    "hint, typed, names_namespace",
+    [
+        ("Run the status playbook.", {}, False),
+        ("Run the recover playbook.", {"pc_confirm": "pc"}, False),
+        ("Set ``pc_gather=true``.", {}, False),
+        ("Set ``pc_gather=true``.", {"pc_confirm": "pc"}, True),
+        ("Set ``pc_confirm=pc``.", {}, True),
+        ("Run the destroy playbook.", {}, True),
+        ("Run the deploy playbook.", {}, True),
+        ("Run the status playbook.", {"mine": "x"}, True),
+    ],
+)
+def test_an_implied_variable_is_set_only_to_confirm_or_if_arguments_are_missing(hint, typed, names_namespace):
+    target = dataclasses.replace(
+        build_target(**typed), variables={"pc_namespace": "ns"}, implied_names={"pc_namespace"}
+    )
+    (command,) = derive(hint, target)
+    assert ("-e pc_namespace=ns" in command) == names_namespace
+
+
 @pytest.mark.parametrize("name", run_arguments.REFERENCE_VARIABLES)
 def test_the_name_of_a_secret_or_key_file_is_passed_on(name):
     target = build_target(**{name: "production-key"})
