@@ -131,7 +131,7 @@ def _filter_packets(cluster: Cluster, pods: t.Iterable[str], **chains: str) -> t
             )
 
 
-def _match_node_packets() -> str:
+def _match_node_packets(node_ip: str) -> str:
     """Return an nftables expression for the packets that the node sends, such as the API server's.
 
     A pod's packets through a Service also arrive from the node's IP address. They differ in their MAC address
@@ -139,7 +139,7 @@ def _match_node_packets() -> str:
     """
     mac = pathlib.Path(f"/sys/class/net/{BRIDGE_NAME}/address").read_text().strip()
     ttl = int(pathlib.Path("/proc/sys/net/ipv4/ip_default_ttl").read_text())
-    return f"ether saddr {mac} ip saddr {read_node_ip()} ip ttl {ttl}"
+    return f"ether saddr {mac} ip saddr {node_ip} ip ttl {ttl}"
 
 
 def isolate_members(
@@ -150,8 +150,10 @@ def isolate_members(
     Port-forwards are dropped too, as on a node that has lost its network. The packet filter stays in place
     if a member's process restarts.
     """
-    incoming = f"{_match_node_packets()} accept" if except_node else ""
-    outgoing = f"ip daddr {read_node_ip()} accept" if except_node else ""
+    incoming = outgoing = ""
+    if except_node:
+        node_ip = read_node_ip()
+        incoming, outgoing = f"{_match_node_packets(node_ip)} accept", f"ip daddr {node_ip} accept"
     return _filter_packets(
         cluster,
         [f"{NAME}-{ordinal}" for ordinal in ordinals],
@@ -172,7 +174,7 @@ def block_pod_proxy(
     :param verdict: ``drop`` as Calico and Cilium do, or ``reject`` as kube-router does.
     """
     action = {"drop": "drop", "reject": "reject with tcp reset"}[verdict]
-    incoming = f"{_match_node_packets()} tcp dport {{ 1227, 1228, 58080 }} {action}"
+    incoming = f"{_match_node_packets(read_node_ip())} tcp dport {{ 1227, 1228, 58080 }} {action}"
     pods = [f"{NAME}-{ordinal}" for ordinal in ordinals]
     return _filter_packets(cluster, pods, policy="accept", incoming=incoming, outgoing="")
 
@@ -190,7 +192,7 @@ def reject_node_connections(
         cluster,
         [f"{NAME}-{ordinal}"],
         policy="accept",
-        incoming=f"{_match_node_packets()} {rejection}",
+        incoming=f"{_match_node_packets(read_node_ip())} {rejection}",
         outgoing=f"{PORT_FORWARD_PACKETS} {rejection}",
     )
 
