@@ -13,10 +13,11 @@ sections:
     toctree:
       - architecture
       - glossary
+      - message_placement
+      - unattended
       - gates
       - client_probe
       - content
-      - message_shards
       - node_addresses
       - member_services
       - log_hold
@@ -33,8 +34,6 @@ sections:
       - shared_subscriptions
       - broker_changes
       - listeners
-      - message_placement
-      - unattended
       - adopt
       - admin
       - platforms
@@ -73,6 +72,13 @@ sections:
       - awx
       - gitops
       - collection_upgrade
+  - title: "Older clusters and other layouts"
+    toctree:
+      - older_clusters
+      - message_shards
+      - write_limits
+      - own_broker
+      - other_profiles
   - title: "Troubleshooting"
     toctree:
       - troubleshooting
