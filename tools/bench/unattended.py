@@ -37,9 +37,12 @@ PARTS = ("cost", *EVENTS, "random")
 SENSOR_COUNT = 40
 MAX_RESUME_SECONDS, MAX_CORE_PERCENT, MAX_MEBIBYTES = 5, 5, 20
 SWITCH: Object = {"pc_probes": "raft", "pc_log_hold": True, "pc_messages_on_broker": True}
+# With these variables, release 0.3.0 deploys pods that have no scripts, and only check their ports.
+PLAIN: Object = {"pc_member_services": False, "pc_probes": "tcp"}
+PLAIN_TIMEOUT_SECONDS = 60  # lost messages never arrive
 
 
-def deploy_cluster(stack: contextlib.ExitStack, is_switched: bool) -> RealCluster:
+def deploy_cluster(stack: contextlib.ExitStack, options: argparse.Namespace) -> RealCluster:
     """Return a cluster with a broker, which ``stack`` deletes."""
     server = clients.import_server() if os.environ.get("SERVER") else REFERENCE_SERVER
     cluster = RealCluster.for_server(server, f"bench-unattended-{time.strftime('%H%M%S')}")
@@ -47,13 +50,14 @@ def deploy_cluster(stack: contextlib.ExitStack, is_switched: bool) -> RealCluste
     variables |= {"pc_storage_size": "1Gi", "pc_labels": {POD_LABEL: cluster.namespace}}
     stack.callback(deploy.delete_namespace, cluster.namespace)
     stack.callback(cluster.save_diagnostics, ROOT / "tests/output" / cluster.namespace)
-    if is_switched:
+    variables |= PLAIN if options.plain else {}
+    if options.switched or options.plain:
         folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
         cluster.env = releases.install_release(releases.FOURTH, folder)
     cluster.play_successfully("deploy", quick=False, **variables)
     cluster.play_successfully("broker", quick=False, pc_broker_service_type="NodePort")
-    if is_switched:
-        cluster.env = {}
+    cluster.env = {}
+    if options.switched:
         cluster.play_successfully("deploy", quick=False, **variables, **SWITCH)
     stack.enter_context(dns_cache.use_long_cache(cluster.namespace))
     return cluster
@@ -92,6 +96,9 @@ def run_part(
                 text, check_at_most(percent, MAX_CORE_PERCENT), check_at_most(size, MAX_MEBIBYTES)
             )
         print(f"without an event: {sensors.measure()}", flush=True)
+    elif options.plain:
+        EVENTS[part].run(cluster)
+        print(f"{part}, on a plain StatefulSet: {sensors.measure(PLAIN_TIMEOUT_SECONDS)}", flush=True)
     elif part == "random":
         generator, deadline = random.Random(options.seed), time.monotonic() + 60 * options.minutes
         names: list[str] = []
@@ -106,16 +113,22 @@ def main(arguments: t.Sequence[str]) -> int:
     """Return 1 if a target is missed."""
     parser = argparse.ArgumentParser(prog="python -m tools.bench.unattended", description=__doc__)
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS, help="what to measure")
-    parser.add_argument("--switched", action="store_true", help="deploy with 0.3.0, and then opt in")
+    layout = parser.add_mutually_exclusive_group()
+    layout.add_argument("--switched", action="store_true", help="deploy with 0.3.0, and then opt in")
+    layout.add_argument("--plain", action="store_true", help="measure one event on a plain StatefulSet")
     parser.add_argument("--minutes", type=int, default=30, help="duration of the random events")
     parser.add_argument("--seed", type=int, default=1, help="order of the random events")
     options = parser.parse_args(arguments)
+    if options.plain and (len(options.parts) > 1 or options.parts[0] not in EVENTS):
+        parser.error("--plain needs --parts with one event, because an event can damage that cluster")
     with contextlib.ExitStack() as stack:
-        cluster = deploy_cluster(stack, options.switched)
+        cluster = deploy_cluster(stack, options)
         node = cluster.get("pod", POD)["status"]["hostIP"]
         port = cluster.get("service", "broker")["spec"]["ports"][0]["nodePort"]
         with Sensors(node, ManagedBroker(cluster).superuser, SENSOR_COUNT, port=port) as sensors:
             outcomes = [met for part in options.parts for met in run_part(cluster, sensors, part, options)]
+        if options.plain:  # a comparison has no targets
+            return 0
         status = cluster.play(
             "status", quick=False, pc_must_pass=True, pc_status_probe=True, pc_content="full"
         )
