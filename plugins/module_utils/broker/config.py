@@ -99,13 +99,16 @@ def render_trial_config(profile: Profile, text: str, password: str) -> str:
         return toml.render(_set_values(tables, values))
 
 
-def find_missing_defaults(text: str) -> Object:
-    """Return, as tables, the settings of a new broker that this configuration file does not have."""
+def list_missing_defaults(text: str) -> list[str]:
+    """Return the dotted keys of a new broker's settings that this configuration file does not have."""
     with _refuse_invalid_toml():
         present = _flatten(toml.parse(text))
-    return _set_values(
-        {}, {path: value for path, value in _NEW_BROKER_DEFAULTS.items() if path not in present}
-    )
+    return [path for path in _NEW_BROKER_DEFAULTS if path not in present]
+
+
+def find_missing_defaults(text: str) -> Object:
+    """Return the same settings with their values, as tables."""
+    return _set_values({}, {path: _NEW_BROKER_DEFAULTS[path] for path in list_missing_defaults(text)})
 
 
 def list_changed_settings(old: str, new: str) -> list[str]:

@@ -10,6 +10,7 @@ from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..deploy import message_placement
+from ..deploy.probes import has_script_probes
 from ..errors import Refused
 from ..server import access_rules, engine_role
 from ..server.mqtt_calls import MqttClient
@@ -17,6 +18,7 @@ from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..server.profiles import Profile, find_server_container
 from ..server.shards import has_message_storage
 from . import placement_findings
+from .config import list_missing_defaults
 from .members import Members
 from .topics import list_shards
 
@@ -71,17 +73,31 @@ def check_managed_broker(broker: Broker, members: Object, profile: Profile) -> l
     return [Reason("broker_outdated", text)] if problem and replicas else []
 
 
-def check_placement(ctx: ModuleContext, members: Members, broker: Broker) -> list[Reason]:
-    """Return the warnings about topics that members store or can get."""
+def check_new_defaults(member_container: Object, broker: Broker, config: str) -> list[Reason]:
+    """Return a warning if the switch of an older cluster has skipped the broker, which had its probes."""
+    is_switched = has_script_probes(member_container) and "startupProbe" in broker.container
+    if not is_switched or not config or not (paths := list_missing_defaults(config)):
+        return []
+    text = (
+        "One waiting client can stall other MQTT clients, because the broker does not have these settings of"
+        f" a new broker: {', '.join(paths)}."
+    )
+    hint = (
+        "Set each of these keys to null in ``pc_broker_config``, which selects its default, and run the"
+        " ``broker`` playbook. That run disconnects all MQTT clients."
+    )
+    return [Reason("restarts_unprotected", text, hint=hint)]
+
+
+def check_placement(members: Members, config: str) -> list[Reason]:
+    """Return the warnings about topics that members store or can get. ``config`` is the broker's file."""
     profile, pods, shards = members.spec.profile, members.pod_by_id, list_shards(members.mqtt)
     if not message_placement.has_script(profile, members.statefulset):
         can_opt_in = engine_role.supports_image(profile, members.container["image"])
         return placement_findings.check_topics(
             shards, pods, placement_findings.OPT_IN_HINT if can_opt_in else ""
         )
-    if not message_placement.is_wanted(
-        profile, members.statefulset, message_placement.read_broker_config(ctx, broker.name)
-    ):
+    if not message_placement.is_wanted(profile, members.statefulset, config):
         return []
     engines = {each.id for each in members.mqtt.list_member_registrations() if engine_role.ROLE in each.roles}
     return [

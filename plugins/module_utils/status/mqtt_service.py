@@ -9,13 +9,14 @@ import typing as t
 
 from ..aliases import Object
 from ..broker import findings, shared_subscriptions
-from ..broker.members import build_members
+from ..broker.members import Members, build_members
 from ..broker.volume import check_not_lost
 from ..cluster import broker_names, views
 from ..cluster.managed_broker import Broker
 from ..cluster.model import Observation, Reason
 from ..cluster.observe import Observer
 from ..context import ModuleContext
+from ..deploy.message_placement import read_broker_config
 from ..errors import PcError
 from ..operation import message_risk, message_watch
 from ..operation.clients.model import NoBrokerRegistered, ProbeDisconnected, ProbeUnusable
@@ -86,8 +87,7 @@ def check_mqtt_service(
     try:
         warnings += findings.check_broker_count(mqtt)
         warnings += findings.check_published_password(mqtt)
-        warnings += findings.check_placement(ctx, members, broker) if broker else []
-        warnings += shared_subscriptions.check(mqtt) if broker else []
+        warnings += _check_broker_settings(ctx, members, broker) if broker else []
         warnings += findings.check_access_rules(mqtt)
     except PcError as error:
         warnings.append(Reason("unknown_fact", f"Cannot check the brokers and the MQTT password. {error}"))
@@ -106,6 +106,15 @@ def check_mqtt_service(
     if broker is None or not broker.is_ready:
         return status
     return _add_broker_checks(ctx, status, broker, mqtt, probe if status.messages_flow else None)
+
+
+def _check_broker_settings(ctx: ModuleContext, members: Members, broker: Broker) -> list[Reason]:
+    config = read_broker_config(ctx, broker.name)
+    return [
+        *findings.check_new_defaults(members.container, broker, config),
+        *findings.check_placement(members, config),
+        *shared_subscriptions.check(members.mqtt),
+    ]
 
 
 def _add_broker_checks(

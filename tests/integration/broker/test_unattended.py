@@ -4,12 +4,13 @@
 
 import concurrent.futures
 import itertools
+import json
 import signal
 import time
 
 import pytest
 
-from tests.integration.support.cluster import NAME
+from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import broker_records, faults, unplanned
 from tests.integration.support.members.elections import split_leaders
@@ -150,3 +151,15 @@ def test_a_cluster_of_the_previous_release_opts_in_with_one_run(members, tmp_pat
     with expect_sessions_to_survive(broker):
         unplanned.evict(members, POD)
     assert not {"restarts_unprotected", "broker_outdated", "log_not_held"} & set(run_status(members)["codes"])
+    check_status_offers_a_missing_default(members)
+
+
+def check_status_offers_a_missing_default(members):
+    """The switch skips a broker that an earlier restart has given its probes."""
+    config = members.get("configmap", "broker")["data"]["server.toml"]
+    patch = {"data": {"server.toml": config.replace("handler_thread_num = 2048", "")}}
+    kubectl("patch", "configmap/broker", "-n", members.namespace, "-p", json.dumps(patch))
+    status = run_status(members)
+    assert "restarts_unprotected" in status["codes"] and "handler_thread_num" in status["output"]
+    members.play_successfully("broker", pc_broker_config={"broker_network": {"handler_thread_num": None}})
+    assert members.get("configmap", "broker")["data"]["server.toml"] == config
