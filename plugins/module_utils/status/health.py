@@ -112,10 +112,11 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         content=params["content"],
         profile_of=ctx.choose_server_profile,
     )
-    progress, resource_version = ctx.progress, ""
+    progress, resource_version, has_paused = ctx.progress, "", False
+    problems: t.Sequence[Reason] = ()
 
     def observe() -> ObservedHealth:
-        nonlocal resource_version
+        nonlocal resource_version, problems
         observation = observer.observe()
         if configured_percent is None:
             observation = tolerate_missing_volume_stats(observation)
@@ -128,7 +129,8 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         health = evaluation.add_health_problems(
             health, checks.find_failures(report.build_health_result(observation, health))
         )
-        describe_wait_by_reasons(health.reasons)
+        problems = health.reasons
+        describe_wait_by_reasons(problems)
         if expiry_message := ctx.kube.describe_expiring_credentials():
             health = evaluation.add_health_warning(health, Reason("login_ends", expiry_message))
         if params["wait_timeout"]:
@@ -136,6 +138,13 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         elif params["measure_timeout"] and evaluation.is_only_waiting_for_volume_stats(observation, health):
             progress.log_changes([f"waiting: {reason.code}: {reason.message}" for reason in health.reasons])
         return observation, health
+
+    def pause(seconds: float) -> None:
+        nonlocal has_paused
+        if params["stable_seconds"] and not has_paused:
+            progress.log(_describe_stability_wait(params["stable_seconds"], problems))
+        has_paused = True
+        ctx.kube.wait_for_change("Pod", ctx.namespace, resource_version, seconds)
 
     def is_volume_stats_wait_over(last: ObservedHealth, _elapsed: float) -> bool:
         return not evaluation.is_only_waiting_for_volume_stats(*last)
@@ -150,11 +159,14 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         stable_seconds=params["stable_seconds"],
         was_stable=params["assume_stable"],
         timeout_seconds=params["wait_timeout"] or params["measure_timeout"],
-        clock=Clock(
-            pause=lambda seconds: ctx.kube.wait_for_change("Pod", ctx.namespace, resource_version, seconds)
-        ),
+        clock=Clock(pause=pause),
     )
     return _explain_and_report(ctx, observer, wait_result)
+
+
+def _describe_stability_wait(seconds: int, problems: t.Sequence[Reason]) -> str:
+    text = f"waiting until the cluster has stayed healthy for {seconds} s"
+    return f"{text}; it is not healthy now: {problems[0].code}: {problems[0].message}" if problems else text
 
 
 def _explain_and_report(

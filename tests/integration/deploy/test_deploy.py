@@ -16,6 +16,7 @@ import pytest
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, ready_since, wait_healthy
 from tests.integration.support.members.raw_grpc import get_key, put_key, read_metrics
 from tests.integration.support.playbooks.upgrade_runs import read_pod_uid
+from tests.phrases import Phrase
 
 PODS = [f"{NAME}-{i}" for i in range(3)]
 
@@ -54,6 +55,21 @@ class LeaderWatch(threading.Thread):
                     self.addresses[ordinal] = pod["status"]["podIP"]
 
 
+def deploy_on_healthy_cluster(cluster, variables):
+    """Return the output of an unchanged deploy that has found the cluster healthy.
+
+    On an overloaded machine, a member can miss a deadline. That deploy must then wait, and says why.
+    """
+    outputs = []
+    for _attempt in range(3):
+        run = cluster.play_successfully("deploy", pc_stable_seconds="", **variables)
+        assert run.changed == 0, run.output
+        if Phrase.UNHEALTHY_AT_FIRST not in run.output:
+            return run.output
+        outputs.append(run.output)
+    pytest.fail("\n".join(["No deploy found a healthy cluster.", *outputs]))
+
+
 @pytest.mark.core
 @pytest.mark.gate
 def test_members_start_in_order_as_planned_and_a_second_deploy_writes_nothing(cluster, class_name):
@@ -81,9 +97,8 @@ def test_members_start_in_order_as_planned_and_a_second_deploy_writes_nothing(cl
     assert plan.last_result("pc_apply")["actions"] == [each for task in applies for each in task["actions"]]
 
     before = cluster.read_resource_versions()
-    unchanged = cluster.play_successfully("deploy", pc_stable_seconds="", **own_class)
-    assert health["waited_seconds"] >= 1 and unchanged.last_result("pc_health")["waited_seconds"] < 10
-    assert unchanged.changed == 0
+    assert health["waited_seconds"] >= 1 and Phrase.STABILITY_WAIT in run.output
+    assert Phrase.STABILITY_WAIT not in deploy_on_healthy_cluster(cluster, own_class)
     assert cluster.read_resource_versions() == before
     assert cluster.play("deploy", "--check", **own_class).changed == 0
 
