@@ -11,5 +11,6 @@ minor_changes:
     existing broker gets this at its next restart by a playbook.
   - drain - also moves the managed broker, which disconnects its clients, and returns ``broker_outage_seconds``.
   - status - no longer warns with ``leaders_apart`` if all topics are on the managed broker.
+  - deploy - prints why it waits for a stable cluster.
 bugfixes:
   - broker - restoring the subscriptions after a crash needs only a quorum of members.

@@ -50,7 +50,13 @@ def test_each_probe_result_of_a_member(members):
     members.wait_until_healthy()
     assert read_container(members, SECOND)["restartCount"] == 0
 
-    with expect_restart(members, THIRD), faults.fill_volume(find_data_dir(members, 3)):
+    data_dir = find_data_dir(members, 3)
+    mode = data_dir.stat().st_mode
+    data_dir.chmod(0o555)  # Linux cannot remount a volume whose files are open for writing
+    wait_for_probe_message(members, THIRD, "storage_error: the volume is read-only")
+    data_dir.chmod(mode)
+
+    with expect_restart(members, THIRD), faults.fill_volume(data_dir):
         faults.set_fault(members, 3, "raft_stopped")
         wait_for_probe_message(members, THIRD, "storage_error: the volume is full")
         wait_for_readiness(members, THIRD, False)

@@ -42,6 +42,15 @@ def start_job(cluster, playbook):
     return name
 
 
+def can_read_secret(cluster, playbook, secret):
+    job = cluster.get("cronjob", f"{NAME}-{playbook}")["spec"]["jobTemplate"]
+    account = (
+        f"system:serviceaccount:{cluster.namespace}:{job['spec']['template']['spec']['serviceAccountName']}"
+    )
+    question = ("auth", "can-i", "get", f"secret/{secret}", f"--as={account}", "-n", cluster.namespace)
+    return kubectl(*question, check=False).strip() == "yes"
+
+
 def read_log(cluster, job):
     return kubectl("logs", f"job/{job}", "-n", cluster.namespace, check=False)
 
@@ -215,6 +224,8 @@ def test_the_jobs_test_mqtt_and_include_the_broker(cluster, scratch):
     cluster.play_successfully("broker")
     variables = {"pc_status_probe": True, "pc_drill_namespace": scratch}
     schedule(cluster, load_schedule_images(), "backup", "drill", "status", **variables)
+    assert can_read_secret(cluster, "status", "broker-tls"), "the check compares the served certificate"
+    assert not can_read_secret(cluster, "status", f"{NAME}-mqtt")
     backup_log = wait_for_success(cluster, start_job(cluster, "backup"))
     assert "and the broker" in backup_log
     drill_log = wait_for_success(cluster, start_job(cluster, "drill"))
