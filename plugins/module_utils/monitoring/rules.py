@@ -213,7 +213,7 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
         "critical",
         "2m",
         _unless(_ignore_disturbed_status(target, stalled), hibernating, _query_operation_running(target)),
-        "MQTT test messages were refused, not delivered, or delivered under the wrong topic.",
+        "MQTT clients are not served: the broker or a listener is down, or test messages have failed.",
     )
     failed_writes = f"max({target.query_status('broker_failed_writes')})"
     yield Alert(
