@@ -196,13 +196,19 @@ def published(cluster: Cluster) -> t.Iterator[Cluster]:
 
 @pytest.mark.long
 def test_every_command_of_the_documentation_does_what_its_page_says(
-    cluster: Cluster, published: Cluster, prepared: str, tmp_path: pathlib.Path
+    cluster: Cluster, published: Cluster, prepared: str, class_name: str, tmp_path: pathlib.Path
 ) -> None:
+    other_class = {
+        "apiVersion": "storage.k8s.io/v1",
+        "kind": "StorageClass",
+        "metadata": {"name": class_name},
+    }
+    kubectl("create", "-f", "-", text=json.dumps({**other_class, "provisioner": "ebs.csi.aws.com"}))
     mine = tmp_path / "mine.yml"
     mine.write_text(json.dumps({"pc_namespace": cluster.namespace}))
     size: dict[str, t.Any] = {}
     for line, code in ORDER:
-        playbook, *words = shlex.split(line)
+        playbook, *words = shlex.split(line.replace("_class=fast", f"_class={class_name}"))
         typed = [
             (
                 f"@{mine}"
