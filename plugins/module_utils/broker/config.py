@@ -107,7 +107,7 @@ def list_missing_defaults(text: str) -> list[str]:
 
 
 def find_missing_defaults(text: str) -> Object:
-    """Return the same settings with their values, as tables."""
+    """Return, as tables, the settings of a new broker that this configuration file does not have."""
     return _set_values({}, {path: _NEW_BROKER_DEFAULTS[path] for path in list_missing_defaults(text)})
 
 
