@@ -40,6 +40,7 @@ from tools.bench.report import (
 from tools.environment import ROOT
 
 Change = t.Literal["image", "configuration"]
+PLAIN: Object = {"pc_member_services": False, "pc_probes": "tcp"}
 MAX_GAP_SECONDS = 5
 MAX_GAP_RATIO = 0.2
 MAX_DELAY_SECONDS = 5
@@ -130,8 +131,8 @@ def _measure_upgrades(change: Change, rounds: int) -> list[Upgrade]:
 
 @functools.cache
 def _measure_kubectl_rollout() -> SensorFigures:
-    """Roll out the next image without member Services. There is one round, as it can damage a member."""
-    with _start_workload("kubectl", pc_member_services=False) as (cluster, sensors):
+    """Roll out the next image on a plain StatefulSet. There is one round, as it can damage a member."""
+    with _start_workload("kubectl", **PLAIN, pc_log_hold=False) as (cluster, sensors):
         target = ("statefulset", NAME, "-n", cluster.namespace)
         changes = {
             "/spec/updateStrategy": {"type": "RollingUpdate"},

@@ -38,7 +38,6 @@ SENSOR_COUNT = 40
 MAX_RESUME_SECONDS, MAX_CORE_PERCENT, MAX_MEBIBYTES = 5, 5, 20
 SWITCH: Object = {"pc_probes": "raft", "pc_log_hold": True, "pc_messages_on_broker": True}
 # With these variables, release 0.3.0 deploys pods that have no scripts, and only check their ports.
-PLAIN: Object = {"pc_member_services": False, "pc_probes": "tcp"}
 PLAIN_TIMEOUT_SECONDS = 60  # lost messages never arrive
 
 
@@ -50,7 +49,7 @@ def deploy_cluster(stack: contextlib.ExitStack, options: argparse.Namespace) -> 
     variables |= {"pc_storage_size": "1Gi", "pc_labels": {POD_LABEL: cluster.namespace}}
     stack.callback(deploy.delete_namespace, cluster.namespace)
     stack.callback(cluster.save_diagnostics, ROOT / "tests/output" / cluster.namespace)
-    variables |= PLAIN if options.plain else {}
+    variables |= clients.PLAIN if options.plain else {}
     if options.switched or options.plain:
         folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
         cluster.env = releases.install_release(releases.FOURTH, folder)
