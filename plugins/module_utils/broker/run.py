@@ -165,7 +165,11 @@ def _describe_connection(
         "To connect from this machine, run:",
         f"``kubectl port-forward service/{name} {forwarded_port} -n {ctx.namespace}``",
     ]
-    if settings.service_type != "ClusterIP" and tls_secret == plan.get_default_tls_secret(name):
+    if tls_secret != plan.get_default_tls_secret(name):
+        summary.insert(
+            1, "TLS clients must connect to a host name or IP address that this certificate names."
+        )
+    elif settings.service_type != "ClusterIP":
         summary.insert(
             2,
             "Devices outside Kubernetes need a certificate that names this address, in pc_broker_tls_secret.",

@@ -226,7 +226,8 @@ def _explain_and_report(
             observation.addresses.uses_services,
             preserved_settings.get_effective_settings(observer.profile, config),
         )
-        notes = [*mqtt.describe(), *notes]
+        # Only a user's own broker needs the connection settings.
+        notes = mqtt.describe() if managed_broker else [*mqtt.describe(), *notes]
     if params["protection"] and not _is_api_unusable(observation):
         from .protection_reader import read_protection  # loads the backup package
         from .scheduled_jobs import check_scheduled_jobs

@@ -53,7 +53,8 @@ def test_a_second_run_and_bad_input_change_nothing_and_any_password_works(member
         "broker", pc_broker_config=config, pc_broker_service_type="NodePort", **account
     )
     assert "disconnects all MQTT clients" in run.output and "to any node, on port" in run.output
-    assert run_status(members, pc_status_probe=True)["messages_flow"]
+    status = run_status(members, pc_status_probe=True)
+    assert status["messages_flow"] and status["broker"]["summary"] not in status["output"]
     assert members.play_successfully("broker").changed == members.play_successfully("deploy").changed == 0
 
     topics = [f"old/{number}" for number in range(12)]
