@@ -7,7 +7,11 @@ import types
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifests
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import managed_broker, names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
+    broker_names,
+    managed_broker,
+    names,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import script_setup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal
@@ -38,7 +42,7 @@ def read_broker_settings():
 
 
 def test_the_broker_is_recognized_with_its_settings():
-    assert managed_broker.is_managed(load(WITH_BROKER, "broker", "StatefulSet")[-1], NAME)
+    assert broker_names.is_managed(load(WITH_BROKER, "broker", "StatefulSet")[-1], NAME)
     settings = read_broker_settings()
     assert (settings.tls_secret, settings.service_type) == ("broker-tls", "ClusterIP")
     assert "tcp_port = 1883" in settings.config and settings.resources["limits"] == {"memory": "2Gi"}

@@ -75,7 +75,7 @@ def check_managed_broker(broker: Broker, members: Object, profile: Profile) -> l
 
 def check_new_defaults(member_container: Object, broker: Broker, config: str) -> list[Reason]:
     """Return a warning if the switch of an older cluster has skipped the broker, which had its probes."""
-    is_switched = has_script_probes(member_container) and "startupProbe" in broker.container
+    is_switched = has_script_probes(member_container) and broker.has_startup_probe
     if not is_switched or not config or not (paths := list_missing_defaults(config)):
         return []
     text = (

@@ -15,8 +15,8 @@ import typing as t
 from functools import partial
 
 from ..aliases import Object
-from ..cluster.broker_names import BROKER_LABEL, CONFIG_FILE, CONTAINER, MEMBERS_ANNOTATION
-from ..cluster.managed_broker import Broker, get_secret_of_volume, is_managed
+from ..cluster.broker_names import BROKER_LABEL, CONFIG_FILE, CONTAINER, MEMBERS_ANNOTATION, is_managed
+from ..cluster.managed_broker import Broker, get_secret_of_volume
 from ..context import ModuleContext
 from ..errors import Conflict, Forbidden, InvalidObject
 from ..k8s.preconditions import write_unless_edited

@@ -10,8 +10,8 @@ from dataclasses import replace
 
 from ..aliases import Object, Options
 from ..cluster import broker_names, broker_service
-from ..cluster.broker_names import BROKER_ID, BrokerSettings
-from ..cluster.managed_broker import Broker, is_managed
+from ..cluster.broker_names import BROKER_ID, BrokerSettings, is_managed
+from ..cluster.managed_broker import Broker
 from ..deploy import active_config, admin_credentials, convergence, network, preserved_settings
 from ..deploy.plan import ObjectChange
 from ..errors import Refused, raise_first

@@ -7,8 +7,8 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..cluster.broker_names import DIGEST_ANNOTATION
-from ..cluster.managed_broker import Broker, is_managed
+from ..cluster.broker_names import DIGEST_ANNOTATION, is_managed
+from ..cluster.managed_broker import Broker
 from ..context import ModuleContext
 from ..errors import Refused
 from ..k8s.pod_diagnosis import OOM_KILLED

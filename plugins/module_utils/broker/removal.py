@@ -8,8 +8,8 @@ import contextlib
 
 from ..aliases import Object
 from ..cluster import broker_names
-from ..cluster.broker_names import BROKER_ID, BROKER_LABEL
-from ..cluster.managed_broker import find_managed_broker, is_managed
+from ..cluster.broker_names import BROKER_ID, BROKER_LABEL, is_managed
+from ..cluster.managed_broker import find_managed_broker
 from ..context import ModuleContext
 from ..errors import Forbidden, Refused
 from ..operation.clients import broker_pod

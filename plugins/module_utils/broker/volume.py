@@ -9,8 +9,8 @@ import typing as t
 from dataclasses import replace
 
 from ..cluster import names
-from ..cluster.broker_names import BROKER_ID, BROKER_LABEL, PERMIT_FILE, get_pvc_name
-from ..cluster.managed_broker import Broker, is_managed, read_pvc
+from ..cluster.broker_names import BROKER_ID, BROKER_LABEL, PERMIT_FILE, get_pvc_name, is_managed
+from ..cluster.managed_broker import Broker, read_pvc
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..deploy.storage import leftover_volumes

@@ -66,6 +66,11 @@ def get_pvc_name(name: str) -> str:
     return format_pvc_name(name, BROKER_ID)
 
 
+def is_managed(obj: Object, cluster_name: str) -> bool:
+    """Return whether an object belongs to this cluster's managed broker."""
+    return bool((obj["metadata"].get("labels") or {}).get(BROKER_LABEL) == cluster_name)
+
+
 def get_login_secret_name(cluster_name: str) -> str:
     """Return the name of the Secret that has the MQTT superuser's credentials."""
     return f"{cluster_name}-mqtt"

@@ -20,7 +20,7 @@ from ..server.pod_scripts import (
 )
 from ..server.profiles import find_server_container
 from . import broker_names, broker_service, views
-from .broker_names import BROKER_LABEL, CONTAINER, BrokerSettings
+from .broker_names import BROKER_LABEL, CONTAINER, BrokerSettings, is_managed
 
 
 @dataclass(frozen=True)
@@ -49,6 +49,11 @@ class Broker:
     def container(self) -> Object:
         """The server's container in the pod template."""
         return find_server_container(self.statefulset["spec"]["template"]["spec"], CONTAINER)
+
+    @property
+    def has_startup_probe(self) -> bool:
+        """Whether the pod template has the startup probe, which brokers of release 0.3.0 lack."""
+        return "startupProbe" in self.container
 
     @property
     def tls_secret(self) -> str:
@@ -132,11 +137,6 @@ def read_pvc(kube: Kube, namespace: str, name: str) -> Object | None:
     return next(
         iter(kube.list_objects("PersistentVolumeClaim", namespace, field_selector=selector).items), None
     )
-
-
-def is_managed(obj: Object, cluster_name: str) -> bool:
-    """Return whether an object belongs to this cluster's managed broker."""
-    return bool((obj["metadata"].get("labels") or {}).get(BROKER_LABEL) == cluster_name)
 
 
 def find_managed_broker(kube: Kube, namespace: str, cluster_name: str) -> Broker | None:

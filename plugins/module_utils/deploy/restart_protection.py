@@ -77,7 +77,7 @@ def _lacks_probes(profile: Profile, server: Object, broker: Broker | None) -> bo
     """Return whether a restart would give the broker its probes. Only the members' image is known to work."""
     return (
         broker is not None
-        and "startupProbe" not in broker.container
+        and not broker.has_startup_probe
         and broker.container["image"] == server["image"]
         and engine_role.supports_image(profile, server["image"])
     )

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster import broker_names, names, pvc_findings
-from ..cluster.broker_names import BROKER_LABEL
+from ..cluster.broker_names import BROKER_LABEL, is_managed
 from ..cluster.model import Pvc, Reason
 from ..k8s.quantities import format_quantity, parse_quantity
 from .findings import PvcFindings, evaluate_pvcs
@@ -33,12 +33,7 @@ HINT_BY_CODE = {
 def filter_broker_pvcs(pvcs: t.Iterable[Object], cluster_name: str) -> list[Object]:
     """Return the PVCs that the playbooks have labelled as those of this cluster's broker."""
     possible = set(map(broker_names.get_pvc_name, broker_names.list_possible_names(cluster_name)))
-    return [
-        pvc
-        for pvc in pvcs
-        if pvc["metadata"]["name"] in possible
-        and (pvc["metadata"].get("labels") or {}).get(BROKER_LABEL) == cluster_name
-    ]
+    return [pvc for pvc in pvcs if pvc["metadata"]["name"] in possible and is_managed(pvc, cluster_name)]
 
 
 def build_for_volume(volume: Object, cluster_name: str, broker_name: str, is_guarded: bool) -> Object:
