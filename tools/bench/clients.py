@@ -41,6 +41,7 @@ from tools.environment import ROOT
 
 Change = t.Literal["image", "configuration"]
 PLAIN: Object = {"pc_member_services": False, "pc_probes": "tcp"}
+NO_SCRIPTS: Object = {"pc_log_hold": False, "pc_messages_on_broker": False}
 MAX_GAP_SECONDS = 5
 MAX_GAP_RATIO = 0.2
 MAX_DELAY_SECONDS = 5
@@ -132,7 +133,7 @@ def _measure_upgrades(change: Change, rounds: int) -> list[Upgrade]:
 @functools.cache
 def _measure_kubectl_rollout() -> SensorFigures:
     """Roll out the next image on a plain StatefulSet. There is one round, as it can damage a member."""
-    with _start_workload("kubectl", **PLAIN, pc_log_hold=False) as (cluster, sensors):
+    with _start_workload("kubectl", **PLAIN, **NO_SCRIPTS) as (cluster, sensors):
         target = ("statefulset", NAME, "-n", cluster.namespace)
         changes = {
             "/spec/updateStrategy": {"type": "RollingUpdate"},
