@@ -116,8 +116,8 @@ releases:
         read earlier data. An unfinished upgrade across such a release can be rolled
         back, but not continued.
       - A cold backup blocks evictions until the stopped member has rejoined.
-      - A list of records is read again if the API server drops the reply. Before, a healthy cluster could report ``content_unknown``.
-      - An operation that continues a killed one keeps evictions blocked without a gap.
+      - A list of records is read again if the API server drops the reply. Before,
+        a healthy cluster could report ``content_unknown``.
       - A new cluster with more than one raft group of a kind is refused, because
         those groups share a snapshot file.
       - A rolling update prints ``log_window`` while it waits for a lower write rate.
@@ -129,6 +129,8 @@ releases:
         a job for one host could change another cluster. Import ``assets.yml`` again
         to get this fix.
       - AWX - the ``fleet`` template checks the configured cluster and all other hosts.
+      - An operation that continues a killed one keeps evictions blocked without a
+        gap.
       - Clusters with the same namespace and name no longer overwrite each other's
         metrics, reports, support bundles and receipts.
       - Every reason code has advice. Some codes, such as ``write_lost``, only pointed
@@ -192,7 +194,6 @@ releases:
       - The new playbook and role ``broker`` run one MQTT broker for RobustMQ 0.4.
         Backups (manifest schema 3), restores and the other playbooks include it.
       minor_changes:
-      - Modules start faster, because the tasks of a run share the compiled code.
       - A member whose only damage is in the consumer offsets gets the warning ``offsets_differ``,
         and no longer has to be replaced.
       - A new ``v0_4`` cluster without a preset in ``pc_probes`` gets the new preset
@@ -207,6 +208,7 @@ releases:
         lists and deletes backups and kept volumes.
       - Every playbook prints what it is waiting for at least every 30 seconds, with
         the probe failures and events of the pods and PVCs that are not ready.
+      - Modules start faster, because the tasks of a run share the compiled code.
       - On RobustMQ 0.4, the probe preset ``quick`` restarts a frozen member before
         a broker can deliver messages under the wrong topic.
       - On an ansible-core that is newer than the tested versions, the collection
@@ -316,3 +318,157 @@ releases:
         name: vault_file
         namespace: null
     release_date: '2026-12-31'
+  0.4.0:
+    changes:
+      bugfixes:
+      - A cluster that is recovered from its PersistentVolumes alone no longer gets
+        the server's heartbeat timeout.
+      - A failed read of the consumer offsets no longer leaves the broker stopped.
+      - After a restore, persistent sessions no longer skip new messages on the broker's
+        own topics.
+      - Evictions that a killed run has blocked stay blocked until the cluster is
+        healthy. A refused ``restart`` or ``drain``, or any other run that took the
+        Lease, allowed evictions while a member was still down.
+      - In a backup, each progress line about a volume starts with the volume's member
+        or with ``broker``.
+      - Shared subscriptions get their messages on the managed broker. Run ``broker``
+        once to repair an existing cluster, which needs no restart. Until then, ``status``
+        warns with ``share_groups_at_risk``.
+      - The broker no longer starts on an empty volume unnoticed, and a backup of
+        such a volume no longer counts as complete.
+      - The summary of an operation reports the broker's failed writes. It no longer
+        says that no data was lost if writes failed, or if their count is unknown.
+      - '``broker`` and ``expand`` restart a broker whose full volume has grown, because
+        the server keeps failing writes until it restarts.'
+      - '``broker`` no longer starts on an empty volume if the broker''s PVC was deleted
+        and the heartbeat timeout has ended its registration, as after ``destroy``
+        and ``recover``. It binds the earlier volume, or fails with ``messages_at_risk``.'
+      - '``destroy`` and ``hibernate`` no longer risk the broker''s messages by stopping
+        a broker whose PVC is Terminating.'
+      - '``pc_mqtt_secret`` works with the managed broker of a cluster that has a
+        non-default name.'
+      - '``restore`` no longer shrinks a broker''s volume that has grown since the
+        backup.'
+      - backup - retention no longer deletes the last backup of the managed broker's
+        messages. A backup counts as incomplete if the broker's StatefulSet is missing,
+        or if its PVC is missing, unbound or Terminating.
+      - broker - an unfinished TLS handshake no longer blocks the other TLS clients
+        of a new broker. For an existing broker, set ``broker_network.accept_thread_num``
+        to 1024 in ``pc_broker_config``.
+      - broker - if the broker does not start, return to its last working settings
+        and certificate, and quote the server's error.
+      - broker - reject a new certificate that has expired or is not valid yet.
+      - broker - restoring the subscriptions after a crash needs only a quorum of
+        members.
+      - recover - refuse a mixture of the volumes of two destroyed clusters. ``destroy``
+        records which volumes belong together, and warns if it may not patch PersistentVolumes.
+        Volumes without that record can still be recovered.
+      known_issues:
+      - At ten new topics a second, a few messages can be lost while a member restarts.
+      - RobustMQ 0.4.11 never sends the last will of an MQTT 3.1.1 client with a clean
+        session.
+      major_changes:
+      - A new cluster of RobustMQ 0.4.10 or 0.4.11 has the log hold, and stores all
+        MQTT messages on the managed broker. Connected clients no longer notice a
+        member's outage. An existing cluster opts in with ``pc_messages_on_broker=true``.
+      minor_changes:
+      - A new RobustMQ 0.4 cluster gets the probe preset ``raft``. A member is Ready
+        only when it has caught up and its volume is writable, and is restarted when
+        raft has stopped. ``status`` offers the switch to existing clusters (``restarts_unprotected``).
+      - A suggested command no longer repeats a default namespace or name, or a namespace,
+        name, kubeconfig or context from your variables files or static inventory,
+        unless the command confirms a risk or you must add arguments. A command for
+        another playbook also omits the ``-e`` variables that only tune one run, such
+        as ``pc_stable_seconds`` and ``pc_receipt_dest``.
+      - Every summary has one ``Duration``, also after a failure. It covers the entire
+        run, not only the main operation.
+      - Modules that run on the controller with Ansible's own Python are no longer
+        packaged for every task, which saves processor time in every playbook. Tasks
+        with ``become``, another interpreter or a remote host are packaged as usual.
+      - Operations warn with ``messages_on_members`` before they stop a member that
+        stores clients' topics.
+      - The ``status`` playbook names the topics that only a member stores (``messages_on_members``),
+        and ``pc_broker_action=move_topics`` recreates them on the broker.
+      - The ``upgrade``, ``rollback``, ``restart`` and ``drain`` playbooks send fewer
+        API requests while a member restarts. The health checks before each restart
+        are the same.
+      - The client probe also tests the broker's own volume, and creates only one
+        topic if members get no new topics.
+      - The example execution environment compiles the collection's modules when the
+        image is built.
+      - The managed broker restores the subscriptions of persistent sessions by itself,
+        is restarted when it hangs, and prefers a node without a member. An existing
+        broker gets this at its next restart by a playbook.
+      - The managed broker's volume has its own size, ``pc_broker_storage_size``.
+        ``broker`` and ``expand`` grow the volume.
+      - The variable ``pc_broker_users`` declares MQTT users, with passwords from
+        Ansible Vault or a Secret. The members store salted hashes.
+      - '``deploy`` skips the stability wait if nothing has changed and its first
+        check finds a healthy cluster. A ``pc_stable_seconds`` above 10 still applies.
+        ``pc_health`` has the new option ``assume_stable`` for that.'
+      - '``pc_broker_expose`` chooses the broker''s listeners, including WebSocket,
+        and its Service''s ports, annotations and source ranges. ``broker`` warns
+        about plaintext outside Kubernetes.'
+      - '``pc_guard_claims``, ``pc_protect``, ``pc_pvc_check``, the free space check
+        of ``status`` and the alert ``PlacementCenterDiskFilling`` cover the managed
+        broker''s PVC. Run ``deploy`` and ``monitoring`` once to extend an existing
+        guard, protection and alert.'
+      - '``recover`` repairs a Terminating PVC of the broker, and accepts the broker''s
+        volume alone in ``pc_volumes``. The members keep running.'
+      - '``status`` and ``broker`` warn with ``acl_ineffective`` about a stored MQTT
+        access rule that has no effect.'
+      - '``status`` prints each warning about the cluster once, with its hint, after
+        the table of members. The summary counts those warnings. ``pc_summary`` has
+        the new option ``screen_shown`` for that.'
+      - '``status`` tests the broker''s exposed listeners and the certificate that
+        they serve, and exports the broker''s main metrics. Run ``monitoring`` and
+        ``schedule`` once to get the four new alerts.'
+      - backup - a backup with the broker's volume is complete even if it omits a
+        member that stores no topics. A backup without any messages, because it omits
+        the broker's volume, says so and is incomplete.
+      - broker - test new settings and certificates on an isolated trial server before
+        the broker stops. The Role ``broker.yml`` may create pods for this test.
+      - broker - warn about settings that ``pc_broker_config`` no longer names. The
+        value ``null`` returns a setting to its default.
+      - deploy - prints why it waits for a stable cluster.
+      - drain - also moves the managed broker, which disconnects its clients, and
+        returns ``broker_outage_seconds``.
+      - replace_member - check for messages again just before the PVC is deleted,
+        and ask for a restart of the broker only if the member stores topics.
+      - status - no longer warns with ``leaders_apart`` if all topics are on the managed
+        broker.
+      - status - report the broker's failed writes, for which MQTT 3.1.1 clients get
+        no error. See the result and the metric ``broker_failed_writes``, the warning
+        ``broker_writes_failed`` and the alert ``PlacementCenterBrokerWritesFailed``.
+      release_summary: 'A new RobustMQ 0.4 cluster keeps its connected MQTT clients
+        working while a member is down, and recovers from node upgrades and crashes
+        without a playbook. The managed broker gets declared users, a choice of listeners,
+        and a trial of new settings.
+
+
+        An existing cluster keeps its layout until you switch it. To upgrade from
+        0.3.0 or earlier, follow ``docs/docsite/rst/collection_upgrade.rst``.
+
+        '
+      security_fixes:
+      - '``broker`` no longer reopens a port that was removed from its Service.'
+      - '``restore`` no longer recreates a private load balancer as a public one.
+        From a backup of release 0.3.0, a lost Service returns as ClusterIP.'
+    fragments:
+    - 0.4.0.yml
+    - broker-listeners.yml
+    - broker-volume.yml
+    - devices.yml
+    - failed-writes.yml
+    - messages-on-broker.yml
+    - protect-quorum-and-volumes.yml
+    - quicker-runs.yml
+    - readable-output.yml
+    - safe-broker-changes.yml
+    - unattended.yml
+    - upgrade-requests.yml
+    modules:
+    - description: Declare the MQTT users of a RobustMQ 0.4 cluster
+      name: pc_mqtt_users
+      namespace: ''
+    release_date: '2027-01-01'
