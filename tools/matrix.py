@@ -176,6 +176,7 @@ def fetch_kubernetes_core(release: str, folder: Path) -> Path:
                 "download",
                 "--no-deps",
                 "--require-hashes",
+                "--ignore-requires-python",  # only kubernetes.core is used, which supports older Pythons
                 "--only-binary",
                 ":all:",
                 "-d",
