@@ -52,7 +52,7 @@ def test_only_a_broker_whose_volume_was_full_is_restarted_when_the_volume_grows(
     pods = read_pod_uids(members)
     with fill_volume(find_volume_mount(members, POD)):
         with broker.connect() as client:  # the real server has reserved some space for its log
-            is_refused = any(client.publish("saved/0", os.urandom(400_000).hex()) for _ in range(400))
+            is_refused = any(client.publish("saved/0", os.urandom(400_000).hex()) for _attempt in range(400))
         assert is_refused or not REAL_SERVER
         check = wait_until(
             lambda: members.run_module("pc_pvc_check"), lambda result: "volume_full" in result["summary"]

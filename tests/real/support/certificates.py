@@ -16,7 +16,7 @@ PEM = serialization.Encoding.PEM
 
 def create_tls_data(key=None, days=(-1, 30)):
     """Return the data of a TLS Secret. The certificate is valid between these days, counted from now."""
-    root_key, issuer_key, default_key = (ec.generate_private_key(ec.SECP256R1()) for _ in range(3))
+    root_key, issuer_key, default_key = (ec.generate_private_key(ec.SECP256R1()) for _index in range(3))
     key = key or default_key
     root, issuer = ("root", root_key), ("issuer", issuer_key)
     key_format = serialization.PrivateFormat.TraditionalOpenSSL

@@ -102,7 +102,7 @@ class ProcessCluster(contextlib.ExitStack):
     def read_metrics(self, member, group="metadata_0"):
         return read_metrics(HOST, GRPC_PORTS[member])[group]
 
-    def write(self, seconds, rate=float("inf"), members=GRPC_PORTS):
+    def write(self, seconds, rate=float("inf"), members=tuple(GRPC_PORTS)):
         """Write new keys through these members, and return the acknowledged writes per second."""
         started_at, before = time.monotonic(), len(self.acknowledged)
 

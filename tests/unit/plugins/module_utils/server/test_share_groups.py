@@ -21,7 +21,7 @@ from hypothesis import strategies as st
 from tests.integration.support.members.broker_records import encode_bincode
 
 BROKER = 101
-NODES = {1, 2, 3, BROKER}
+NODES = frozenset({1, 2, 3, BROKER})
 PREFIX = records.PLACEHOLDER_GROUP_PREFIX
 # Node 4 is a member that was removed.
 COUNTS = st.dictionaries(st.sampled_from([4, *sorted(NODES)]), st.integers(0, 300))

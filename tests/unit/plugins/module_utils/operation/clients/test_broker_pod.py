@@ -24,7 +24,7 @@ class DocumentedBroker:
     """The pod, ConfigMap and Secret of a user's own broker."""
 
     def __init__(self) -> None:
-        objects = {obj["kind"]: obj for obj in yaml.safe_load_all(MANIFEST.read_text())}
+        objects = {obj["kind"]: obj for obj in yaml.safe_load(MANIFEST.read_text())["items"]}
         self.pod = objects["StatefulSet"]["spec"]["template"]
         self.pod["metadata"] |= {"name": "broker-101", "namespace": "mq", "uid": "u"}
         self.pod["spec"] |= {"hostname": "broker-101", "subdomain": "broker-headless"}
