@@ -41,9 +41,16 @@ from .support import (
     start_kubectl_drain,
 )
 
+# Followers fail their readiness probe while they elect a leader. The default probe allows 30 s for that. The
+# tests' usual probe allows 3 s, which a second round of voting exceeds.
+PROBES_FOR_ELECTIONS = {
+    "preset": "basic",
+    "readiness": {"initialDelaySeconds": 1, "periodSeconds": 1, "failureThreshold": 10},
+}
+
 
 def test_all_nodes_are_drained_in_a_row(cluster: Cluster) -> None:
-    deploy_cluster(cluster, **MOVABLE_STORAGE)
+    deploy_cluster(cluster, pc_probes=PROBES_FOR_ELECTIONS, **MOVABLE_STORAGE)
     kubectl("uncordon", SPARE_NODE)
     for ordinal, node in reversed(read_member_nodes(cluster).items()):
         role = "leader" if wait_for_leader_among(cluster, 0, 1, 2) == ordinal else "follower"
@@ -65,7 +72,7 @@ def test_all_nodes_are_drained_in_a_row(cluster: Cluster) -> None:
 
 
 def test_two_nodes_that_others_drain_at_once_lose_one_member_at_a_time(cluster: Cluster) -> None:
-    deploy_cluster(cluster, **MOVABLE_STORAGE)
+    deploy_cluster(cluster, pc_probes=PROBES_FOR_ELECTIONS, **MOVABLE_STORAGE)
     first, second, last = read_member_nodes(cluster).values()
     with expect_no_lost_writes(cluster):
         assert [each.wait() for each in [start_kubectl_drain(first), start_kubectl_drain(second)]] == [0, 0]
