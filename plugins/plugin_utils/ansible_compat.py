@@ -7,6 +7,7 @@ Version 2.19 replaced the template engine. This file must also load on versions 
 
 from __future__ import annotations
 
+import inspect
 import sys
 import typing as t
 
@@ -47,5 +48,6 @@ def load_templates(loader: t.Any, path: str) -> t.Any:
 
     The result is cached and shared, so the caller must not change it.
     """
-    trust = {"trusted_as_template": True} if VERSION >= (2, 19) else {}
+    needs_trust = "trusted_as_template" in inspect.signature(loader.load_from_file).parameters
+    trust = {"trusted_as_template": True} if needs_trust else {}
     return loader.load_from_file(path, cache="all", unsafe=True, **trust)
