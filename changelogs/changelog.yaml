@@ -363,6 +363,8 @@ releases:
       - recover - refuse a mixture of the volumes of two destroyed clusters. ``destroy``
         records which volumes belong together, and warns if it may not patch PersistentVolumes.
         Volumes without that record can still be recovered.
+      - drain - a run that resumes a killed write pause no longer fails with ``pod_unschedulable``
+        and leaves a member Pending.
       known_issues:
       - At ten new topics a second, a few messages can be lost while a member restarts.
       - RobustMQ 0.4.11 never sends the last will of an MQTT 3.1.1 client with a clean
@@ -440,6 +442,7 @@ releases:
       - status - report the broker's failed writes, for which MQTT 3.1.1 clients get
         no error. See the result and the metric ``broker_failed_writes``, the warning
         ``broker_writes_failed`` and the alert ``PlacementCenterBrokerWritesFailed``.
+      - A new cluster of RobustMQ 0.4.8 or 0.4.9 also has the log hold.
       release_summary: 'A new RobustMQ 0.4 cluster keeps its connected MQTT clients
         working while a member is down, and recovers from node upgrades and crashes
         without a playbook. The managed broker gets declared users, a choice of listeners,

@@ -9,6 +9,7 @@ import typing as t
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, kubectl
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks.hint_follower import parse_suggested_pause
 from tests.integration.support.playbooks.upgrade_runs import (
     STEP_TIMEOUTS,
@@ -75,6 +76,9 @@ def test_the_released_roles_assume_a_slow_move_and_a_killed_write_pause_ends_by_
         killed = start_upgrade(cluster, playbook="drain", **drained, **pause)
         killed.wait_until(lambda: not read_member_nodes(cluster)[1], "the leader is kept stopped")
         killed.kill()
+        wait_until(
+            lambda: [pod["status"]["phase"] for pod in list_helper_pods(cluster, "pause")] == ["Failed"]
+        )
         assert (
             run_successfully(cluster, "drain", **drained, **pause).last_result("pc_restart")["state"]
             == "done"
@@ -90,15 +94,15 @@ def test_the_released_roles_assume_a_slow_move_and_a_killed_write_pause_ends_by_
     }
 
 
-def list_mount_pods(cluster):
-    return [pod for pod in cluster.get("pods")["items"] if "-seed-mount-" in pod["metadata"]["name"]]
+def list_helper_pods(cluster, role):
+    return [pod for pod in cluster.get("pods")["items"] if f"-seed-{role}-" in pod["metadata"]["name"]]
 
 
 def kill_restart_at_mount_pod(cluster):
     killed = start_upgrade(cluster, playbook="restart", pc_ordinal=3)
-    killed.wait_until(lambda: list_mount_pods(cluster), "a helper pod mounts the volume")
+    killed.wait_until(lambda: list_helper_pods(cluster, "mount"), "a helper pod mounts the volume")
     killed.kill()
-    assert list_mount_pods(cluster)
+    assert list_helper_pods(cluster, "mount")
 
 
 def test_a_restart_keeps_volumes_mounted_and_a_killed_one_blocks_no_later_operation(cluster):
@@ -107,11 +111,11 @@ def test_a_restart_keeps_volumes_mounted_and_a_killed_one_blocks_no_later_operat
     with expect_no_lost_writes(cluster):
         kill_restart_at_mount_pod(cluster)
         run_successfully(cluster, "restart", pc_ordinal=3)
-    assert read_member_nodes(cluster) == nodes and not list_mount_pods(cluster)
+    assert read_member_nodes(cluster) == nodes and not list_helper_pods(cluster, "mount")
 
     kill_restart_at_mount_pod(cluster)
     run_successfully(cluster, "restore", pc_backup_id=backup_id, pc_confirm=NAME, pc_confirm_backup=backup_id)
-    assert not list_mount_pods(cluster)
+    assert not list_helper_pods(cluster, "mount")
 
 
 def test_a_member_with_a_zonal_volume_moves_only_within_its_zone(cluster: Cluster) -> None:

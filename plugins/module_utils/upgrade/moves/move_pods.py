@@ -14,7 +14,6 @@ from ...aliases import Object
 from ...cluster.scheduling import HOSTNAME_LABEL, REQUIRED_AFFINITY_FIELD
 from ...k8s.selectors import matches_selector
 from ...operation import pod_specs
-from ...operation.pending_pods import has_ended
 from ...server.profiles import Profile
 
 TRIAL_ROLE, ANCHOR_ROLE, PAUSE_ROLE = "trial", "anchor", "pause"
@@ -88,10 +87,13 @@ def _build_pod(statefulset: Object, profile: Profile, role: str, settings: Helpe
 
 
 def is_blocking_pod(pause_pod: Object, pod_name: str) -> bool:
-    """Return whether the pause pod keeps the pod with this name from being scheduled."""
+    """Return whether the pause pod may keep the pod with this name from being scheduled.
+
+    A pause pod that has ended counts too, because some schedulers retry the blocked pod only minutes later.
+    """
     anti_affinity = (pause_pod["spec"].get("affinity") or {}).get("podAntiAffinity") or {}
     labels = {pod_specs.POD_NAME_LABEL: pod_name}
-    return not has_ended(pause_pod) and any(
+    return any(
         matches_selector(term.get("labelSelector"), labels)
         for term in anti_affinity.get(REQUIRED_AFFINITY_FIELD) or ()
     )
