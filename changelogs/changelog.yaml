@@ -321,6 +321,8 @@ releases:
   0.4.0:
     changes:
       bugfixes:
+      - A first start with a deadlocked raft join ends with ``join_blocked``. It could
+        wait for the whole timeout and then report ``pod_not_ready``.
       - A cluster that is recovered from its PersistentVolumes alone no longer gets
         the server's heartbeat timeout.
       - A failed read of the consumer offsets no longer leaves the broker stopped.

@@ -13,6 +13,9 @@ from ..errors import Refused
 from ..untrusted import parse_json_object
 from .model import Member, Observation, Pod, Reason, StatefulSetView
 from .names import BOOTSTRAP_ANNOTATION, FENCED_ANNOTATION, HIBERNATION_ANNOTATION, SCALING_ANNOTATION
+from .views import parse_timestamp
+
+CRASH_LOOP_RUN_SECONDS = 10.0  # includes the kubelet's delay in reporting the next crash
 
 
 def get_zero_based_ordinal(member: Member, sts: StatefulSetView) -> int:
@@ -23,6 +26,18 @@ def get_zero_based_ordinal(member: Member, sts: StatefulSetView) -> int:
 def is_serving(member: Member) -> bool:
     """Return whether the member's pod is Ready and not terminating."""
     return member.pod is not None and member.pod.ready and not member.pod.terminating
+
+
+def is_between_crashes(member: Member, now: float) -> bool:
+    """Return whether the member's container has crashed repeatedly, and is down or has only just started.
+
+    Kubernetes does not report CrashLoopBackOff for a few seconds after each start.
+    """
+    pod = member.pod
+    if pod is None or pod.restart_count < 2:
+        return False
+    started_at = parse_timestamp(pod.started_at)
+    return not pod.container_running if started_at is None else now - started_at < CRASH_LOOP_RUN_SECONDS
 
 
 def get_pod_lifecycle_stage(member: Member) -> str:

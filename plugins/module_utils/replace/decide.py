@@ -24,7 +24,6 @@ from ..cluster.names import (
     REPLACING_FINALIZER,
     ReplacementRecord,
 )
-from ..cluster.views import parse_timestamp
 from ..errors import end_sentence
 from ..operation import model, raft_membership
 from ..operation.model import Hold, Wait, build_stop_action_for_timeout
@@ -61,8 +60,6 @@ from .steps import (
     stop_pod,
     wait_or_time_out,
 )
-
-CRASH_LOOP_RUN_SECONDS = 10.0  # includes the kubelet's delay in reporting the next crash
 
 
 def decide_next_replacement_action(state: ReplaceState, options: ReplaceOptions) -> Action:
@@ -227,7 +224,7 @@ def list_reasons_replacement_cannot_start(
             if reason.member == member.ordinal
         ]
     else:
-        is_crash_looping = _has_just_restarted_again(member, state.observation.timestamp)
+        is_crash_looping = members.is_between_crashes(member, state.observation.timestamp)
         blockers += [
             reason
             for reason in check_replacement_needed(membership, state.health, options)
@@ -237,15 +234,6 @@ def list_reasons_replacement_cannot_start(
     if options.use_seed:
         blockers += seed.list_reasons_cloning_is_impossible(state, options)
     return tuple(blockers)
-
-
-def _has_just_restarted_again(member: Member, now: float) -> bool:
-    """Return whether the member's container may be in the short run between two crashes."""
-    pod = member.pod
-    if pod is None or pod.restart_count < 2:
-        return False
-    started_at = parse_timestamp(pod.started_at)
-    return started_at is not None and now - started_at < CRASH_LOOP_RUN_SECONDS
 
 
 def check_replacement_needed(

@@ -76,7 +76,7 @@ def decide_next_action(observation: Observation, health: Health, target: int) ->
     if earlier and not _has_raft_data(newest) and not any(member.raft for member in earlier):
         return Scale(len(earlier))
 
-    if _is_join_deadlocked(earlier, newest):
+    if _is_join_deadlocked(earlier, newest, observation.timestamp):
         text = (
             f"Member {newest.ordinal} was interrupted while joining the raft cluster, and the join is now"
             " deadlocked. The leader needs that member running to complete the join. But the member exits at"
@@ -103,13 +103,15 @@ def _has_raft_data(member: Member) -> bool:
     return any(view.voters for view in (member.raft or {}).values())
 
 
-def _is_join_deadlocked(earlier: t.Sequence[Member], newest: Member) -> bool:
+def _is_join_deadlocked(earlier: t.Sequence[Member], newest: Member, now: float) -> bool:
     """Return whether the newest member's interrupted raft join can never finish.
 
     That is the case if the earlier members need the newest member for a quorum, but the newest member keeps
     crashing before it receives any raft data.
     """
-    if newest.pod is None or newest.pod.problem_code != "pod_crashing" or _has_raft_data(newest):
+    if newest.pod is None or _has_raft_data(newest):
+        return False
+    if newest.pod.problem_code != "pod_crashing" and not members.is_between_crashes(newest, now):
         return False
     ids = {member.id for member in earlier}
     views = (view for member in earlier for view in (member.raft or {}).values())

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import dataclasses
+import time
 import typing as t
 
 import pytest
@@ -119,6 +120,17 @@ def test_a_join_that_was_interrupted_before_the_member_had_data_is_blocked() -> 
     assert isinstance(action, Wait) and action.blocked and action.reason.code == "join_blocked"
     assert not decide(joining, starting).blocked
     assert not decide(ALONE, crashing).blocked
+
+
+@pytest.mark.parametrize(("seconds_running", "is_blocked"), [(None, True), (2, True), (60, False)])
+def test_a_join_stays_blocked_between_two_back_offs(seconds_running: int | None, is_blocked: bool) -> None:
+    joining = changed(ALONE, ["metadata_0"], voters=(frozenset({1}), frozenset({1, 2})))
+    newest = member(2, None, ready=False)
+    pod = dataclasses.replace(newest.pod, restart_count=4, container_running=False, started_at="")
+    if seconds_running is not None:
+        start = time.gmtime(observation([joining]).timestamp - seconds_running)
+        pod = dataclasses.replace(pod, container_running=True, started_at=time.strftime("%FT%TZ", start))
+    assert decide(joining, dataclasses.replace(newest, pod=pod)).blocked == is_blocked
 
 
 def test_the_final_statefulset_is_the_one_without_a_bootstrap() -> None:
