@@ -321,6 +321,8 @@ releases:
   0.4.0:
     changes:
       bugfixes:
+      - A second ``deploy`` works with a managed StorageClass that has no parameters,
+        which is the default for drivers other than EBS. It failed with ``invalid_object``.
       - A first start with a deadlocked raft join ends with ``join_blocked``. It could
         wait for the whole timeout and then report ``pod_not_ready``.
       - A cluster that is recovered from its PersistentVolumes alone no longer gets

@@ -105,16 +105,17 @@ def parse_image_version(sts_options: Options | None) -> Version | None:
 
 def build_storage_class(options: Options, provisioner: str) -> Object:
     """Return the StorageClass for the members' volumes. By default, the data outlives the pod and the PVC."""
-    return {
+    storage_class = {
         "apiVersion": "storage.k8s.io/v1",
         "kind": "StorageClass",
         "metadata": {"name": options["name"]},
         "provisioner": provisioner,
-        "parameters": deploy_storage_class.parse_parameters(provisioner, options["parameters"]),
         "allowVolumeExpansion": options["expandable"],
         "reclaimPolicy": options["reclaim_policy"],
         "volumeBindingMode": options["binding_mode"],
     }
+    parameters = deploy_storage_class.parse_parameters(provisioner, options["parameters"])
+    return deploy_storage_class.replace_parameters(storage_class, parameters)
 
 
 def build_namespace(cluster: ClusterSpec) -> Object:

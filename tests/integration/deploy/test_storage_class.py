@@ -7,6 +7,8 @@ from __future__ import annotations
 import json
 import pathlib
 
+import pytest
+
 from tests.integration.support.cluster import Cluster, kubectl
 from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.hint_follower import follow_hint
@@ -24,6 +26,22 @@ def test_the_hint_for_a_missing_driver_selects_an_existing_class(cluster: Cluste
     assert refused["reason"] == "driver_missing" and "ssd (ebs.csi.aws.com" in refused["hint"]
     followed = follow_hint(cluster, refused, "deploy", "--check", **given)
     assert followed.exit_code == 0, followed.output
+
+
+@pytest.mark.parametrize("creator", ["this release", "75543001"])
+def test_a_class_without_parameters_can_be_applied_again(
+    cluster: Cluster, class_name: str, tmp_path: pathlib.Path, creator: str
+) -> None:
+    storage = {"name": class_name, "provisioner": "loop.csi.testbed"}
+    if creator != "this release":
+        cluster.env = releases.install_release(creator, tmp_path)
+    assert cluster.run_module("pc_apply", storage=storage)["changed"]
+
+    cluster.env = {}
+    repeated = cluster.run_module("pc_apply", storage=storage)
+    assert not repeated.get("failed") and not repeated["changed"], repeated
+    assert cluster.run_module("pc_apply", storage={**storage, "expandable": False})["changed"]
+    assert cluster.get("storageclass", class_name)["allowVolumeExpansion"] is False
 
 
 def test_a_class_that_does_not_encrypt_can_be_recreated_as_the_hint_says(

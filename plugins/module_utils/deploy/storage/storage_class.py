@@ -26,6 +26,15 @@ def parse_parameters(provisioner: str, configured: Options | None) -> dict[str, 
     return parameters
 
 
+def replace_parameters(storage_class: Object, parameters: t.Mapping[str, str]) -> Object:
+    """Return the StorageClass with these parameters, or without that field if there are none.
+
+    Kubernetes does not store an empty mapping. It rejects the next write of one as a change of the field.
+    """
+    other_fields = {key: value for key, value in storage_class.items() if key != "parameters"}
+    return {**other_fields, "parameters": parameters} if parameters else other_fields
+
+
 def get_csi_driver(provisioner: str) -> str:
     """Return the CSI driver that serves a provisioner."""
     return EBS_DRIVER if provisioner == IN_TREE_PROVISIONER else provisioner
@@ -51,7 +60,7 @@ def keep_existing_parameters(
     )
     is_same = _normalize_parameters(current) == _normalize_parameters(desired)
     if has_earlier_default or (is_same and (is_in_use or not _describe_misread_booleans(current))):
-        return {**desired, "parameters": existing}
+        return replace_parameters(desired, existing)
     return desired
 
 
@@ -152,10 +161,10 @@ def check_storage_class(
     if current is None:
         return
     for key in ("provisioner", "parameters", "reclaimPolicy", "volumeBindingMode"):
-        if (current.get(key) or {}) != (desired[key] or {}):
+        if (current.get(key) or {}) != (desired.get(key) or {}):
             text = (
                 f"Cannot change {key} of the existing StorageClass {name} from {current.get(key)!r} to"
-                f" {desired[key]!r}."
+                f" {desired.get(key)!r}."
             )
             hint = (
                 "This field is immutable. Use the StorageClass as it is"
