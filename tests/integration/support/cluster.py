@@ -79,6 +79,10 @@ API_PATHS = {
     "volumesnapshotcontent": "/apis/snapshot.storage.k8s.io/v1/volumesnapshotcontents",
 }
 
+# Version 0 starts from the API server's cache. Without a version, the watch fails unless that cache reaches
+# etcd's newest revision in 3 s, and an old etcd does not tell it of revisions that changed other kinds.
+WATCH_QUERY = "watch=true&resourceVersion=0&timeoutSeconds=7200"
+
 
 @functools.cache
 def connect_to_api_server() -> tuple[str, urllib3.PoolManager]:

@@ -15,7 +15,7 @@ import typing as t
 import yaml
 
 from tests.documented import RST
-from tests.integration.support.cluster import Object
+from tests.integration.support.cluster import WATCH_QUERY, Object
 
 PAGE = (RST / "gitops.rst").read_text()
 OWN_ANNOTATIONS = "/metadata/annotations/placement-center.robustmq.io~1"
@@ -95,7 +95,7 @@ def record_events(namespace: str, folder: pathlib.Path) -> t.Iterator[t.Callable
         for api, resources in WATCHED_APIS.items():
             for resource in resources:
                 path = folder / f"{resource}.jsonl"
-                url = f"{api}/namespaces/{namespace}/{resource}?watch=true&timeoutSeconds=7200"
+                url = f"{api}/namespaces/{namespace}/{resource}?{WATCH_QUERY}"
                 output = stack.enter_context(path.open("w"))
                 process = stack.enter_context(
                     subprocess.Popen(["kubectl", "get", "--raw", url], stdout=output)

@@ -12,7 +12,7 @@ import threading
 import time
 import typing as t
 
-from tests.integration.support.cluster import Cluster, Object, kubectl
+from tests.integration.support.cluster import WATCH_QUERY, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
 
 RANGE_ANNOTATION = "openshift.io/sa.scc.uid-range"
@@ -66,7 +66,7 @@ def assign_uid_ranges(cluster: Cluster, delay_seconds: float = 2.0) -> t.Iterato
     """
     ranges = UidRanges(cluster, delay_seconds)
     policy = json.dumps({"apiVersion": "v1", "kind": "List", "items": _build_policy(cluster.namespace)})
-    command = ["kubectl", "get", "--raw", "/api/v1/namespaces?watch=true&timeoutSeconds=7200"]
+    command = ["kubectl", "get", "--raw", f"/api/v1/namespaces?{WATCH_QUERY}"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as watch:
         controller = threading.Thread(target=ranges.follow, args=(watch.stdout,), daemon=True)
         controller.start()
