@@ -51,7 +51,7 @@ def read_ignore_rules() -> tuple[Rules, Rules]:
 
 def read_playbooks_that_need_suspension() -> list[str]:
     """Return the playbooks for which the page asks to suspend the controller."""
-    (sentence,) = re.findall(r"These playbooks can delete the StatefulSet:([^.]+)\.", " ".join(PAGE.split()))
+    (sentence,) = re.findall(r"When to suspend the controller\n-+\n([^.]+)\.", PAGE)
     return re.findall(r"``(\w+)``", sentence)
 
 
