@@ -194,8 +194,8 @@ def test_status_reports_stalled_messages_and_a_frozen_member_is_restarted(member
 
     broker.stop()
     assert run_status(members)["messages_flow"] is False
-    broker.start()
-    assert "broker_outdated" in run_status(members)["codes"]
+    broker.start()  # its startup probe loads the subscriptions
+    assert "broker_outdated" not in run_status(members)["codes"]
     members.play_successfully("broker", pc_broker_action="restart")
     with faults.suspend_members(members, 3):
         wait_until(lambda: count_restarts(members, 3), seconds=90)

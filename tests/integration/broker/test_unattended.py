@@ -142,7 +142,8 @@ def test_a_cluster_of_the_previous_release_opts_in_with_one_run(members, tmp_pat
     with unplanned.keep_members_dead(members, 3):  # an old broker still needs the playbook
         with expect_restart(members, POD):
             unplanned.send_signal(members, POD, signal.SIGKILL)
-        assert run_status(members)["messages_flow"] is False  # raises the alert
+        status = run_status(members)
+        assert status["messages_flow"] is False and "broker_outdated" in status["codes"]  # raises the alert
         assert "restored 1 subscription(s)" in members.play_successfully("broker").output
     members.wait_until_healthy()
 
