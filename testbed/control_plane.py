@@ -21,6 +21,12 @@ from testbed.settings import (
 
 ETCD_URL = f"https://127.0.0.1:{ETCD_PORT}"
 
+# Tests change pods with a MutatingAdmissionPolicy, which is off by default before Kubernetes 1.36.
+_BETA_POLICY_FLAGS = (
+    "--feature-gates=MutatingAdmissionPolicy=true",
+    "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
+)
+
 # The controllers that tests of a stateful service need. Cloud, autoscaling and bootstrap token controllers
 # are omitted.
 CONTROLLERS = (
@@ -107,6 +113,7 @@ def _build_apiserver_daemon(kube: Path) -> Daemon:
             "--allow-privileged=true",
             "--authorization-mode=Node,RBAC",
             "--enable-admission-plugins=NodeRestriction",
+            *(_BETA_POLICY_FLAGS if kubernetes.read_minor_version(kube) in (34, 35) else ()),
             f"--client-ca-file={pki}/ca.crt",
             f"--tls-cert-file={pki}/apiserver.crt",
             f"--tls-private-key-file={pki}/apiserver.key",

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import contextlib
-import json
 import os
 import random
 import re
@@ -21,6 +20,7 @@ from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Ob
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import member_processes
 from tests.integration.support.members.faults import reject_outgoing_connections, suspend_members
+from tests.integration.support.services.admission import build_json_patch, mutate_new_pods
 
 PUBLISHED = "ghcr.io/robustmq/robustmq:v0.4.11"
 DEFAULT = "robustmq/placement-center:0.3.0"
@@ -55,34 +55,16 @@ def assert_complete(cluster: Cluster, ordinals: t.Iterable[int]) -> None:
 @contextlib.contextmanager
 def unavailable(cluster: Cluster, image: str) -> t.Iterator[None]:
     """Give this namespace's pods of an image one that the node lacks and may not pull."""
-    name = f"unavailable-{cluster.namespace}"
     changes = {"image": "unavailable:1", "imagePullPolicy": "Never"}
     patches = ", ".join(
         f'JSONPatch{{op: "add", path: "/spec/containers/0/{key}", value: "{value}"}}'
         for key, value in changes.items()
     )
-    pods = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}
-    policy = {
-        "failurePolicy": "Fail",
-        "reinvocationPolicy": "Never",
-        "matchConstraints": {
-            "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": cluster.namespace}},
-            "resourceRules": [pods],
-        },
-        "matchConditions": [{"name": "image", "expression": f'object.spec.containers[0].image == "{image}"'}],
-        "mutations": [{"patchType": "JSONPatch", "jsonPatch": {"expression": f"[{patches}]"}}],
-    }
-    specs = {"MutatingAdmissionPolicy": policy, "MutatingAdmissionPolicyBinding": {"policyName": name}}
     probe = ("run", "probe", f"--image={image}", "--dry-run=server", "-o", "yaml", "-n", cluster.namespace)
-    try:
-        for kind, spec in specs.items():
-            made = {"apiVersion": "admissionregistration.k8s.io/v1", "kind": kind, "metadata": {"name": name}}
-            kubectl("apply", "-f", "-", text=json.dumps({**made, "spec": spec}))
+    has_image = f'object.spec.containers[0].image == "{image}"'
+    with mutate_new_pods(cluster.namespace, build_json_patch(patches), has_image):
         wait_until(lambda: "unavailable:1" in kubectl(*probe, check=False), seconds=30)
         yield
-    finally:
-        for kind in reversed(specs):
-            kubectl("delete", kind.lower(), name, "--ignore-not-found")
 
 
 @pytest.mark.core

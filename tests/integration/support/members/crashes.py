@@ -10,6 +10,7 @@ import typing as t
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.services.admission import build_json_patch, mutate_new_pods
 from tests.real.support.members import RealCluster
 
 MORE_MEMORY = {"requests": {"cpu": "20m", "memory": "64Mi"}, "limits": {"cpu": "2000m", "memory": "2Gi"}}
@@ -27,32 +28,14 @@ UNREADABLE_CONFIG = (
 @contextlib.contextmanager
 def break_new_pods(cluster: Cluster, condition: str, patches: str) -> t.Iterator[None]:
     """Make new member pods crash if they meet the condition, as if the data had outgrown their template."""
-    name = f"crash-{cluster.namespace}"
-    policy = {
-        "failurePolicy": "Fail",
-        "reinvocationPolicy": "Never",
-        "matchConstraints": {
-            "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": cluster.namespace}},
-            "resourceRules": [
-                {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}
-            ],
-        },
-        "matchConditions": [
-            {"name": "member", "expression": f"has(object.spec.hostname) && {condition}"},
-        ],
-        "mutations": [{"patchType": "JSONPatch", "jsonPatch": {"expression": f"[{patches}]"}}],
-    }
-    specs = {"MutatingAdmissionPolicy": policy, "MutatingAdmissionPolicyBinding": {"policyName": name}}
     template = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]
     probe = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "probe"}}
     dry_run = ["create", "--dry-run=server", "-n", cluster.namespace, "-o", "jsonpath={.spec.containers}"]
     volumes = [*template["volumes"], {"name": "data", "emptyDir": {}}]
     text = json.dumps({**probe, "spec": {**template, "hostname": "probe", "volumes": volumes}})
     unchanged = kubectl(*dry_run, "-f", "-", text=text)
-    try:
-        for kind, spec in specs.items():
-            obj = {"apiVersion": "admissionregistration.k8s.io/v1", "kind": kind, "metadata": {"name": name}}
-            kubectl("create", "-f", "-", text=json.dumps({**obj, "spec": spec}))
+    is_affected = f"has(object.spec.hostname) && {condition}"
+    with mutate_new_pods(cluster.namespace, build_json_patch(patches), is_affected):
         wait_until(
             lambda: kubectl(*dry_run, "-f", "-", text=text),
             lambda containers: (
@@ -60,8 +43,6 @@ def break_new_pods(cluster: Cluster, condition: str, patches: str) -> t.Iterator
             ),
         )
         yield
-    finally:
-        kubectl("delete", ",".join(specs), name, "--ignore-not-found")
 
 
 def crash_members(cluster: RealCluster, *ordinals: int) -> None:
