@@ -451,6 +451,7 @@ class ReplacementRecord(t.NamedTuple):
     seeds: int = 0  # number of clones created so far
     marks: t.Mapping[str, int] = {}  # raft group -> last log index in the clone
     source: int | None = None  # ordinal of the member stopped for cloning, until it follows the leader again
+    discard_messages: bool = False  # the run that started this attempt accepted the loss of messages
 
 
 UNREADABLE_REPLACEMENT = ReplacementRecord(-1)  # no member has this ordinal, so no run resumes it
@@ -479,6 +480,7 @@ def parse_replacement_annotation(annotations: t.Mapping[str, str]) -> Replacemen
             int(data.get("seeds", 0)),
             {str(group): int(index) for group, index in data.get("marks", {}).items()},
             None if data.get("source") is None else int(data["source"]),
+            data.get("discard_messages") is True,
         )
     except (ValueError, TypeError, KeyError, AttributeError):
         return UNREADABLE_REPLACEMENT

@@ -250,7 +250,7 @@ class VolumeReplacement(Operation[ReplaceState]):
 
     def act(self, action: Action, state: ReplaceState) -> bool:
         """Carry out one write or one request to the raft leader. Return False if the request failed."""
-        if _gives_up_old_volume(action, state) or (
+        if _deletes_old_pvc_unconfirmed(action, state) or (
             isinstance(action, (SaveReplacementRecord, DiscardCopy))
             and _is_start_of_new_attempt(action.record, state)
         ):
@@ -529,9 +529,12 @@ def find_message_loss(observer: Observer, observation: Observation, member: Memb
     )
 
 
-def _gives_up_old_volume(action: Action, state: ReplaceState) -> bool:
-    """Return whether the action deletes the member's old PVC, which cannot be undone."""
-    return isinstance(action, DeleteMemberPvc) and decide.read_replacement_record(state).phase == PHASE_HELD
+def _deletes_old_pvc_unconfirmed(action: Action, state: ReplaceState) -> bool:
+    """Return whether the action deletes the old PVC in an attempt that has not accepted message loss."""
+    if not isinstance(action, DeleteMemberPvc):
+        return False
+    record = decide.read_replacement_record(state)
+    return record.phase == PHASE_HELD and not record.discard_messages
 
 
 def _is_start_of_new_attempt(record: ReplacementRecord | None, state: ReplaceState) -> bool:

@@ -49,6 +49,7 @@ def build_initial_replacement_record(
         rounds=previous.rounds + 1 if previous else 1,
         by_copy=options.use_seed,
         node=member.pod.node if member.pod else "",
+        discard_messages=options.discard_messages,
         seeds=previous.seeds if previous else 0,
     )
 
