@@ -10,7 +10,7 @@ import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, wait_healthy
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.members.messages import Messages
+from tests.integration.support.members.messages import RETAINED_TOPIC, Messages
 
 V0_4 = {"pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"}
 DEFAULT_TIMEOUT_SECONDS = 30
@@ -57,8 +57,12 @@ def test_a_member_of_a_new_cluster_keeps_its_shards_through_a_long_absence(clust
 def test_status_warns_about_a_single_copy_that_a_timeout_would_reset(cluster: Cluster) -> None:
     """The control of the test above: with a timeout, the member does lose those shards."""
     messages = deploy(cluster, timeout_ms=8000, default_topic_replica_num=2)
+    wait_until(lambda: not is_warned(cluster), message="empty shards have nothing to lose")
     messages.publish(topics=4, replicas=2)
-    wait_until(lambda: not is_warned(cluster), message="the system topics have no second replica")
+    wait_until(  # a replica does not protect retained messages
+        lambda: [row["topics"] for row in cluster.run_module("pc_health")["single_copy_topics"]],
+        lambda topics: topics == [[RETAINED_TOPIC]],
+    )
     messages.publish(topics=6)
     assert messages.read_registered_hosts() == list_names(cluster) and is_warned(cluster)
     only_copies = {shard.topic for shard in messages.list_shards() if shard.replicas == [3]}

@@ -150,7 +150,8 @@ IDENTITY = (
         "one id twice",
         lambda c, r: one_id_twice(c),
         lambda r: {("two_of_one_id", None), ("wrong_id", 2)},
-        BLANK | {"split_brain"},  # a neighbour that leads makes the newcomer believe that it leads too
+        # If the neighbour leads, the newcomer either believes that it leads too, or stays empty.
+        BLANK | {"split_brain", "member_empty"},
         lambda r: {2},
         detection_seconds=20,
     ),
