@@ -136,7 +136,7 @@ def test_scaling_in_moves_replicated_shards_and_names_the_others(cluster: Cluste
 
 
 def test_a_fence_keeps_the_shards_unless_the_member_needs_a_copy(cluster: Cluster) -> None:
-    members, messages = deploy(cluster)
+    members, messages = deploy(cluster, pc_log_hold=False)  # so that the fenced member needs a copy
     messages.publish(topics=2, replicas=1)
     doomed, confirmed = topics_only_on(messages, 3), {"pc_discard_messages": f"{NAME}-3"}
     assert_refused(members, doomed, "fence", pc_ordinal=3)
