@@ -321,6 +321,8 @@ releases:
   0.4.0:
     changes:
       bugfixes:
+      - gather - after a run was killed at the end of an election round, the next run
+        starts the member whose pod stayed Pending. It used to fail with ``writes_would_stop``.
       - A second ``deploy`` works with a managed StorageClass that has no parameters,
         which is the default for drivers other than EBS. It failed with ``invalid_object``.
       - A first start with a deadlocked raft join ends with ``join_blocked``. It could

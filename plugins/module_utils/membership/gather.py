@@ -76,18 +76,29 @@ def _find_pod_blocking_leader(state: StepState) -> tuple[Object, StoppedMemberRe
     return (pod, record) if pod and record else None
 
 
+def _find_ordinal_of_unfinished_round(state: StepState) -> int | None:
+    """Return the ordinal of the leader that an election round has stopped, until its pod is scheduled again.
+
+    After the blocker pod is deleted, some schedulers leave that pod Pending for minutes.
+    """
+    if blocker := _find_pod_blocking_leader(state):
+        return blocker[1].ordinal
+    pods = [pod for (kind, _name), pod in state.objects.items() if kind == "Pod"]
+    unscheduled = pod_specs.list_pods_left_unscheduled(pods, state.sts.name)
+    ordinals = (member.ordinal for member in state.observation.members)
+    return next((ordinal for ordinal in ordinals if state.get_pod_name(ordinal) in unscheduled), None)
+
+
 def find_unhealthy_ordinals(state: StepState) -> frozenset[int]:
     """Return the ordinals of the unhealthy members.
 
     Problems that exist only because this operation has stopped a leader are ignored.
     """
-    blocker = _find_pod_blocking_leader(state)
-    unhealthy_ordinals = {reason.member for reason in state.health.reasons if reason.member is not None}
-    if blocker:  # a member that still answers may look unhealthy only because its leader is stopped
-        unhealthy_ordinals = {member.ordinal for member in state.observation.members if not member.raft} - {
-            blocker[1].ordinal
-        }
-    return frozenset(unhealthy_ordinals)
+    stopped = _find_ordinal_of_unfinished_round(state)
+    if stopped is None:
+        return frozenset(reason.member for reason in state.health.reasons if reason.member is not None)
+    # A member that still answers may look unhealthy only because its leader is stopped.
+    return frozenset(member.ordinal for member in state.observation.members if not member.raft) - {stopped}
 
 
 def list_raft_groups_led_by_member(state: StepState, member: Member) -> list[str]:
@@ -160,7 +171,9 @@ def _needs_cloned_volume_if_stopped(state: StepState, options: GatherLeadersOpti
 
 def find_leader_needing_cloned_volume(state: StepState, options: GatherLeadersOptions) -> Member | None:
     """Return the next leader to stop if that member would then need a cloned volume; otherwise None."""
-    member = None if _find_pod_blocking_leader(state) else choose_leader_to_stop(state, options)
+    if _find_ordinal_of_unfinished_round(state) is not None:
+        return None
+    member = choose_leader_to_stop(state, options)
     return member if member and _needs_cloned_volume_if_stopped(state, options, member) else None
 
 
@@ -169,7 +182,7 @@ def check_preconditions(state: StepState, options: GatherLeadersOptions) -> list
 
     The list is empty if an election round has already started, because that round must be able to finish.
     """
-    if _find_pod_blocking_leader(state):
+    if _find_ordinal_of_unfinished_round(state) is not None:
         return []
     leader = choose_leader_to_stop(state, options)
     return (
@@ -211,10 +224,10 @@ def _check_leader_can_stop(
 
 def build_election_plan(state: StepState, options: GatherLeadersOptions) -> list[str]:
     """Return lines that describe the first election round and its impact; empty if no round is needed."""
-    if blocker := _find_pod_blocking_leader(state):
+    if (stopped := _find_ordinal_of_unfinished_round(state)) is not None:
         return [
             (
-                f"{state.get_pod_name(blocker[1].ordinal)}  was blocked from starting by an earlier run, so"
+                f"{state.get_pod_name(stopped)}  was blocked from starting by an earlier run, so"
                 " that the other members would elect a new raft leader; this run finishes that election"
                 " round"
             )

@@ -15,6 +15,7 @@ from ..copies.seed_options import parse_discard_messages_option
 from ..deploy import admission_checks
 from ..errors import Refused, end_sentence, report_changed_on_error
 from ..k8s.client import require_statefulset
+from ..operation.pod_specs import list_pods_left_unscheduled
 from ..operation.restart_costs import read_restart_costs
 from ..operation.steps import Action, Create, StepState
 from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
@@ -171,7 +172,10 @@ def run_after_moving_leaders_if_needed(
                 error.reason,
                 *(refusal["reason"] for refusal in error.partial_result.get("refusals", ())),
             }
-            if not reason_codes <= CODES_FIXED_BY_GATHER:
+            is_round_unfinished = "pod_unschedulable" in reason_codes and list_pods_left_unscheduled(
+                ctx.kube.list_objects("Pod", ctx.namespace).items, ctx.name
+            )
+            if not (is_round_unfinished or reason_codes <= CODES_FIXED_BY_GATHER):
                 raise
 
     gather_result = move_leaders_to_one_member(ctx, leaving_ordinals)

@@ -15,6 +15,7 @@ from ..server.profiles import Profile, find_server_container
 REVISION_LABEL = "controller-revision-hash"
 ALL_NODES_TOPOLOGY_KEY = "kubernetes.io/os"  # has the same value on every node that can run a member
 BLOCKER_CONTAINER_NAME = "hold"
+BLOCKED_BY_OTHER_POD = "existing pods anti-affinity"  # in the scheduler's message
 
 
 # Helper pods stay out of a service mesh: its proxy would keep a Job running, and could not reach the mesh
@@ -196,3 +197,29 @@ def build_anti_affinity_to_block_scheduling(statefulset: Object, blocked_ordinal
         "topologyKey": ALL_NODES_TOPOLOGY_KEY,
     }
     return {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [affinity_term]}}
+
+
+def list_pods_left_unscheduled(pods: t.Collection[Object], statefulset_name: str) -> list[str]:
+    """Return the names of the members' pods that the scheduler reports as blocked, though the block is over.
+
+    :param pods: all pods in the namespace.
+    """
+    still_blocked = {name for pod in pods for name in _list_pods_blocked_by(pod)}
+    return [
+        name
+        for pod in pods
+        if (name := pod["metadata"]["name"]).rpartition("-")[0] == statefulset_name
+        and name not in still_blocked
+        and any(
+            BLOCKED_BY_OTHER_POD in condition.get("message", "")
+            for condition in pod.get("status", {}).get("conditions", ())
+        )
+    ]
+
+
+def _list_pods_blocked_by(pod: Object) -> t.Iterator[str]:
+    anti_affinity = pod["spec"].get("affinity", {}).get("podAntiAffinity", {})
+    for term in anti_affinity.get("requiredDuringSchedulingIgnoredDuringExecution", ()):
+        for expression in term.get("labelSelector", {}).get("matchExpressions", ()):
+            if expression["key"] == POD_NAME_LABEL:
+                yield from expression.get("values", ())

@@ -18,6 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.membersh
     sleep,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import (
+    pod_specs,
     state_annotations,
     steps,
 )
@@ -125,6 +126,32 @@ def test_a_hold_that_nobody_ends_ends_within_the_log(rate: float) -> None:
             < action.desired["spec"]["activeDeadlineSeconds"]
             < PROFILE.raft_snapshots.lag_threshold_entries / rate
         )
+
+
+BLOCKED = "0/1 nodes are available: 1 node(s) didn't satisfy existing pods anti-affinity rules."
+
+
+def look_at_pending_member(leaders, message, *other_pods):
+    status = {"conditions": [{"type": "PodScheduled", "status": "False", "message": message}]}
+    pending = thing("Pod", "pc-3", spec={}, status=status)
+    seen = look(leaders=leaders, instead=[silent(3)], more=[pending, *other_pods], waited=3)
+    return seen, GOAL._replace(unhealthy_ordinals=gather.find_unhealthy_ordinals(seen))
+
+
+@pytest.mark.parametrize("leaders", ["111", "112"])
+def test_a_pod_that_stays_pending_after_a_killed_round_is_recreated(leaders) -> None:
+    seen, goal = look_at_pending_member(leaders, BLOCKED)
+    assert gather.check_preconditions(seen, goal) == []
+    assert mentions(gather.build_election_plan(seen, goal)[0], "pc-3")
+    assert describe(gather.decide_next_election_action(seen, goal)) >= {"Delete", "pc-3"}
+
+
+def test_a_pod_that_is_pending_for_another_reason_counts_as_unhealthy() -> None:
+    affinity = pod_specs.build_anti_affinity_to_block_scheduling(look().statefulset, [3])
+    fence_pod = thing("Pod", "pc-fence", spec={"affinity": affinity})
+    for cause in (["0/1 nodes are available: 1 Insufficient cpu."], [BLOCKED, fence_pod]):
+        seen, goal = look_at_pending_member("112", *cause)
+        assert describe(gather.decide_next_election_action(seen, goal)) == {"Hold", "writes_would_stop"}
 
 
 def test_members_that_are_all_down_are_not_called_gathered() -> None:
