@@ -67,7 +67,7 @@ def test_status_warns_about_a_single_copy_that_a_timeout_would_reset(cluster: Cl
     assert messages.read_registered_hosts() == list_names(cluster) and is_warned(cluster)
     only_copies = {shard.topic for shard in messages.list_shards() if shard.replicas == [3]}
     reported = {row["member"]: row["topics"] for row in cluster.run_module("pc_health")["single_copy_topics"]}
-    assert only_copies <= set(reported[2]), "member 3 runs in the pod with ordinal 2"
+    assert only_copies <= set(reported[3])
 
     cluster.scale(2)
     wait_until(lambda: 3 not in messages.read_registered_hosts(), message="member 3 does not time out")
