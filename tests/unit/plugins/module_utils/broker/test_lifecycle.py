@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import itertools
 from unittest import mock
 
 import pytest
@@ -16,6 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.s
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Clock, Waiter
 
 FAILURE = Refused("unknown_fact", "The call failed.")
 STATEFULSET = {
@@ -28,7 +30,7 @@ def build_run_and_members(replies):
     run, mqtt = mock.Mock(), mock.Mock(pods=["pc-1"])
     run.kube = run.ctx.kube
     run.kube.list_objects.return_value.items = []
-    run.waiter.poll.side_effect = lambda *_seconds: range(2)
+    run.waiter = Waiter(0, clock=Clock(itertools.count().__next__, lambda _seconds: None))
     mqtt.list_subscriptions.side_effect = replies
     return run, Members(ClusterSpec("mq", "pc", 3, "", PROFILES["v0_4"]), STATEFULSET, mqtt)
 
