@@ -10,6 +10,8 @@ from ..aliases import Object
 from ..cluster.model import Pod
 from ..cluster.names import POD_INDEX_LABEL, POD_NAME_LABEL, ROLE_LABEL, SEED_LABEL, format_pvc_name
 from ..cluster.object_defaults import HELPER_POD_REQUESTS
+from ..cluster.scheduling import REQUIRED_AFFINITY_FIELD
+from ..k8s.selectors import matches_selector
 from ..server.profiles import Profile, find_server_container
 
 REVISION_LABEL = "controller-revision-hash"
@@ -196,7 +198,7 @@ def build_anti_affinity_to_block_scheduling(statefulset: Object, blocked_ordinal
         "labelSelector": {"matchExpressions": [pod_name_expression]},
         "topologyKey": ALL_NODES_TOPOLOGY_KEY,
     }
-    return {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [affinity_term]}}
+    return {"podAntiAffinity": {REQUIRED_AFFINITY_FIELD: [affinity_term]}}
 
 
 def list_pods_left_unscheduled(pods: t.Collection[Object], statefulset_name: str) -> list[str]:
@@ -204,12 +206,11 @@ def list_pods_left_unscheduled(pods: t.Collection[Object], statefulset_name: str
 
     :param pods: all pods in the namespace.
     """
-    still_blocked = {name for pod in pods for name in _list_pods_blocked_by(pod)}
     return [
         name
         for pod in pods
         if (name := pod["metadata"]["name"]).rpartition("-")[0] == statefulset_name
-        and name not in still_blocked
+        and not any(is_blocking_pod(other, name) for other in pods)
         and any(
             BLOCKED_BY_OTHER_POD in condition.get("message", "")
             for condition in pod.get("status", {}).get("conditions", ())
@@ -217,9 +218,14 @@ def list_pods_left_unscheduled(pods: t.Collection[Object], statefulset_name: str
     ]
 
 
-def _list_pods_blocked_by(pod: Object) -> t.Iterator[str]:
-    anti_affinity = pod["spec"].get("affinity", {}).get("podAntiAffinity", {})
-    for term in anti_affinity.get("requiredDuringSchedulingIgnoredDuringExecution", ()):
-        for expression in term.get("labelSelector", {}).get("matchExpressions", ()):
-            if expression["key"] == POD_NAME_LABEL:
-                yield from expression.get("values", ())
+def is_blocking_pod(blocker: Object, pod_name: str) -> bool:
+    """Return whether ``blocker`` may keep the pod with this name from being scheduled.
+
+    A blocker that has ended counts too, because some schedulers retry the blocked pod only minutes later.
+    """
+    anti_affinity = (blocker["spec"].get("affinity") or {}).get("podAntiAffinity") or {}
+    labels = {POD_NAME_LABEL: pod_name}
+    return any(
+        matches_selector(term.get("labelSelector"), labels)
+        for term in anti_affinity.get(REQUIRED_AFFINITY_FIELD) or ()
+    )

@@ -17,6 +17,7 @@ from ...cluster import members, views
 from ...cluster.model import Member, Observation, Pod
 from ...errors import Forbidden, InvalidObject, PcError, Refused, TimedOut, Unreachable
 from ...k8s.client import require_statefulset
+from ...operation import pod_specs
 from ...operation.member_pods import MemberPods
 from ...operation.pending_pods import has_ended
 from ...operation.run_context import RunContext
@@ -126,7 +127,7 @@ class MoveControl:
             (pod, ordinal)
             for pod in (move_helpers.list_helper_pods(self._run, PAUSE_ROLE) if unscheduled else ())
             for ordinal in unscheduled
-            if move_pods.is_blocking_pod(pod, f"{self._ctx.name}-{ordinal}")
+            if pod_specs.is_blocking_pod(pod, f"{self._ctx.name}-{ordinal}")
         ]
         if not pauses:
             return False

@@ -11,8 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ...aliases import Object
-from ...cluster.scheduling import HOSTNAME_LABEL, REQUIRED_AFFINITY_FIELD
-from ...k8s.selectors import matches_selector
+from ...cluster.scheduling import HOSTNAME_LABEL
 from ...operation import pod_specs
 from ...server.profiles import Profile
 
@@ -83,17 +82,4 @@ def _build_pod(statefulset: Object, profile: Profile, role: str, settings: Helpe
     )
     return pod_specs.build_helper_pod(
         statefulset, pod_specs.build_helper_metadata(metadata["name"], role), {**spec, "volumes": volumes}
-    )
-
-
-def is_blocking_pod(pause_pod: Object, pod_name: str) -> bool:
-    """Return whether the pause pod may keep the pod with this name from being scheduled.
-
-    A pause pod that has ended counts too, because some schedulers retry the blocked pod only minutes later.
-    """
-    anti_affinity = (pause_pod["spec"].get("affinity") or {}).get("podAntiAffinity") or {}
-    labels = {pod_specs.POD_NAME_LABEL: pod_name}
-    return any(
-        matches_selector(term.get("labelSelector"), labels)
-        for term in anti_affinity.get(REQUIRED_AFFINITY_FIELD) or ()
     )
