@@ -321,6 +321,8 @@ releases:
   0.4.0:
     changes:
       bugfixes:
+      - restore - a damaged folder in a restic backup is reported as ``data_damaged``,
+        not as ``mover_failed``.
       - gather - after a run was killed at the end of an election round, the next run
         starts the member whose pod stayed Pending. It used to fail with ``writes_would_stop``.
       - A second ``deploy`` works with a managed StorageClass that has no parameters,

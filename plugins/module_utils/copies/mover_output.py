@@ -108,9 +108,14 @@ def classify_failure(program: str, exit_code: int | None, log: str) -> MoverFail
         return MoverFailure(
             "mover_killed", f"The {program} pod was killed {BACKOFF_LIMIT} times. Last output: {last_message}"
         )
-    text = f"{program} exited with code {exit_code}: {last_message}"
-    code = REASON_BY_EXIT_CODE.get(exit_code, _match_reason_code(last_message)) if program == "restic" else ""
-    return MoverFailure(code, text) if code else MoverFailure("mover_failed", text)
+    code, message = "", last_message
+    if program == "restic":
+        # restic continues after an error, so its last message may only be a consequence. For example, it
+        # fails to set the owner of a folder that it could not read from the repository.
+        errors = map(_get_message_of_entry, list_messages_of_type(log, "error"))
+        message = next(filter(_match_reason_code, [last_message, *errors]), last_message)
+        code = REASON_BY_EXIT_CODE.get(exit_code, _match_reason_code(message))
+    return MoverFailure(code or "mover_failed", f"{program} exited with code {exit_code}: {message}")
 
 
 def _match_reason_code(message: str) -> str:
@@ -137,9 +142,10 @@ def _extract_message_from_log_line(line: str) -> str:
         entry = parse_json(line)
     except ValueError:
         return format_safe_excerpt(line)
+    return _get_message_of_entry(entry) if isinstance(entry, dict) else ""
 
-    if not isinstance(entry, dict):
-        return ""
+
+def _get_message_of_entry(entry: Object) -> str:
     error = entry.get("error")
     error_message = error.get("message") if isinstance(error, dict) else error
     return format_safe_excerpt(entry.get("message") or error_message or "")

@@ -115,6 +115,13 @@ FAILURES: list[tuple[str, int, str, str, str]] = [
         "wrong password",
     ),
     ("a byte of a pack differs", 1, FLIPPED, "data_damaged", "ciphertext verification failed"),
+    (
+        "a damaged folder causes a second error",
+        1,
+        FLIPPED.replace(SUMMARY, erred("lchown /data/raft/metadata: no such file or directory")),
+        "data_damaged",
+        "ciphertext verification failed",
+    ),
     ("a pack is gone", 1, LOST, "data_damaged", "ReadFull"),
     (
         "the pack of a folder is gone",
