@@ -55,6 +55,7 @@ def test_a_higher_memory_limit_goes_to_the_crashed_majority_first_and_survives_k
             kill_points,
             to="all",
             in_place=False,
+            kill_kinds=(),  # kill only the repair, not the rolling update that then restarts the survivor
             **{**KILLED_RUN_OPTIONS, "wait_patience": 30},
         ):
             kill_points.append(write)
