@@ -195,8 +195,10 @@ def codes_in_source() -> set[str]:
                     if (k.arg == "problem_code" or (name, k.arg) == ("BadInput", "reason"))
                     and isinstance(k.value, ast.Constant)
                 }
-                if at is not None and len(node.args) > at and isinstance(node.args[at], ast.Constant):
-                    found.add(t.cast(ast.Constant, node.args[at]).value)
+                if at is not None and len(node.args) > at:
+                    argument = node.args[at]
+                    alternatives = argument.values if isinstance(argument, ast.BoolOp) else [argument]
+                    found |= {code.value for code in alternatives if isinstance(code, ast.Constant)}
             elif (
                 isinstance(node, ast.Assign)
                 and getattr(node.targets[0], "id", "") == "reason"
