@@ -482,4 +482,4 @@ releases:
     - description: Declare the MQTT users of a RobustMQ 0.4 cluster
       name: pc_mqtt_users
       namespace: ''
-    release_date: '2027-01-01'
+    release_date: '2027-01-02'
