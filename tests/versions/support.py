@@ -8,8 +8,7 @@ import json
 import subprocess
 import sys
 
-from tests.integration.support import cluster as cluster_support
-from tests.integration.support.cluster import kubectl
+from tests.integration.support.cluster import connect_to_api_server, kubectl
 from tools.environment import ROOT
 
 
@@ -23,7 +22,7 @@ def run_testbed(*arguments):
 def start_kubernetes(version):
     """Replace the running cluster, and forget the certificates of the previous one."""
     run_testbed("up", "--kubernetes", version)
-    cluster_support._connect_to_api_server.cache_clear()
+    connect_to_api_server.cache_clear()
     assert read_server_version().startswith(f"v{version}.")
 
 
