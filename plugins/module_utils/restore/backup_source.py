@@ -34,7 +34,7 @@ from ..k8s.openshift import fit_statefulset_to_namespace, wait_for_uid_range
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import ClaimRef, patch_pv_after_owner_check
 from ..progress import Progress
-from ..reasons import get_rule
+from ..reasons import get_hint, get_rule
 from ..server.profiles import Profile
 from ..wait import Waiter
 from . import manifest_objects, objects, verify
@@ -98,10 +98,16 @@ def find_backup(
     ]
     known_backups = ", ".join(descriptions) or "none"
     requested = f"backup {backup_id}" if is_exact_id else "a finished, verified and signed backup"
-    raise Refused(
-        "backup_missing",
-        f"Cannot find {requested} of cluster {ctx.namespace}/{ctx.name}. Known backups: {known_backups}.",
+    message = (
+        f"Cannot find {requested} of cluster {ctx.namespace}/{ctx.name}. Known backups: {known_backups}."
     )
+    if not is_exact_id and any(
+        catalog.find_problem_code(backup, keys) == "signature_unknown" and not backup.is_data_lost
+        for backup in backups
+    ):
+        message += " A backup exists, but its signature cannot be checked without the signing key."
+        raise Refused("backup_missing", message, get_hint("signature_unknown"))
+    raise Refused("backup_missing", message)
 
 
 def _suggest_backup_of_earlier_cluster(

@@ -45,10 +45,11 @@ def check_signature_unknown(user, backup_id):
     key_file.write_bytes(base64.b64decode(user.cluster.get("secret", f"{NAME}-backup-key")["data"]["key"]))
     kubectl("delete", "secret", f"{NAME}-backup-key", "-n", user.cluster.namespace)
 
-    advice = user.fail("signature_unknown", "restore", pc_backup_id=backup_id)
-    assert "pc_backup_signing_key_file" in advice.hint
-    plan = user.succeed("restore", pc_backup_id=backup_id, pc_backup_signing_key_file=str(key_file))
-    assert plan.last_result("pc_restore")["state"] == "planned"
+    for requested, code in ((backup_id, "signature_unknown"), ("latest", "backup_missing")):
+        advice = user.fail(code, "restore", pc_backup_id=requested)
+        assert "pc_backup_signing_key_file" in advice.hint and "pc_backup_id" not in advice.hint
+        plan = user.succeed("restore", pc_backup_id=requested, pc_backup_signing_key_file=str(key_file))
+        assert plan.last_result("pc_restore")["state"] == "planned"
 
 
 @pytest.mark.long
