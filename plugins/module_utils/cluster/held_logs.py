@@ -73,6 +73,11 @@ def describe_for_plan(observation: Observation) -> list[str]:
             f" hold). Could not confirm that they do so in raft group(s) {', '.join(groups)}."
             f" {UNCONFIRMED_CAUSES}"
         )
+    if not notes:
+        notes.append(
+            "The members are set to keep their raft log for a restarting member (the log hold). The write"
+            " rate limit applies only until their metrics confirm that, which takes a few hundred writes."
+        )
     return notes
 
 

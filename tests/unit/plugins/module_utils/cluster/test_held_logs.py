@@ -89,3 +89,10 @@ def test_a_long_held_log_counts_as_about_to_be_purged(has_hold):
     )
     members = tuple(build_member(member, 100, has_hold) for member in observation.members)
     assert held_logs.is_purge_pending(replace(observation, members=members)) == has_hold
+
+
+@pytest.mark.parametrize("has_hold", [True, False])
+def test_the_plan_of_a_quiet_cluster_mentions_its_hold(has_hold):
+    observation = at(0, 10)
+    observation = replace(observation, sts=replace(observation.sts, has_log_hold=has_hold))
+    assert ("log hold" in " ".join(held_logs.describe_for_plan(observation))) == has_hold
