@@ -16,6 +16,7 @@ from ..k8s.storage.volumes import get_claim_ref, patch_pv_after_owner_check
 from ..operation.lease_rules import format_kubernetes_microtime
 from ..operation.run_context import RunContext
 from ..operation.stepwise import is_operation_confirmed
+from ..volumes.kept import list_latest_kept_volumes
 from ..volumes.kept_reader import read_cluster_volumes
 from ..wait import describe_wait
 from . import catalog, listing, manifests
@@ -143,13 +144,7 @@ class _KeptStorage:
 
     def is_latest_volume(self, name: str) -> bool:
         """Return whether this is a kept volume whose PVC has no other volume in use."""
-        volume = self.volumes.get(name)
-        served_pvcs = {
-            each.pvc for each in self._all_volumes.values() if each.raw["status"]["phase"] == "Bound"
-        }
-        return bool(
-            volume and not volume.replaced_at and not volume.has_left_raft and volume.pvc not in served_pvcs
-        )
+        return name in list_latest_kept_volumes(self._all_volumes.values())
 
     def check_deletion(self, requested: t.Iterable[str]) -> t.Iterator[Refused]:
         """Yield an error for each item that is in use, or that is not certainly this cluster's."""

@@ -29,6 +29,8 @@ from ..server.calls import KeyValueClient
 from ..server.profiles import Profile, find_server_container
 from ..server.shard_calls import read_shards
 from ..server.shards import Shard
+from ..volumes.kept import list_latest_kept_volumes
+from ..volumes.kept_reader import read_cluster_volumes
 from ..volumes.member_pvcs import is_guard_requested
 from . import backup_source, broker, class_change, manifest_objects, message_coverage, objects, verify
 from . import plan as restore_plan
@@ -191,9 +193,23 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
         problem = restore_plan.MANIFEST_PROBLEM_MESSAGES[problem_code]
         message = f"Backup {backup.id} is accepted because pc_accept_unsigned is set, although {problem}."
         warnings += (Reason(problem_code, message),)
-    return replace(
-        plan, confirmed=_has_user_confirmed(ctx, backup.id), warnings=warnings, abandoned=abandoned
+    plan = replace(plan, confirmed=_has_user_confirmed(ctx, backup.id), abandoned=abandoned)
+    return replace(plan, warnings=(*warnings, *_warn_about_kept_volumes(ctx, plan, statefulset)))
+
+
+def _warn_about_kept_volumes(
+    ctx: ModuleContext, plan: RestorePlan, statefulset: Object | None
+) -> list[Reason]:
+    """Return a warning if the cluster's last volumes still exist, because using them would lose no data."""
+    if plan.confirmed or plan.journal.stopped or plan.is_already_restored:
+        return []
+    volumes = list_latest_kept_volumes(read_cluster_volumes(ctx, statefulset).values())
+    message = (
+        "These PersistentVolumes of deleted PVCs still exist, and may contain newer data than the backup:"
+        f" {', '.join(volumes)}. To use the members' volumes instead of the backup, run the recover playbook"
+        " with the deployment's variables. To use a broker's volume, then run the broker playbook."
     )
+    return [Reason("volumes_left", message)] if volumes else []
 
 
 def _check_requested_class(

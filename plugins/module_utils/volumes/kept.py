@@ -62,6 +62,16 @@ def index_cluster_volumes(
     return {each.name: each for each in sorted(found, key=lambda each: (each.replaced_at, each.pvc))}
 
 
+def list_latest_kept_volumes(volumes: t.Collection[ClusterVolume]) -> list[str]:
+    """Return the names of the kept volumes that no other volume has replaced."""
+    served_pvcs = {each.pvc for each in volumes if each.raw["status"]["phase"] == "Bound"}
+    return [
+        each.name
+        for each in volumes
+        if each.is_kept and not (each.replaced_at or each.has_left_raft or each.pvc in served_pvcs)
+    ]
+
+
 def build_replacement_annotation(replaced_at: str, namespace: str, pvc_name: str) -> Object:
     """Return the annotation that records when a volume was replaced, and which PVC used the volume."""
     return {names.RETAINED_ANNOTATION: json.dumps({"since": replaced_at, "claim": f"{namespace}/{pvc_name}"})}

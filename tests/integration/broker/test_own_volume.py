@@ -18,6 +18,7 @@ from tests.integration.support.members.faults import fill_volume
 from tests.integration.support.members.member_processes import find_volume_mount
 from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
+from tests.messages import mentions
 from tests.real.support.broker import ManagedBroker
 
 pytestmark = pytest.mark.long
@@ -139,3 +140,24 @@ def test_a_guarded_pvc_returns_after_namespace_deletion_and_goes_with_destroy(me
 
     members.play_successfully("destroy", pc_confirm=NAME, pc_destroy_claims=True)
     wait_until(lambda: not members.get("pvc")["items"])
+
+
+def test_the_restore_plan_points_to_volumes_with_newer_messages(members):
+    members.play_successfully("deploy")
+    broker = ManagedBroker.deploy(members)
+    create_backup(members)
+    publish_messages(members, broker)
+    image = members.get("pod", POD)["spec"]["containers"][0]["image"]
+    volumes = [pvc["spec"]["volumeName"] for pvc in members.get("pvc")["items"]]
+    members.play_successfully("destroy", pc_confirm=NAME, pc_destroy_claims=True)
+    wait_until(lambda: all(members.get("pv", name)["status"]["phase"] == "Released" for name in volumes))
+
+    def read_plan_warning():
+        plan = members.play_successfully("restore", pc_backup_id="latest").last_result("pc_restore")
+        return "".join(each["message"] for each in plan["concerns"] if each["code"] == "volumes_left")
+
+    assert mentions(read_plan_warning(), *volumes, "recover", "broker")
+    members.play_successfully("recover", pc_confirm=NAME, pc_image=image)
+    members.play_successfully("broker")
+    assert_messages_kept(broker)
+    assert not read_plan_warning()
