@@ -382,6 +382,9 @@ releases:
         MQTT messages on the managed broker. Connected clients no longer notice a
         member's outage. An existing cluster opts in with ``pc_messages_on_broker=true``.
       minor_changes:
+      - restore - the plan warns with ``volumes_left`` if the last volumes of the cluster
+        still exist. If the latest backup lacks only its signing key, the error asks
+        for that key.
       - A new RobustMQ 0.4 cluster gets the probe preset ``raft``. A member is Ready
         only when it has caught up and its volume is writable, and is restarted when
         raft has stopped. ``status`` offers the switch to existing clusters (``restarts_unprotected``).
