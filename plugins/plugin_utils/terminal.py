@@ -43,12 +43,12 @@ def get_stdout_callback() -> str:
 def print_line(line: str, color: str | None = None) -> None:
     """Print one line. It goes to stderr if a callback writes JSON to stdout."""
     text = sanitize_line(strip_backticks(line))
-    Display().display(text, color=color, stderr=get_stdout_callback() in JSON_CALLBACKS)
+    _display(text, color)
 
 
 def print_document(text: str) -> None:
     """Print JSON unchanged and without colour. The caller must have sanitized the values."""
-    Display().display(text, stderr=get_stdout_callback() in JSON_CALLBACKS)
+    _display(text)
 
 
 def print_summary(subject: str, rows: t.Iterable[run_summary.SummaryRow]) -> None:
@@ -57,7 +57,21 @@ def print_summary(subject: str, rows: t.Iterable[run_summary.SummaryRow]) -> Non
     for row in rows:
         line = strip_backticks(run_summary.format_row(row))
         lines.append(stringc(line, COLORS[row.label]) if row.label in COLORS else line)
-    Display().display("\n".join(lines), stderr=get_stdout_callback() in JSON_CALLBACKS)
+    _display("\n".join(lines))
+
+
+def _display(text: str, color: str | None = None) -> None:
+    """Hand the text to Ansible's main process, which prints it. Any thread of a task may call this function.
+
+    ``Display.display`` does the same, but a callback plugin can wrap it and write to stdout first, as that of
+    ansible-runner does. Ansible forks a task's process while it holds the lock of stdout, and never releases
+    the lock there. A second thread that writes to stdout would therefore wait forever.
+    """
+    options = {"color": color, "stderr": get_stdout_callback() in JSON_CALLBACKS}
+    if IS_ANSIBLE_TESTED and (queue := Display()._final_q):
+        queue.send_display("display", text, **options)
+    else:
+        Display().display(text, **options)
 
 
 def is_followed_by_summary(task: t.Any, task_vars: t.Mapping[str, t.Any]) -> bool:
@@ -66,8 +80,12 @@ def is_followed_by_summary(task: t.Any, task_vars: t.Mapping[str, t.Any]) -> boo
         return False
     if task._role is None or not task._role.get_name().startswith(f"{COLLECTION}."):
         return False
-    runs_main_tasks = task._role._from_files.get("tasks") in (None, "main", "main.yml")
-    return runs_main_tasks or is_in_included_role(task_vars)
+    return runs_main_tasks(task._role) or is_in_included_role(task_vars)
+
+
+def runs_main_tasks(role: t.Any) -> bool:
+    """Return whether the role was loaded without ``tasks_from``. An untested ansible-core counts as yes."""
+    return not IS_ANSIBLE_TESTED or role._from_files.get("tasks") in (None, "main", "main.yml")
 
 
 def is_in_included_role(task_vars: t.Mapping[str, t.Any]) -> bool:
