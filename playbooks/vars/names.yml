@@ -98,8 +98,8 @@ backup_keep_weekly: "{{ pc_keep_weekly | default('') | robustmq.placement_center
 backup_list_kept: "{{ pc_list_kept | default('') | robustmq.placement_center.given(false) }}"
 backup_delete_kept: "{{ pc_delete_kept | default('') | robustmq.placement_center.structured(omit) }}"
 backup_signing_key_file: >-
-  {{ [pc_shared_here, pc_backup_signing_key_file | expanduser] | path_join if pc_backup_signing_key_file | default('') else omit
-  }}
+  {{ [pc_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')
+  else omit }}
 backup_repository: "{{ pc_backup_repository | default('') | robustmq.placement_center.given }}"
 backup_secret: "{{ pc_backup_secret | default('') | robustmq.placement_center.given }}"
 backup_service_account: "{{ pc_backup_service_account | default('') | robustmq.placement_center.given(omit) }}"
@@ -154,7 +154,7 @@ drain_mqtt_secret: "{{ pc_mqtt_secret | default('') | robustmq.placement_center.
 drain_pause_writes: "{{ pc_pause_writes | default('') | robustmq.placement_center.given(omit) }}"
 drain_nodes: "{{ pc_node | default('') | robustmq.placement_center.structured([]) }}"
 drain_cordon: "{{ pc_cordon | default('') | robustmq.placement_center.given(false) }}"
-drain_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
+drain_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 
 drill_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 drill_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
@@ -163,8 +163,8 @@ drill_stable_seconds: "{{ pc_stable_seconds | default('') | robustmq.placement_c
 drill_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(omit) }}"
 drill_max_lag: "{{ pc_max_lag | default('') | robustmq.placement_center.given(omit) }}"
 drill_signing_key_file: >-
-  {{ [pc_shared_here, pc_backup_signing_key_file | expanduser] | path_join if pc_backup_signing_key_file | default('') else omit
-  }}
+  {{ [pc_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')
+  else omit }}
 drill_repository: "{{ pc_backup_repository | default('') | robustmq.placement_center.given }}"
 drill_secret: "{{ pc_backup_secret | default('') | robustmq.placement_center.given }}"
 drill_service_account: "{{ pc_backup_service_account | default('') | robustmq.placement_center.given(omit) }}"
@@ -178,7 +178,7 @@ drill_scratch: "{{ pc_drill_namespace | default('') | robustmq.placement_center.
 evidence_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 evidence_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
 evidence_profile: "{{ pc_profile | default('') | robustmq.placement_center.given('auto') }}"
-evidence_dest: "{{ [pc_shared_here, pc_evidence_dest | expanduser] | path_join if pc_evidence_dest | default('') else '' }}"
+evidence_dest: "{{ [pc_shared_here, pc_evidence_dest | string | expanduser] | path_join if pc_evidence_dest | default('') else '' }}"
 evidence_client: "{{ pc_evidence_client | default('') | robustmq.placement_center.given }}"
 evidence_tail: "{{ pc_evidence_tail | default('') | robustmq.placement_center.given(omit) }}"
 
@@ -193,7 +193,7 @@ expand_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_cent
 expand_wait_patience: "{{ pc_wait_patience | default('') | robustmq.placement_center.given(omit) }}"
 expand_max_lag: "{{ pc_max_lag | default('') | robustmq.placement_center.given(omit) }}"
 expand_broker_size: "{{ pc_broker_storage_size | default('') | robustmq.placement_center.given(omit) }}"
-expand_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
+expand_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 
 fence_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 fence_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
@@ -209,7 +209,7 @@ fence_snapshot_class: "{{ pc_snapshot_class | default('') | robustmq.placement_c
 fence_rclone_image: "{{ pc_rclone_image | default('') | robustmq.placement_center.given(omit) }}"
 fence_mover_resources: "{{ pc_mover_resources | default('') | robustmq.placement_center.structured({}) }}"
 fence_discard_messages: "{{ pc_discard_messages | default('') | robustmq.placement_center.structured(omit) }}"
-fence_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
+fence_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 
 fleet_format: "{{ pc_status_format | default('') | robustmq.placement_center.given('screen') }}"
 fleet_metrics_dest: "{{ pc_shared_metrics_dest }}"
@@ -227,7 +227,7 @@ gather_snapshot_class: "{{ pc_snapshot_class | default('') | robustmq.placement_
 gather_rclone_image: "{{ pc_rclone_image | default('') | robustmq.placement_center.given(omit) }}"
 gather_mover_resources: "{{ pc_mover_resources | default('') | robustmq.placement_center.structured({}) }}"
 gather_discard_messages: "{{ pc_discard_messages | default('') | robustmq.placement_center.structured(omit) }}"
-gather_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
+gather_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 
 hibernate_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 hibernate_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
@@ -237,7 +237,7 @@ hibernate_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_c
 hibernate_wait_patience: "{{ pc_wait_patience | default('') | robustmq.placement_center.given(omit) }}"
 hibernate_max_lag: "{{ pc_max_lag | default('') | robustmq.placement_center.given(omit) }}"
 hibernate_backup: "{{ pc_backup_first | default('') | robustmq.placement_center.given(true) }}"
-hibernate_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
+hibernate_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 
 history_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 history_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
@@ -249,12 +249,13 @@ monitoring_name: "{{ pc_name | default('') | robustmq.placement_center.given('pl
 monitoring_profile: "{{ pc_profile | default('') | robustmq.placement_center.given('auto') }}"
 monitoring_http_clients: "{{ pc_http_clients | default('') | robustmq.placement_center.structured([]) }}"
 monitoring_signing_key_file: >-
-  {{ [pc_shared_here, pc_backup_signing_key_file | expanduser] | path_join if pc_backup_signing_key_file | default('') else omit
-  }}
+  {{ [pc_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')
+  else omit }}
 monitoring_backup_max_age: "{{ pc_backup_max_age | default('') | robustmq.placement_center.given(omit) }}"
 monitoring_proof_max_age: "{{ pc_proof_max_age | default('') | robustmq.placement_center.given(omit) }}"
 monitoring_enabled: "{{ pc_monitoring | default('') | robustmq.placement_center.given(true) }}"
-monitoring_dest: "{{ [pc_shared_here, pc_monitoring_dest | expanduser] | path_join if pc_monitoring_dest | default('') else omit }}"
+monitoring_dest: >-
+  {{ [pc_shared_here, pc_monitoring_dest | string | expanduser] | path_join if pc_monitoring_dest | default('') else omit }}
 monitoring_runbook_url: "{{ pc_runbook_url | default('') | robustmq.placement_center.given(omit) }}"
 monitoring_selector_labels: "{{ pc_monitoring_labels | default('') | robustmq.placement_center.structured(omit) }}"
 
@@ -286,8 +287,8 @@ recover_pause_writes: "{{ pc_pause_writes | default('') | robustmq.placement_cen
 recover_gather: "{{ pc_gather | default('') | robustmq.placement_center.given(false) }}"
 recover_snapshot_class: "{{ pc_snapshot_class | default('') | robustmq.placement_center.given(omit) }}"
 recover_signing_key_file: >-
-  {{ [pc_shared_here, pc_backup_signing_key_file | expanduser] | path_join if pc_backup_signing_key_file | default('') else omit
-  }}
+  {{ [pc_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')
+  else omit }}
 recover_rclone_image: "{{ pc_rclone_image | default('') | robustmq.placement_center.given(omit) }}"
 recover_mover_resources: "{{ pc_mover_resources | default('') | robustmq.placement_center.structured({}) }}"
 recover_scratch: "{{ pc_drill_namespace | default('') | robustmq.placement_center.given(omit) }}"
@@ -295,7 +296,7 @@ recover_discard_messages: "{{ pc_discard_messages | default('') | robustmq.place
 recover_lost: "{{ pc_lost | default('') | robustmq.placement_center.structured([]) }}"
 recover_survivor: "{{ pc_survivor | default('') | robustmq.placement_center.given(omit) }}"
 recover_volumes: "{{ pc_volumes | default('') | robustmq.placement_center.structured(omit) }}"
-recover_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
+recover_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 
 replace_member_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 replace_member_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
@@ -316,20 +317,21 @@ replace_member_discard_messages: "{{ pc_discard_messages | default('') | robustm
 replace_member_node_off: "{{ pc_node_off | default('') | robustmq.placement_center.given(omit) }}"
 replace_member_fill: "{{ pc_fill | default('') | robustmq.placement_center.given(omit) }}"
 replace_member_seed_from: "{{ pc_seed_from | default('') | robustmq.placement_center.given(omit) }}"
-replace_member_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
+replace_member_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 
 report_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 report_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
 report_profile: "{{ pc_profile | default('') | robustmq.placement_center.given('auto') }}"
 report_signing_key_file: >-
-  {{ [pc_shared_here, pc_backup_signing_key_file | expanduser] | path_join if pc_backup_signing_key_file | default('') else omit
-  }}
+  {{ [pc_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')
+  else omit }}
 report_receipts: "{{ pc_receipts | default('') | robustmq.placement_center.structured([]) }}"
 report_files: >-
-  {{ [pc_shared_here] | product([pc_receipt_files | default('') | robustmq.placement_center.structured([])] | flatten | map('expanduser'))
+  {{ [pc_shared_here] | product([pc_receipt_files | default('') | robustmq.placement_center.structured([])] | flatten
+     | map('string') | map('expanduser'))
   | map('path_join') | list }}
 report_backups: "{{ pc_report_backups | default('') | robustmq.placement_center.given(true) }}"
-report_dest: "{{ [pc_shared_here, pc_report_dest | expanduser] | path_join if pc_report_dest | default('') else '' }}"
+report_dest: "{{ [pc_shared_here, pc_report_dest | string | expanduser] | path_join if pc_report_dest | default('') else '' }}"
 
 restart_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 restart_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
@@ -343,7 +345,7 @@ restart_write_probe: "{{ pc_write_probe | default('') | robustmq.placement_cente
 restart_mqtt_secret: "{{ pc_mqtt_secret | default('') | robustmq.placement_center.given(omit) }}"
 restart_pause_writes: "{{ pc_pause_writes | default('') | robustmq.placement_center.given(omit) }}"
 restart_ordinal: "{{ pc_ordinal | default('') | robustmq.placement_center.given(omit) }}"
-restart_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
+restart_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 
 restore_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 restore_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
@@ -355,8 +357,8 @@ restore_stable_seconds: "{{ pc_stable_seconds | default('') | robustmq.placement
 restore_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(900) }}"
 restore_max_lag: "{{ pc_max_lag | default('') | robustmq.placement_center.given(omit) }}"
 restore_signing_key_file: >-
-  {{ [pc_shared_here, pc_backup_signing_key_file | expanduser] | path_join if pc_backup_signing_key_file | default('') else omit
-  }}
+  {{ [pc_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')
+  else omit }}
 restore_repository: "{{ pc_backup_repository | default('') | robustmq.placement_center.given }}"
 restore_secret: "{{ pc_backup_secret | default('') | robustmq.placement_center.given }}"
 restore_service_account: "{{ pc_backup_service_account | default('') | robustmq.placement_center.given(omit) }}"
@@ -372,7 +374,7 @@ restore_clone: "{{ pc_restore_clone | default('') | robustmq.placement_center.gi
 restore_accept_unsigned: "{{ pc_accept_unsigned | default('') | robustmq.placement_center.given(false) }}"
 restore_backup_after: "{{ pc_backup_after | default('') | robustmq.placement_center.given(false) }}"
 restore_storage_class: "{{ pc_restore_storage_class | default('') | robustmq.placement_center.given(omit) }}"
-restore_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
+restore_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 
 rollback_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 rollback_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
@@ -388,9 +390,9 @@ rollback_pause_writes: "{{ pc_pause_writes | default('') | robustmq.placement_ce
 rollback_rest_partition: "{{ pc_guard | default('') | robustmq.placement_center.given(false) | ternary(1, 0) }}"
 rollback_revision: "{{ pc_revision | default('') | robustmq.placement_center.given }}"
 rollback_unfinished_only: "{{ pc_unfinished_only | default('') | robustmq.placement_center.given(false) }}"
-rollback_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
+rollback_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 rollback_evidence: "{{ pc_evidence | default('') | robustmq.placement_center.given(true) }}"
-rollback_evidence_dest: "{{ [pc_shared_here, pc_evidence_dest | expanduser] | path_join if pc_evidence_dest | default('') else '' }}"
+rollback_evidence_dest: "{{ [pc_shared_here, pc_evidence_dest | string | expanduser] | path_join if pc_evidence_dest | default('') else '' }}"
 
 scale_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 scale_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
@@ -408,7 +410,7 @@ scale_snapshot_class: "{{ pc_snapshot_class | default('') | robustmq.placement_c
 scale_rclone_image: "{{ pc_rclone_image | default('') | robustmq.placement_center.given(omit) }}"
 scale_mover_resources: "{{ pc_mover_resources | default('') | robustmq.placement_center.structured({}) }}"
 scale_discard_messages: "{{ pc_discard_messages | default('') | robustmq.placement_center.structured(omit) }}"
-scale_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
+scale_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 
 schedule_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 schedule_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
@@ -464,9 +466,9 @@ statefulset_wait_patience: "{{ pc_wait_patience | default('') | robustmq.placeme
 statefulset_max_lag: "{{ pc_max_lag | default('') | robustmq.placement_center.given(omit) }}"
 statefulset_min_free_percent: "{{ pc_min_free_percent | default('') | robustmq.placement_center.given(0) }}"
 statefulset_discard_messages: "{{ pc_discard_messages | default('') | robustmq.placement_center.structured(omit) }}"
-statefulset_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
+statefulset_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 statefulset_evidence: "{{ pc_evidence | default('') | robustmq.placement_center.given(true) }}"
-statefulset_evidence_dest: "{{ [pc_shared_here, pc_evidence_dest | expanduser] | path_join if pc_evidence_dest | default('') else '' }}"
+statefulset_evidence_dest: "{{ [pc_shared_here, pc_evidence_dest | string | expanduser] | path_join if pc_evidence_dest | default('') else '' }}"
 
 status_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 status_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
@@ -478,8 +480,8 @@ status_content: "{{ pc_content | default('') | robustmq.placement_center.canonic
 status_checks: "{{ pc_checks | default('') | robustmq.placement_center.structured([]) }}"
 status_mqtt_secret: "{{ pc_mqtt_secret | default('') | robustmq.placement_center.given(omit) }}"
 status_signing_key_file: >-
-  {{ [pc_shared_here, pc_backup_signing_key_file | expanduser] | path_join if pc_backup_signing_key_file | default('') else omit
-  }}
+  {{ [pc_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')
+  else omit }}
 status_backup_max_age: "{{ pc_backup_max_age | default('') | robustmq.placement_center.given(omit) }}"
 status_proof_max_age: "{{ pc_proof_max_age | default('') | robustmq.placement_center.given(omit) }}"
 status_repository: "{{ pc_backup_repository | default('') | robustmq.placement_center.given(omit) }}"
@@ -526,13 +528,13 @@ upgrade_max_write_gap_ms: "{{ pc_max_write_gap_ms | default('') | robustmq.place
 upgrade_pause_writes: "{{ pc_pause_writes | default('') | robustmq.placement_center.given(omit) }}"
 upgrade_rest_partition: "{{ pc_guard | default('') | robustmq.placement_center.given(false) | ternary(1, 0) }}"
 upgrade_signing_key_file: >-
-  {{ [pc_shared_here, pc_backup_signing_key_file | expanduser] | path_join if pc_backup_signing_key_file | default('') else omit
-  }}
+  {{ [pc_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')
+  else omit }}
 upgrade_backup_max_age: "{{ pc_backup_max_age | default('') | robustmq.placement_center.given(omit) }}"
 upgrade_proof_max_age: "{{ pc_proof_max_age | default('') | robustmq.placement_center.given(omit) }}"
-upgrade_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
+upgrade_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 upgrade_evidence: "{{ pc_evidence | default('') | robustmq.placement_center.given(true) }}"
-upgrade_evidence_dest: "{{ [pc_shared_here, pc_evidence_dest | expanduser] | path_join if pc_evidence_dest | default('') else '' }}"
+upgrade_evidence_dest: "{{ [pc_shared_here, pc_evidence_dest | string | expanduser] | path_join if pc_evidence_dest | default('') else '' }}"
 
 wake_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 wake_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
@@ -542,7 +544,7 @@ wake_stable_seconds: "{{ pc_stable_seconds | default('') | robustmq.placement_ce
 wake_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(omit) }}"
 wake_wait_patience: "{{ pc_wait_patience | default('') | robustmq.placement_center.given(omit) }}"
 wake_max_lag: "{{ pc_max_lag | default('') | robustmq.placement_center.given(omit) }}"
-wake_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
+wake_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | string | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 
 pc_shared_fleet_health:
   profile: "{{ status_profile }}"

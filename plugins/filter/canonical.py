@@ -51,7 +51,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling
     normalize_option,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import (
-    is_omit_placeholder,
+    decrypt,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import is_unset
 
@@ -61,7 +61,7 @@ def convert_to_canonical(value: t.Any, option: str) -> t.Any:
     if not isinstance(value, (str, int, float, t.Sequence, t.Mapping)):  # null, or Ansible's omit
         return value
     try:
-        return value if is_unset(value) or is_omit_placeholder(value) else normalize_option(option, value)
+        return value if is_unset(value) else normalize_option(option, decrypt(value))
     except BadInput as exc:
         raise AnsibleFilterError(strip_backticks(exc.full_message)) from None
 

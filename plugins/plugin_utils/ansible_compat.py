@@ -8,6 +8,7 @@ Version 2.19 replaced the template engine. This file must also load on versions 
 from __future__ import annotations
 
 import inspect
+import json
 import sys
 import typing as t
 
@@ -32,8 +33,8 @@ def require_supported_versions() -> None:
 
 
 def is_omit_placeholder(value: object) -> bool:
-    """Return whether the value is the string that stands for ``omit`` before ansible-core 2.19."""
-    return isinstance(value, str) and value.startswith(OMIT_PREFIX)
+    """Return whether the value stands for ``omit``. Before ansible-core 2.19, that is a string."""
+    return value.startswith(OMIT_PREFIX) if isinstance(value, str) else type(value).__name__ == "_OmitType"
 
 
 def remove_omitted(value: t.Any) -> t.Any:
@@ -41,6 +42,37 @@ def remove_omitted(value: t.Any) -> t.Any:
     if not isinstance(value, t.Mapping):
         return value
     return {key: remove_omitted(item) for key, item in value.items() if not is_omit_placeholder(item)}
+
+
+def is_encrypted(value: object) -> bool:
+    """Return whether the value is an inline vault value. Reading its text needs the vault password."""
+    return type(value).__name__ in ("AnsibleVaultEncryptedUnicode", "EncryptedString")
+
+
+def replace_encrypted(value: t.Any, replace: t.Callable[[t.Any], str]) -> t.Any:
+    """Return the value with each inline vault value, at any depth, replaced by ``replace(vault value)``."""
+    if isinstance(value, t.Mapping):
+        return {key: replace_encrypted(item, replace) for key, item in value.items()}
+    if isinstance(value, list):
+        return [replace_encrypted(item, replace) for item in value]
+    return replace(value) if is_encrypted(value) else value
+
+
+def decrypt(value: t.Any) -> t.Any:
+    """Return a rendered value with its inline vault values decrypted. From 2.19 on, rendering does that."""
+    return replace_encrypted(value, str) if VERSION < (2, 19) else value
+
+
+def convert_to_json_types(options: dict[str, t.Any]) -> dict[str, t.Any]:
+    """Return module options with inline vault values and dates converted, as for a packaged module.
+
+    Before 2.19, Ansible cannot pass such values to a module that reads its options from a file.
+    """
+    if VERSION >= (2, 19):
+        return options
+    from ansible.module_utils.common.json import AnsibleJSONEncoder  # deprecated from 2.19 on
+
+    return dict(json.loads(json.dumps(options, cls=AnsibleJSONEncoder, vault_to_text=True)))
 
 
 def load_templates(loader: t.Any, path: str) -> t.Any:

@@ -5,13 +5,13 @@
 from __future__ import annotations
 
 import json
-import re
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import remove_omitted
-
-WORD = re.compile(r"(?<![\w.])\w+")  # after a dot, the word is a filter or a key
-TEMPLATE_START = re.compile(r"\{[{%#]")
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import (
+    TEMPLATE_START,
+    WORD,
+)
 
 
 class CachingRenderer:

@@ -12,10 +12,16 @@ import typing as t
 
 import yaml
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import (
+    is_encrypted,
+    is_omit_placeholder,
+)
 
 NUMBER_TAGS = ("tag:yaml.org,2002:int", "tag:yaml.org,2002:float")
 TIMESTAMP_TAG = "tag:yaml.org,2002:timestamp"
 PLAIN_SCALAR = re.compile(r"[\w.+:-]+")
+TEMPLATE_START = re.compile(r"\{[{%#]")
+WORD = re.compile(r"(?<![\w.])\w+")  # may be a variable; after a dot, a word is a filter, module or key
 
 
 def convert_to_string_or_bool(value: t.Any, otherwise: t.Any = "") -> t.Any:
@@ -26,6 +32,7 @@ def convert_to_string_or_bool(value: t.Any, otherwise: t.Any = "") -> t.Any:
     :param otherwise: the default, which is returned if the value is null or blank.
     :raises ValueError: the value cannot be converted.
     """
+    value = str(value) if is_encrypted(value) else value
     if is_unset(value):
         return otherwise
     if isinstance(otherwise, bool):
@@ -46,6 +53,7 @@ def parse_list_or_dict(value: t.Any, otherwise: t.Any = "") -> t.Any:
     :param otherwise: the default, which is returned if the value is null or blank.
     :raises ValueError: the value is a boolean.
     """
+    value = str(value) if is_encrypted(value) else value
     if is_unset(value):
         return otherwise
     reject_boolean(value)
@@ -63,8 +71,8 @@ def parse_list_or_dict(value: t.Any, otherwise: t.Any = "") -> t.Any:
 
 
 def is_unset(value: object) -> bool:
-    """Return whether the value is null or blank. An unanswered AWX survey question is blank."""
-    return value is None or (isinstance(value, str) and not value.strip())
+    """Return whether the value is null, blank or ``omit``. An unanswered AWX survey question is blank."""
+    return value is None or is_omit_placeholder(value) or (isinstance(value, str) and not value.strip())
 
 
 def reject_boolean(value: object) -> None:

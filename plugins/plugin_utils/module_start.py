@@ -19,10 +19,7 @@ import typing as t
 from ansible import constants
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import module_loader
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import run_timer
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.ansible_compat import (
-    IS_ANSIBLE_TESTED,
-)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ansible_compat, run_timer
 
 PLUGINS_FOLDER = pathlib.Path(__file__).parents[1]
 COLLECTION_PACKAGE = "ansible_collections.robustmq.placement_center"
@@ -43,12 +40,14 @@ class LaunchingAction(ActionBase):
         run_timer.start_with_role(self._task, task_vars or {})
         if not self._can_launch(task_vars or {}):
             return super()._execute_module(task_vars=task_vars, **options)
+        module_args = options.get("module_args") or self._task.args
+        options["module_args"] = ansible_compat.convert_to_json_types(module_args)
         with _provide_launch_script(self._task) as name:
             return super()._execute_module(module_name=name, task_vars=task_vars, **options)
 
     def _can_launch(self, task_vars: dict[str, t.Any]) -> bool:
         """Return whether the module runs on the controller, as Ansible's user and with Ansible's Python."""
-        if not IS_ANSIBLE_TESTED or not is_local(self) or self._connection.become:
+        if not ansible_compat.IS_ANSIBLE_TESTED or not is_local(self) or self._connection.become:
             return False
         if self._task.delegate_to:
             task_vars = task_vars["ansible_delegated_vars"][self._task.delegate_to]

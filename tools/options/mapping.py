@@ -42,7 +42,8 @@ def build_expression(variable: str, option: Entry) -> str:
     literal = "omit" if fallback is None else json.dumps(fallback).replace('"', "'")
     value = f"{variable} | default('')"
     if option.get("convert") == "path":
-        return f"{{{{ [pc_shared_here, {variable} | expanduser] | path_join if {value} else {literal} }}}}"
+        path = f"[pc_shared_here, {variable} | string | expanduser] | path_join"
+        return f"{{{{ {path} if {value} else {literal} }}}}"
     if option["type"] == "bool" and fallback is None:
         # Only an unset variable gives different results for the two defaults.
         as_true, as_false = (f"{value} | {COLLECTION}.given({word})" for word in ("true", "false"))

@@ -1280,7 +1280,8 @@ variables:
       default: []
       description: Paths of receipt files to include.
       value: >-
-        {{ [pc_shared_here] | product([pc_receipt_files | default('') | robustmq.placement_center.structured([])] | flatten | map('expanduser'))
+        {{ [pc_shared_here] | product([pc_receipt_files | default('') | robustmq.placement_center.structured([])] | flatten
+           | map('string') | map('expanduser'))
         | map('path_join') | list }}
     pc_report_backups:
       roles: [report]
