@@ -19,7 +19,7 @@ from .errors import BadInput, PcError, Refused
 from .k8s.login import auth, credentials
 from .k8s.login.kubeconfig import CONTENT_PLACEHOLDER, is_content
 from .reasons import get_hint
-from .redact import Redactor, sanitize_line, sanitize_result
+from .redact import Redactor, redact_url, sanitize_line, sanitize_result
 from .spelling.options import normalize_options
 from .wait_reminder import remind_while_silent
 
@@ -64,7 +64,7 @@ class Unlogged(Kubeconfig):
 
 
 # The options with user-defined keys, whose values may be secret.
-FREE_FORM_OPTIONS = ("env", "values", "variables")
+FREE_FORM_OPTIONS = ("config", "env", "values", "variables")
 
 
 def redact_options(options: t.Any) -> t.Any:
@@ -77,7 +77,7 @@ def redact_options(options: t.Any) -> t.Any:
         if name in FREE_FORM_OPTIONS:
             redacted[name] = redactor.redact_object(value, has_user_keys=True)
         elif name in ("proxy", "metrics_dest", "repository") and isinstance(value, str):
-            redacted[name] = redactor.redact_text(value)
+            redacted[name] = redact_url(value)
         else:
             redacted[name] = redact_options(value)
     return redacted
@@ -103,7 +103,8 @@ class Module(AnsibleModule):
 
     def fail_json(self, *args: t.Any, **result: t.Any) -> None:
         """Fail the module. The reason code defaults to ``bad_input``, which covers Ansible's own checks."""
-        super().fail_json(*args, **{"reason": "bad_input", **result})
+        invocation = {"module_args": redact_options(getattr(self, "params", {}))}
+        super().fail_json(*args, **{"reason": "bad_input", "invocation": invocation, **result})
 
     def _log_invocation(self) -> None:
         original, self.params = self.params, redact_options(self.params)

@@ -105,6 +105,12 @@ def format_safe_excerpt(output: object, max_length: int = MAX_EXCERPT_LENGTH) ->
     return sanitize_line(Redactor().redact_text(line), max_length)
 
 
+def redact_url(url: str) -> str:
+    """Return one URL without its secrets. Unlike in free text, the password may contain any character."""
+    before_password = r"://[^:/@]*:(?!\d{1,5}/)" if "://" in url else ":"
+    return Redactor().redact_text(re.sub(rf"(?s)({before_password}).*@", rf"\1{REDACTED}@", url, count=1))
+
+
 class Redactor:
     """Replaces secrets with a placeholder, and remembers their values to hide them elsewhere too."""
 

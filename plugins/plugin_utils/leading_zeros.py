@@ -8,6 +8,7 @@ import re
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import is_secret_name
 
 _OCTAL = re.compile(r"[-+]?0[0-7]+(?![\w.:])")
 
@@ -30,7 +31,8 @@ def check_number(label: str, source: str, value: object, is_secret: bool = False
     match = _OCTAL.match(source)
     if match is None or not isinstance(value, int) or not int(match[0], 8) == value != int(match[0]):
         return []
-    if is_secret or label.startswith("pc_broker_users"):
+    variable, _dot, keys = label.split()[0].partition(".")
+    if is_secret or variable.endswith(("broker_users", "_env")) or _has_secret_key(keys):
         text = f"Invalid variable {label}: YAML reads a number with a leading zero as an octal number."
         return [
             Refused("bad_input", text, "Remove the leading zero. If the value is text, put it in quotes.")
@@ -40,3 +42,8 @@ def check_number(label: str, source: str, value: object, is_secret: bool = False
         f"Write {int(match[0])} or {value}, without a leading zero. If the value is text, put it in quotes."
     )
     return [Refused("bad_input", text, hint)]
+
+
+def _has_secret_key(keys: str) -> bool:
+    """Return whether a dotted path leads to a secret, or to an environment variable, which may be one."""
+    return is_secret_name(keys) or "env" in keys.split(".")

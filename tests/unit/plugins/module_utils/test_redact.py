@@ -12,6 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.redact i
     REDACTED,
     Redactor,
     is_secret_name,
+    redact_url,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -323,3 +324,15 @@ def test_text_changes_only_where_a_secret_is_hidden(text: str) -> None:
     # A JSON document is written again, so only its value is the same.
     config = redactor.redact_config(text)
     assert REDACTED in config or config == text or repr(json.loads(config)) == repr(json.loads(text))
+
+
+@pytest.mark.parametrize(
+    "url, expected",
+    [
+        ("rest:https://user:a b'\n@/c@host/path", f"rest:https://user:{REDACTED}@host/path"),
+        ("/home/user:a b@host:9091", f"/home/user:{REDACTED}@host:9091"),  # the user forgot https://
+        ("s3:https://host:9000/bucket@2", "s3:https://host:9000/bucket@2"),
+    ],
+)
+def test_the_password_of_a_url_is_hidden_whatever_its_characters(url, expected):
+    assert redact_url(url) == expected
