@@ -8,6 +8,11 @@
   gather_facts: false
   strategy: linear  # the strategy "free" would ignore run_once
   vars_files: [vars/names.yml]
+  pre_tasks:
+    - name: Check the variables that apply to all clusters  # noqa: run-once[task]
+      robustmq.placement_center.pc_variables:
+        role: fleet
+      run_once: true
   # The role checks and reads each host's variables itself, so that one host's error stays in its row.
   roles:
     - role: robustmq.placement_center.fleet

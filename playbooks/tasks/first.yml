@@ -6,4 +6,8 @@
 - name: Check the variables
   robustmq.placement_center.pc_variables:
     own: "{{ pc_shared_own }}"
+  vars:  # Ansible would render the play's module_defaults before the check, and its errors can quote secrets
+    pc_shared_connection: {}
+    pc_shared_labels: {}
+    pc_shared_pods: {}
   register: pc_shared_variable_check  # pins the kubeconfig context for the rest of the run

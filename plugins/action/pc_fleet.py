@@ -82,7 +82,7 @@ class ActionModule(module_start.LaunchingAction, pc_variables.ActionModule):
         # Ansible would parse names.yml again for each host, which takes longer than the health check.
         play = copy.copy(self._task.get_play())
         play.vars_files = [path for path in play.get_vars_files() if path != "vars/names.yml"]
-        names = self._mapped_variables
+        names = self._catalog.mapped
         if is_own_playbook:  # keep an extra variable that overrides a name, so that the check reports it
             names = {name: task_vars[name] for name in names}
         renderer = CachingRenderer(self._templar, names)

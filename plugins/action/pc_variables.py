@@ -11,7 +11,7 @@ import pathlib
 import typing as t
 
 from ansible import context
-from ansible.errors import AnsibleError, AnsibleUndefinedVariable
+from ansible.errors import AnsibleError
 from ansible.parsing.splitter import parse_kv
 from ansible.plugins.action import ActionBase
 from ansible.utils.vars import load_extra_vars
@@ -22,6 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
     ansible_compat,
     commands,
+    evaluation,
     ignored_variables,
     result_file,
     run_summary,
@@ -31,9 +32,6 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
     variable_sources,
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as variable_checks
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.cluster_choice import (
-    CLUSTER_SELECTORS,
-)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import (
     is_unset,
 )
@@ -46,12 +44,10 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.kube_con
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.started_playbook import (
     find_started_playbook,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable_mapping import (
-    load_variable_mapping,
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variable_catalog import (
+    VariableCatalog,
 )
 
-PLAYBOOKS = unused_variables.ROOT / "playbooks"
-ROLES = PLAYBOOKS.parent / "roles"
 READING_PLAYBOOKS = ("evidence", "fleet", "history", "report", "status")
 STRAY_WORDS_KEY = "_raw_params"  # Ansible stores the words of -e that belong to no variable under this name
 SPEC: dict[str, t.Any] = {"own": {"type": "list", "elements": "str", "default": []}, "role": {"type": "str"}}
@@ -72,7 +68,6 @@ class ActionModule(ActionBase):
         _checked, options = self.validate_argument_spec(argument_spec=SPEC)
         try:
             if options["role"]:
-                run_timer.start_with_role(self._task, task_vars or {})
                 self._check_role_variables(options["role"], task_vars or {})
                 return {**result, "context": ""}
             if "pc_shared_connection" in (task_vars or {}):  # in a playbook of this collection
@@ -98,37 +93,41 @@ class ActionModule(ActionBase):
         return terminal.shorten_failure_output(self._task, failure, host)
 
     @functools.cached_property
-    def _known_variables(self) -> variable_checks.Known:
-        return variable_checks.find_known_variables(
-            path.read_text(encoding="utf-8") for path in PLAYBOOKS.rglob("*.yml")
-        )
+    def _catalog(self) -> VariableCatalog:
+        return VariableCatalog(self._loader)
 
     @functools.cached_property
-    def _mapped_variables(self) -> t.Mapping[str, t.Any]:
-        return load_variable_mapping(self._loader)
+    def _play_file(self) -> pathlib.Path:
+        return pathlib.Path(self._task.get_play().get_path().rpartition(":")[0])
 
     def _check_playbook_variables(self, variables: t.Mapping[str, t.Any], own: t.Collection[str]) -> None:
         """Check the ``pc_`` variables.
 
         :raises Refused: a variable is unknown or invalid, or is set where Ansible ignores it.
         """
-        known, mapped = self._known_variables, self._mapped_variables
-        # Use the raw values, because rendering their templates would run their lookups again.
-        given = variable_checks.select_variables_to_check(variables, known, own)
-        raise_first(variable_checks.check_nesting(given))
-        places = self._locate(given)
+        known, mapped = self._catalog.known, self._catalog.mapped
+        raw = variable_checks.select_variables_to_check(variables, known, own)
+        raise_first(variable_checks.check_nesting(raw))
+        places, given = self._locate(raw), _hide_encrypted(raw)
+        evaluator = evaluation.Evaluator(self._templar, self._loader, variables)
+        values, failures = evaluator.evaluate(self._catalog.list_read_by_play(self._play_file, evaluator))
+        rendered = {name: value for name, value in values.items() if value is not raw.get(name, value)}
+        raise_first(variable_checks.check_nesting(rendered))
         typed = [str(argument) for argument in context.CLIARGS.get("extra_vars") or ()]
         raise_first(
             [
                 *self._check_spaces_in_extra_vars(),
                 *variable_checks.check_names_and_values(given, known, places),
-                *variable_checks.check_types(given, mapped, self._find_role_variable_spec, places),
+                *failures,
+                *variable_checks.check_rendered_values(rendered, known, places),
+                *variable_checks.check_types(
+                    given | rendered, mapped, self._catalog.find_role_variable_spec, places
+                ),
                 *variable_sources.check_numbers_altered_by_yaml(self._loader, given),
                 *variable_checks.check_extra_vars_altered_by_yaml(typed, given),
                 *variable_checks.check_extra_vars_with_leading_zeros(typed, given),
                 *variable_checks.check_overridden_role_variables(variables, mapped),
                 *self._check_ignored_variables(variables, known),
-                *self._check_undefined_selectors(variables, places),
             ]
         )
 
@@ -140,10 +139,9 @@ class ActionModule(ActionBase):
         :raises Refused: the run writes, and does not name its cluster either.
         """
         play = self._task.get_play()
-        doubts = InventoryClusters(play, self._templar, self._known_variables).list_doubts(variables)
-        playbook = pathlib.Path(play.get_path().rpartition(":")[0]).stem
+        doubts = InventoryClusters(play, self._templar, self._catalog.known).list_doubts(variables)
         ambiguous = [doubt for doubt in doubts if not doubt.is_explicit]
-        if playbook not in READING_PLAYBOOKS and not self._task.check_mode:
+        if self._play_file.stem not in READING_PLAYBOOKS and not self._task.check_mode:
             raise_first([doubt.error for doubt in ambiguous])
         warnings = [doubt.warning for doubt in doubts]
         warnings += self._warn_about_variables_without_effect(variables, own)
@@ -156,26 +154,6 @@ class ActionModule(ActionBase):
             for name, value in given.items()
         }
 
-    def _check_undefined_selectors(
-        self, variables: t.Mapping[str, t.Any], places: t.Mapping[str, str]
-    ) -> list[Refused]:
-        """Return an error for each variable that selects the cluster and refers to an undefined variable.
-
-        Ansible would treat it as unset, so the playbook would act on the default cluster.
-        """
-        found = []
-        for name in CLUSTER_SELECTORS:
-            try:
-                if "{" in str(variables.get(name)):
-                    self._templar.copy_with_new_env(available_variables=variables).template(variables[name])
-            except AnsibleUndefinedVariable as exc:
-                label = f"{name} ({places[name]})" if places.get(name) else name
-                hint = "Define that variable, or give it a default: {{ my_variable | default('') }}."
-                found.append(Refused("bad_input", f"Invalid variable {label}: {exc.message}.", hint))
-            except AnsibleError:  # the task that uses the variable reports the error
-                continue
-        return found
-
     def _warn_about_variables_without_effect(
         self, variables: t.Mapping[str, t.Any], own: t.Collection[str]
     ) -> list[str]:
@@ -183,7 +161,9 @@ class ActionModule(ActionBase):
         playbook = find_started_playbook(context.CLIARGS.get("args") or ()).name
         if not playbook:
             return []
-        given = variable_checks.select_variables_to_check(variables, self._known_variables, own)
+        given = _hide_encrypted(
+            variable_checks.select_variables_to_check(variables, self._catalog.known, own)
+        )
         names = {name for name, value in given.items() if not is_unset(value) and value not in ([], {})}
         typed_names = {
             name
@@ -191,7 +171,7 @@ class ActionModule(ActionBase):
             if not argument.startswith("@")
             for name in (self._loader.load(argument) if argument[:1] == "{" else parse_kv(argument))
         }
-        mapped = self._mapped_variables
+        mapped = self._catalog.mapped
         warnings = unused_variables.warn_about_unused_variables(playbook, names & typed_names, mapped)
         # AWX passes the answers of a survey in a file.
         answers = load_extra_vars(self._loader).keys() if "awx_job_id" in variables else set()
@@ -209,17 +189,24 @@ class ActionModule(ActionBase):
 
         Ansible cannot validate durations, sizes and choices, because they have several spellings.
         """
-        if role not in _list_roles():
+        if role not in self._catalog.roles:
             raise Refused("bad_input", f"This collection has no role {role}.", "Correct the role's name.")
-        specs = self._load_role_options(role)
+        parent = next(reversed(self._task.get_dep_chain() or ()), None)  # the role that depends on the check
+        if parent and not terminal.runs_main_tasks(parent):
+            return  # the role that includes these tasks has checked their variables
+        run_timer.start_with_role(self._task, variables)
+        specs = self._catalog.load_role_options(role)
         given = {name: value for name, value in variables.items() if name in specs}
         raise_first(variable_checks.check_nesting(given))
-        places = self._locate(given)
-        values = ansible_compat.remove_omitted(self._templar.template(given))
+        evaluator = evaluation.Evaluator(self._templar, self._loader, variables)
+        is_validated = getattr(parent, "_should_validate", True)
+        values, failures = evaluator.evaluate(self._catalog.list_read_by_role(role, evaluator, is_validated))
+        own_values = {name: value for name, value in values.items() if name in specs}
         raise_first(
             [
-                *variable_checks.check_role_values(role, values, specs, places),
-                *variable_sources.check_numbers_altered_by_yaml(self._loader, given),
+                *failures,
+                *variable_checks.check_role_values(role, own_values, specs, self._locate(given)),
+                *variable_sources.check_numbers_altered_by_yaml(self._loader, _hide_encrypted(given)),
             ]
         )
 
@@ -235,18 +222,6 @@ class ActionModule(ActionBase):
             Refused("bad_input", text, """Pass the value as JSON: -e '{"pc_env": {"A": "1", "B": "2"}}'""")
         ]
 
-    def _find_role_variable_spec(self, name: str) -> t.Mapping[str, t.Any] | None:
-        """Return the argument spec of a role variable, or None if no role has it."""
-        role = max((each for each in _list_roles() if name.startswith(f"{each}_")), key=len, default="")
-        spec = self._load_role_options(role).get(name) if role else None
-        return {**spec, "name": name.removeprefix(f"{role}_")} if spec else None
-
-    def _load_role_options(self, role: str) -> t.Mapping[str, t.Any]:
-        path = ROLES / role / "meta/argument_specs.yml"
-        specs = self._loader.load_from_file(str(path), cache="all", unsafe=True)  # not modified, so no copy
-        options: t.Mapping[str, t.Any] = specs["argument_specs"]["main"]["options"]
-        return options
-
     def _find_kubeconfig_context(self, variables: t.Mapping[str, t.Any]) -> str:
         """Return the current kubeconfig context, so that all later tasks use the same cluster.
 
@@ -254,8 +229,10 @@ class ActionModule(ActionBase):
         """
         if not is_unset(variables.get("pc_context")):
             return ""
-        try:
-            connection = self._templar.template(variables.get("pc_shared_connection") or {})
+        if "pc_shared_connection" not in variables:
+            return find_current_context(None, os.environ)
+        try:  # first.yml hides the variable from this task
+            connection = self._templar.template(self._catalog.mapped["pc_shared_connection"])
         except AnsibleError:  # the next task reports the error
             return ""
         return find_current_context(ansible_compat.remove_omitted(connection).get("kubeconfig"), os.environ)
@@ -266,18 +243,23 @@ class ActionModule(ActionBase):
         play = self._task.get_play()
         early = {*play.vars, *load_extra_vars(self._loader)}
         waves = bool(play.serial) and len(variables.get("ansible_play_hosts_all") or ()) > 1
-        groups = variables.get("group_names") or ()
+        host, groups = str(variables["inventory_hostname"]), variables.get("group_names") or ()
         unset = known.keys() - variables.keys()
         # Among a task's variables, Ansible replaces the user's "vars" with its own.
-        wrapped = variables["hostvars"].raw_get(variables["inventory_hostname"]).get("vars")
+        wrapped = variables["hostvars"].raw_get(host).get("vars")
         return [
             *ignored_variables.check_wrapped_variables(wrapped, unset),
             *ignored_variables.check_host_selectors_in_inventory(variables, early, waves),
             *ignored_variables.check_ignored_vars_files(
-                pathlib.Path.cwd(), str(variables.get("inventory_hostname", "")), groups, unset
+                self._loader, self._user_folders, host, groups, unset
             ),
         ]
 
+    @functools.cached_property
+    def _user_folders(self) -> list[pathlib.Path]:
+        return ignored_variables.list_user_folders(self._loader, context.CLIARGS.get("args") or ())
 
-def _list_roles() -> list[str]:
-    return [path.name for path in ROLES.iterdir()]
+
+def _hide_encrypted(given: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return the variables with a template in place of each inline vault value, so that checks skip it."""
+    return dict(ansible_compat.replace_encrypted(given, lambda _value: "{{ encrypted }}"))

@@ -18,6 +18,8 @@ description:
     leave the default in effect. The error suggests the closest valid name.
   - Rejects a name that differs from a valid one only in case, separators or invisible characters, such as
     V(PC_REPLICAS), unless the valid name is set to the same value or to a template.
+  - Rejects a variable that the playbook reads and that Ansible cannot render or decrypt, such as a list that
+    refers to an undefined variable. The error never shows the value.
   - Rejects a number with a leading zero that YAML reads as octal, such as V(01000).
   - Rejects a value that contains a carriage return, which comes from a file saved with Windows line endings.
   - Rejects a value that does not have the type that the roles expect, and reports a reason code for it.
@@ -41,7 +43,7 @@ options:
     default: []
   role:
     description: Name of a role of this collection. If it is set, the task checks that role's variables
-      instead of the playbook variables. A role with several steps runs this check first.
+      instead of the playbook variables. Every role runs this check first.
     type: str
     version_added: "0.2.0"
 attributes:

@@ -6,13 +6,12 @@ from __future__ import annotations
 
 import os
 import pathlib
-import re
 import typing as t
 
+from ansible.errors import AnsibleError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import is_unset
 
-ASSIGNMENT = re.compile(r"^(pc_\w+)\s*:", re.MULTILINE)
 SUFFIXES = ("", ".yml", ".yaml", ".json")
 
 
@@ -54,22 +53,27 @@ def check_wrapped_variables(wrapped: object, unset: t.Container[str]) -> list[Re
 
 
 def check_ignored_vars_files(
-    folder: pathlib.Path, host: str, groups: t.Iterable[str], unset: t.Container[str]
+    loader: t.Any,
+    folders: t.Iterable[pathlib.Path],
+    host: str,
+    groups: t.Iterable[str],
+    unset: t.Container[str],
 ) -> list[Refused]:
-    """Return an error for each ``group_vars`` or ``host_vars`` file in ``folder`` that Ansible ignored.
+    """Return an error for each ``group_vars`` or ``host_vars`` file in the folders that Ansible ignored.
 
-    Ansible reads these directories only next to the inventory and next to the playbook. The playbooks are
-    inside the installed collection, so Ansible does not look in the user's working directory.
+    Ansible reads these directories only next to the inventory and next to the file that defines the play.
+    That file is inside the collection, even if the user's own playbook imports it.
 
     :param unset: the playbook variables that have no value.
     """
-    places = [folder / "group_vars" / group for group in ("all", *groups)] + [folder / "host_vars" / host]
+    names = [*(f"group_vars/{group}" for group in ("all", *groups)), f"host_vars/{host}"]
+    places = [folder / name for folder in folders for name in names]
     errors = []
     for path in (place.with_name(place.name + suffix) for place in places for suffix in SUFFIXES):
         # Path.is_dir() raises an error in a directory that the user may not enter, such as /root.
         for file in sorted(path.rglob("*")) if os.path.isdir(path) else [path]:
-            names = ASSIGNMENT.findall(_read_text(file))
-            ignored = [name for name in names if name in unset]
+            content = _load(loader, file)
+            ignored = [name for name in content if name in unset] if isinstance(content, t.Mapping) else []
             if ignored:
                 text = (
                     f"{file} sets {', '.join(ignored)}, but Ansible ignores that file, because it is not"
@@ -85,8 +89,24 @@ def check_ignored_vars_files(
     return errors
 
 
-def _read_text(file: pathlib.Path) -> str:
+def list_user_folders(loader: t.Any, playbooks: t.Iterable[str]) -> list[pathlib.Path]:
+    """Return the working directory, and the folders of the started playbooks and of those they import."""
+    files: list[pathlib.Path] = []
+    pending = [pathlib.Path(playbook) for playbook in playbooks]
+    while pending:
+        file = pathlib.Path(os.path.abspath(pending.pop()))
+        if file in files or not os.path.isfile(file):  # a playbook's full name is not a file
+            continue
+        files.append(file)
+        plays = _load(loader, file)
+        for play in plays if isinstance(plays, list) else ():
+            pending += [file.parent / str(play[key]) for key in play if key.endswith("import_playbook")]
+    return list(dict.fromkeys([pathlib.Path.cwd(), *(file.parent for file in files)]))
+
+
+def _load(loader: t.Any, file: pathlib.Path) -> object:
+    """Return the content of a YAML, JSON or vault file, or None if the file cannot be read."""
     try:
-        return file.read_text(encoding="utf-8", errors="replace")
-    except OSError:
-        return ""  # a directory or an unreadable file
+        return loader.load_from_file(str(file)) if os.path.isfile(file) else None
+    except (AnsibleError, OSError):
+        return None

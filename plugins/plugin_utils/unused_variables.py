@@ -15,14 +15,15 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.commands
     COLLECTION,
     CONFIRMATIONS,
 )
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import WORD
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.variables import (
     INTERNAL_PREFIX,
     PREFIX,
 )
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-WORD = re.compile(r"(?<![\w.])\w+")  # after a dot, the word is a module or a key
-COMMENT = re.compile(r"(?:^|\s)# .*")
+# A comment, or a line that sets an internal variable instead of reading it.
+NOT_READ = re.compile(rf"(?:^|\s)# .*|\n +{INTERNAL_PREFIX}\w+: \{{\}}")
 INCLUDED_ROLE = re.compile(rf"name:\s{re.escape(COLLECTION)}\.(\w+)(?:,?\s+tasks_from:\s(\w+))?")
 PLAY_ROLE = re.compile(r"(?:-\srole|import_role:\s+name):\s(.*)")
 # A switch in names.yml -> the variable that sets it, and the variables that have no effect if it is false.
@@ -49,7 +50,18 @@ def list_used_variables(playbook: str, mapped: t.Mapping[str, t.Any]) -> set[str
 
     :param mapped: the template that sets each role variable from ``pc_`` variables (``names.yml``).
     """
-    texts: dict[pathlib.Path, str] = {}
+    words = list_playbook_words(playbook, mapped)
+    return {word for word in words if word.startswith(PREFIX) and not word.startswith(INTERNAL_PREFIX)}
+
+
+def list_playbook_words(
+    playbook: str, mapped: t.Mapping[str, t.Any], skipped_files: t.Iterable[pathlib.Path] = ()
+) -> set[str]:
+    """Return the words in a playbook's tasks and in the templates that these read. Some are variables.
+
+    :param skipped_files: the task files that this run does not include.
+    """
+    texts = dict.fromkeys(skipped_files, "")
     _read_with_includes(ROOT / f"playbooks/{playbook}.yml", ROOT / "playbooks/tasks", texts)
     pending = set(WORD.findall("\n".join(texts.values())))
     if playbook == "fleet":
@@ -59,7 +71,14 @@ def list_used_variables(playbook: str, mapped: t.Mapping[str, t.Any]) -> set[str
         word = pending.pop()
         words.add(word)
         pending |= set(WORD.findall(str(mapped.get(word, "")))) - words
-    return {word for word in words if word.startswith(PREFIX) and not word.startswith(INTERNAL_PREFIX)}
+    return words
+
+
+def list_role_words(role: str, skipped_files: t.Iterable[pathlib.Path] = ()) -> set[str]:
+    """Return the words in a role's tasks and in those that the role includes. Some are variables."""
+    texts = dict.fromkeys(skipped_files, "")
+    _read_role(role, "main", texts)
+    return set(WORD.findall("\n".join(texts.values())))
 
 
 def _read_with_includes(
@@ -68,7 +87,7 @@ def _read_with_includes(
     """Add a file to ``texts``, with the task files and roles that it may include."""
     if path in texts or not path.is_file():
         return
-    text = texts[path] = COMMENT.sub("", path.read_text(encoding="utf-8"))
+    text = texts[path] = NOT_READ.sub("", path.read_text(encoding="utf-8"))
     # The name of an included file can be the result of an expression.
     for task_file in task_folder.glob("*.yml"):
         if re.search(rf"'{task_file.stem}'|\b{task_file.name}", text):
@@ -76,9 +95,13 @@ def _read_with_includes(
 
     play_roles = [(word, "") for line in PLAY_ROLE.findall(text) for word in re.findall(r"\w+", line)]
     for role, entry_point in (*play_roles, *INCLUDED_ROLE.findall(text)):
-        folder = ROOT / "roles" / role
-        for file in (f"tasks/{entry_point or 'main'}.yml", "vars/main.yml"):
-            _read_with_includes(folder / file, folder / "tasks", texts)
+        _read_role(role, entry_point or "main", texts)
+
+
+def _read_role(role: str, entry_point: str, texts: dict[pathlib.Path, str]) -> None:
+    folder = ROOT / "roles" / role
+    for file in (f"tasks/{entry_point}.yml", "vars/main.yml"):
+        _read_with_includes(folder / file, folder / "tasks", texts)
 
 
 def warn_about_unused_variables(

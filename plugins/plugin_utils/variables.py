@@ -32,6 +32,7 @@ STRING_MAPS = (
     "pc_storage_parameters",
 )
 VARIABLES_WITH_CHOICE_OFF = ("pc_content",)  # YAML reads an unquoted off as false
+PATH_ENDINGS = ("_ca", "_dest", "_file")  # a template can unset a path with false
 
 DEFAULT_HINT = "Correct the value, or remove the variable."
 HINTS = {
@@ -118,8 +119,7 @@ def check_names_and_values(given: Values, known: Known, origins: t.Mapping[str, 
     """
     unknown, invalid = [], []
     for name in sorted(given):
-        shown = name if name.isascii() and name.isidentifier() else ascii(name)  # shows invisible characters
-        label = f"{shown} ({origins[name]})" if origins.get(name) else shown
+        label = _format_label(name, origins)
         if name not in known:
             unknown.append(
                 Refused(
@@ -135,6 +135,21 @@ def check_names_and_values(given: Values, known: Known, origins: t.Mapping[str, 
             invalid.append(Refused("bad_input", f"Invalid variable {label}: {problem}", DEFAULT_HINT))
 
     return [*unknown, *invalid]
+
+
+def check_rendered_values(values: Values, known: Known, origins: t.Mapping[str, str]) -> list[Refused]:
+    """Return an error for each result of a template that must be a boolean and is not, or the reverse."""
+    return [
+        Refused("bad_input", f"Invalid variable {_format_label(name, origins)}: {problem}", DEFAULT_HINT)
+        for name, value in sorted(values.items())
+        if not (value is False and name.endswith((*VARIABLES_WITH_CHOICE_OFF, *PATH_ENDINGS)))
+        and (problem := _describe_invalid_value(value, known[name]))
+    ]
+
+
+def _format_label(name: str, origins: t.Mapping[str, str]) -> str:
+    shown = name if name.isascii() and name.isidentifier() else ascii(name)  # shows invisible characters
+    return f"{shown} ({origins[name]})" if origins.get(name) else shown
 
 
 def check_extra_vars_altered_by_yaml(typed: t.Iterable[str], given: Values) -> list[Refused]:
@@ -220,7 +235,8 @@ def check_types(
         argument_spec = (
             {"type": "dict"} if name in STRING_MAPS else option(role_variables.get(name, "")) or {}
         )
-        if argument_spec.get("type", "bool") == "bool" or input_values.is_unset(value) or "{{" in str(value):
+        is_template = input_values.TEMPLATE_START.search(str(value))
+        if argument_spec.get("type", "bool") == "bool" or input_values.is_unset(value) or is_template:
             continue
         kind = argument_spec["type"]
         try:
@@ -236,7 +252,7 @@ def check_types(
             found.append(_convert_error(error, origins.get(name, "")))
             continue
         for problem in problems:
-            label = f"{name} ({origins[name]})" if origins.get(name) else name
+            label = _format_label(name, origins)
             found.append(
                 Refused("bad_input", f"Invalid variable {label}: {problem}", HINTS.get(kind, DEFAULT_HINT))
             )
@@ -305,7 +321,7 @@ def _find_variables_in_expression(expression: str, mapped: Values) -> set[str]:
 
 def _describe_invalid_value(value: object, is_flag: bool) -> str:
     """Return why the value is invalid. The result is empty for a valid value or a template."""
-    if isinstance(value, str) and "{{" in value:
+    if isinstance(value, str) and input_values.TEMPLATE_START.search(value):
         return ""
     try:
         if is_flag:

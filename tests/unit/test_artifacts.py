@@ -36,9 +36,7 @@ def stats(found: list[Task]) -> list[Task]:
 @pytest.mark.parametrize("role", ROLES)
 def test_a_role_leaves_one_artifact_also_when_it_fails(role: str) -> None:
     files = {path.stem: tasks(path) for path in (ROOT / f"roles/{role}/tasks").glob("*.yml")}
-    *before, whole = files["main"]
-    # This check completes Ansible's validation of the role's arguments, which also leaves no artifact.
-    assert all(task.get("robustmq.placement_center.pc_variables") == {"role": role} for task in before)
+    (whole,) = files["main"]
     (left,) = [task for found in files.values() for task in stats(found)]
     assert left in whole["always"], "only what is below always runs whatever happened"
     said = left["ansible.builtin.set_stats"]

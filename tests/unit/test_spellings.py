@@ -20,7 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling
 from tests.messages import mentions
 from tests.unit.module_arguments import patch_module_args
 from tools.environment import ROOT
-from tools.role_options import ROLES, list_module_calls, read_role_options, walk_tasks
+from tools.role_options import ROLES, read_role_options
 
 MODULES = sorted(
     {path.stem for path in ROOT.glob("plugins/modules/pc_*.py")} - {"pc_summary", "pc_variables"}
@@ -240,12 +240,5 @@ def test_a_role_lets_every_spelling_pass_ansibles_validation(role: str) -> None:
 
 @pytest.mark.parametrize("role", ROLES)
 def test_a_role_checks_every_spelling_before_it_changes_anything(role: str) -> None:
-    """The role's first task is the variable check, or a module that gets all of these variables."""
-    tasks = walk_tasks(yaml.safe_load((ROOT / f"roles/{role}/tasks/main.yml").read_text()))
-    first = next(task for task in tasks if any(key.startswith("robustmq.") for key in task))
-    if first.get("robustmq.placement_center.pc_variables") == {"role": role}:
-        return
-    (module_name,) = [key.rpartition(".")[2] for key in first if key.startswith("robustmq.")]
-    arguments = str([each for name, each in list_module_calls(role) if name == module_name])
-    spelled = [name for name in read_role_options(role) if has_other_spellings(name.removeprefix(f"{role}_"))]
-    assert [name for name in spelled if name not in arguments] == []
+    check = {"role": "robustmq.placement_center.preflight.variables", "variables_role": role}
+    assert yaml.safe_load((ROOT / f"roles/{role}/meta/main.yml").read_text())["dependencies"] == [check]

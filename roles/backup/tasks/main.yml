@@ -1,10 +1,6 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Check the variables of the role
-  robustmq.placement_center.pc_variables:
-    role: backup
-
 - name: Back up and report the result
   block:
     - name: Copy the volumes, verify the copies, sign the manifest

@@ -1,41 +1,11 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Check the variables of the role
-  robustmq.placement_center.pc_variables:
-    role: broker
-
 - name: Manage the broker and report the result
   block:
-    # The users come first, so that an invalid user stops the run before the broker restarts.
-    - name: Store the declared MQTT users
-      robustmq.placement_center.pc_mqtt_users:
-        # make reference writes the remaining options of pc_mqtt_users.
-        namespace: "{{ broker_namespace }}"
-        name: "{{ broker_name }}"
-        profile: "{{ broker_profile }}"
-        step_timeout: "{{ broker_step_timeout | default(omit) }}"
-        users: "{{ broker_users }}"
-      register: broker_users_result
-      when: broker_users not in [[], none] and broker_action | trim | lower == 'deploy'
-
-    - name: Manage the broker
-      robustmq.placement_center.pc_broker:
-        # make reference writes the remaining options of pc_broker.
-        namespace: "{{ broker_namespace }}"
-        name: "{{ broker_name }}"
-        profile: "{{ broker_profile }}"
-        adopt: "{{ broker_adopt | default(omit) }}"
-        step_timeout: "{{ broker_step_timeout | default(omit) }}"
-        action: "{{ broker_action }}"
-        tls_secret: "{{ broker_tls_secret | default(omit) }}"
-        service_type: "{{ broker_service_type | default(omit) }}"
-        expose: "{{ broker_expose | default(omit) }}"
-        resources: "{{ broker_resources | default(omit) }}"
-        storage_size: "{{ broker_storage_size | default(omit) }}"
-        config: "{{ broker_config | default(omit) }}"
-        discard_messages: "{{ broker_discard_messages | default(omit) }}"
-      register: broker_result
+    - name: Select the tasks of the action
+      ansible.builtin.include_tasks:
+        file: "{{ 'deploy' if broker_action | default('') | robustmq.placement_center.given('deploy') | lower == 'deploy' else 'operate' }}.yml"
   always:
     - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:

@@ -6,4 +6,5 @@ galaxy_info:
   description: Move the members off some nodes, one at a time
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
-dependencies: []
+dependencies:
+  - {role: robustmq.placement_center.preflight.variables, variables_role: drain}

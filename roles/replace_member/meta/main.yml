@@ -6,4 +6,5 @@ galaxy_info:
   description: Replace a member's lost volume while the other members keep serving
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
-dependencies: []
+dependencies:
+  - {role: robustmq.placement_center.preflight.variables, variables_role: replace_member}

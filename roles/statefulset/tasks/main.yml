@@ -1,10 +1,6 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Check the variables of the role
-  robustmq.placement_center.pc_variables:
-    role: statefulset
-
 - name: Deploy and report the result
   vars:
     # The results of the upgrade role apply only if this run staged a template. Otherwise they are from an earlier cluster.

@@ -1,10 +1,6 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Check the variables of the role
-  robustmq.placement_center.pc_variables:
-    role: upgrade
-
 - name: Update and report the result
   vars:
     # If staging failed, the other results are left over from a cluster that this play updated earlier.

@@ -11,6 +11,7 @@ import pathlib
 import typing as t
 
 import pytest
+from ansible.parsing.dataloader import DataLoader
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ignored_variables
 
 from tests.messages import mentions
@@ -51,7 +52,7 @@ def test_ignored_variable_files_are_reported(tmp_path: pathlib.Path, name: str, 
     file.parent.mkdir(parents=True)
     file.write_text("pc_namespace: mq\npc_ticket: 7\nother:\n  pc_name: x\npc_image: a:1\n")
     found = ignored_variables.check_ignored_vars_files(
-        tmp_path, "c01", ["europe"], {"pc_namespace", "pc_name"}
+        DataLoader(), [tmp_path], "c01", ["europe"], {"pc_namespace", "pc_name"}
     )
     assert [mentions(each, file, "pc_namespace") for each in found] == ([True] if expected else [])
     assert not any(mentions(each, name) for each in found for name in ("pc_name", "pc_ticket", "pc_image"))

@@ -1,0 +1,32 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The users come first, so that an invalid user stops the run before the broker restarts.
+- name: Store the declared MQTT users
+  robustmq.placement_center.pc_mqtt_users:
+    # make reference writes the remaining options of pc_mqtt_users.
+    namespace: "{{ broker_namespace }}"
+    name: "{{ broker_name }}"
+    profile: "{{ broker_profile }}"
+    step_timeout: "{{ broker_step_timeout | default(omit) }}"
+    users: "{{ broker_users }}"
+  register: broker_users_result
+  when: broker_users not in [[], none]
+
+- name: Manage the broker
+  robustmq.placement_center.pc_broker:
+    # make reference writes the remaining options of pc_broker.
+    namespace: "{{ broker_namespace }}"
+    name: "{{ broker_name }}"
+    profile: "{{ broker_profile }}"
+    adopt: "{{ broker_adopt | default(omit) }}"
+    step_timeout: "{{ broker_step_timeout | default(omit) }}"
+    action: "{{ broker_action }}"
+    tls_secret: "{{ broker_tls_secret | default(omit) }}"
+    service_type: "{{ broker_service_type | default(omit) }}"
+    expose: "{{ broker_expose | default(omit) }}"
+    resources: "{{ broker_resources | default(omit) }}"
+    storage_size: "{{ broker_storage_size | default(omit) }}"
+    config: "{{ broker_config | default(omit) }}"
+    discard_messages: "{{ broker_discard_messages | default(omit) }}"
+  register: broker_result
