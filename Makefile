@@ -52,8 +52,8 @@ docs:  ## Check the documentation and build its site in build/docs/html
 reference:  ## Regenerate the reference tables from the code, without building the site
 	@$(INSIDE) python -m tools.docs --tables
 
-matrix: up  ## Test the archive with every supported ansible-core, with the oldest and newest kubernetes.core and client
-	@$(INSIDE) python -m tools.matrix
+matrix: up  ## Test the archive with every supported ansible-core and old and new dependencies; GATE=1 runs the gate's tests on the oldest
+	@$(INSIDE) python -m tools.matrix $(if $(GATE),--gate)
 
 testbed-lint:  ## Run the format checks and linters of the CSI driver (Go) and the reference member (Rust)
 	@$(PYTHON) -m tools.testbed_checks lint

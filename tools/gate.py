@@ -26,7 +26,10 @@ PHASES: tuple[tuple[Lane, ...], ...] = (
     ((Stage("env"),),),  # alone, because it may install Python
     ((Stage("unit"),), (Stage("lint"), Stage("testbed-lint"))),
     ((Stage("up"),),),
-    ((Stage("integration", "integration GATE=1"),), (Stage("molecule", "molecule CORE=1"),)),
+    (
+        (Stage("integration", "integration GATE=1"),),
+        (Stage("molecule", "molecule CORE=1"), Stage("oldest-ansible", "matrix GATE=1")),
+    ),
 )
 VARIABLES = {"THOROUGH": ""}
 

@@ -5,7 +5,7 @@
 
 Each row of the matrix has its own environment in the cache folder. kubernetes.core is extracted from a
 release of the Python package ansible, because installing that package would add a hundred collections.
-`python -m tools.matrix 2.20` runs only that row.
+`python -m tools.matrix 2.20` runs only that row, and `--gate` runs the gate's tests on the oldest row.
 """
 
 import json
@@ -47,6 +47,11 @@ class Row(NamedTuple):
         """The name of the row's pinned requirements file, without a suffix."""
         return f"matrix-{self.ansible_core}"
 
+    @property
+    def pins_file(self) -> Path:
+        """The row's pinned requirements."""
+        return REQUIREMENTS / f"{self.requirements_name}.txt"
+
 
 ROWS = (
     Row("2.16", 11, False, is_complete=True),
@@ -56,6 +61,17 @@ ROWS = (
     Row("2.20", 12, True),
     Row("2.21", 13, True),
     Row("2.22", 13, True, is_complete=True),
+)
+RUNNER_TEST = "tests/integration/platform/test_runner_progress.py"
+CLUSTER_TESTS = (
+    "tests/integration/platform/test_ansible_version.py",
+    "tests/integration/platform/test_secrets.py",
+    RUNNER_TEST,
+)  # of complete rows
+GATE_TESTS = (
+    "tests/unit/plugins/variables",
+    "tests/unit/plugins/plugin_utils/test_variables.py",
+    RUNNER_TEST,
 )
 TOO_OLD_REQUIREMENTS = "matrix-too-old"
 PARALLEL_ROWS = 2
@@ -108,27 +124,44 @@ def run_and_report_row(row: Row, archive: Path) -> bool:
 
 def run_row(row: Row, archive: Path) -> str:
     """Install and check the archive, and run the row's tests. Return the versions used."""
-    python = interpreters.find_by_minor(row.python_minor)
-    if python is None:
-        raise ToolError(f"Cannot find Python 3.{row.python_minor}.")
-    pins_file = REQUIREMENTS / f"{row.requirements_name}.txt"
-    folder = environment.ensure_pinned_environment(python, pins_file, CACHE_FOLDER / row.ansible_core)
-    with DOWNLOAD_LOCK:
-        dependency_folder = fetch_kubernetes_core(
-            list(read_ansible_releases())[-1 if row.has_newest_dependencies else 0], folder
-        )
+    folder, dependency_folder = prepare_row(row)
     with tempfile.TemporaryDirectory() as scratch:
-        env = {**os.environ, **environment.build_venv_variables(folder), "HOME": scratch}
-        env["ANSIBLE_PYTHON_INTERPRETER"] = str(folder / "bin" / "python")
+        env = {**build_row_variables(folder), "HOME": scratch}
         link = Path(scratch, "collections", "ansible_collections", "kubernetes")
         link.parent.mkdir(parents=True)
         link.symlink_to(dependency_folder / "ansible_collections" / "kubernetes")
         run_tests(folder, package.install_and_check(archive, env, Path(scratch)), env, row)
     return (
-        f"ansible-core {read_pinned_version(pins_file, 'ansible-core')}, Python {python.version},"
+        f"ansible-core {read_pinned_version(row.pins_file, 'ansible-core')}, Python 3.{row.python_minor},"
         " kubernetes.core"
-        f" {dependency_folder.name}, client {read_pinned_version(pins_file, 'kubernetes')}"
+        f" {dependency_folder.name}, client {read_pinned_version(row.pins_file, 'kubernetes')}"
     )
+
+
+def run_gate_tests() -> int:
+    """Run the gate's tests of the checkout with the oldest ansible-core, and return pytest's exit code."""
+    folder, dependency_folder = prepare_row(ROWS[0])
+    collections = os.pathsep.join(map(str, (environment.ensure_collections_folder(), dependency_folder)))
+    env = {**build_row_variables(folder), "ANSIBLE_COLLECTIONS_PATH": collections}
+    command = [str(folder / "bin" / "python"), "-m", "pytest", "-q", "-p", "no:cacheprovider", *GATE_TESTS]
+    return subprocess.run(command, cwd=ROOT, env=env, check=False).returncode
+
+
+def prepare_row(row: Row) -> tuple[Path, Path]:
+    """Return the folders of the row's Python environment and kubernetes.core. Create them if necessary."""
+    python = interpreters.find_by_minor(row.python_minor)
+    if python is None:
+        raise ToolError(f"Cannot find Python 3.{row.python_minor}.")
+    folder = environment.ensure_pinned_environment(python, row.pins_file, CACHE_FOLDER / row.ansible_core)
+    release = list(read_ansible_releases())[-1 if row.has_newest_dependencies else 0]
+    with DOWNLOAD_LOCK:
+        return folder, fetch_kubernetes_core(release, folder)
+
+
+def build_row_variables(folder: Path) -> dict[str, str]:
+    """Return the environment variables that select a row's Python environment."""
+    python = {"ANSIBLE_PYTHON_INTERPRETER": str(folder / "bin" / "python")}
+    return {**os.environ, **environment.build_venv_variables(folder), **python}
 
 
 def run_tests(folder: Path, collections: Path, env: dict[str, str], row: Row) -> None:
@@ -148,9 +181,7 @@ def run_tests(folder: Path, collections: Path, env: dict[str, str], row: Row) ->
         "not test_simulation and not test_histories and not test_alert_rules",
         "tests/unit/plugins",
         "tests/unit/test_contract.py",
-        "tests/integration/platform/test_ansible_version.py"
-        if row.is_complete
-        else "--ignore=tests/unit/plugins/module_utils",
+        *(CLUSTER_TESTS if row.is_complete else ["--ignore=tests/unit/plugins/module_utils"]),
     ]
     run_quietly(command, description, package.BUILD / f"tests-{row.ansible_core}.log", ROOT, env)
 
@@ -184,7 +215,7 @@ def fetch_kubernetes_core(release: str, folder: Path) -> Path:
                 "-r",
                 str(requirements_file),
             ]
-            run_quietly(download, release, package.BUILD / "download.log")
+            run_quietly(download, release, Path(scratch, "download.log"))
             (wheel,) = Path(scratch).glob("ansible-*.whl")
             extract_kubernetes_core(wheel, unfinished)
         unfinished.rename(cached)
@@ -215,6 +246,6 @@ def read_pinned_version(pins_file: Path, name: str) -> str:
 
 if __name__ == "__main__":
     try:
-        sys.exit(main(sys.argv[1:]))
+        sys.exit(run_gate_tests() if sys.argv[1:] == ["--gate"] else main(sys.argv[1:]))
     except ToolError as problem:
         sys.exit(f"matrix: {problem}")
