@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import itertools
+import re
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipt import (
@@ -14,8 +16,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.redact i
 Result = t.Mapping[str, t.Any]
 
 MAX_MESSAGE_LENGTH = 400  # characters of a message
+SEE_OUTPUT = "See the job output."
+SENTENCE_END = re.compile(r"(?<=\.) ")
+COMMAND_STARTS = ("kubectl ", "env KUBECONFIG=")
 CLUSTERS_ARTIFACT = "placement_center_clusters"
-NO_RESULT: Result = {"failed": True, "msg": "The run ended before its first step. See the job output."}
+NO_RESULT: Result = {"failed": True, "msg": f"The run ended before its first step. {SEE_OUTPUT}"}
 
 
 def build_job_artifact(
@@ -27,8 +32,9 @@ def build_job_artifact(
 ) -> dict[str, t.Any]:
     """Condense a role's task results into one small dictionary, for use as an AWX job artifact.
 
-    The dictionary describes the first failed task, or the last task if none failed. Only ``healthy`` and
-    ``changed`` take all tasks into account, including the rollback.
+    The dictionary describes the first failed task, or the last task if none failed. ``healthy`` and
+    ``changed`` take all tasks into account, including the rollback. ``message`` ends with the changes of
+    earlier tasks.
 
     :param results: the registered results in task order. A task that did not run has an empty result.
     :param evidence: the result of collecting the support bundle. It is used only after a failure.
@@ -41,6 +47,7 @@ def build_job_artifact(
     rollback = way_back or {}
     archive = evidence or {}
 
+    earlier = itertools.takewhile(lambda result: result is not main_result, ran)
     everything = [*ran, rollback]
     health_values = [result["healthy"] for result in everything if isinstance(result.get("healthy"), bool)]
 
@@ -48,7 +55,7 @@ def build_job_artifact(
         "host": str(host),
         "state": _get_state(main_result) or _get_failure_state(main_result) or str(otherwise),
         "reason": str(main_result.get("reason") or _get_first_reason_code(main_result)),
-        "message": _to_one_line(main_result.get("msg") or main_result.get("summary") or ""),
+        "message": _build_message(main_result, earlier),
         "healthy": health_values[-1] if health_values else None,
         "changed": any(result.get("changed") for result in everything),
         "receipt": _get_receipt_filename(main_result),
@@ -106,7 +113,42 @@ def _get_receipt_filename(result: Result) -> str:
     return str(result.get("receipt_path") or "").rpartition("/")[2]
 
 
-def _to_one_line(message: object) -> str:
-    """Return a message or a list of lines as one shortened line."""
-    text = "; ".join(map(str, message)) if isinstance(message, (list, tuple)) else str(message)
-    return sanitize_line(" ".join(text.split()), MAX_MESSAGE_LENGTH)
+def _build_message(main_result: Result, earlier: t.Iterable[Result]) -> str:
+    """Return one line with the main result's text, followed by what the earlier tasks changed."""
+    changes = [text for each in earlier if each.get("changed") for text in _list_sentences(each)]
+    ending = _shorten(changes, MAX_MESSAGE_LENGTH // 2)
+    space_left = MAX_MESSAGE_LENGTH - (len(f"; {ending}") if ending else 0)
+    return _join([_shorten(_list_sentences(main_result), space_left), ending])
+
+
+def _list_sentences(result: Result) -> list[str]:
+    """Return a result's text in the parts that can be omitted separately.
+
+    A hint is one part, because its last sentence can be a warning about its first. A command on a line of
+    its own is omitted with the sentence that introduces it, because it connects as the finished job did.
+    """
+    text, hint = result.get("msg") or result.get("summary") or "", str(result.get("hint") or "")
+    hint = hint if str(text).endswith(hint) else ""
+    lines = text if isinstance(text, (list, tuple)) else [str(text).removesuffix(hint)]
+    sentences: list[str] = []
+    for line in (" ".join(str(each).split()) for each in lines):
+        if line.startswith(COMMAND_STARTS) and sentences and sentences[-1].endswith(":"):
+            sentences.pop()
+        else:
+            sentences += SENTENCE_END.split(line)
+    return [each for each in (*sentences, " ".join(hint.split())) if each]
+
+
+def _shorten(sentences: t.Sequence[str], max_length: int) -> str:
+    """Return as many complete sentences as fit, and refer to the job output for the others."""
+    kept, ending = sentences[:max_length], ""  # the limit bounds the loop
+    while len(kept) > 1 and len(_join([*kept, ending])) > max_length:
+        kept, ending = kept[:-1], SEE_OUTPUT
+    line = _join([*kept, ending])
+    return sanitize_line(line if len(line) <= max_length else kept[0], max_length)
+
+
+def _join(sentences: t.Iterable[str]) -> str:
+    """Return one line, with a semicolon after each part that has no final punctuation."""
+    *first, last = [*filter(None, sentences)] or [""]
+    return " ".join([*(each if each[-1] in ".:…" else f"{each};" for each in first), last])

@@ -12,9 +12,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     receipt as operation_receipt,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipt import Receipt
+from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.outcome import (
     MAX_MESSAGE_LENGTH,
     NO_RESULT,
+    SEE_OUTPUT,
     build_job_artifact,
 )
 
@@ -45,6 +47,17 @@ HELD: Object = {
 }
 ARCHIVE: Object = {"path": "/evidence/a.tar.gz", "changed": False, "state": "file", "mode": "0600"}
 SKIPPED: Object = {"skipped": True, "changed": False}
+USERS: Object = {"changed": True, "state": "done", "summary": "MQTT users: 2 new, 0 changed, 1 removed."}
+ADDRESS = "MQTT clients connect to mqtt://broker.robustmq.svc:1883."
+BROKER: Object = {
+    "summary": [
+        ADDRESS,
+        "The MQTT superuser is mqtt-admin. This command prints its password:",
+        "kubectl --server=https://10.0.0.1 get secret placement-center-mqtt -n robustmq | base64 -d",
+        "To connect from this machine, run:",
+        "env KUBECONFIG=a:b kubectl port-forward service/broker 1883 -n robustmq",
+    ]
+}
 
 CASES: list[tuple[str, Object, Object]] = [
     (
@@ -109,6 +122,31 @@ CASES: list[tuple[str, Object, Object]] = [
         {"message": "Update 0.3.0 -> 0.4.0: Done; /r/a.html: written"},
     ),
     (
+        "a broker's result has the user changes and no commands",
+        {"results": [USERS, BROKER]},
+        {"message": f"{ADDRESS} The MQTT superuser is mqtt-admin. {USERS['summary']}", "changed": True},
+    ),
+    (
+        "a failure keeps the earlier changes",
+        {"results": [USERS, {"failed": True, "msg": "No pod. Wait.", "hint": "Wait."}]},
+        {"message": f"No pod. Wait. {USERS['summary']}", "state": "failed"},
+    ),
+    (
+        "a task without changes adds no text",
+        {"results": [{**USERS, "changed": False}, DONE]},
+        {"message": "healthy: 3 members"},
+    ),
+    (
+        "a result after the failure adds no text",
+        {"results": [{"failed": True, "msg": "No pod."}, USERS]},
+        {"message": "No pod."},
+    ),
+    (
+        "a long summary loses complete sentences and keeps the user changes",
+        {"results": [USERS, {"summary": [ADDRESS] * 20}]},
+        {"message": " ".join([*[ADDRESS] * 5, SEE_OUTPUT, USERS["summary"]])},
+    ),
+    (
         "ill",
         {"results": [{"healthy": False, "reasons": [{"code": "lagging"}], "summary": "s"}]},
         {"reason": "lagging", "state": "done", "healthy": False},
@@ -127,6 +165,24 @@ def test_the_receipt_name_is_its_configmap_key() -> None:
     assert build_job_artifact([{**DONE, "receipt": operation_receipt.convert_receipt_to_dict(receipt)}], "a")[
         "receipt"
     ] == operation_receipt.get_receipt_filename(receipt)
+
+
+def test_a_message_has_either_the_entire_hint_or_none_of_it() -> None:
+    error, endings = "Member 2 does not answer.", set()
+    for hint in {rule.hint.replace("``", "") for rule in RULES.values()} - {""}:
+        failure = {"failed": True, "msg": f"{error} {hint}", "hint": hint}
+        message = build_job_artifact([failure], "a")["message"]
+        assert message in (f"{error} {hint}", f"{error} {SEE_OUTPUT}") and len(message) <= MAX_MESSAGE_LENGTH
+        endings.add(message.endswith(SEE_OUTPUT))
+    assert endings == {True, False}
+
+
+@pytest.mark.parametrize(
+    "text", ["x" * 9999, "x" * 395 + ". And more.", "Short. " * 999, "\x1b[31m.\x00 " * 999]
+)
+def test_long_texts_of_several_tasks_give_a_short_printable_message(text: str) -> None:
+    message = build_job_artifact([{**USERS, "summary": text}, {"summary": [text]}], "a")["message"]
+    assert 0 < len(message) <= MAX_MESSAGE_LENGTH and message.isprintable()
 
 
 def test_the_outcome_is_small_and_printable() -> None:
