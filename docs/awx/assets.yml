@@ -11,7 +11,7 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
   image: &image registry.example.com/robustmq/placement-center-ee:build-1
   source: &source https://git.example.com/placement_center.git  # your copy of this repository; AWX must reach it
   revision: &revision main  # the commit or tag from which the image's collection was built; replace main, because a branch moves
-  cluster: &cluster |  # the variables of the inventory host localhost, which stands for your first cluster
+  cluster: &cluster |  # the variables of the inventory host localhost, which stands for your first cluster (see "Inventory variables" in awx.rst)
     pc_namespace: robustmq
     pc_name: placement-center
     ansible_connection: local
@@ -71,6 +71,7 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
     drill: &drill_node {workflow_job_template: *workflow, identifier: drill, type: workflow_job_template_node}
     evidence: &evidence_node {workflow_job_template: *workflow, identifier: evidence, type: workflow_job_template_node}
     rollback: &rollback_node {workflow_job_template: *workflow, identifier: rollback, type: workflow_job_template_node}
+  # Each question's name ends with its variable, because messages name variables and AWX's form does not show them.
   # No question has a default, not even an empty one. AWX would pass it as an extra variable, which overrides the inventory.
   text: &text {type: text, required: false, min: 0, max: 253, choices: []}
   required_text: &required_text {type: text, required: true, min: 1, max: 253, choices: []}
@@ -81,87 +82,133 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
     - &hosts
       <<: *text
       variable: pc_hosts
-      question_name: Hosts
+      question_name: Hosts (pc_hosts)
       question_description: The inventory hosts or groups whose clusters the job is for. Needed if the inventory describes several clusters.
       max: 4096
     - &scheduled_hosts {<<: *hosts, question_description: The inventory hosts or groups whose clusters the job is for. Empty means localhost.}
-    - &namespace {<<: *text, variable: pc_namespace, question_name: Namespace, max: 63, question_description: Only for a cluster that is not in the inventory.}
-    - &name {<<: *namespace, variable: pc_name, question_name: StatefulSet name, max: 52}
+    - &namespace
+      <<: *text
+      variable: pc_namespace
+      question_name: Namespace (pc_namespace)
+      max: 63
+      question_description: Only for a cluster that is not in the inventory.
+    - &name {<<: *namespace, variable: pc_name, question_name: StatefulSet name (pc_name), max: 52}
     - &profile
       <<: *choice
       variable: pc_profile
-      question_name: Server profile
+      question_name: Server profile (pc_profile)
       question_description: auto reads the profile from the cluster, or from the image on a first deployment. The default is auto.
       choices: [auto, contract, v0_1, v0_4]
-    - &new_image {<<: *text, variable: pc_image, question_name: Image, question_description: With a tag or digest. Empty keeps the current image.}
+    - &new_image {<<: *text, variable: pc_image, question_name: Image (pc_image), question_description: With a tag or digest. Empty keeps the current image.}
     - &order
       <<: *choice
       variable: pc_order
-      question_name: Restart order
+      question_name: Restart order (pc_order)
       question_description: leader_last restarts the followers first. auto selects the order with the shorter expected write delay. The default is auto.
       choices: [auto, ordinal, leader_last]
     - &max_write_gap
       <<: *number
       variable: pc_max_write_gap_ms
-      question_name: Maximum write delay (ms)
+      question_name: Maximum write delay (ms) (pc_max_write_gap_ms)
       question_description: Stop before the next member if a write has waited longer than this. 0 means no limit. The default is 0.
     - &pause_writes
       <<: *number
       variable: pc_pause_writes
-      question_name: Maximum write pause (seconds)
+      question_name: Maximum write pause (seconds) (pc_pause_writes)
       question_description: For each member that is down and would miss more entries than the raft log keeps. 0 never pauses writes. The default is 0.
     - &gather_leaders
       <<: *flag
       variable: pc_gather
-      question_name: Move all raft leaders to one member
+      question_name: Move all raft leaders to one member (pc_gather)
       question_description: Only if no member could join or leave otherwise. The default is false.
-    - &confirm {<<: *text, variable: pc_confirm, question_name: Confirm the cluster's name, question_description: Needed only if the plan asks for it.}
+    - &confirm
+      <<: *text
+      variable: pc_confirm
+      question_name: Confirm the cluster's name (pc_confirm)
+      question_description: Needed only if the plan asks for it.
     - &messages
       <<: *text
       variable: pc_discard_messages
-      question_name: Pods whose messages may be lost
+      question_name: Pods whose messages may be lost (pc_discard_messages)
       question_description: Needed only after the error messages_at_risk, which lists the pods.
     - &stable
       <<: *number
       variable: pc_stable_seconds
-      question_name: Stable time (seconds)
+      question_name: Stable time (seconds) (pc_stable_seconds)
       question_description: How long the cluster must stay healthy before the next step. The default is 10.
     - &timeout
       <<: *number
       variable: pc_step_timeout
-      question_name: Step timeout (seconds)
+      question_name: Step timeout (seconds) (pc_step_timeout)
       question_description: How long one step may run without progress. The default is 900.
     - &backup_max_age
       <<: *number
       variable: pc_backup_max_age
-      question_name: Maximum backup age (hours)
+      question_name: Maximum backup age (hours) (pc_backup_max_age)
       question_description: Do not start if the newest backup is older. 0 requires no backup. The default is 0.
     - &repository
       <<: *text
       variable: pc_backup_repository
-      question_name: restic repository
+      question_name: restic repository (pc_backup_repository)
       question_description: A repository URL, or pvc:PVC_NAME/folder. Leave it empty for snapshot backups.
     - &method
       <<: *choice
       variable: pc_backup_method
-      question_name: Backup method
+      question_name: Backup method (pc_backup_method)
       question_description: The default is snapshot.
       choices: [snapshot, restic]
     - &force
       <<: *flag
       variable: pc_force
-      question_name: Take over fields
+      question_name: Take over fields (pc_force)
       question_description: Overwrite fields that another field manager, such as Helm, has set. The default is false.
     - &unknown_version
       <<: *flag
       variable: pc_allow_unknown_version
-      question_name: Allow an unknown version
+      question_name: Allow an unknown version (pc_allow_unknown_version)
       question_description: Accept an image whose tag contains no version. The default is false.
     - &small_backup
       <<: *flag
       variable: pc_allow_small
-      question_name: Allow a small backup
+      question_name: Allow a small backup (pc_allow_small)
       question_description: Accept a backup that is less than half the size of the newest verified backup. The default is false.
+    - &adopt
+      <<: *flag
+      variable: pc_adopt
+      question_name: Adopt (pc_adopt)
+      question_description: Take over a StatefulSet that this collection did not create. The default is false.
+    - &downgrade {<<: *flag, variable: pc_allow_downgrade, question_name: Allow a downgrade (pc_allow_downgrade), question_description: The default is false.}
+    - &status_format
+      <<: *choice
+      variable: pc_status_format
+      question_name: Format (pc_status_format)
+      question_description: openmetrics writes to pc_metrics_dest from the inventory. The default is screen.
+      choices: [screen, json, openmetrics]
+    - &status_probe
+      <<: *flag
+      variable: pc_status_probe
+      question_name: Send MQTT test messages (pc_status_probe)
+      question_description: The cluster is unhealthy if the messages do not flow. The default is false.
+    - &write_probe
+      <<: *flag
+      variable: pc_write_probe
+      question_name: Send test writes and messages (pc_write_probe)
+      question_description: false continues even if MQTT messages do not flow. The default is true.
+    - &broker_size
+      <<: *text
+      variable: pc_broker_storage_size
+      question_name: Size of the broker's volume (pc_broker_storage_size)
+      question_description: Such as 40Gi. The volume never shrinks.
+    - &in_place
+      <<: *flag
+      variable: pc_in_place
+      question_name: Resize pods without a restart (pc_in_place)
+      question_description: Applies if only CPU and memory change. The default is true.
+    - &bring_image
+      <<: *flag
+      variable: pc_bring_image
+      question_name: Pull the image first (pc_bring_image)
+      question_description: false lets each member pull the image when it restarts. The default is true.
   # The schedules name no host. They must keep running when the inventory gets more hosts.
   scheduled_variables: &scheduled_variables "pc_hosts: localhost"
   template: &template
@@ -238,12 +285,13 @@ job_templates:
           - *namespace
           - *name
           - *profile
-          - {<<: *flag, variable: pc_must_pass, question_name: Fail unless healthy, question_description: The default is false.}
+          - {<<: *flag, variable: pc_must_pass, question_name: Fail unless healthy (pc_must_pass), question_description: The default is false.}
           - <<: *text
             variable: pc_what_if
-            question_name: Simulate an outage
+            question_name: Simulate an outage (pc_what_if)
             question_description: Nodes or zones for which to report the impact of an outage.
-          - {<<: *choice, variable: pc_status_format, question_name: Format, question_description: The default is screen., choices: [screen, json]}
+          - *status_format
+          - *status_probe
     natural_key: *status
   - <<: *template
     name: placement-center fleet
@@ -256,8 +304,9 @@ job_templates:
         <<: *survey
         spec:
           - {<<: *hosts, question_description: The inventory hosts or groups to check. Empty checks all hosts.}
-          - {<<: *flag, variable: pc_must_pass, question_name: Fail unless all are healthy, question_description: The default is false.}
-          - {<<: *choice, variable: pc_status_format, question_name: Format, question_description: The default is screen., choices: [screen, json]}
+          - {<<: *flag, variable: pc_must_pass, question_name: Fail unless all are healthy (pc_must_pass), question_description: The default is false.}
+          - *status_format
+          - *status_probe
     natural_key: {organization: *organization, name: placement-center fleet, type: job_template}
   - <<: *template
     name: placement-center deploy
@@ -274,32 +323,55 @@ job_templates:
           - *profile
           - <<: *text
             variable: pc_image
-            question_name: Image
+            question_name: Image (pc_image)
             question_description: With a tag or digest. Empty keeps the current image; a new cluster gets the default image.
           - <<: *number
             variable: pc_replicas
-            question_name: Members
+            question_name: Members (pc_replicas)
             question_description: Empty keeps the current number; a new cluster gets 3.
             max: 7
-          - {<<: *text, variable: pc_storage_class, question_name: StorageClass, question_description: The default is ssd.}
+          - {<<: *text, variable: pc_storage_class, question_name: StorageClass (pc_storage_class), question_description: The default is ssd.}
           - <<: *flag
             variable: pc_storage_class_managed
-            question_name: Create the StorageClass
+            question_name: Create the StorageClass (pc_storage_class_managed)
             question_description: Choose false to use an existing StorageClass. The default is true.
-          - {<<: *text, variable: pc_storage_size, question_name: Size of each volume, question_description: "Empty keeps the size; a new cluster gets 20Gi."}
-          - {<<: *text, variable: pc_probes, question_name: Probes, question_description: "tcp, basic, tuned, update or quick. Empty selects the default."}
+          - <<: *text
+            variable: pc_storage_size
+            question_name: Size of each volume (pc_storage_size)
+            question_description: Empty keeps the size; a new cluster gets 20Gi.
+          - <<: *text
+            variable: pc_probes
+            question_name: Probes (pc_probes)
+            question_description: raft, tcp, basic, tuned, update or quick. Empty selects the default.
           - <<: *flag
             variable: pc_guard_claims
-            question_name: Protect the PVCs
+            question_name: Protect the PVCs (pc_guard_claims)
             question_description: A deleted PVC stays in Terminating until a playbook releases it. The default is false.
-          - <<: *flag
-            variable: pc_adopt
-            question_name: Adopt
-            question_description: Take over a StatefulSet that this collection did not create. The default is false.
+          - *adopt
           - *timeout
           - *messages
           - *force
           - *unknown_version
+          - <<: *flag
+            variable: pc_log_hold
+            question_name: Keep the raft log for an absent member (pc_log_hold)
+            question_description: A change restarts the members one at a time. Empty keeps the current setting.
+          - <<: *flag
+            variable: pc_member_services
+            question_name: One Service for each member (pc_member_services)
+            question_description: A change restarts the members one at a time. Empty keeps the current setting.
+          - <<: *flag
+            variable: pc_messages_on_broker
+            question_name: Store new topics only on the broker (pc_messages_on_broker)
+            question_description: A change restarts the members one at a time. Empty keeps the current setting.
+          - <<: *choice
+            variable: pc_spread
+            question_name: If the members cannot be spread over nodes (pc_spread)
+            question_description: auto keeps the current setting. The default is auto.
+            choices: [auto, ScheduleAnyway, DoNotSchedule]
+          - *stable
+          - *pause_writes
+          - *downgrade
     natural_key: *deploy
   - <<: *template
     name: placement-center upgrade
@@ -315,11 +387,11 @@ job_templates:
           - *name
           - *profile
           - *new_image
-          - {<<: *flag, variable: pc_canary, question_name: Stop after the first member, question_description: The default is false.}
+          - {<<: *flag, variable: pc_canary, question_name: Stop after the first member (pc_canary), question_description: The default is false.}
           - *order
           - <<: *choice
             variable: pc_on_failure
-            question_name: When a step fails
+            question_name: When a step fails (pc_on_failure)
             question_description: hold stops the update. rollback undoes it. The default is hold.
             choices: [hold, rollback]
           - *max_write_gap
@@ -327,13 +399,16 @@ job_templates:
           - *backup_max_age
           - <<: *number
             variable: pc_proof_max_age
-            question_name: Maximum restore test age (days)
+            question_name: Maximum restore test age (days) (pc_proof_max_age)
             question_description: Do not start if the newest restore test (drill) is older. 0 requires no test. The default is 0.
-          - {<<: *flag, variable: pc_allow_downgrade, question_name: Allow a downgrade, question_description: The default is false.}
+          - *downgrade
           - *stable
           - *timeout
           - *unknown_version
           - *force
+          - *write_probe
+          - *bring_image
+          - *in_place
     natural_key: *upgrade
   - <<: *template
     name: placement-center upgrade of the first member
@@ -358,6 +433,9 @@ job_templates:
           - *timeout
           - *unknown_version
           - *force
+          - *downgrade
+          - *write_probe
+          - *bring_image
     natural_key: *first_member
   - <<: *template
     name: placement-center rollback
@@ -374,15 +452,16 @@ job_templates:
           - *profile
           - <<: *text
             variable: pc_revision
-            question_name: Revision
+            question_name: Revision (pc_revision)
             question_description: A name from the history job. Empty means the revision before the last update.
           - <<: *flag
             variable: pc_unfinished_only
-            question_name: Only an unfinished update
+            question_name: Only an unfinished update (pc_unfinished_only)
             question_description: Do not roll back an update that has completed. The default is false.
           - *pause_writes
           - *stable
           - *timeout
+          - *write_probe
     natural_key: *rollback
   - <<: *template
     name: placement-center restart
@@ -399,12 +478,13 @@ job_templates:
           - *profile
           - <<: *number
             variable: pc_ordinal
-            question_name: Member
+            question_name: Member (pc_ordinal)
             question_description: The member's ordinal. Empty restarts all members.
             max: 8
           - *pause_writes
           - *stable
           - *timeout
+          - *write_probe
     natural_key: *restart
   - <<: *template
     name: placement-center drain
@@ -419,14 +499,15 @@ job_templates:
           - *namespace
           - *name
           - *profile
-          - {<<: *required_text, variable: pc_node, question_name: Node, question_description: "One or more node names, separated by commas."}
+          - {<<: *required_text, variable: pc_node, question_name: Node (pc_node), question_description: "One or more node names, separated by commas."}
           - <<: *flag
             variable: pc_cordon
-            question_name: Cordon the nodes first
+            question_name: Cordon the nodes first (pc_cordon)
             question_description: The nodes stay cordoned afterwards. The default is false.
           - *pause_writes
           - *stable
           - *timeout
+          - *write_probe
     natural_key: *drain
   - <<: *template
     name: placement-center scale
@@ -441,7 +522,7 @@ job_templates:
           - *namespace
           - *name
           - *profile
-          - {<<: *number, variable: pc_replicas, question_name: Members, question_description: An odd number., required: true, min: 1, max: 7}
+          - {<<: *number, variable: pc_replicas, question_name: Members (pc_replicas), question_description: An odd number., required: true, min: 1, max: 7}
           - *gather_leaders
           - *stable
           - *timeout
@@ -483,12 +564,20 @@ job_templates:
           - *name
           - <<: *choice
             variable: pc_broker_action
-            question_name: Action
-            question_description: replace_password replaces the server's published MQTT password. The default is deploy.
-            choices: [deploy, restart, replace_password, remove]
-          - {<<: *text, variable: pc_broker_tls_secret, question_name: TLS Secret, question_description: Empty keeps the current certificate.}
+            question_name: Action (pc_broker_action)
+            question_description: >-
+              replace_password replaces the server's published MQTT password. move_topics deletes the topics on the members whose messages may be lost.
+              add_probes restarts the broker only if it lacks its probes. The default is deploy.
+            choices: [deploy, restart, replace_password, remove, move_topics, add_probes]
+          - <<: *text
+            variable: pc_broker_tls_secret
+            question_name: TLS Secret (pc_broker_tls_secret)
+            question_description: Empty keeps the current certificate.
           - *messages
           - *timeout
+          - *profile
+          - *broker_size
+          - {<<: *adopt, question_description: Take over and restart a broker that this collection did not create. The default is false.}
     natural_key: *broker
   - <<: *template
     name: placement-center hibernate
@@ -503,7 +592,7 @@ job_templates:
           - *namespace
           - *name
           - *profile
-          - {<<: *flag, variable: pc_backup_first, question_name: Back up first, question_description: The default is true.}
+          - {<<: *flag, variable: pc_backup_first, question_name: Back up first (pc_backup_first), question_description: The default is true.}
           - *method
           - *repository
           - *stable
@@ -540,10 +629,10 @@ job_templates:
           - *namespace
           - *name
           - *profile
-          - {<<: *number, variable: pc_ordinal, question_name: Member, question_description: The member's ordinal., required: true, max: 8}
+          - {<<: *number, variable: pc_ordinal, question_name: Member (pc_ordinal), question_description: The member's ordinal., required: true, max: 8}
           - <<: *flag
             variable: pc_fence
-            question_name: Keep the member stopped
+            question_name: Keep the member stopped (pc_fence)
             question_description: false lets the member start again. The default is true.
           - *pause_writes
           - *stable
@@ -566,32 +655,41 @@ job_templates:
           - *confirm
           - <<: *text
             variable: pc_lost
-            question_name: Damaged volumes
+            question_name: Damaged volumes (pc_lost)
             question_description: The ordinals of the members whose volumes are unusable, separated by commas.
-          - {<<: *text, variable: pc_volumes, question_name: Kept volumes to return to, question_description: Their names separated by commas.}
+          - <<: *text
+            variable: pc_volumes
+            question_name: Kept volumes to return to (pc_volumes)
+            question_description: Their names separated by commas.
+            max: 4096
           - <<: *number
             variable: pc_survivor
-            question_name: Member to recover from
+            question_name: Member to recover from (pc_survivor)
             question_description: The member's ordinal. Empty selects the newest data.
             max: 8
           - <<: *text
             variable: pc_storage_size
-            question_name: Size of each volume
+            question_name: Size of each volume (pc_storage_size)
             question_description: Needed if the volumes are full or the StatefulSet is gone.
-          - {<<: *text, variable: pc_image, question_name: Image, question_description: The image that the cluster last ran. Needed if the StatefulSet is gone.}
+          - <<: *text
+            variable: pc_image
+            question_name: Image (pc_image)
+            question_description: The image that the cluster last ran. Needed if the StatefulSet is gone.
           - *gather_leaders
           - *pause_writes
           - *stable
           - *timeout
-          - {<<: *text, variable: pc_storage_class, question_name: StorageClass, question_description: Needed if the StatefulSet is gone.}
+          - {<<: *text, variable: pc_storage_class, question_name: StorageClass (pc_storage_class), question_description: Needed if the StatefulSet is gone.}
           - <<: *number
             variable: pc_replicas
-            question_name: Members
+            question_name: Members (pc_replicas)
             question_description: Needed only if the number cannot be read from what survives.
             max: 7
           - *messages
           - *force
           - *unknown_version
+          - *adopt
+          - *downgrade
     natural_key: *recover
   - <<: *template
     name: placement-center pause
@@ -605,7 +703,7 @@ job_templates:
           - *hosts
           - *namespace
           - *name
-          - {<<: *flag, variable: pc_paused, question_name: Pause updates, question_description: false lets updates continue. The default is true.}
+          - {<<: *flag, variable: pc_paused, question_name: Pause updates (pc_paused), question_description: false lets updates continue. The default is true.}
     natural_key: *pause
   - <<: *template
     name: placement-center schedule
@@ -633,7 +731,11 @@ job_templates:
           - *namespace
           - *name
           - *profile
-          - {<<: *choice, variable: pc_history_format, question_name: Format, question_description: The default is screen., choices: [screen, json]}
+          - <<: *choice
+            variable: pc_history_format
+            question_name: Format (pc_history_format)
+            question_description: The default is screen.
+            choices: [screen, json]
     natural_key: *history
   - <<: *template
     name: placement-center report
@@ -648,6 +750,11 @@ job_templates:
           - *namespace
           - *name
           - *profile
+          - <<: *text
+            variable: pc_receipts
+            question_name: Operations (pc_receipts)
+            question_description: Names such as update-1a2b3c, separated by commas. Empty draws all operations.
+            max: 4096
     natural_key: *report
   - <<: *template
     name: placement-center monitoring
@@ -664,11 +771,11 @@ job_templates:
           - *profile
           - <<: *flag
             variable: pc_monitoring
-            question_name: Monitor the cluster
+            question_name: Monitor the cluster (pc_monitoring)
             question_description: false removes the monitoring objects. The default is true.
           - <<: *text
             variable: pc_monitoring_labels
-            question_name: Labels that Prometheus selects
+            question_name: Labels that Prometheus selects (pc_monitoring_labels)
             question_description: "A dictionary, such as {release: prometheus}. Empty keeps the labels, and adds those that Prometheus requires."
             max: 4096
     natural_key: *monitoring
@@ -685,16 +792,18 @@ job_templates:
           - *namespace
           - *name
           - *profile
-          - {<<: *required_text, variable: pc_storage_size, question_name: New size of each volume, question_description: Such as 40Gi.}
+          - {<<: *required_text, variable: pc_storage_size, question_name: New size of each volume (pc_storage_size), question_description: Such as 40Gi.}
           - <<: *flag
             variable: pc_measure
-            question_name: Verify the new size
+            question_name: Verify the new size (pc_measure)
             question_description: Wait until the kubelet reports the new size. Applies only if the account may read node statistics. The default is true.
           - *timeout
           - <<: *flag
             variable: pc_expand_restart
-            question_name: Restart if needed
+            question_name: Restart if needed (pc_expand_restart)
             question_description: Restart a member whose file system cannot grow while it is mounted. The default is true.
+          - *broker_size
+          - *stable
     natural_key: *expand
   - <<: *template
     name: placement-center backup
@@ -714,19 +823,32 @@ job_templates:
           - *method
           - <<: *choice
             variable: pc_backup_source
-            question_name: Source for restic
-            question_description: snapshot copies from a VolumeSnapshot. cold stops one member during the copy. The default is auto.
-            choices: [auto, snapshot, cold]
+            question_name: Source for restic (pc_backup_source)
+            question_description: snapshot copies from a VolumeSnapshot. cold stops one member during the copy. live needs grade C. The default is auto.
+            choices: [auto, snapshot, cold, live]
           - *repository
           - <<: *number
             variable: pc_keep_last
-            question_name: Keep last
+            question_name: Keep last (pc_keep_last)
             question_description: How many of the newest backups to keep. If all three numbers are 0, every backup is kept. The default is 0.
             max: 1000
-          - {<<: *number, variable: pc_keep_daily, question_name: Keep daily, question_description: The default is 0., max: 1000}
-          - {<<: *number, variable: pc_keep_weekly, question_name: Keep weekly, question_description: The default is 0., max: 1000}
+          - {<<: *number, variable: pc_keep_daily, question_name: Keep daily (pc_keep_daily), question_description: The default is 0., max: 1000}
+          - {<<: *number, variable: pc_keep_weekly, question_name: Keep weekly (pc_keep_weekly), question_description: The default is 0., max: 1000}
           - *timeout
           - *small_backup
+          - <<: *number
+            variable: pc_ordinal
+            question_name: Member to copy (pc_ordinal)
+            question_description: The member's ordinal. Empty selects a follower that has caught up.
+            max: 8
+          - <<: *flag
+            variable: pc_backup_verify
+            question_name: Verify the backup (pc_backup_verify)
+            question_description: An unverified backup does not count as usable. The default is true.
+          - <<: *flag
+            variable: pc_grade_c
+            question_name: Allow grade C (pc_grade_c)
+            question_description: Let restic copy a running member's files, which can change during the copy. The default is false.
     natural_key: *backup
   - <<: *template
     name: placement-center kept backups and volumes
@@ -744,7 +866,7 @@ job_templates:
           - *repository
           - <<: *text
             variable: pc_delete_kept
-            question_name: Delete with their data
+            question_name: Delete with their data (pc_delete_kept)
             question_description: Backup IDs and volume names, separated by commas.
             max: 4096
           - {<<: *confirm, question_description: Required to delete. Empty only shows the plan.}
@@ -764,7 +886,7 @@ job_templates:
           - *namespace
           - *name
           - *profile
-          - {<<: *text, variable: pc_backup_id, question_name: Backup, question_description: "A backup ID, or latest. The default is latest."}
+          - {<<: *text, variable: pc_backup_id, question_name: Backup (pc_backup_id), question_description: "A backup ID, or latest. The default is latest."}
           - *repository
           - *stable
           - *timeout
@@ -784,30 +906,45 @@ job_templates:
           - *profile
           - <<: *required_text
             variable: pc_backup_id
-            question_name: Backup
+            question_name: Backup (pc_backup_id)
             question_description: A backup ID. Enter latest to see the plan for the newest backup.
-          - {<<: *text, variable: pc_confirm, question_name: Confirm the cluster's name, question_description: Required to restore. Empty only shows the plan.}
+          - <<: *text
+            variable: pc_confirm
+            question_name: Confirm the cluster's name (pc_confirm)
+            question_description: Required to restore. Empty only shows the plan.
           - <<: *text
             variable: pc_confirm_backup
-            question_name: Confirm the backup ID
+            question_name: Confirm the backup ID (pc_confirm_backup)
             question_description: Required to restore. Empty only shows the plan.
           - <<: *choice
             variable: pc_on_failure
-            question_name: When a step fails
+            question_name: When a step fails (pc_on_failure)
             question_description: hold stops the restore. rollback undoes it. The default is hold.
             choices: [hold, rollback]
           - <<: *flag
             variable: pc_restore_rollback
-            question_name: Undo the restore
+            question_name: Undo the restore (pc_restore_rollback)
             question_description: Possible until the restore lets clients connect again. The default is false.
           - *repository
           - *stable
           - *timeout
-          - {<<: *text, variable: pc_restore_storage_class, question_name: Other StorageClass, question_description: Empty keeps the class.}
+          - <<: *text
+            variable: pc_restore_storage_class
+            question_name: Other StorageClass (pc_restore_storage_class)
+            question_description: Empty keeps the class.
           - <<: *flag
             variable: pc_accept_unsigned
-            question_name: Accept an unverified signature
+            question_name: Accept an unverified signature (pc_accept_unsigned)
             question_description: Only if the signing key is lost. The default is false.
+          - <<: *flag
+            variable: pc_restore_again
+            question_name: Repeat the last restore (pc_restore_again)
+            question_description: Allow the backup that the last restore used. The default is false.
+          - <<: *flag
+            variable: pc_restore_clone
+            question_name: Restore into another Kubernetes cluster (pc_restore_clone)
+            question_description: Accept a backup from another Kubernetes cluster that uses the same names. The default is false.
+          - {<<: *small_backup, question_description: For the backup that pc_backup_after creates. The default is false.}
     natural_key: *restore
   - <<: *template
     name: placement-center replace member
@@ -822,20 +959,31 @@ job_templates:
           - *namespace
           - *name
           - *profile
-          - {<<: *number, variable: pc_ordinal, question_name: Member, question_description: The member's ordinal., required: true, max: 8}
+          - {<<: *number, variable: pc_ordinal, question_name: Member (pc_ordinal), question_description: The member's ordinal., required: true, max: 8}
           - <<: *text
             variable: pc_node_off
-            question_name: Powered-off node
+            question_name: Powered-off node (pc_node_off)
             question_description: The name of the member's node. Enter it only if you are sure that the node is powered off.
           - <<: *text
             variable: pc_discard
-            question_name: Pod whose volume to discard
+            question_name: Pod whose volume to discard (pc_discard)
             question_description: The member's pod name. Required to replace a volume that does not appear to be lost.
           - {<<: *pause_writes, question_description: "Used once, if the member that is copied must stop. 0 never pauses writes."}
           - *timeout
           - *gather_leaders
           - *confirm
           - *messages
+          - <<: *choice
+            variable: pc_fill
+            question_name: How the new volume gets its data (pc_fill)
+            question_description: join uses raft. seed copies a snapshot. files stops another member and copies its files. The default is auto.
+            choices: [auto, join, seed, files]
+          - <<: *number
+            variable: pc_seed_from
+            question_name: Member to copy (pc_seed_from)
+            question_description: The member's ordinal. Empty selects a member whose data is complete.
+            max: 8
+          - *stable
     natural_key: *replace_member
   - <<: *template
     name: placement-center evidence
@@ -850,7 +998,11 @@ job_templates:
           - *namespace
           - *name
           - *profile
-          - {<<: *number, variable: pc_evidence_tail, question_name: Lines of each log, question_description: The default is 5000., max: 1000000}
+          - <<: *number
+            variable: pc_evidence_tail
+            question_name: Lines of each log (pc_evidence_tail)
+            question_description: The default is 5000.
+            max: 1000000
     natural_key: *evidence
   - <<: *template
     name: placement-center destroy
@@ -864,8 +1016,11 @@ job_templates:
           - *hosts
           - *namespace
           - *name
-          - {<<: *required_text, variable: pc_confirm, question_name: Confirm the cluster's name, question_description: Required to delete the cluster.}
-          - {<<: *flag, variable: pc_destroy_claims, question_name: Also delete the PVCs, question_description: The default is false.}
+          - <<: *required_text
+            variable: pc_confirm
+            question_name: Confirm the cluster's name (pc_confirm)
+            question_description: Required to delete the cluster.
+          - {<<: *flag, variable: pc_destroy_claims, question_name: Also delete the PVCs (pc_destroy_claims), question_description: The default is false.}
     natural_key: *destroy
 workflow_job_templates:
   - name: placement-center upgrade with canary and drill
@@ -879,8 +1034,9 @@ workflow_job_templates:
       survey_spec:
         <<: *survey
         spec: [*hosts, *namespace, *name, *profile,
-               {<<: *required_text, variable: pc_image, question_name: Image, question_description: With a tag or digest.},
-               *order, *max_write_gap, *pause_writes, *method, *repository, *stable, *timeout, *small_backup, *unknown_version, *force]
+               {<<: *required_text, variable: pc_image, question_name: Image (pc_image), question_description: With a tag or digest.},
+               *order, *max_write_gap, *pause_writes, *method, *repository, *stable, *timeout, *small_backup, *unknown_version, *force,
+               *downgrade, *write_probe, *bring_image]
       workflow_nodes:
         - {<<: *node, identifier: status, unified_job_template: *status, related: {success_nodes: [*backup_node]}, natural_key: *status_node}
         - {<<: *node, identifier: backup, unified_job_template: *backup, related: {success_nodes: [*canary]}, natural_key: *backup_node}

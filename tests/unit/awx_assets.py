@@ -8,6 +8,7 @@ import io
 import pathlib
 import re
 import shlex
+import textwrap
 import typing as t
 
 import setuptools  # noqa: F401 # pylint: disable=unused-import
@@ -36,6 +37,18 @@ def parse_create_options(kind: str = "credentials") -> dict[str, str]:
     command, *_others = re.findall(rf"awx_cli.py {kind} create((?:.*\\\n)*.*)", GUIDE)
     words = shlex.split(command.replace("\\\n", " ").replace("\n", " "))
     return dict(zip((word.removeprefix("--") for word in words[::2]), words[1::2], strict=True))
+
+
+def read_device_users_example() -> str:
+    """Return the guide's YAML that declares device users."""
+    (example,) = re.findall(r"(?m)^    pc_broker_users:\n(?: +.*\n)+", GUIDE)
+    return textwrap.dedent(example)
+
+
+def add_host_variables(variables: str) -> str:
+    """Return ``assets.yml`` with this YAML added to the variables of the host localhost."""
+    line = "    pc_name: placement-center\n"
+    return ASSETS.replace(line, line + textwrap.indent(variables, "    "))
 
 
 DATA = parse_assets(ASSETS)

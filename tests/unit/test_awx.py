@@ -240,7 +240,13 @@ def test_every_playbook_has_a_template_and_none_runs_beside_itself() -> None:
 
 
 # Roles that run by their own variables
-INCLUDED = {"hibernate": ("backup_",), "deploy": ("upgrade_",), "recover": ("statefulset_", "upgrade_")}
+INCLUDED = {
+    "deploy": ("upgrade_",),
+    "fleet": ("pc_shared_fleet_health", "status_format"),
+    "hibernate": ("backup_",),
+    "recover": ("statefulset_", "upgrade_"),
+    "restore": ("backup_",),
+}
 
 
 def known(playbook: str) -> list[str]:
@@ -282,7 +288,7 @@ def test_a_question_is_about_a_variable_and_its_default_is_the_playbooks_own(
     assert as_text(values(concerned, **{question["variable"]: default})) == as_text(values(concerned))
     assert not question["required"] or default == ""
     if question["type"] == "multiplechoice":
-        assert default in question["choices"]
+        assert default in question["choices"] or "Empty keeps" in question["question_description"]
         known_choices = [CHOICES[name] for name in concerned if name in CHOICES]
         assert all(set(question["choices"]) <= choices for choices in known_choices)
     elif default != "":
