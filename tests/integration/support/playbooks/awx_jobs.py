@@ -89,6 +89,7 @@ class AwxJob:
     """One ansible-runner job, which starts when the object is created.
 
     :param hosts: the inventory's hosts and their variables.
+    :param vault_password: the content of the job template's Vault credential; empty if it has none.
     """
 
     def __init__(
@@ -98,18 +99,23 @@ class AwxJob:
         variables: Object,
         credential: dict[str, str],
         hosts: dict[str, Object],
+        vault_password: str = "",
     ) -> None:
         self.folder, self.playbook = folder, pathlib.Path(template["playbook"]).stem
         inventory = {
-            "all": {"hosts": hosts, "vars": yaml.safe_load(INVENTORY["variables"]) | QUICK_VARIABLES}
+            "all": {"hosts": list(hosts), "vars": yaml.safe_load(INVENTORY["variables"]) | QUICK_VARIABLES},
+            "_meta": {"hostvars": hosts},
         }
         for name, content in (
-            ("inventory/hosts.json", json.dumps(inventory)),
+            ("inventory/hosts", f"#!/bin/sh\ncat <<'END'\n{json.dumps(inventory)}\nEND\n"),
+            ("env/cmdline", "--ask-vault-pass" if vault_password else ""),
+            ("env/passwords", json.dumps({r"Vault password:\s*?$": vault_password})),
             ("env/extravars", yaml.dump({**variables, "awx_job_id": 1}, Dumper=_UnsafeDumper)),
             ("env/envvars", json.dumps(credential)),
         ):
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
             (folder / name).write_text(content)
+        (folder / "inventory/hosts").chmod(0o700)  # AWX passes its inventory as a script
         (folder / "project").symlink_to(ROOT)
         self._env_marker = f"{MARKER_VARIABLE}={uuid.uuid4()}"
         env = {name: os.environ[name] for name in INHERITED_ENV_NAMES if name in os.environ}
@@ -189,6 +195,7 @@ class Awx:
             base64.b64decode(data) if data else pathlib.Path(api_server["certificate-authority"]).read_bytes()
         )
         self.folder, self.artifacts = folder, dict[str, t.Any]()
+        self.vault_passwords: dict[str, str] = {}  # by the name of the job template
         (host,) = INVENTORY["related"]["hosts"]
         self.hosts = {host["name"]: yaml.safe_load(host["variables"]) | {"pc_namespace": cluster.namespace}}
         self.credential = {
@@ -222,7 +229,8 @@ class Awx:
 
     def _start(self, template: Object, variables: Object) -> AwxJob:
         folder = self.folder / f"job-{uuid.uuid4().hex[:6]}"
-        return AwxJob(folder, template, variables, self.credential, self.hosts)
+        vault_password = self.vault_passwords.get(template["name"], "")
+        return AwxJob(folder, template, variables, self.credential, self.hosts, vault_password)
 
     def run_job(self, node: str, status: str = "successful", **answers: t.Any) -> Object:
         """Run the job of a workflow node, assert that it ends with ``status``, and return its artifact."""
