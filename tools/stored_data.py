@@ -34,11 +34,23 @@ KINDS = (
 STATE_CONFIG_MAP = re.compile(r"-(receipts|restore|recreate|b-\d{8}-\d{6}-[0-9a-f]{4})$")
 MANY_FILES = 3001  # more than a manifest lists
 UPGRADE = {"pc_image": "robustmq/placement-center:0.4.0", "pc_order": "ordinal"}
+BROKER_SETTINGS = {
+    "pc_broker_service_type": "NodePort",
+    "pc_broker_expose": {
+        "listeners": {"mqtt": {}, "mqtts": {"port": 443}, "wss": {}},
+        "annotations": {"example.com/scheme": "internal"},
+    },
+    "pc_broker_resources": {"limits": {"memory": "1Gi"}},
+    "pc_broker_storage_size": "1500Mi",
+    "pc_broker_users": [{"name": "door", "password": "a-test-password"}],
+}
 # Step -> playbook and variables, in the order in which the steps can run.
 STEPS: dict[str, tuple[str, Object]] = {
     "deploy": ("deploy", {**XFS, "pc_guard_claims": True}),
     "log_hold": ("deploy", {**XFS, "pc_guard_claims": True, "pc_log_hold": True}),
+    "raft_probes": ("deploy", {**XFS, "pc_guard_claims": True, "pc_probes": "raft"}),
     "broker": ("broker", {}),
+    "broker_settings": ("broker", BROKER_SETTINGS),
     "backup": ("backup", {"pc_allow_small": True}),
     "monitoring": ("monitoring", {}),
     "canary": ("upgrade", {**UPGRADE, "pc_canary": True}),
@@ -66,6 +78,7 @@ V0_4_UPGRADE = {"pc_image": "ghcr.io/robustmq/robustmq:v0.4.12"}
 V0_4_VARIABLES: dict[str, Object] = {
     "deploy": V0_4_DEPLOY,
     "log_hold": V0_4_DEPLOY,
+    "raft_probes": V0_4_DEPLOY,
     "canary": V0_4_UPGRADE,
     "upgrade": V0_4_UPGRADE,
     "replace": {"pc_ordinal": 3, "pc_discard": f"{NAME}-3", "pc_discard_messages": f"{NAME}-3"},

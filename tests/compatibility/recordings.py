@@ -3,11 +3,19 @@
 """Read the objects that a release stored."""
 
 import json
+import types
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import key_files
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import (
+    catalog,
+    key_files,
+    manifests,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import managed_broker
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import model
 
 from tools.interface import RELEASES
+
+NAME = "placement-center"
 
 
 def load(release, step, kind, name_suffix=""):
@@ -31,3 +39,24 @@ def read_keys(release, new_first_line=b""):
 def load_newest_receipt(release, step):
     receipts = load(release, step, "ConfigMap", "-receipts")[-1]["data"]
     return model.parse_receipt(json.loads(receipts[max(receipts)]))
+
+
+def load_manifest(release, step):
+    """Return the manifest of a step's backup and its row in the catalog. The backup must be restorable."""
+    config_map = load(release, step, "ConfigMap")[-1]
+    backup_id = config_map["metadata"]["name"].removeprefix(f"{NAME}-b-")
+    stored = manifests.parse_stored_backup(config_map["data"], backup_id, "cluster")
+    row = catalog.build_backup_row(stored, read_keys(release), now=0)
+    assert row["counts"] and row["complete"] and manifests.is_well_formed(stored.manifest)
+    return stored.manifest, row
+
+
+def load_broker_settings(release, *steps):
+    """Return the broker's settings after these steps. A step's file omits the objects that it kept."""
+    newest = {
+        (obj["kind"], obj["metadata"]["name"]): obj
+        for step in steps
+        for obj in json.loads((RELEASES / release / f"{step}.json").read_text())
+    }
+    kube = types.SimpleNamespace(get=lambda kind, name, _namespace: newest[kind, name])
+    return managed_broker.read_settings(kube, "", "broker")

@@ -3,10 +3,9 @@
 """What 0.3.0 stored with a managed broker and the log hold loads, and so do manifest schemas 3 and 4."""
 
 import copy
-import types
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     broker_names,
     managed_broker,
@@ -18,27 +17,22 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults, pod_scripts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from tests.compatibility.recordings import annotations_of, load, load_newest_receipt, read_keys
+from tests.compatibility.recordings import (
+    NAME,
+    annotations_of,
+    load,
+    load_broker_settings,
+    load_manifest,
+    load_newest_receipt,
+    read_keys,
+)
 from tests.integration.support.playbooks.releases import FOURTH
 
-NAME, WITH_BROKER, ORDINALS = "placement-center", f"{FOURTH}/v0_4", [1, 2, 3, 101]
-
-
-def load_manifest(release, step):
-    """Return the manifest of a step's backup and its row in the catalog. The backup must be restorable."""
-    config_map = load(release, step, "ConfigMap")[-1]
-    backup_id = config_map["metadata"]["name"].removeprefix(f"{NAME}-b-")
-    stored = manifests.parse_stored_backup(config_map["data"], backup_id, "cluster")
-    row = catalog.build_backup_row(stored, read_keys(release), now=0)
-    assert row["counts"] and row["complete"] and manifests.is_well_formed(stored.manifest)
-    return stored.manifest, row
+WITH_BROKER, ORDINALS = f"{FOURTH}/v0_4", [1, 2, 3, 101]
 
 
 def read_broker_settings():
-    def get(kind, name, _namespace):
-        return load(WITH_BROKER, "broker", kind, name)[-1]
-
-    return managed_broker.read_settings(types.SimpleNamespace(get=get), "", "broker")
+    return load_broker_settings(WITH_BROKER, "broker")
 
 
 def test_the_broker_is_recognized_with_its_settings():

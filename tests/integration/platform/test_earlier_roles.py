@@ -6,10 +6,14 @@ from __future__ import annotations
 
 import collections
 import json
+import types
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import last_working
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import run_summary
 
+from tests.integration.broker.support import can_log_in
 from tests.integration.support.cluster import NAME, XFS, wait_healthy
 from tests.integration.support.playbooks import (
     backup_runs,
@@ -19,11 +23,16 @@ from tests.integration.support.playbooks import (
     upgrade_runs,
 )
 from tests.integration.support.playbooks.expand_runs import run_expand
+from tests.real.support.broker import ManagedBroker
+from tests.real.support.mqtt import Credentials
 from tools.interface import RELEASES
+from tools.stored_data import BROKER_SETTINGS, V0_4_DEPLOY
 
 pytestmark = pytest.mark.long
 
-each_release = pytest.mark.parametrize("release", [releases.FIRST, releases.THIRD, releases.FOURTH])
+each_release = pytest.mark.parametrize(
+    "release", [releases.FIRST, releases.THIRD, releases.FOURTH, releases.FIFTH]
+)
 
 
 def build_roles(release, file):
@@ -120,7 +129,7 @@ def test_upgrade_expand_replace_member_and_destroy(cluster, use_only, release):
     assert ("docs/permissions/deploy.yml" in run.output) is (release == releases.FIRST)
 
 
-@pytest.mark.parametrize("release", [releases.THIRD, releases.FOURTH])
+@pytest.mark.parametrize("release", [releases.THIRD, releases.FOURTH, releases.FIFTH])
 @pytest.mark.parametrize("deployed_by", ["release", "today"])
 def test_a_v0_4_cluster_is_upgraded_restored_and_destroyed(cluster, use_only, release, deployed_by, tmp_path):
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
@@ -150,6 +159,40 @@ def test_a_v0_4_cluster_is_upgraded_restored_and_destroyed(cluster, use_only, re
     use_only("deploy", "administrator")
     succeeded(cluster.play("destroy", pc_confirm=NAME))
     assert cluster.find("statefulset", NAME) == {} and cluster.get("service")["items"] == []
+
+
+def read_last_working_copy(cluster):
+    """Return what today's code finds in the broker's Secret with its last working settings."""
+    kube = types.SimpleNamespace(
+        get=lambda kind, name, _namespace: cluster.get(kind.lower(), name),
+        list_objects=lambda kind, _namespace: types.SimpleNamespace(items=cluster.get(kind.lower())["items"]),
+    )
+    ctx = types.SimpleNamespace(kube=kube, namespace=cluster.namespace)
+    return last_working.read(ctx, Broker(cluster.get("statefulset", "broker"), None))
+
+
+@pytest.mark.parametrize("release", [releases.FIFTH])
+def test_a_broker_of_the_release_keeps_its_users_and_settings(cluster, use_only, release, tmp_path):
+    """The users are in the members, and the copy has a private key, so no recording has these two."""
+    cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
+    cluster.env |= releases.install_release(release, tmp_path)
+    use_only("deploy", "api-server", "administrator")
+    succeeded(cluster.play("deploy", **V0_4_DEPLOY, pc_probes="raft"))
+    use_only("broker")
+    succeeded(cluster.play("broker", **BROKER_SETTINGS))
+    del cluster.env["ANSIBLE_COLLECTIONS_PATH"]
+
+    service, saved = cluster.get("service", "broker")["spec"], read_last_working_copy(cluster)
+    assert (
+        saved.files.certificate and saved.files.config in cluster.get("configmap", "broker")["data"].values()
+    )
+    (user,) = users = BROKER_SETTINGS["pc_broker_users"]
+    assert not succeeded(cluster.play("broker", pc_broker_users=users)).last_result("pc_mqtt_users")[
+        "changed"
+    ]
+    succeeded(cluster.play("broker", pc_broker_action="restart"))
+    assert cluster.get("service", "broker")["spec"] == service
+    assert can_log_in(ManagedBroker(cluster), Credentials(user["name"], user["password"]))
 
 
 @pytest.mark.parametrize("release", [releases.FIRST])
