@@ -111,3 +111,10 @@ def test_every_journal_has_a_valid_signature_and_the_last_has_the_brokers_volume
     assert (finished.ended, len(finished.new), len(finished.old)) == (journal.DONE, 4, 4)
     receipt = load_newest_receipt(RELEASE, "restore")
     assert (receipt.kind, receipt.state) == ("restore", "done")
+
+
+def test_a_replacement_remembers_that_the_loss_of_messages_was_accepted():
+    versions = map(annotations_of, load(RELEASE, "replace", "StatefulSet", NAME))
+    *unfinished, finished = map(names.parse_replacement_annotation, versions)
+    assert {(each.ordinal, each.discard_messages) for each in unfinished} == {(3, True)}
+    assert finished.phase == names.PHASE_DONE
