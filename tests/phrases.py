@@ -26,7 +26,6 @@ class Phrase(enum.StrEnum):
 
     STILL_WAITING = "still waiting after "  # the reminder of any playbook
     STABILITY_WAIT = "waiting until the cluster has stayed healthy for "
-    UNHEALTHY_AT_FIRST = "; it is not healthy now: "
 
     # Progress of one member in an upgrade.
     POD_TERMINATING = "pod is terminating"

@@ -36,7 +36,8 @@ options:
     default: 0
   assume_stable:
     description: End at once if the first check finds a healthy cluster. O(stable_seconds) then applies only
-      after a problem.
+      after a problem. If the API server does not answer a request while all pods are Ready, the check is
+      repeated and does not count as a problem.
     type: bool
     default: false
     version_added: "0.4.0"
@@ -239,9 +240,9 @@ members:
   elements: dict
   returned: always
   sample: [{"ordinal": 0, "id": 1, "name": "placement-center-0", "ready": true, "phase": "Running", "age":
-    "5m", "version": "0.3.0",
-            "image": "robustmq/placement-center:0.3.0", "revision": "placement-center-6d5f", "node": "node-1",
-            "node_ready": true,
+    "5m", "version": "v0.4.11",
+            "image": "ghcr.io/robustmq/robustmq:v0.4.11", "revision": "placement-center-6d5f",
+            "node": "node-1", "node_ready": true,
             "restarts": 0, "last_exit": "", "uid": "8d0c", "claim": "data-placement-center-0",
             "disk": {"capacity_bytes": 21003583488, "free_bytes": 20981000000, "inodes": 1310720,
             "inodes_free": 1310700,
@@ -283,7 +284,7 @@ rollout:
   type: dict
   returned: always
   sample: {"replicas": 3, "observed": true, "partition": 0, "current_revision": "placement-center-6d5f",
-           "update_revision": "placement-center-6d5f", "image": "robustmq/placement-center:0.3.0"}
+           "update_revision": "placement-center-6d5f", "image": "ghcr.io/robustmq/robustmq:v0.4.11"}
 budgets:
   description: The PodDisruptionBudgets that select the members, and how many disruptions each currently
     allows.

@@ -165,6 +165,17 @@ def is_only_waiting_for_volume_stats(observation: Observation, health: Health) -
     )
 
 
+def is_inconclusive(observation: Observation) -> bool:
+    """Return whether the API server left a request unanswered while all member pods were Ready.
+
+    Such an observation is unhealthy, but shows no fault of the members. Their answers pass through the same
+    API server, and an overloaded controller misses both.
+    """
+    return any(error.code == "unreachable" for error in observation.read_errors) and all(
+        member.pod and member.pod.ready for member in observation.members
+    )
+
+
 def compute_max_lag(member: Member, observation: Observation, health: Health) -> int | None:
     """Return the member's highest lag in any raft group, in log entries, or None if no lag is known."""
     views = member.raft or {}

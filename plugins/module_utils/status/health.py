@@ -112,11 +112,12 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         content=params["content"],
         profile_of=ctx.choose_server_profile,
     )
-    progress, resource_version, has_paused = ctx.progress, "", False
+    progress, resource_version, has_logged_wait = ctx.progress, "", False
     problems: t.Sequence[Reason] = ()
+    is_assumed_stable = params["assume_stable"]
 
     def observe() -> ObservedHealth:
-        nonlocal resource_version, problems
+        nonlocal resource_version, problems, is_assumed_stable
         observation = observer.observe()
         if configured_percent is None:
             observation = tolerate_missing_volume_stats(observation)
@@ -130,6 +131,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
             health, checks.find_failures(report.build_health_result(observation, health))
         )
         problems = health.reasons
+        is_assumed_stable &= health.healthy or evaluation.is_inconclusive(observation)
         describe_wait_by_reasons(problems)
         if expiry_message := ctx.kube.describe_expiring_credentials():
             health = evaluation.add_health_warning(health, Reason("login_ends", expiry_message))
@@ -140,10 +142,10 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         return observation, health
 
     def pause(seconds: float) -> None:
-        nonlocal has_paused
-        if params["stable_seconds"] and not has_paused:
+        nonlocal has_logged_wait
+        if params["stable_seconds"] and not (has_logged_wait or is_assumed_stable):
             progress.log(_describe_stability_wait(params["stable_seconds"], problems))
-        has_paused = True
+            has_logged_wait = True
         ctx.kube.wait_for_change("Pod", ctx.namespace, resource_version, seconds)
 
     def is_volume_stats_wait_over(last: ObservedHealth, _elapsed: float) -> bool:
@@ -157,7 +159,7 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
         is_good=lambda pair: pair[1].healthy,
         should_give_up=is_stuck if params["wait_timeout"] else is_volume_stats_wait_over,
         stable_seconds=params["stable_seconds"],
-        was_stable=params["assume_stable"],
+        was_stable=lambda: is_assumed_stable,
         timeout_seconds=params["wait_timeout"] or params["measure_timeout"],
         clock=Clock(pause=pause),
     )

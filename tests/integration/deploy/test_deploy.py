@@ -55,21 +55,6 @@ class LeaderWatch(threading.Thread):
                     self.addresses[ordinal] = pod["status"]["podIP"]
 
 
-def deploy_on_healthy_cluster(cluster, variables):
-    """Return the output of an unchanged deploy that has found the cluster healthy.
-
-    On an overloaded machine, a member can miss a deadline. That deploy must then wait, and says why.
-    """
-    outputs = []
-    for _attempt in range(3):
-        run = cluster.play_successfully("deploy", pc_stable_seconds="", **variables)
-        assert run.changed == 0, run.output
-        if Phrase.UNHEALTHY_AT_FIRST not in run.output:
-            return run.output
-        outputs.append(run.output)
-    pytest.fail("\n".join(["No deploy found a healthy cluster.", *outputs]))
-
-
 @pytest.mark.core
 @pytest.mark.gate
 def test_members_start_in_order_as_planned_and_a_second_deploy_writes_nothing(cluster, class_name):
@@ -98,7 +83,8 @@ def test_members_start_in_order_as_planned_and_a_second_deploy_writes_nothing(cl
 
     before = cluster.read_resource_versions()
     assert health["waited_seconds"] >= 1 and Phrase.STABILITY_WAIT in run.output
-    assert Phrase.STABILITY_WAIT not in deploy_on_healthy_cluster(cluster, own_class)
+    unchanged = cluster.play_successfully("deploy", pc_stable_seconds="", **own_class)
+    assert unchanged.changed == 0 and Phrase.STABILITY_WAIT not in unchanged.output, unchanged.output
     assert cluster.read_resource_versions() == before
     assert cluster.play("deploy", "--check", **own_class).changed == 0
 

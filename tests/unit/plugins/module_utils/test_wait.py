@@ -80,10 +80,12 @@ def test_until_stable(
     assert wait(state_at, stable, timeout) == pytest.approx(result)
 
 
-@pytest.mark.parametrize("good_from, seconds", [(0, 0), (2, 6)])
-def test_earlier_stability_counts_only_if_the_first_observation_is_good(good_from, seconds):
+@pytest.mark.parametrize("good_from, was_stable, seconds", [(0, True, 0), (2, True, 2), (2, False, 6)])
+def test_earlier_stability_ends_the_wait_at_the_first_good_observation(good_from, was_stable, seconds):
     fake = FakeClock()
-    outcome = wait_until_stable(lambda: fake.time >= good_from, bool, 4, 20, fake.clock(), was_stable=True)
+    outcome = wait_until_stable(
+        lambda: fake.time >= good_from, bool, 4, 20, fake.clock(), was_stable=lambda: was_stable
+    )
     assert outcome.is_stable and outcome.elapsed_seconds == pytest.approx(seconds)
 
 

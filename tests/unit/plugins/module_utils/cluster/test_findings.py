@@ -403,3 +403,23 @@ def test_a_wait_ends_early_only_for_an_unknown_readiness_path(status: int, at: s
     health = evaluation.evaluate_health(combine(unready, events)(three()), LIMITS)
     assert evaluation.find_persistent_problem_code(health) == code
     assert "pod_not_ready" in {reason.code for reason in health.reasons}
+
+
+NO_API_ANSWER = with_observation(read_errors=(Reason("unreachable", "Cannot get Node: Read timed out."),))
+
+
+@pytest.mark.parametrize(
+    "change, expected",
+    [
+        pytest.param(NO_API_ANSWER, True, id="the API server is silent"),
+        pytest.param(combine(NO_API_ANSWER, with_member(raft=None)), True, id="so is a member behind it"),
+        pytest.param(combine(NO_API_ANSWER, with_pod(ready=False)), False, id="a pod is not Ready"),
+        pytest.param(combine(NO_API_ANSWER, with_member(pod=None)), False, id="a pod is missing"),
+        pytest.param(with_member(raft=None), False, id="only a member is silent"),
+        pytest.param(with_observation(read_errors=NOT_ALLOWED), False, id="a permission is missing"),
+    ],
+)
+def test_an_observation_is_inconclusive_only_if_the_api_server_was_silent_and_all_pods_are_ready(
+    change: Change, expected: bool
+) -> None:
+    assert evaluation.is_inconclusive(change(three())) is expected
