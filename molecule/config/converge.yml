@@ -8,5 +8,6 @@
     - role: robustmq.placement_center.config
       vars:
         config_namespace: "{{ scenario_namespace }}"
+        config_profile: v0_4
         config_values:
-          raft: {heartbeat_interval_ms: 500}
+          runtime: {server_worker_threads: 4}

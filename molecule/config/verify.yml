@@ -14,4 +14,4 @@
         that:
           - found.resources | map(attribute='data') | unique | length == 1
           - found.resources | map(attribute='immutable', default=false) | sort == [false, true]
-          - "'heartbeat_interval_ms = 500' in found.resources[0].data.values() | first"
+          - "'server_worker_threads = 4' in found.resources[0].data.values() | join"

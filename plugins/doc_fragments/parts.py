@@ -56,6 +56,11 @@ options:
       not manage the ConfigMap.
     type: dict
     suboptions:
+      image:
+        description: The server image that the configuration is for, if O(statefulset) is unset. The image
+          selects the profile of a new cluster, and the release whose keys are valid.
+        type: str
+        version_added: "0.5.0"
       values:
         description:
           - Settings for the server's TOML file, which override the defaults.

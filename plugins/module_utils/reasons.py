@@ -1270,8 +1270,8 @@ RULES: t.Mapping[str, Rule] = {
         " recreate it with its original settings."
     ),
     "config_missing": Rule(
-        "Run the config role, which creates the members' ConfigMap, before the statefulset role. Give both"
-        " roles the same server profile."
+        "Run the config role, which creates the members' ConfigMap, before the statefulset role. Set"
+        " ``statefulset_image`` in the play's variables, where both roles can read it."
     ),
     "quota_exceeded": Rule("Raise the ResourceQuota, or request fewer resources."),
     "node_too_small": Rule("Lower the requests in ``pc_resources``, or add a larger node."),

@@ -101,13 +101,14 @@ EXAMPLES = r"""
   robustmq.placement_center.pc_apply:
     storage: {}
     config: {}
-    statefulset: {}
+    statefulset:
+      image: ghcr.io/robustmq/robustmq:v0.4.11
 
-- name: Apply only the configuration, with shorter election timeouts
+- name: Apply only the configuration, with another log level
   robustmq.placement_center.pc_apply:
     config:
-      values:
-        raft: {election_timeout_min_ms: 1000, election_timeout_max_ms: 2000}
+      image: ghcr.io/robustmq/robustmq:v0.4.11
+      log_level: warn
 """
 
 RETURN = r"""

@@ -87,11 +87,11 @@ revisions:
       type: list
       elements: int
       returned: success
-  sample: [{"name": "placement-center-7c9f", "number": 2, "image": "robustmq/placement-center:0.4.0",
-    "version": "0.4.0",
+  sample: [{"name": "placement-center-7c9f", "number": 2, "image": "ghcr.io/robustmq/robustmq:v0.4.11",
+    "version": "v0.4.11",
             "config_map": "placement-center-config-dca223d415", "created": "2026-01-01T00:00:00Z", "age":
             "5m",
-            "change": ["image: robustmq/placement-center:0.3.0 -> robustmq/placement-center:0.4.0"],
+            "change": ["image: ghcr.io/robustmq/robustmq:v0.4.10 -> ghcr.io/robustmq/robustmq:v0.4.11"],
             "current": false, "target": true, "staged": true, "members": [2]}]
 members:
   description: Status of each member, by ordinal.
@@ -106,7 +106,7 @@ members:
     version: {description: Tag of the pod's image., type: str, returned: success}
     revision: {description: Name of the revision that the pod was created from., type: str, returned: success}
     phase: {description: "The pod's phase, or V(Terminating) or V(Missing).", type: str, returned: success}
-  sample: [{"ordinal": 2, "name": "placement-center-2", "ready": true, "age": "4m", "version": "0.4.0",
+  sample: [{"ordinal": 2, "name": "placement-center-2", "ready": true, "age": "4m", "version": "v0.4.11",
             "revision": "placement-center-7c9f", "phase": "Running"}]
 partition:
   description: The StatefulSet's partition. Members with a lower ordinal keep their revision when the pod

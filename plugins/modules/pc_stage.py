@@ -154,15 +154,15 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Stage version 0.4.0 without restarting any member
+- name: Stage version 0.4.11 without restarting any member
   robustmq.placement_center.pc_stage:
     namespace: robustmq
-    image: robustmq/placement-center:0.4.0
+    image: ghcr.io/robustmq/robustmq:v0.4.11
 
 - name: Preview a configuration change
   robustmq.placement_center.pc_stage:
     namespace: robustmq
-    config: {raft: {heartbeat_interval_ms: 250}}
+    config: {runtime: {server_worker_threads: 4}}
   check_mode: true
   register: planned
 """
@@ -180,8 +180,8 @@ plan:
   description: The update order and its expected impact. C(notes) lists effects that no order can avoid.
   type: dict
   returned: success
-  sample: {"order": "ordinal", "members": [{"ordinal": 2, "name": "placement-center-2", "from": "0.3.0", "to":
-    "0.4.0", "leads": []}],
+  sample: {"order": "ordinal", "members": [{"ordinal": 2, "name": "placement-center-2", "from": "v0.4.10",
+    "to": "v0.4.11", "leads": []}],
            "forecast": {"ordinal": {"order": [2, 1, 0], "elections": 0, "write_gap_ms": 1850}}, "notes": []}
 changes:
   description: The pod template fields that differ.

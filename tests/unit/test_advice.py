@@ -135,6 +135,11 @@ KNOWN = {
     *OPTIONS,
     *VARIABLES,
     *OptionTable().variables,
+    *(
+        f"{role}_{name}"
+        for role in ("config", "statefulset")
+        for name in OptionTable().list_role_options(role)
+    ),
     *CHOICES,
     *PROBE_PRESETS,
     *MODULES,

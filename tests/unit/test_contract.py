@@ -23,6 +23,7 @@ from ansible_collections.robustmq.placement_center.plugins.doc_fragments import 
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils import connection, context, reasons
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import mover_output
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import PUBLISHED_IMAGE
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import pod_diagnosis
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import (
     HEALTH_PERMISSIONS,
@@ -116,7 +117,17 @@ def test_a_roles_readme_names_every_variable(role: str) -> None:
         assert f"`{name}`" in text, name
 
 
-@pytest.mark.parametrize("role", ROLES)
+def test_the_example_with_three_roles_is_the_play_that_molecule_runs() -> None:
+    (text,) = YAML_EXAMPLE_PATTERN.findall((ROOT / "roles/statefulset/README.md").read_text())
+    (play,) = yaml.safe_load(text)
+    assert [play] == load(ROOT / "molecule/own_play/converge.yml")
+    assert play["vars"] == {"statefulset_image": PUBLISHED_IMAGE}
+    assert play["roles"] == [
+        {"role": f"robustmq.placement_center.{role}"} for role in ("storage", "config", "statefulset")
+    ]
+
+
+@pytest.mark.parametrize("role", [role for role in ROLES if role != "statefulset"])
 def test_a_roles_example_is_a_whole_playbook_that_its_specification_takes(role: str) -> None:
     (text,) = YAML_EXAMPLE_PATTERN.findall((ROOT / f"roles/{role}/README.md").read_text())
     (play,) = yaml.safe_load(text)

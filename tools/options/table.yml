@@ -69,8 +69,8 @@ variables:
       differences:
         - roles: [config]
           description: >-
-            The server generation. C(auto) reads it from the cluster. On a first deployment, this role uses C(contract) when it
-            runs alone.
+            The server generation. C(auto) reads it from the cluster, or for a new cluster from the play's C(statefulset_image).
+            Without a known image, it is C(contract).
       page_description: >-
         The generation of the RobustMQ server: ``contract``, ``v0_1`` or ``v0_4``. ``auto`` reads it from the cluster, or from
         the image name on a first deployment. See :doc:`profiles`.

@@ -41,8 +41,9 @@ def resolve_mounted_config(
             f" created for profile {matching_profiles[0]}."
         )
         hint = (
-            f"First run this collection's config role with profile {cluster.profile.name}, which rewrites"
-            " the members' ConfigMap for that profile."
+            "Set ``statefulset_image`` in the play's variables, where the config role can read it too, or set"
+            f" ``config_profile: {cluster.profile.name}``. Then run the config role again before the"
+            " statefulset role."
         )
         raise Refused("config_missing", text, hint)
     return name, config_map.get("data", {})
@@ -55,7 +56,7 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
     existing content is kept.
     """
     config, profile = params["config"], cluster.profile
-    version = render.parse_image_version(params["statefulset"])
+    version = render.parse_image_version(params)
 
     has_password = _generates_mqtt_password(profile, facts, version)
 

@@ -53,7 +53,7 @@ def validate_options(cluster: ClusterSpec, params: Options, is_image_specified: 
         deploy_storage_class.parse_parameters(provisioner, storage["parameters"])
     if config:
         admin_credentials.validate_secret_name(cluster, config["admin_secret"])
-        version = parse_image_version(sts_options) if is_image_specified else None
+        version = parse_image_version(params) if is_image_specified else None
         deploy_config.render_config_files(cluster, config["values"], config["log_level"], version)
     if sts_options:
         settings.validate_image(sts_options["image"])
@@ -84,7 +84,7 @@ def list_option_warnings(cluster: ClusterSpec, params: Options) -> list[str]:
     if (
         sts_options
         and profile.versioned_readiness_path
-        and parse_image_version(sts_options) is None
+        and parse_image_version(params) is None
         and probes.fill_in_preset(profile, sts_options["probes"], None)["preset"] != probes.SCRIPT_PRESET
     ):
         text = (
@@ -98,9 +98,9 @@ def list_option_warnings(cluster: ClusterSpec, params: Options) -> list[str]:
     return warnings
 
 
-def parse_image_version(sts_options: Options | None) -> Version | None:
+def parse_image_version(params: Options) -> Version | None:
     """Return the server version in the tag of the ``image`` option; None if it is unknown."""
-    return versions.parse_image_version(sts_options["image"]) if sts_options else None
+    return versions.parse_image_version(settings.get_server_image(params))
 
 
 def build_storage_class(options: Options, provisioner: str) -> Object:

@@ -40,6 +40,7 @@ STORAGE_SPEC: dict[str, t.Any] = {
     "require_driver": {"type": "bool", "default": True},
 }
 CONFIG_SPEC: dict[str, t.Any] = {
+    "image": {"type": "str"},
     "values": {"type": "dict", "default": {}},
     "log_level": {"type": "str", "default": ""},
     "versioned": {"type": "bool", "default": True},
@@ -156,6 +157,11 @@ def require_odd_replicas(replicas: int) -> int:
 def validate_image(value: str) -> str:
     """Return the server image, or raise BadInput if it is not a valid, pinned image reference."""
     return validate_pinned_image("image", value, DEFAULT_IMAGE)
+
+
+def get_server_image(params: Options) -> str:
+    """Return the image of the ``statefulset`` option, or else of the ``config`` option; empty if unset."""
+    return str((params["statefulset"] or params["config"] or {}).get("image") or "")
 
 
 def is_default_image(value: str) -> bool:

@@ -20,8 +20,8 @@ argument_specs:
         default: placement-center
       config_profile:
         description: >-
-          The server generation. C(auto) reads it from the cluster. On a first deployment, this role uses C(contract) when it runs
-          alone.
+          The server generation. C(auto) reads it from the cluster, or for a new cluster from the play's C(statefulset_image).
+          Without a known image, it is C(contract).
         type: str
         default: auto
       config_replicas:

@@ -14,6 +14,13 @@
         cluster_domain: "{{ config_cluster_domain }}"
         force: "{{ config_force }}"
       register: config_applied
+
+    - name: Pass the planned ConfigMaps on to the statefulset role in check mode
+      ansible.builtin.set_fact:
+        config_planned: "{{ config_planned | default({}) | combine({config_namespace ~ '/' ~ config_name: config_plan}) }}"
+      vars:
+        config_plan: {options: "{{ config_options }}", force: "{{ config_force | bool }}"}
+      when: ansible_check_mode and config_applied is changed
   always:
     - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:

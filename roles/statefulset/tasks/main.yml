@@ -35,14 +35,20 @@
         profile: "{{ statefulset_profile }}"
         replicas: "{{ statefulset_replicas | default(omit) }}"
         cluster_domain: "{{ statefulset_cluster_domain }}"
-        storage: "{{ statefulset_storage | default(omit) }}"
-        config: "{{ statefulset_config | default(omit) }}"
+        storage: "{{ statefulset_storage | default(statefulset_storage_plan.get('options', omit)) }}"
+        config: >-
+          {{ statefulset_config | default(statefulset_config_plan.options | combine({'versioned': statefulset_config_versioned})
+                                          if statefulset_config_plan else omit) }}
         statefulset: "{{ statefulset_options }}"
-        force: "{{ statefulset_force }}"
+        force: "{{ statefulset_storage_plan.get('force') or statefulset_config_plan.get('force') or statefulset_force }}"
         adopt: "{{ statefulset_adopt }}"
         stage: true
         wait_timeout: 0  # the members of a new cluster are started below, where a failure leaves evidence
         record_claims: true  # a claim in the place of a recorded one is accepted before health is asked for
+      vars:
+        # In check mode, the roles storage and config have not written their objects, so this plan includes them.
+        statefulset_storage_plan: "{{ (storage_planned | default({})).get(statefulset_storage_class, {}) }}"
+        statefulset_config_plan: "{{ (config_planned | default({})).get(statefulset_namespace ~ '/' ~ statefulset_name, {}) }}"
       register: statefulset_applied
 
     - name: Select the remaining steps

@@ -9,6 +9,13 @@
         # make reference writes the remaining options of pc_apply.
         force: "{{ storage_force }}"
       register: storage_applied
+
+    - name: Pass the planned StorageClass on to the statefulset role in check mode
+      ansible.builtin.set_fact:
+        storage_planned: "{{ storage_planned | default({}) | combine({storage_class: storage_plan}) }}"
+      vars:
+        storage_plan: {options: "{{ storage_options }}", force: "{{ storage_force | bool }}"}
+      when: ansible_check_mode and storage_applied is changed
   always:
     - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:

@@ -14,7 +14,7 @@ import shlex
 import typing as t
 from dataclasses import replace
 
-from ...aliases import Object
+from ...aliases import Object, Options
 from ...cluster import names, views
 from ...cluster.history import drop_empty_fields, get_revision_template
 from ...cluster.names import (
@@ -57,7 +57,7 @@ def resolve_cluster_spec(ctx: ModuleContext) -> ClusterSpec:
     if not (params["config"] or params["statefulset"]):
         return cluster
 
-    image = (params["statefulset"] or {}).get("image") or ""
+    image = choose_image_for_profile(params)
     if image:
         settings.validate_image(image)
     statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
@@ -67,6 +67,16 @@ def resolve_cluster_spec(ctx: ModuleContext) -> ClusterSpec:
         if params["replicas"]
         else replace(cluster, replicas=_infer_member_count(ctx, statefulset) or cluster.replicas)
     )
+
+
+def choose_image_for_profile(params: Options) -> str:
+    """Return the image that selects the profile; empty if there is none.
+
+    A call that writes only the configuration ignores an image of an unknown server. The call that creates the
+    members reports that image, unless it names the profile.
+    """
+    image = settings.get_server_image(params)
+    return image if params["statefulset"] or versions.detect_profile_from_image(image) else ""
 
 
 def choose_desired_profile(statefulset: Object | None, requested_profile: str, image: str) -> Profile:

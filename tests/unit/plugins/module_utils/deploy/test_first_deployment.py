@@ -28,7 +28,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.s
     storage_class,
     unused_volumes,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_annotations import (
     DATA_ANNOTATION_KEY,
 )
@@ -64,6 +64,33 @@ def test_the_image_selects_the_profile(image: str, expected: str) -> None:
     except Refused as refused:
         assert refused.reason == expected and "pc_profile" in refused.hint
     assert member_startup.choose_desired_profile(None, "v0_1", image).name == "v0_1"
+
+
+@pytest.mark.parametrize(
+    "config_image, statefulset, expected",
+    [
+        (PUBLISHED, None, PUBLISHED),
+        (None, None, ""),
+        ("team/own:1.0.0", None, ""),
+        (PUBLISHED, {"image": "team/own:1.0.0"}, "team/own:1.0.0"),
+    ],
+)
+def test_the_configurations_image_counts_only_if_it_is_known_and_no_members_are_deployed(
+    config_image: str | None, statefulset: dict[str, str] | None, expected: str
+) -> None:
+    params = {"config": {"image": config_image}, "statefulset": statefulset}
+    assert member_startup.choose_image_for_profile(params) == expected
+
+
+def test_a_configuration_alone_is_checked_against_the_release_of_its_image() -> None:
+    values = {"mqtt_runtime": {"protocol": {"receive_max": 100}}}
+    options = {"values": values, "log_level": "", "admin_secret": ""}
+    params = {"storage": None, "statefulset": None, "config": {**options, "image": PUBLISHED}}
+    render.validate_options(cluster("v0_4"), params)
+    older = {**options, "image": "ghcr.io/robustmq/robustmq:v0.4.9"}
+    with pytest.raises(BadInput) as refused:
+        render.validate_options(cluster("v0_4"), {**params, "config": older})
+    assert refused.value.reason == "config_other_version"
 
 
 @pytest.mark.parametrize(

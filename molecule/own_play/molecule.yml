@@ -1,0 +1,18 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Check mode comes first, while the namespace and the StorageClass do not exist.
+scenario:
+  test_sequence: [cleanup, check, converge, idempotence, verify, cleanup]
+  converge_sequence: [converge]  # without the shared preparation, which deploys a cluster
+provisioner:
+  playbooks: {cleanup: cleanup.yml}
+  inventory:
+    host_vars:
+      localhost:  # names of its own and small sizes, because scenarios share the test cluster
+        storage_class: "{{ scenario_namespace }}"
+        config_namespace: "{{ scenario_namespace }}"
+        statefulset_namespace: "{{ scenario_namespace }}"
+        statefulset_storage_class: "{{ scenario_namespace }}"
+        statefulset_storage_size: "{{ pc_storage_size }}"
+        statefulset_resources: "{{ pc_resources }}"

@@ -1,0 +1,124 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The documented play with the roles ``storage``, ``config`` and ``statefulset``."""
+
+from __future__ import annotations
+
+import json
+import pathlib
+import re
+import typing as t
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.pod_scripts import (
+    ENGINE_ROLE,
+    LOG_HOLD,
+    get_scripts,
+)
+
+from tests.integration.broker.support import run_status
+from tests.integration.log_hold.conftest import members
+from tests.integration.support.cluster import NAME, Object, PlaybookResult, kubectl
+from tests.integration.support.eventually import wait_until
+from tests.real.support.members import QUICK_VARIABLES, RealCluster
+
+__all__ = ["members"]
+
+pytestmark = pytest.mark.long
+
+PLAY = pathlib.Path(__file__).parents[3] / "molecule/own_play/converge.yml"
+KINDS = "statefulset,service,configmap,secret,pvc,pdb,networkpolicy"
+# What differs between any two deployments: UIDs, Service addresses, and the hash of the random credentials.
+RANDOM_TEXT = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?<=-admin-)[0-9a-f]+")
+
+
+def run_play(members: RealCluster, *flags: str, **variables: t.Any) -> PlaybookResult:
+    """Run the documented play, with small members in the test's namespace and StorageClass."""
+    names = ("storage_class", "config_namespace", "statefulset_namespace", "statefulset_storage_class")
+    extra_vars = {
+        **dict.fromkeys(names, members.namespace),
+        "statefulset_image": members.server.image,
+        "statefulset_resources": QUICK_VARIABLES["pc_resources"],
+        "statefulset_storage_size": QUICK_VARIABLES["pc_storage_size"],
+        "statefulset_stable_seconds": QUICK_VARIABLES["pc_stable_seconds"],
+        **variables,
+    }
+    run = members.run_ansible(["ansible-playbook", str(PLAY), "-e", json.dumps(extra_vars), *flags])
+    assert run.exit_code == 0, run.output
+    return run
+
+
+def read_objects(members: RealCluster) -> dict[str, Object]:
+    """Return the cluster's objects by kind and name, without the values that are random."""
+    items = [*members.get(KINDS)["items"], members.get("storageclass", members.namespace)]
+    addresses = {item["spec"]["clusterIP"] for item in items if item["kind"] == "Service"} - {"None"}
+    for item in items:
+        item.pop("status", None)
+        for key in ("creationTimestamp", "generation", "resourceVersion"):
+            item["metadata"].pop(key, None)
+        if item["kind"] == "Secret":
+            item["data"] = sorted(item["data"])
+    text = re.sub(r"[\d.]{7,}", lambda found: "IP" if found[0] in addresses else found[0], json.dumps(items))
+    return {
+        f"{item['kind']}/{item['metadata']['name']}": item for item in json.loads(RANDOM_TEXT.sub("X", text))
+    }
+
+
+def remove_everything(members: RealCluster) -> None:
+    volumes = [pvc["spec"]["volumeName"] for pvc in members.get("pvc")["items"]]
+    members.remove()
+    kubectl("delete", "storageclass", members.namespace)
+    wait_until(lambda: not members.find("namespace", members.namespace), seconds=300, pause=2)
+    wait_until(lambda: not any(members.find("pv", name) for name in volumes), seconds=120)
+
+
+def test_three_roles_and_an_image_create_the_same_cluster_as_the_deploy_playbook(members, class_name):
+    members.has_default_probes = True
+    members.play_successfully("deploy", pc_storage_class=class_name, pc_profile="", pc_guard_claims=True)
+    expected = read_objects(members)
+    remove_everything(members)
+
+    plan = run_play(members, "--check", "--diff", statefulset_guard_claims=True)
+    assert not members.find("namespace", members.namespace) and not members.find("storageclass", class_name)
+    run_play(members, statefulset_guard_claims=True)
+    created = read_objects(members)
+    assert created == expected
+    planned = {f"{each['kind']}/{each['name']}" for each in plan.last_result("pc_apply")["actions"]}
+    assert {f"StatefulSet/{NAME}", f"StorageClass/{class_name}", f"ConfigMap/{NAME}-config"} <= planned
+    check_protections_are_present(created)
+
+    before = members.read_resource_versions()
+    for flags in ((), ("--check",)):
+        assert run_play(members, *flags, statefulset_guard_claims=True).changed == 0
+    plan = run_play(members, "--check", statefulset_guard_claims=True, config_log_level="warn")
+    assert plan.last_result("pc_apply")["template"], "a new configuration needs a rolling update"
+    assert members.read_resource_versions() == before
+
+    members.play_successfully("broker", pc_profile="")
+    assert run_status(members, pc_profile="", pc_status_probe=True)["messages_flow"]
+
+
+def check_protections_are_present(objects: dict[str, Object]) -> None:
+    """Assert that the comparison was not between two clusters without protections."""
+    names = [
+        f"PodDisruptionBudget/{NAME}",
+        f"NetworkPolicy/{NAME}",
+        f"Secret/{NAME}-admin",
+        f"Service/{NAME}-member-1",
+    ]
+    assert set(names) <= objects.keys()
+    (server,) = objects[f"StatefulSet/{NAME}"]["spec"]["template"]["spec"]["containers"]
+    assert "exec" in server["readinessProbe"] and "exec" in server["livenessProbe"]
+    assert {LOG_HOLD, ENGINE_ROLE} <= get_scripts(server).keys()
+    finalizers = objects[f"PersistentVolumeClaim/data-{NAME}-1"]["metadata"]["finalizers"]
+    assert "placement-center.robustmq.io/guard" in finalizers
+
+
+def test_a_configuration_for_another_server_is_rejected_until_the_play_sets_the_image(members, class_name):
+    assert members.run_module("pc_apply", profile="auto", storage={"name": class_name}, config={})["changed"]
+    statefulset = {"image": members.server.image, "storage_class": class_name}
+    failure = members.run_module("pc_apply", profile="auto", statefulset=statefulset)
+    assert failure["reason"] == "config_missing" and "statefulset_image" in failure["hint"]
+
+    run = run_play(members, config_replicas=1, statefulset_replicas=1)
+    assert run.last_result("pc_health")["healthy"]
