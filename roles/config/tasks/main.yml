@@ -21,6 +21,7 @@
       vars:
         config_plan: {options: "{{ config_options }}", force: "{{ config_force | bool }}"}
       when: ansible_check_mode and config_applied is changed
+      no_log: true  # the settings can contain secrets
   always:
     - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
