@@ -15,4 +15,4 @@ security_fixes:
   - >-
     Errors no longer print passwords. An invalid template in one password could print all of ``pc_broker_users``, and an unquoted number with a
     leading zero was printed from role variables.
-  - Verbose output no longer prints secret settings in ``pc_broker_config`` and ``pc_config``, or a URL's password that contains a space or a quote.
+  - Verbose output no longer prints secret settings in ``pc_broker_config``, ``pc_config`` and ``pc_env``, or a URL's password with a space or a quote.

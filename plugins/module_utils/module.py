@@ -76,6 +76,8 @@ def redact_options(options: t.Any) -> t.Any:
     for name, value in options.items():
         if name in FREE_FORM_OPTIONS:
             redacted[name] = redactor.redact_object(value, has_user_keys=True)
+        elif name == "template":
+            redacted[name] = redactor.redact_object(value)
         elif name in ("proxy", "metrics_dest", "repository") and isinstance(value, str):
             redacted[name] = redact_url(value)
         else:

@@ -25,6 +25,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases 
     PROGRESS_FILE_VARIABLE,
     PROGRESS_LOCK_SUFFIX,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import module_start, terminal
 
 
@@ -37,11 +38,20 @@ class ProgressAction(module_start.LaunchingAction):
         with _print_progress_file() as path:
             args = {**self._task.args, **({"progress_file": path} if module_start.is_local(self) else {})}
             result.update(self._execute_module(module_args=args, task_vars=task_vars))
+        if _has_secret_variable(result.get("template") or {}):
+            # The next task needs the value, so the result is hidden from verbose output instead of redacted.
+            result["_ansible_verbose_override"] = True
         if terminal.is_followed_by_summary(self._task, task_vars or {}):
             return terminal.shorten_failure_output(
                 self._task, result, (task_vars or {}).get("inventory_hostname", "")
             )
         return result
+
+
+def _has_secret_variable(template: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a pod template has an environment variable that looks like a secret."""
+    variables = [container.get("env") for container in template.get("spec", {}).get("containers", ())]
+    return bool(Redactor().redact_object(variables) != variables)
 
 
 @contextlib.contextmanager
