@@ -59,8 +59,11 @@
         loop_var: statefulset_step
         label: "{{ statefulset_step.0 }}"
       vars:
+        # Staging needs the pod template's ConfigMaps and Secrets, which check mode does not create.
+        statefulset_new_kinds: "{{ statefulset_applied.actions | selectattr('action', 'equalto', 'create') | map(attribute='kind') | list }}"
+        statefulset_can_stage: "{{ not (ansible_check_mode and statefulset_new_kinds | intersect(['ConfigMap', 'Secret'])) }}"
         statefulset_steps: >-
-          {{ (['update'] if statefulset_applied.template else [])
+          {{ (['update'] if statefulset_applied.template and statefulset_can_stage | bool else [])
              + ([] if ansible_check_mode else ['wait'])
              + (['record_pvcs'] if not ansible_check_mode and statefulset_applied.unguarded + statefulset_applied.unrecorded else [])
              + (['broker_probes'] if not ansible_check_mode and statefulset_applied.broker_lacks_probes else [])

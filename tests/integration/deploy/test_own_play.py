@@ -90,8 +90,6 @@ def test_three_roles_and_an_image_create_the_same_cluster_as_the_deploy_playbook
     before = members.read_resource_versions()
     for flags in ((), ("--check",)):
         assert run_play(members, *flags, statefulset_guard_claims=True).changed == 0
-    plan = run_play(members, "--check", statefulset_guard_claims=True, config_log_level="warn")
-    assert plan.last_result("pc_apply")["template"], "a new configuration needs a rolling update"
     assert members.read_resource_versions() == before
 
     members.play_successfully("broker", pc_profile="")
@@ -120,5 +118,13 @@ def test_a_configuration_for_another_server_is_rejected_until_the_play_sets_the_
     failure = members.run_module("pc_apply", profile="auto", statefulset=statefulset)
     assert failure["reason"] == "config_missing" and "statefulset_image" in failure["hint"]
 
-    run = run_play(members, config_replicas=1, statefulset_replicas=1)
-    assert run.last_result("pc_health")["healthy"]
+    one_member = {"config_replicas": 1, "statefulset_replicas": 1}
+    assert run_play(members, **one_member).last_result("pc_health")["healthy"]
+    check_a_new_configuration_is_planned_as_a_rolling_update(members, one_member)
+
+
+def check_a_new_configuration_is_planned_as_a_rolling_update(members: RealCluster, variables: Object) -> None:
+    before = members.read_resource_versions()
+    plan = run_play(members, "--check", config_log_level="warn", **variables).last_result("pc_apply")
+    assert plan["changed"] and plan["template"]
+    assert members.read_resource_versions() == before
