@@ -12,6 +12,7 @@ from dataclasses import replace
 
 from ..errors import end_sentence
 from ..k8s.event_messages import GENERIC_KUBELET_ERROR_PREFIX
+from ..k8s.pod_diagnosis import OOM_KILLED
 from ..server.profiles import PROFILES, Profile
 from ..server.versions import parse_image_tag
 from . import names, pvc_findings
@@ -160,6 +161,12 @@ def _check_pdbs(observation: Observation) -> t.Iterator[Reason]:
             )
 
 
+OUT_OF_MEMORY_HINT = (
+    "Raise the memory limit in ``pc_resources``, and run the ``upgrade`` playbook. Do that soon: all members"
+    " store the same data, so they reach the limit at about the same time."
+)
+
+
 def _warn_about_recent_restart(member: Member, now: float) -> t.Iterator[Reason]:
     if member.pod is None or not member.pod.restart_count:
         return
@@ -170,7 +177,8 @@ def _warn_about_recent_restart(member: Member, now: float) -> t.Iterator[Reason]
 
     last_exit = f", after {member.pod.last_exit}" if member.pod.last_exit else ""
     text = f"Pod {member.pod.name} restarted {int(now - started_at)} s ago{last_exit}."
-    yield Reason("restarted", text, member.ordinal)
+    hint = OUT_OF_MEMORY_HINT if OOM_KILLED in member.pod.last_exit else ""
+    yield Reason("restarted", text, member.ordinal, hint=hint)
 
 
 def _check_image_matches_template(member: Member, sts: StatefulSetView | None) -> t.Iterator[Reason]:

@@ -276,6 +276,14 @@ WARNED: list[tuple[str, Change, str]] = [
 ]
 
 
+@pytest.mark.parametrize("last_exit", ["exit code 137 (OOMKilled)", "exit code 1 (Error)"])
+def test_only_a_restart_after_an_oom_kill_advises_a_higher_limit(last_exit: str) -> None:
+    restart = with_pod(restart_count=1, started_at="1970-01-01T00:00:00Z", last_exit=last_exit)
+    observation = combine(restart, with_observation(timestamp=30.0))(three())
+    (warning,) = evaluation.evaluate_health(observation, LIMITS).concerns
+    assert ("pc_resources" in warning.format_hint()) == ("OOMKilled" in last_exit)
+
+
 def test_a_tag_that_an_admission_resolves_is_no_other_image() -> None:
     change = combine(with_statefulset(update_revision="rev"), with_pod(image="img@sha256:0123456789abcdef"))
     assert evaluation.evaluate_health(change(three()), LIMITS).concerns == ()
