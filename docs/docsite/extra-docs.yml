@@ -8,6 +8,7 @@ sections:
       - start
       - tutorial
       - production_checklist
+      - sizing
       - supported_versions
   - title: "Concepts"
     toctree:
