@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A variable that cannot be evaluated stops the run at its first task, if the run reads that variable."""
 
+import base64
 import json
 
 import pytest
@@ -124,11 +125,12 @@ def test_the_advised_ways_pass_a_password_with_braces_unchanged(tmp_path):
     (tmp_path / "more.json").write_text(json.dumps({"from_json": {"__ansible_unsafe": password}}))
     tasks = [
         {"import_tasks": str(ROOT / "playbooks/tasks/first.yml")},
-        {"fail": {"msg": "{{ broker_users[1].password }}"}},
+        {"fail": {"msg": "{{ broker_users[1].password | b64encode }}"}},  # 2.22 masks vault text
     ]
     play = build_play(vars_files=[str(ROOT / "playbooks/vars/names.yml")], tasks=tasks)
     run = run_cases(tmp_path, play, cases, "-e", "@more.json")
-    assert {host: failure["msg"] for host, failure in run.failures.items()} == dict.fromkeys(cases, password)
+    passwords = {host: base64.b64decode(failure["msg"]).decode() for host, failure in run.failures.items()}
+    assert passwords == dict.fromkeys(cases, password)
 
 
 def test_every_role_checks_its_variables_before_ansibles_validation(tmp_path):

@@ -2,6 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A project's ignored ``group_vars`` stop the run, whichever folder the user starts from."""
 
+import re
+
 import pytest
 
 from tests.messages import mentions
@@ -10,9 +12,9 @@ from tests.unit.plugins.playbooks import run_playbook
 from tests.unit.plugins.variables.cases import COLLECTION, VAULT_PASSWORD, encrypt
 
 FILES = {
-    "beside_the_playbook": ("group_vars/all.yml", "pc_namespace: mq\n"),
-    "beside_an_imported_playbook": ("mq/host_vars/localhost.json", '{"pc_namespace": "mq"}'),
-    "encrypted": ("group_vars/all/vault.yml", encrypt("pc_namespace: mq\n")),
+    "beside_the_playbook": ("group_vars/all.yml", "pc_namespace: plant-queue\n"),
+    "beside_an_imported_playbook": ("mq/host_vars/localhost.json", '{"pc_namespace": "plant-queue"}'),
+    "encrypted": ("group_vars/all/vault.yml", encrypt("pc_namespace: plant-queue\n")),
 }
 
 
@@ -35,4 +37,5 @@ def test_a_file_that_ansible_ignores_is_reported_from_another_folder(tmp_path, n
 
     advised = [*arguments, "-e", f"@{tmp_path / 'project' / name}"]
     run = run_playbook(tmp_path, advised, {"K8S_AUTH_KUBECONFIG": str(tmp_path / "missing")})
-    assert find_failures(run.stdout)[0]["reason"] == "unreachable" and "mq/placement-center" in run.stdout
+    assert find_failures(run.stdout)[0]["reason"] == "unreachable"
+    assert re.search(r"for (plant-queue|\$REDACTED\$)/placement-center", run.stdout)  # 2.22 masks vault text
