@@ -10,7 +10,7 @@ from __future__ import annotations
 from ..aliases import Object
 from ..cluster.broker_names import CONFIG_FILE
 from ..cluster.scheduling import HOSTNAME_LABEL
-from ..deploy.probes import STARTUP_PROBE_TIMING
+from ..deploy.probes import STARTUP_PROBE_TIMING, build_probe_handler
 from ..nodes.spread import build_preferred_anti_affinity
 from ..server import engine_role, pod_scripts
 from ..server.pod_scripts import BROKER_ALIVE, LOAD_SUBSCRIPTIONS
@@ -38,6 +38,9 @@ def set_probes(profile: Profile, container: Object, is_wanted: bool) -> None:
     """Add or remove the probes that run scripts. The user's own probes stay."""
     for script in (LOAD_SUBSCRIPTIONS, BROKER_ALIVE):
         container.pop(pod_scripts.find_probe(container, script), None)
+    port_probe = build_probe_handler(profile, None) | STARTUP_PROBE_TIMING
+    if container.get("startupProbe") == port_probe:
+        del container["startupProbe"]
     if not is_wanted:
         return
     container.setdefault(
@@ -48,6 +51,8 @@ def set_probes(profile: Profile, container: Object, is_wanted: bool) -> None:
         container.setdefault(
             "startupProbe", pod_scripts.build_probe(LOAD_SUBSCRIPTIONS, *arguments) | STARTUP_TIMING
         )
+    # The server replays its write-ahead files before it opens a port, and the liveness probe would kill it.
+    container.setdefault("startupProbe", port_probe)
 
 
 def prepare_for_evictions(template: Object, member_selector: Object) -> None:

@@ -1,0 +1,28 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The broker's probes."""
+
+from __future__ import annotations
+
+import itertools
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import self_recovery
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+
+PROFILE = PROFILES["v0_4"]
+KNOWN, LATER = (f"ghcr.io/robustmq/robustmq:{tag}" for tag in ("v0.4.11", "v0.4.99"))
+
+
+@pytest.mark.parametrize(("before", "after"), list(itertools.product((KNOWN, LATER), repeat=2)))
+def test_a_broker_of_any_release_has_an_hour_to_replay_its_write_ahead_files(before, after):
+    container = {}
+    for image in (before, after):
+        container["image"] = image
+        self_recovery.set_probes(PROFILE, container, is_wanted=True)
+    startup = container["startupProbe"]
+    assert "livenessProbe" in container and startup["periodSeconds"] * startup["failureThreshold"] >= 3600
+    assert ("exec" in startup) == (after == KNOWN)
+
+    self_recovery.set_probes(PROFILE, container, is_wanted=False)
+    assert container == {"image": after}
