@@ -26,6 +26,8 @@ HOUR_SECONDS, DAY_SECONDS = 3600, 86400
 MEMBER_SETTLE_SECONDS = 180  # a leader can take 140 s to reconnect to a restarted member
 OPERATION_LEASE_SECONDS = 180  # a live holder renews within seconds; the rest allows for scrapes and clocks
 CREDENTIALS_WARNING_DAYS = 7
+HIGH_MEMORY_PERCENT = 85
+DISK_WARNING_HOURS = 30  # leaves a day after the alert's delay, also if the rate varies
 LOOKBACK_AGE_LIMITS = 5  # enough to add up the running time of a cluster that runs only in office hours
 STEPS_PER_AGE_LIMIT = 100  # the running time is sampled this often
 # A backup fails with these codes during an upgrade, a drain or hibernation. If such a state lasts, other
@@ -237,13 +239,29 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
     # A volume that is being filled from the other members grows fast, so the trend counts only above half.
     free = target.query_volumes("available_bytes")
     free_ratio = f"{free} / {target.query_volumes('capacity_bytes')}"
-    filling = f"{free_ratio} < 0.5 and predict_linear({free}[6h:5m], {DAY_SECONDS}) < 0"
+    is_watched = f"{free_ratio} < 0.5"
+    if target.broker_pvc:  # messages can fill the second half of a small volume within a day
+        own = target.select_in_namespace(
+            "kubelet_volume_stats_capacity_bytes", f'persistentvolumeclaim="{target.broker_pvc}"'
+        )
+        is_watched = _any_of(is_watched, f"{free_ratio} < 0.8 and on (persistentvolumeclaim) {own}")
+    filling = f"({is_watched}) and predict_linear({free}[6h:5m], {DISK_WARNING_HOURS * HOUR_SECONDS}) < 0"
     yield Alert(
         "DiskFilling",
         "warning",
         "30m",
         _any_of(filling, f"{free_ratio} < 0.05"),
-        "PVC {{ $labels.persistentvolumeclaim }} is almost full, or will be full within 24 hours.",
+        "PVC {{ $labels.persistentvolumeclaim }} is almost full, or will be full within"
+        f" {DISK_WARNING_HOURS} hours.",
+    )
+    used = target.query_servers("container_memory_rss")
+    limit = target.query_servers("kube_pod_container_resource_limits", 'resource="memory"')
+    yield Alert(
+        "MemoryHigh",
+        "warning",
+        "5m",
+        f"{used} / {limit} > {HIGH_MEMORY_PERCENT / 100}",
+        "pod {{ $labels.pod }} uses {{ $value | humanizePercentage }} of its memory limit.",
     )
 
     if hours := target.backup_max_age_hours:

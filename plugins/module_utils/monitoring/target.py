@@ -88,6 +88,14 @@ class Target:
         )
         return f"min by (persistentvolumeclaim) ({series})"
 
+    def query_servers(self, metric: str, *matchers: str) -> str:
+        """Return a query with the highest value of a metric in each pod of the members and the broker."""
+        pattern = f"{_escape(self.name)}-[0-9]+"
+        if self.broker_pvc:  # a PVC's name is the template's name and the pod's name
+            pattern += f"|{_escape(self.broker_pvc.partition('-')[2])}"
+        series = self.select_in_namespace(metric, f'pod=~"{pattern}"', *matchers)
+        return f"max by (pod) ({series})"
+
     def query_lease_age(self, suffix: str) -> str:
         """Return a query for the seconds since the Lease ``NAME-suffix`` was renewed."""
         return f"time() - max({self.select_lease('kube_lease_renew_time', suffix)})"

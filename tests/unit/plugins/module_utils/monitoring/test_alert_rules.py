@@ -110,6 +110,16 @@ def fail_writes(minutes: int) -> Series:
     return {FAILURES: lambda minute: 50 * min(max(minute - START, 0), minutes)}
 
 
+def use_memory(pod: str, percent: int) -> Series:
+    labels = {"pod": pod, "container": "server"}
+    return {
+        name_series("container_memory_rss", **labels): during(percent, 20),
+        name_series("container_memory_rss", pod=pod): during(percent, 20),  # the pod's total
+        name_series("kube_pod_container_resource_limits", resource="memory", **labels): always(100),
+        name_series("kube_pod_container_resource_limits", resource="cpu", **labels): always(1),
+    }
+
+
 def push_from_fleet(checked_at: Values, host: str = "europe", **values: int) -> Series:
     """Return the series of a second source, which a Pushgateway keeps alongside those of ``status``."""
     samples = {
@@ -230,6 +240,10 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
     ),
     "a volume fills": ({FREE: lambda minute: 500 - minute}, "DiskFilling"),
     "a volume is full": ({FREE: always(10)}, "DiskFilling"),
+    "a volume is full in 27 hours": ({FREE: lambda minute: 450 - minute / 4}, "DiskFilling"),
+    "a member nears its memory limit": (use_memory("pc-1", 90), "MemoryHigh"),
+    "a member's caches are full": (use_memory("pc-1", 80), ""),
+    "another cluster nears its memory limit": (use_memory("pc-b-1", 90), ""),
     "old backup": ({BACKUP: always(-24 * HOUR)}, "BackupTooOld"),
     "backup just young enough": ({BACKUP: always(-23 * HOUR)}, ""),
     "never backed up": ({BACKUP: always(None), DRILL: always(None)}, "BackupTooOld RestoreTestTooOld"),
@@ -339,6 +353,16 @@ def assert_alerts_fire(changes: Series, expected: str, folder: pathlib.Path, tar
         ],
     }
     run_queries(changes, [check], folder, target)
+
+
+def test_the_broker_alerts_on_memory_and_a_day_before_its_volume_is_full(tmp_path: pathlib.Path) -> None:
+    volume = {"persistentvolumeclaim": "data-broker-101"}
+    changes = use_memory("broker-101", 90) | {
+        name_series("kubelet_volume_stats_capacity_bytes", **volume): always(1000),
+        name_series("kubelet_volume_stats_available_bytes", **volume): lambda minute: 820 - minute / 2,
+    }
+    target = dataclasses.replace(TARGET, broker_pvc="data-broker-101")
+    assert_alerts_fire(changes, "DiskFilling MemoryHigh", tmp_path, target)
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS)
