@@ -128,7 +128,8 @@ options:
         type: raw
       resources:
         description: Resource requests and limits of the member container. By default it requests 512Mi of
-          memory and 500m of CPU, with limits of 1Gi and 1000m.
+          memory and 500m of CPU, with limits of 1Gi and 1000m. A new V(v0_4) cluster requests 1Gi, with a
+          limit of 3Gi.
         type: dict
       config_versioned:
         description: Whether the members mount the immutable copy of the ConfigMap instead of the ConfigMap

@@ -745,6 +745,10 @@ RULES: t.Mapping[str, Rule] = {
         " ``robustmq.placement_center.upgrade`` playbook, or undo it with the"
         " ``robustmq.placement_center.rollback`` playbook."
     ),
+    "undersized": Rule(
+        "Raise the memory limit in ``pc_resources`` or ``pc_broker_resources``, or the volume size in"
+        " ``pc_storage_size`` or ``pc_broker_storage_size``. The warning has the line to add."
+    ),
     "restarted": Rule("Read the previous container's log to find out why it exited."),
     "schedule_failed": Rule(
         "Fix the cause that the message names; the Job's log has the details. If the image, a variable or a"

@@ -202,6 +202,14 @@ broker_statistics:
   type: dict
   returned: success
   version_added: "0.4.0"
+memory:
+  description: For each member and the managed broker, C(pod), the server's resident memory C(used_bytes), and
+    C(limit_bytes), which is null without a limit. Empty unless O(protection) is set and the account may read
+    the kubelets' statistics.
+  type: list
+  elements: dict
+  returned: success
+  version_added: "0.5.0"
 healthy:
   description: Whether the cluster passed all health checks.
   type: bool

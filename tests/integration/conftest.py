@@ -16,6 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
+from testbed.packages import lock_cache
 from testbed.switches import dns_cache
 from tests.integration.support import shared_cluster
 from tests.integration.support.access.operator_account import Operator
@@ -32,6 +33,13 @@ def cluster(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
     yield new_cluster
     save_diagnostics_if_failed(request, new_cluster)
     new_cluster.remove()
+
+
+@pytest.fixture
+def default_requests() -> t.Iterator[None]:
+    """Wait until no other test deploys with the default CPU requests, which take most of the node."""
+    with lock_cache("default-requests"):
+        yield
 
 
 @pytest.fixture

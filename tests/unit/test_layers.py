@@ -211,6 +211,7 @@ IO_FILES = {
     "server.calls",
     "server.shard_calls",
     "server.write_failures",
+    "status.capacity",
     "status.causes",
     "schedule.run",
     "status.fleet",

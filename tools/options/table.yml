@@ -225,13 +225,14 @@ variables:
     pc_resources:
       roles: [statefulset, upgrade]
       type: dict
-      description: Resource requests and limits. The default is requests of 512Mi and 500m, and limits of 1Gi and 1000m.
+      description: Resource requests and limits. The default is requests of 500m and 512Mi, and limits of 1000m and 1Gi.
+        A new v0_4 cluster requests 1Gi, with a limit of 3Gi.
       differences:
         - roles: [upgrade]
           default: {}
           description: Resource requests and limits. Empty keeps the current ones.
       page_description: Resource requests and limits of each member.
-      page_default: requests of 512Mi and 500m, and limits of 1Gi and 1000m; ``upgrade`` keeps the current values
+      page_default: requests of 500m and 512Mi, and limits of 1000m and 1Gi; 1Gi and 3Gi for a new ``v0_4`` cluster; ``upgrade`` keeps the current values
     pc_log_level:
       roles: [config, upgrade]
       type: str
@@ -777,15 +778,15 @@ variables:
       option: resources
       type: dict
       description: >-
-        Requests and limits of the broker's container. If unset, the broker keeps its values. A new broker requests 100m and 256Mi,
-        with a limit of 2Gi.
+        Requests and limits of the broker's container. If unset, the broker keeps its values. A new broker requests 100m and 1Gi,
+        with a limit of 3Gi.
     pc_broker_storage_size:
       roles: [broker, expand]
       option: storage_size
       type: str
       description: >-
         Size of the broker's PVC, which grows but never shrinks. If unset, the broker keeps its size, and a new broker gets the
-        members' size.
+        members' size, or 100Gi if that is 20Gi.
       version_added: 0.4.0
       differences:
         - roles: [expand]

@@ -10,7 +10,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..cluster import broker_names, broker_service, names, object_defaults
+from ..cluster import broker_names, broker_service, names, object_defaults, sizing
 from ..cluster.broker_names import BROKER_ID, BROKER_LABEL, BrokerSettings
 from ..deploy import admin_credentials, network
 from ..deploy.config import render_logger_config
@@ -21,7 +21,6 @@ from ..server.profiles import find_server_container
 from . import exposure, ingress_rules
 from .config import ENGINE_PORT, MQTT_PORTS, SECRET_KEY_BY_PATH, TLS_DIR
 
-DEFAULT_RESOURCES = {"requests": {"cpu": "100m", "memory": "256Mi"}, "limits": {"memory": "2Gi"}}
 # The broker's pod gets these fields from the members' pods.
 INHERITED_FIELDS = ("securityContext", "imagePullSecrets", "nodeSelector", "tolerations", "priorityClassName")
 
@@ -102,7 +101,7 @@ class BrokerObjects:
         """Return the StatefulSet. A new configuration or certificate changes its pod template.
 
         :param client_labels: the pod labels that the members' NetworkPolicy admits.
-        :param size: of the volume; empty for the members' size.
+        :param size: of the volume; empty for the default.
         """
         name, member_spec = self.settings.name, self.members["spec"]["template"]["spec"]
         digest = compute_digest(self.settings.config, certificate)
@@ -126,10 +125,11 @@ class BrokerObjects:
         claims = {
             each["metadata"]["name"]: each["spec"] for each in self.members["spec"]["volumeClaimTemplates"]
         }
+        member_claim = claims[names.find_data_pvc_template(self.members)]
+        size = size or sizing.choose_broker_volume_size(member_claim["resources"]["requests"]["storage"])
         claim = {
             "metadata": {"name": names.DEFAULT_PVC_TEMPLATE},
-            "spec": claims[names.find_data_pvc_template(self.members)]
-            | ({"resources": {"requests": {"storage": size}}} if size else {}),
+            "spec": member_claim | {"resources": {"requests": {"storage": size}}},
         }
         spec = {
             "serviceName": f"{name}-headless",
@@ -168,7 +168,7 @@ class BrokerObjects:
             "env": env,
             "ports": [{"name": key, "containerPort": port} for key, port in MQTT_PORTS.items()],
             "readinessProbe": {"tcpSocket": {"port": "mqtt"}, "periodSeconds": 2, "failureThreshold": 5},
-            "resources": self.settings.resources or DEFAULT_RESOURCES,
+            "resources": self.settings.resources or sizing.BROKER.resources,
             "securityContext": {**CONTAINER_SECURITY_CONTEXT, "readOnlyRootFilesystem": True},
             "volumeMounts": [
                 {"name": "config", "mountPath": profile.config_dir},

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object, Options
-from ..cluster import broker_names
+from ..cluster import broker_names, sizing
 from ..cluster.broker_names import BrokerSettings
 from ..cluster.managed_broker import Broker, find_managed_broker, read_broker, read_settings
 from ..cluster.model import Reason
@@ -28,10 +28,11 @@ from ..operation.run_context import RunContext
 from ..server.listeners import MQTT, MQTTS
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..server.pod_scripts import get_scripts
-from ..volumes.broker_pvc_act import describe_missing_guard
+from ..volumes.broker_pvc_act import describe_missing_guard, read_view
 from . import certificate, exposure, findings, last_working, lifecycle, plan, removal, shared_subscriptions
 from .config import find_missing_defaults, list_undeclared_settings
 from .growth import parse_size, plan_growth
+from .growth_rules import get_known_size
 from .login import plan_login
 from .members import Members, read_members
 from .placement import plan_placement
@@ -91,7 +92,10 @@ def deploy_broker(
         raise_if_terminating(ctx, name)
     desired = Broker(changes[-1].dry_run_result, None)
     precautions = Precautions(current, desired)
+    resources = desired.container["resources"]
     if not is_restore:
+        if current is None or current.container.get("resources") != resources:
+            plan.check_requests_fit_on_a_node(ctx.kube, resources)
         files = ServerFiles.from_tls_secret(config, _find_tls_secret(ctx, desired, changes))
         precautions = plan_precautions(ctx, current, desired, files, needs_start)
         if ctx.params["action"] == "deploy":
@@ -125,7 +129,7 @@ def deploy_broker(
                 lifecycle.finish_start(run, members, name)
             lines += growth.finish(run)
 
-    warnings = exposure.check_plaintext(settings)
+    warnings = exposure.check_plaintext(settings) + _check_sizes(ctx, members, desired, size)
     if ctx.check_mode:
         warnings += exposure.check_new_node_ports(changes[0].current, changes[0].desired)
     ctx.warnings.extend(f"{each.code}: {each.message} {each.format_hint()}" for each in warnings)
@@ -136,6 +140,15 @@ def deploy_broker(
         "connection": connection,
         "summary": _label_steps(ctx, lines) if ctx.check_mode else summary,
     }
+
+
+def _check_sizes(ctx: ModuleContext, members: Members, broker: Broker, size: str) -> list[Reason]:
+    pvc, profile = read_view(ctx, broker.name), members.spec.profile
+    size = size or (pvc.requested_size if pvc else get_known_size(broker.statefulset))
+    return [
+        *sizing.check_memory(sizing.BROKER, profile, broker.container["resources"]),
+        *sizing.check_volume(sizing.BROKER, profile, size),
+    ]
 
 
 def _describe_connection(
@@ -196,7 +209,12 @@ def _deploy(run: RunContext, members: Members) -> Object:
     )
     settings = plan.apply_expose_option(ctx.kube, settings, params["expose"])
     if params["resources"]:
-        settings = settings._replace(resources=validate_resources("resources", params["resources"]))
+        resources = validate_resources("resources", params["resources"])
+        if sizing.get_memory_limit_bytes(resources) != sizing.get_memory_limit_bytes(
+            dict(settings.resources)
+        ):
+            sizing.reject_limit_below_idle_use(sizing.BROKER, members.spec.profile, resources)
+        settings = settings._replace(resources=resources)
     return deploy_broker(
         run, members, settings, params["config"], params["adopt"], parse_size(ctx, "storage_size")
     )

@@ -15,12 +15,13 @@ from ..operation import pod_specs
 from ..server.pod_scripts import SHELL
 from ..server.profiles import Profile, find_server_container
 from .config import MQTT_PORTS, TLS_DIR, render_trial_config
-from .render import DEFAULT_RESOURCES, INHERITED_FIELDS
+from .render import INHERITED_FIELDS
 from .server_exit import LOG_IN_STATUS
 from .server_files import ServerFiles, encode
 
 ROLE = "trial"
 DEADLINE_SECONDS = 300  # ends the pod of a killed run
+REQUESTS = {"cpu": "100m", "memory": "256Mi"}
 RAFT_MEMORY_BYTES = 256 << 20  # unlike the broker, the trial server also runs raft
 # Sends an MQTT CONNECT without credentials, and expects any CONNACK.
 _CONNECT_COMMAND = (
@@ -85,11 +86,10 @@ def build_dependents(pod: Object, profile: Profile, files: ServerFiles, password
 
 
 def _build_resources(limits: Object) -> Object:
-    """Return the broker's limits with the default requests, so that the pod fits alongside a large broker."""
+    """Return the broker's limits with small requests, so that the pod fits alongside a large broker."""
     if "memory" in limits:
         limits = {**limits, "memory": str(int(parse_quantity(limits["memory"])) + RAFT_MEMORY_BYTES)}
     requests = {
-        key: min(value, limits.get(key, value), key=parse_quantity)
-        for key, value in DEFAULT_RESOURCES["requests"].items()
+        key: min(value, limits.get(key, value), key=parse_quantity) for key, value in REQUESTS.items()
     }
     return {"requests": requests, "limits": limits}

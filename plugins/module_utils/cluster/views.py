@@ -56,6 +56,22 @@ def parse_volume_stats(summary: t.Mapping[str, t.Any], namespace: str) -> dict[s
     return usage_by_pvc
 
 
+def parse_memory_stats(summary: t.Mapping[str, t.Any], namespace: str) -> dict[tuple[str, str], int]:
+    """Return the resident bytes by pod and container name from a kubelet's ``/stats/summary``.
+
+    The working set is not used, because it includes cached files, which the kernel drops at the limit.
+    """
+    used = {}
+    for pod in _as_dict_list(summary.get("pods")):
+        reference = pod.get("podRef")
+        if isinstance(reference, dict) and reference.get("namespace") == namespace:
+            for container in _as_dict_list(pod.get("containers")):
+                memory = container.get("memory")
+                if isinstance(memory, dict) and isinstance(memory.get("rssBytes"), int):
+                    used[str(reference.get("name")), str(container.get("name"))] = memory["rssBytes"]
+    return used
+
+
 def _as_dict_list(value: object) -> list[dict[str, t.Any]]:
     return [item for item in value if isinstance(item, dict)] if isinstance(value, list) else []
 

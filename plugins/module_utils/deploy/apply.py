@@ -11,7 +11,7 @@ from functools import partial
 
 from ..aliases import Object, Options
 from ..cluster import members as cluster_members
-from ..cluster import names, object_defaults
+from ..cluster import names, object_defaults, sizing
 from ..cluster.broker_names import get_login_secret_name
 from ..cluster.views import is_blocking_evictions
 from ..errors import Forbidden, Refused, raise_first
@@ -253,7 +253,8 @@ def _build_desired_statefulset(
     secret_name = admin_credentials.get_secret_name_for_template(cluster, facts.admin_secret, files)
     options = params["statefulset"]
     probe_options = probes.fill_in_preset(cluster.profile, options["probes"], facts.get_member_pod_spec())
-    options = {**options, "probes": probe_options}
+    default_resources = sizing.choose_member_resources(cluster.profile, facts.get_member_pod_spec())
+    options = {**options, "probes": probe_options, "resources": options["resources"] or default_resources}
     if options["pre_stop"] is None:
         options = {**options, "pre_stop": facts.addresses.pre_stop}
     desired = render.build_statefulset(cluster, options, config_map_name, files, generation, secret_name)

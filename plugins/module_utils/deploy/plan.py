@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from fractions import Fraction
 
 from ..aliases import Object, Options
+from ..cluster import sizing
 from ..cluster.members import check_unfinished_operations
 from ..cluster.names import (
     DECLARED_FIELDS_ANNOTATION,
@@ -377,7 +378,10 @@ def _check_statefulset_preconditions(
         if not facts.orphaned_pods:  # the quota already counts orphaned pods
             yield from _check_resource_quotas(cluster, desired, facts)
         resources = spec["template"]["spec"]["containers"][0]["resources"]
-        yield from check_resource_requests_fit_on_a_node(resources.get("requests", {}), facts.nodes or ())
+        count = cluster.replicas if resources == sizing.MEMBER.resources else 1
+        yield from check_resource_requests_fit_on_a_node(
+            resources.get("requests", {}), facts.nodes or (), count
+        )
         return
 
     replicas = get_bootstrap_replica_count(statefulset) or statefulset["spec"].get("replicas")
@@ -503,24 +507,30 @@ def choose_spread_constraints(
 
 
 def check_resource_requests_fit_on_a_node(
-    requests: t.Mapping[str, t.Any], all_nodes: t.Iterable[Object]
+    requests: t.Mapping[str, t.Any],
+    all_nodes: t.Iterable[Object],
+    pod_count: int = 1,
+    server: sizing.Server = sizing.MEMBER,
 ) -> t.Iterator[Refused]:
-    """Yield an error for each resource request that no node could satisfy, even if the node were empty."""
+    """Yield an error for each resource request that the nodes could not satisfy, even if they were empty."""
     nodes = [node for node in all_nodes if not node["spec"].get("unschedulable")]
     if not nodes:
         return
     for resource, value in requests.items():
-        largest = max(
-            (node["status"]["allocatable"].get(resource, "0") for node in nodes), key=parse_quantity
+        sizes, needed = (
+            [node["status"]["allocatable"].get(resource, "0") for node in nodes],
+            parse_quantity(value),
         )
-        if parse_quantity(largest) < parse_quantity(value):
+        fitting = sum(parse_quantity(size) // needed for size in sizes) if needed else pod_count
+        if fitting < pod_count:
             text = (
-                f"A member requests {value} of {resource}, but the largest of the {len(nodes)} schedulable"
-                f" nodes has only {largest} allocatable."
+                f"{server.subject.capitalize()} requests {value} of {resource}, but the largest of the"
+                f" {len(nodes)} schedulable nodes has only {max(sizes, key=parse_quantity)} allocatable."
             )
-            yield Refused(
-                "node_too_small", text, "Lower the requests in ``pc_resources``, or add a larger node."
-            )
+            if fitting:
+                text += f" Only {fitting} of the {pod_count} members would fit."
+            hint = f"Lower the requests in ``{server.resources_variable}``, or add a larger node."
+            yield Refused("node_too_small", text, hint)
 
 
 def iter_changed_paths(path: str, old: object, new: object) -> t.Iterator[str]:

@@ -12,7 +12,7 @@ import hashlib
 import typing as t
 
 from ..aliases import Object, Options
-from ..cluster import object_defaults
+from ..cluster import object_defaults, sizing
 from ..cluster.names import DEFAULT_PVC_TEMPLATE, FIRST_ORDINAL_ANNOTATION, PROFILE_ANNOTATION
 from ..k8s.option_validation import stringify_values, validate_resources, validate_size
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT, DEFAULT_RUN_AS_USER, build_pod_security_context
@@ -25,11 +25,6 @@ from . import config as deploy_config
 from .config import FIRST_GENERATION, LATEST_GENERATION
 from .settings import ClusterSpec
 from .storage import storage_class as deploy_storage_class
-
-DEFAULT_RESOURCES = {
-    "requests": {"memory": "512Mi", "cpu": "500m"},
-    "limits": {"memory": "1Gi", "cpu": "1000m"},
-}
 
 
 def validate_options(cluster: ClusterSpec, params: Options, is_image_specified: bool = True) -> None:
@@ -60,6 +55,7 @@ def validate_options(cluster: ClusterSpec, params: Options, is_image_specified: 
         admin_credentials.validate_secret_name(cluster, sts_options["admin_secret"])
         deploy_config.validate_user_env(cluster.profile, sts_options["env"])
         build_statefulset(cluster, sts_options, cluster.config_map_name, {})
+        sizing.reject_limit_below_idle_use(sizing.MEMBER, cluster.profile, sts_options["resources"] or {})
 
 
 def list_option_warnings(cluster: ClusterSpec, params: Options) -> list[str]:
@@ -233,13 +229,14 @@ def _build_pod_spec(
         if name not in options["env"]
     ]
     env = [*_build_env_vars(profile, options["env"], generation), *address_env, *extra_env]
+    resources = options["resources"] or sizing.choose_member_resources(profile, None)
     container = {
         "name": profile.container_name,
         "image": options["image"],
         "imagePullPolicy": "IfNotPresent",
         "command": profile.build_command(),
         "ports": network.build_container_ports(profile),
-        "resources": validate_resources("statefulset.resources", options["resources"] or DEFAULT_RESOURCES),
+        "resources": validate_resources("statefulset.resources", resources),
         "volumeMounts": [
             {"name": DEFAULT_PVC_TEMPLATE, "mountPath": profile.data_dir},
             {"name": "config", "mountPath": profile.config_dir},

@@ -9,7 +9,7 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..cluster import names, object_defaults, shard_loss
+from ..cluster import names, object_defaults, shard_loss, sizing
 from ..cluster.managed_broker import find_managed_broker, request_restart
 from ..cluster.observe import COMPARE_IF_LOG_PURGED
 from ..cluster.views import is_blocking_evictions
@@ -185,6 +185,7 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
         raise_first([refusal] if refusal else [])
     if sts_options:
         deploy_plan.warnings += apply.choose_member_scripts(cluster, params, facts)[1]
+        deploy_plan.warnings += _list_size_warnings(deploy_plan)
         deploy_plan.pvc_guard_changes = apply.plan_pvc_finalizer_changes(
             ctx.kube, cluster, sts_options["guard_claims"], facts
         )
@@ -198,6 +199,11 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
             ctx.kube, cluster, sts_options
         )
     return deploy_plan
+
+
+def _list_size_warnings(deploy_plan: DeployPlan) -> list[str]:
+    change = next(each for each in deploy_plan.changes if each.desired["kind"] == "StatefulSet")
+    return sizing.format_warnings(sizing.check_members(deploy_plan.cluster.profile, change.dry_run_result))
 
 
 def _dry_run_in_new_namespace(

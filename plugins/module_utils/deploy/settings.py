@@ -13,6 +13,7 @@ from dataclasses import dataclass
 
 from ..aliases import Options
 from ..cluster.names import build_selector_labels, format_pvc_name
+from ..cluster.sizing import MEMBER
 from ..errors import BadInput
 from ..k8s.option_validation import validate_pinned_image
 from ..server.profiles import Profile
@@ -23,7 +24,7 @@ MAX_CLUSTER_NAME_LENGTH = 52
 
 DEFAULT_REPLICAS = 3  # for a new cluster
 DEFAULT_IMAGE = "robustmq/placement-center:0.3.0"  # for a new cluster
-DEFAULT_STORAGE_SIZE = "20Gi"  # for a new cluster
+DEFAULT_STORAGE_SIZE = MEMBER.volume_size  # for a new cluster
 PUBLISHED_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
 
 STORAGE_SPEC: dict[str, t.Any] = {

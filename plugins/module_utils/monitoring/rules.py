@@ -14,6 +14,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.names import get_cronjob_name
+from ..cluster.sizing import HIGH_MEMORY_PERCENT
 from ..errors import BadInput
 from ..server import log_hold
 from .target import STATUS_MAX_AGE_SECONDS, Target
@@ -26,7 +27,6 @@ HOUR_SECONDS, DAY_SECONDS = 3600, 86400
 MEMBER_SETTLE_SECONDS = 180  # a leader can take 140 s to reconnect to a restarted member
 OPERATION_LEASE_SECONDS = 180  # a live holder renews within seconds; the rest allows for scrapes and clocks
 CREDENTIALS_WARNING_DAYS = 7
-HIGH_MEMORY_PERCENT = 85
 DISK_WARNING_HOURS = 30  # leaves a day after the alert's delay, also if the rate varies
 LOOKBACK_AGE_LIMITS = 5  # enough to add up the running time of a cluster that runs only in office hours
 STEPS_PER_AGE_LIMIT = 100  # the running time is sampled this often

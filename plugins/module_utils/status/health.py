@@ -208,7 +208,9 @@ def _explain_and_report(
         "broker_listeners": None,
         "broker_certificate": None,
         "broker_statistics": None,
+        "memory": [],
     }
+    managed_broker = None
     if statefulset and has_message_storage(observer.profile) and (params["protection"] or params["probe"]):
         from ..volumes.broker_pvc_act import check_broker_pvc
         from .mqtt_service import check_mqtt_service  # a plain health check does not load this code
@@ -231,9 +233,15 @@ def _explain_and_report(
         # Only a user's own broker needs the connection settings.
         notes = mqtt.describe() if managed_broker else [*mqtt.describe(), *notes]
     if params["protection"] and not _is_api_unusable(observation):
+        from .capacity import check_capacity
         from .protection_reader import read_protection  # loads the backup package
         from .scheduled_jobs import check_scheduled_jobs
 
+        if statefulset:
+            capacity = check_capacity(ctx, observer.profile, observation, statefulset, managed_broker)
+            details["memory"] = capacity.memory
+            warnings += capacity.warnings
+            notes = [*capacity.describe(), *notes]
         protection = read_protection(ctx, observation, health)
         details |= protection.result
         warnings += [*protection.warnings, *check_scheduled_jobs(ctx.kube, ctx.namespace, ctx.name)]

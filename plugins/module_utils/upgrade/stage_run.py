@@ -8,7 +8,7 @@ import typing as t
 from dataclasses import replace
 
 from ..aliases import Object, Options
-from ..cluster import members, views
+from ..cluster import members, sizing, views
 from ..cluster.advice import adapt_hints_to_cluster
 from ..cluster.model import Health, Observation
 from ..context import ModuleContext
@@ -113,6 +113,8 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
     )
     plan = _build_plan(ctx, request.order, observation, health, container, costs)
     plan["notes"] += script_warnings
+    undersized = sizing.check_members(ctx.profile, staged.patched_statefulset)
+    warnings += [] if changes.template else sizing.format_warnings(undersized)  # a deployment has warned
     if plan["order"] == "leader_last":
         staged = stage.dry_run_pod_template_patch(
             kube, statefulset, template, replace(options, leader_last=True)

@@ -9,7 +9,7 @@ import typing as t
 
 from .. import errors
 from ..aliases import Object, Options
-from ..cluster import views
+from ..cluster import sizing, views
 from ..cluster.names import (
     FINISHED_ANNOTATION,
     PREVIOUS_REVISION_ANNOTATION,
@@ -74,6 +74,7 @@ def build_updated_template(
 
     if options.resources is not None:
         container["resources"] = validate_resources("resources", options.resources)
+        sizing.reject_limit_below_idle_use(sizing.MEMBER, spec.profile, options.resources)
 
     if options.probes is not None:
         _replace_probes(spec, template, container, options.probes)

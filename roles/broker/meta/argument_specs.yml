@@ -63,12 +63,12 @@ argument_specs:
       broker_resources:
         description: >-
           Requests and limits of the broker's container. If unset, the broker keeps its values. A new broker requests 100m and
-          256Mi, with a limit of 2Gi.
+          1Gi, with a limit of 3Gi.
         type: dict
       broker_storage_size:
         description: >-
           Size of the broker's PVC, which grows but never shrinks. If unset, the broker keeps its size, and a new broker gets the
-          members' size.
+          members' size, or 100Gi if that is 20Gi.
         type: str
         version_added: 0.4.0
       broker_config:

@@ -50,7 +50,7 @@ argument_specs:
       expand_broker_size:
         description: >-
           Size of the broker's PVC, which grows but never shrinks. If unset, the broker keeps its size, and a new broker gets the
-          members' size.
+          members' size, or 100Gi if that is 20Gi.
         type: str
         version_added: 0.4.0
       expand_receipt_dest:

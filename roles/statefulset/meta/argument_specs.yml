@@ -46,7 +46,9 @@ argument_specs:
           Without a preset, a new v0_4 cluster gets raft, and an existing one keeps raft or quick. Every other cluster gets tuned.
         type: raw
       statefulset_resources:
-        description: Resource requests and limits. The default is requests of 512Mi and 500m, and limits of 1Gi and 1000m.
+        description: >-
+          Resource requests and limits. The default is requests of 500m and 512Mi, and limits of 1000m and 1Gi. A new v0_4 cluster
+          requests 1Gi, with a limit of 3Gi.
         type: dict
       statefulset_env:
         description: Additional environment variables of the container.

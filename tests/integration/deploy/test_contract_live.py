@@ -61,6 +61,7 @@ def normal(value: t.Any) -> t.Any:
 
 
 @pytest.mark.core
+@pytest.mark.usefixtures("default_requests")
 def test_the_live_set_and_class_are_the_contract(cluster: Cluster) -> None:
     cluster.namespace = "robustmq"
     run = cluster.play("deploy", quick=False)

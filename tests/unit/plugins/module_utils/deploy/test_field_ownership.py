@@ -14,6 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     DECLARED_FIELDS_ANNOTATION,
     LEFTOVER_FIELDS_ANNOTATION,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.sizing import MEMBER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
     config,
     config_plan,
@@ -101,8 +102,8 @@ OPTIONAL_FIELDS = {
     "resources.limits.x": (
         {
             "resources": {
-                **render.DEFAULT_RESOURCES,
-                "limits": {**render.DEFAULT_RESOURCES["limits"], "x": "1"},
+                **MEMBER.resources,
+                "limits": {**MEMBER.resources["limits"], "x": "1"},
             }
         },
         in_container({"f:resources": {"f:limits": {"f:x": {}}}}),

@@ -1,0 +1,183 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The memory and volume sizes that RobustMQ 0.4 needs, and the warnings about smaller ones. Pure.
+
+The server's RocksDB settings are fixed. Its caches and write-ahead files therefore grow to the same sizes
+under any load, and a light load only takes longer.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+import typing as t
+
+from ..aliases import Object
+from ..errors import BadInput
+from ..k8s.quantities import format_quantity, parse_quantity
+from ..server.profiles import Profile, find_server_container
+from ..server.shards import has_message_storage
+from .model import Reason
+
+MIB, GIB = 1 << 20, 1 << 30
+HIGH_MEMORY_PERCENT = 85  # of the limit; a server with the default limit stays below that
+MIN_VOLUME_SIZE = "16Gi"  # 10.5 GiB of write-ahead files, the data files, and the log hold's free space
+
+
+class Server(t.NamedTuple):
+    """The sizes for the members or for the broker, and how a user changes them."""
+
+    subject: str
+    resources: Object  # the default for a new cluster
+    earlier_resources: Object  # the default of releases up to 0.4.0, and of the other profiles
+    idle_memory: str  # the server cannot start with less
+    aged_memory: str  # the estimated use when the caches are full
+    volume_size: str  # the default for a new cluster
+    resources_variable: str
+    resize_step: str
+    expand_hint: str
+
+
+MEMBER = Server(
+    subject="each member",
+    resources={"requests": {"memory": "1Gi", "cpu": "500m"}, "limits": {"memory": "3Gi", "cpu": "1000m"}},
+    earlier_resources={
+        "requests": {"memory": "512Mi", "cpu": "500m"},
+        "limits": {"memory": "1Gi", "cpu": "1000m"},
+    },
+    idle_memory="192Mi",
+    aged_memory="2Gi",
+    volume_size="20Gi",
+    resources_variable="pc_resources",
+    resize_step="run the ``upgrade`` playbook with that file. Where Kubernetes can resize pods in place, no"
+    " member restarts.",
+    expand_hint="Put the line ``pc_storage_size: 20Gi`` into your variables file. If the volumes exist, run"
+    " the ``expand`` playbook with ``pc_storage_size=20Gi``.",
+)
+BROKER = Server(
+    subject="the broker",
+    resources={"requests": {"cpu": "100m", "memory": "1Gi"}, "limits": {"memory": "3Gi"}},
+    earlier_resources={"requests": {"cpu": "100m", "memory": "256Mi"}, "limits": {"memory": "2Gi"}},
+    idle_memory="448Mi",
+    aged_memory="2Gi",
+    volume_size="100Gi",
+    resources_variable="pc_broker_resources",
+    resize_step="run the ``broker`` playbook with that file. That restarts the broker, which disconnects all"
+    " MQTT clients.",
+    expand_hint="Put the line ``pc_broker_storage_size: 100Gi`` into your variables file. If the volume"
+    " exists, run the ``broker`` playbook with ``pc_broker_storage_size=100Gi``.",
+)
+
+
+def choose_member_resources(profile: Profile, pod_spec: Object | None) -> Object:
+    """Return the members' resources if the user sets none. A cluster keeps an earlier default that it has.
+
+    :param pod_spec: the spec of the existing members; None for a new cluster.
+    """
+    current = find_server_container(pod_spec, profile.container_name).get("resources") if pod_spec else None
+    is_earlier = not has_message_storage(profile) or _has_earlier_memory(MEMBER, current or {})
+    return MEMBER.earlier_resources if is_earlier else MEMBER.resources
+
+
+def choose_broker_volume_size(member_size: str) -> str:
+    """Return the size of a new broker's volume if the user sets none. A size for the members applies too."""
+    is_default = parse_quantity(member_size) == parse_quantity(MEMBER.volume_size)
+    return BROKER.volume_size if is_default else member_size
+
+
+def get_memory_limit_bytes(resources: Object) -> int | None:
+    """Return a container's memory limit; None if it has none."""
+    limits = resources.get("limits")
+    limit = limits.get("memory") if isinstance(limits, dict) else None
+    return None if limit is None else int(parse_quantity(limit))
+
+
+def reject_limit_below_idle_use(server: Server, profile: Profile, resources: Object) -> None:
+    """Raise BadInput if the server could not even start within its memory limit."""
+    limit = get_memory_limit_bytes(resources)
+    if has_message_storage(profile) and limit is not None and limit < parse_quantity(server.idle_memory):
+        raise BadInput(
+            "resources.limits.memory",
+            resources["limits"]["memory"],
+            f"{server.subject} needs at least {server.idle_memory} to start, and would be OOMKilled.",
+            f"Set the memory limit in ``{server.resources_variable}`` to"
+            f" {server.resources['limits']['memory']}.",
+            "size_invalid",
+        )
+
+
+def check_memory(
+    server: Server, profile: Profile, resources: Object, used_bytes: int = 0, was_killed: bool = False
+) -> list[Reason]:
+    """Return a warning if the memory limit is too low.
+
+    :param used_bytes: the highest current use among the server's pods; 0 if it is unknown.
+    :param was_killed: the running server's predecessor was OOMKilled.
+    """
+    limit = get_memory_limit_bytes(resources)
+    if limit is None:
+        return []
+    advised = math.ceil(1.5 * limit / GIB) * GIB
+    if has_message_storage(profile) and limit < parse_quantity(server.aged_memory):
+        advised = int(parse_quantity(server.resources["limits"]["memory"]))
+        cause = f"RobustMQ's caches grow to about {server.aged_memory}, so the server will be OOMKilled"
+    elif was_killed:
+        cause = "the server was OOMKilled"
+    elif 100 * used_bytes > HIGH_MEMORY_PERCENT * limit:
+        cause = f"the server already uses {used_bytes // MIB}Mi"
+    else:
+        return []
+    text = f"The memory limit of {server.subject}, {resources['limits']['memory']}, is too low: {cause}."
+    line = f"{server.resources_variable}: {json.dumps(_raise_limit(server, resources, advised))}"
+    hint = f"Put the line ``{line}`` into your variables file. Then {server.resize_step}"
+    return [Reason("undersized", text, hint=hint)]
+
+
+def check_volume(server: Server, profile: Profile, size: str) -> list[Reason]:
+    """Return a warning if a volume cannot hold the write-ahead files. An empty size is unknown."""
+    if (
+        not has_message_storage(profile)
+        or not size
+        or parse_quantity(size) >= parse_quantity(MIN_VOLUME_SIZE)
+    ):
+        return []
+    text = (
+        f"The volume of {server.subject}, {size}, is too small: RobustMQ's write-ahead files alone can grow"
+        f" to 10.5 GiB, so the volume needs at least {MIN_VOLUME_SIZE}."
+    )
+    return [Reason("undersized", text, hint=server.expand_hint)]
+
+
+def check_members(profile: Profile, statefulset: Object, used_bytes: int = 0) -> list[Reason]:
+    """Return the warnings about the memory limit and the volume size in the members' StatefulSet."""
+    spec = statefulset["spec"]
+    resources = find_server_container(spec["template"]["spec"], profile.container_name).get("resources") or {}
+    sizes = [
+        each["spec"]["resources"]["requests"]["storage"] for each in spec.get("volumeClaimTemplates") or ()
+    ]
+    return [
+        *check_memory(MEMBER, profile, resources, used_bytes),
+        *check_volume(MEMBER, profile, max(sizes, key=parse_quantity, default="")),
+    ]
+
+
+def format_warnings(warnings: t.Iterable[Reason]) -> list[str]:
+    """Return the warnings as the lines that a plan shows."""
+    return [f"{each.code}: {each.message} {each.format_hint()}" for each in warnings]
+
+
+def _has_earlier_memory(server: Server, resources: Object) -> bool:
+    return all(
+        (resources.get(section) or {}).get("memory") == quantities["memory"]
+        for section, quantities in server.earlier_resources.items()
+    )
+
+
+def _raise_limit(server: Server, resources: Object, limit_bytes: int) -> Object:
+    """Return the resources with a new memory limit. A request that the user has chosen stays."""
+    limit, requests = format_quantity(parse_quantity(limit_bytes)), dict(resources.get("requests") or {})
+    if _has_earlier_memory(server, resources):
+        requests["memory"] = server.resources["requests"]["memory"]
+    elif requests.get("memory") == resources["limits"]["memory"]:  # a resize cannot change the QoS class
+        requests["memory"] = limit
+    return {**resources, "requests": requests, "limits": {**resources["limits"], "memory": limit}}

@@ -1,0 +1,80 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A new cluster gets sizes that last. An existing cluster keeps its sizes, and is told how to raise them."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+import yaml
+
+from tests.integration.broker.support import read_pod_uids
+from tests.integration.support.cluster import NAME
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.crashes import list_memory_limits
+from tests.integration.support.playbooks.releases import FIFTH, install_release
+from tests.integration.support.playbooks.user import User
+from tests.real.support.broker import POD
+from tests.real.support.members import RealWriter
+
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("default_requests")]
+
+NO_SIZES = {"pc_stable_seconds": 1, "pc_step_timeout": 300}
+
+
+def create_user(members, folder):
+    return User(
+        members, folder, {**NO_SIZES, "pc_profile": members.profile, "pc_image": members.server.image}
+    )
+
+
+def run_status(user):
+    """Return the run and its warnings about sizes, once the kubelet has measured all four pods."""
+    run = wait_until(
+        lambda: user.succeed("status"), lambda run: len(run.last_result("pc_health")["memory"]) == 4, 120
+    )
+    return run, [each for each in run.last_result("pc_health")["concerns"] if each["code"] == "undersized"]
+
+
+def test_a_new_cluster_gets_sizes_without_a_warning_and_rejects_impossible_ones(members, tmp_path):
+    user = create_user(members, tmp_path)
+    tiny, huge = {"limits": {"memory": "128Mi"}}, {"requests": {"memory": "900Gi"}}
+    user.fail("size_invalid", "deploy", pc_resources=tiny)
+    assert "undersized" not in user.succeed("deploy").output
+    before = members.read_resource_versions()
+    user.fail("size_invalid", "upgrade", pc_resources=tiny)
+    user.fail("size_invalid", "broker", pc_broker_resources=tiny)
+    assert "pc_broker_resources" in user.fail("node_too_small", "broker", pc_broker_resources=huge).hint
+    assert members.read_resource_versions() == before
+    assert "undersized" not in user.succeed("broker").output
+
+    run, warnings = run_status(user)
+    assert not warnings and f"memory: {NAME}-1 " in run.output
+    assert all(
+        0 < each["used_bytes"] < each["limit_bytes"] for each in run.last_result("pc_health")["memory"]
+    )
+    assert members.get("pvc", f"data-{POD}")["status"]["capacity"]["storage"] == "100Gi"
+    assert user.succeed("deploy").changed == user.succeed("broker").changed == 0
+
+
+def test_a_cluster_of_release_0_4_keeps_its_sizes_until_the_advice_resizes_it_in_place(members, tmp_path):
+    user = create_user(members, tmp_path)
+    members.env = install_release(FIFTH, tmp_path / "release")
+    user.succeed("deploy")
+    user.succeed("broker")
+    members.env, pods = {}, read_pod_uids(members)
+
+    plans = [user.succeed(*words) for words in (["deploy"], ["upgrade", "--check"], ["broker"])]
+    assert plans[0].changed == 0 and read_pod_uids(members) == pods
+    assert list_memory_limits(members) == ["1Gi"] * 3
+    assert all("undersized" in run.output for run in plans[:2])
+
+    hint = next(each["next"] for each in run_status(user)[1] if "pc_resources" in each["next"])
+    user.variables |= yaml.safe_load(re.search(r"pc_resources: \{.*\}", hint)[0])
+    with RealWriter(members) as writer:
+        user.succeed("upgrade")
+    assert not writer.count_lost_by_member()
+    assert list_memory_limits(members) == ["3Gi"] * 3 and read_pod_uids(members) == pods
+    assert not any("pc_resources" in each["next"] for each in run_status(user)[1])
+    assert user.succeed("deploy").changed == 0

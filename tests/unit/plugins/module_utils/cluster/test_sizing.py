@@ -1,0 +1,111 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Default sizes for new clusters, and the warnings about sizes that are too small."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+import yaml
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import sizing, views
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.sizing import (
+    BROKER,
+    GIB,
+    MEMBER,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import (
+    check_resource_requests_fit_on_a_node,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import parse_quantity
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+
+V0_4 = PROFILES["v0_4"]
+
+
+def build_resources(request, limit):
+    return {"requests": {"memory": request}, "limits": {"memory": limit}}
+
+
+def read_advised_variables(warning):
+    return yaml.safe_load(re.search(r"``(.+?)``", warning.format_hint())[1])
+
+
+@pytest.mark.parametrize(
+    ("profile", "current", "expected"),
+    [
+        ("v0_4", None, MEMBER.resources),
+        ("v0_4", MEMBER.resources, MEMBER.resources),
+        ("v0_4", MEMBER.earlier_resources, MEMBER.earlier_resources),
+        ("v0_4", build_resources("1Gi", "8Gi"), MEMBER.resources),
+        ("v0_1", None, MEMBER.earlier_resources),
+        ("contract", None, MEMBER.earlier_resources),
+    ],
+)
+def test_unset_resources_keep_an_earlier_default_and_otherwise_get_the_profiles(profile, current, expected):
+    pod_spec = current and {"containers": [{"name": "placement-center", "resources": current}]}
+    assert sizing.choose_member_resources(PROFILES[profile], pod_spec) == expected
+
+
+def test_a_new_broker_gets_a_larger_volume_only_if_the_members_have_the_default():
+    sizes = [sizing.choose_broker_volume_size(size) for size in ("20Gi", "5Gi", "200Gi")]
+    assert sizes == [BROKER.volume_size, "5Gi", "200Gi"]
+
+
+def test_the_defaults_leave_a_quarter_to_spare_and_fit_a_node_with_8_gib():
+    for server in (MEMBER, BROKER):
+        aged_bytes = int(parse_quantity(server.aged_memory))
+        assert sizing.get_memory_limit_bytes(server.resources) >= 1.25 * aged_bytes
+        assert not sizing.check_memory(server, V0_4, server.resources, aged_bytes)
+        assert not sizing.check_volume(server, V0_4, server.volume_size)
+    member, broker = (parse_quantity(each.resources["requests"]["memory"]) for each in (MEMBER, BROKER))
+    assert 3 * member + broker <= 6 * GIB  # the kubelet and the system's pods need the rest
+
+
+@pytest.mark.parametrize(
+    ("resources", "observed", "advised"),
+    [
+        (MEMBER.earlier_resources, {}, MEMBER.resources),
+        (build_resources("128Mi", "1Gi"), {}, build_resources("128Mi", "3Gi")),
+        (build_resources("1Gi", "1Gi"), {}, build_resources("3Gi", "3Gi")),
+        (build_resources("1Gi", "4Gi"), {"used_bytes": 7 * GIB // 2}, build_resources("1Gi", "6Gi")),
+        (build_resources("1Gi", "3Gi"), {"was_killed": True}, build_resources("1Gi", "5Gi")),
+    ],
+)
+def test_a_low_limit_gets_a_line_for_the_variables_file_that_ends_the_warning(resources, observed, advised):
+    (warning,) = sizing.check_memory(MEMBER, V0_4, resources, **observed)
+    assert warning.code == "undersized" and read_advised_variables(warning) == {"pc_resources": advised}
+    assert not sizing.check_memory(MEMBER, V0_4, advised, observed.get("used_bytes", 0))
+
+
+def test_a_small_volume_gets_a_line_for_the_variables_file():
+    (warning,) = sizing.check_volume(BROKER, V0_4, "2Gi")
+    assert read_advised_variables(warning) == {"pc_broker_storage_size": BROKER.volume_size}
+
+
+def test_other_profiles_and_containers_without_a_limit_get_no_warning():
+    assert not sizing.check_memory(MEMBER, PROFILES["contract"], MEMBER.earlier_resources)
+    assert not sizing.check_volume(MEMBER, PROFILES["v0_1"], "1Gi")
+    assert not sizing.check_memory(MEMBER, V0_4, {"requests": {"memory": "1Gi"}}, 9 * GIB)
+
+
+def test_a_limit_below_the_idle_use_is_bad_input_only_for_robustmq_0_4():
+    tiny = build_resources("32Mi", "128Mi")
+    sizing.reject_limit_below_idle_use(MEMBER, PROFILES["contract"], tiny)
+    with pytest.raises(BadInput) as caught:
+        sizing.reject_limit_below_idle_use(MEMBER, V0_4, tiny)
+    assert caught.value.reason == "size_invalid"
+
+
+@pytest.mark.parametrize(("sizes", "fits"), [(["8Gi"], True), (["2Gi"], False), (["2Gi"] * 3, True)])
+def test_nodes_that_cannot_hold_all_members_are_too_small(sizes, fits):
+    nodes = [{"spec": {}, "status": {"allocatable": {"memory": size, "cpu": "2"}}} for size in sizes]
+    errors = check_resource_requests_fit_on_a_node(MEMBER.resources["requests"], nodes, 3)
+    assert [error.reason for error in errors] == ([] if fits else ["node_too_small"])
+
+
+def test_memory_statistics_skip_other_namespaces_and_incomplete_entries():
+    containers = [{"name": "a", "memory": {"rssBytes": 5, "workingSetBytes": 9}}, {"name": "b", "memory": 1}]
+    pods = [{"podRef": {"name": "p", "namespace": each}, "containers": containers} for each in ("mq", "x")]
+    assert views.parse_memory_stats({"pods": [*pods, {"podRef": 3}, None]}, "mq") == {("p", "a"): 5}
