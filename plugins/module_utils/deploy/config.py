@@ -26,6 +26,9 @@ from .settings import ClusterSpec
 FIRST_GENERATION, LATEST_GENERATION = 1, 2
 
 MQTT_PLACEHOLDER = {"auth": {"default_password": False}}  # an environment variable has the password
+# At its start, the server allocates 128 request queues. By default, each has 5,000 entries.
+QUEUE_SIZE_PATH = "broker_network.queue_size"
+SHORT_QUEUES = {QUEUE_SIZE_PATH: 256}
 IMMUTABLE_COPY_KINDS = ("ConfigMap", "Secret")  # pod templates reference immutable copies of these
 
 
@@ -38,6 +41,7 @@ def render_config_files(
     settings: Settings | None = None,
     uses_dns_names: bool | None = None,
     generates_mqtt_password: bool = False,
+    has_short_queues: bool = False,
 ) -> dict[str, str]:
     """Render the server's configuration files, and return their content by file name.
 
@@ -51,6 +55,7 @@ def render_config_files(
     :param uses_dns_names: whether members register their DNS names instead of their IP addresses. With None,
         they use DNS names if the settings make that safe.
     :param generates_mqtt_password: take the first MQTT password from the environment.
+    :param has_short_queues: see ``SHORT_QUEUES``.
     :raises BadInput: a key is unknown to the profile or the version, or the collection manages it.
     """
     profile = cluster.profile
@@ -67,6 +72,8 @@ def render_config_files(
             base[profile.advertised_address_key] = node_address.ADDRESS_PLACEHOLDER
         if generates_mqtt_password and profile.admin_credential_env_vars:
             base["mqtt_runtime"] = MQTT_PLACEHOLDER
+        if has_short_queues:
+            base = merge_settings_into_config(base, SHORT_QUEUES)
     if level and "level" in KEYS_BY_PROFILE[profile.name]["log"]:
         base = deep_merge(base, {"log": {"level": level}})
 
@@ -79,6 +86,11 @@ def render_config_files(
 def reads_mqtt_password_from_env(profile: Profile, files: t.Mapping[str, str]) -> bool:
     """Return whether the configuration has a placeholder for the generated MQTT password."""
     return get_by_dotted_path(parse_config(profile, files), admin_credentials.MQTT_PASSWORD_PATH) is False
+
+
+def sets_queue_size(profile: Profile, files: t.Mapping[str, str]) -> bool:
+    """Return whether the configuration sets the length of the request queues."""
+    return get_by_dotted_path(parse_config(profile, files), QUEUE_SIZE_PATH) is not None
 
 
 def merge_settings_into_config(config: dict[str, t.Any], settings: Settings) -> dict[str, t.Any]:

@@ -13,11 +13,12 @@ from ..k8s.option_validation import stringify_values
 from ..server import defaults, toml
 from ..server.defaults import Settings
 from ..server.profiles import PROFILES, Profile, Version
+from ..server.shards import has_message_storage
 from ..volumes import data_annotations
 from . import admin_credentials, network, node_address, plan, preserved_settings, render
 from . import config as deploy_config
 from .plan import DeployFacts
-from .preserved_settings import MemberConfig
+from .preserved_settings import ConfigFiles, MemberConfig
 from .settings import ClusterSpec
 
 
@@ -58,19 +59,25 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
     config, profile = params["config"], cluster.profile
     version = render.parse_image_version(params)
 
-    has_password = _generates_mqtt_password(profile, facts, version)
+    has_password = _keeps_or_gets_default(
+        profile, facts, version, lambda files: deploy_config.reads_mqtt_password_from_env(profile, files)
+    )
+    has_short_queues = has_message_storage(profile) and _keeps_or_gets_default(
+        profile, facts, version, lambda files: deploy_config.sets_queue_size(profile, files)
+    )
 
     def render_files(
         settings: Settings,
         generation: int = deploy_config.LATEST_GENERATION,
         with_password: bool = has_password,
+        with_queues: bool = has_short_queues,
     ) -> dict[str, str]:
         values, level = config["values"], config["log_level"]
         uses_dns_names = _can_use_dns_names(
             profile, facts, settings | defaults.read_settings_from_config(profile, values)
         )
         return deploy_config.render_config_files(
-            cluster, values, level, version, generation, settings, uses_dns_names, with_password
+            cluster, values, level, version, generation, settings, uses_dns_names, with_password, with_queues
         )
 
     new_cluster_settings = defaults.build_new_cluster_settings(profile, config["values"])
@@ -95,6 +102,7 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
             render_files({}),
             render_files(new_cluster_settings),
             render_files(new_cluster_settings, with_password=True),
+            render_files(new_cluster_settings, with_password=True, with_queues=True),
         )
         existing = [
             candidate
@@ -114,12 +122,17 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
     return render.build_config_maps(cluster, acceptable[0], config["versioned"])
 
 
-def _generates_mqtt_password(profile: Profile, facts: DeployFacts, version: Version | None) -> bool:
-    """Return whether the members get a generated MQTT password. Existing members keep what they have."""
+def _keeps_or_gets_default(
+    profile: Profile, facts: DeployFacts, version: Version | None, is_in: t.Callable[[ConfigFiles], bool]
+) -> bool:
+    """Return whether the members get a setting that only new clusters of RobustMQ 0.4.10 or later get.
+
+    :param is_in: returns whether configuration files have the setting. Existing members keep what they have.
+    """
     mounted = [config.files for config in facts.active_configs.configs[:1]]
     for files in (*mounted, (facts.config_map or {}).get("data", {})):
         if profile.config_file in files:
-            return deploy_config.reads_mqtt_password_from_env(profile, files)
+            return is_in(files)
     if mounted and not facts.server_never_ran:
         return False
     return version is None or version >= admin_credentials.MQTT_PASSWORD_MIN_VERSION

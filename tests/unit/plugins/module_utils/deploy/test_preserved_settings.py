@@ -327,6 +327,21 @@ def test_impossible_values_are_bad_input(wrong: dict[str, int]) -> None:
     assert raised.value.reason == "config_invalid"
 
 
+def test_only_a_new_cluster_gets_short_request_queues_and_keeps_them():
+    new, earlier = (
+        deployed(NOTHING),
+        config.render_config_files(WHERE, {}, "", None, generates_mqtt_password=True),
+    )
+    assert config.sets_queue_size(PROFILE, new) and not config.sets_queue_size(PROFILE, earlier)
+    for files in (new, earlier):
+        facts = running(files)
+        mounted = facts.active_configs.configs[0]._replace(files={})
+        deleted = dataclasses.replace(facts, config_map=None, active_configs=ActiveConfigs((mounted,)))
+        assert deployed(facts) == deployed(deleted) == files
+        changed = deployed(facts, {"runtime": {"channels_per_address": 8}})
+        assert config.sets_queue_size(PROFILE, changed) == (files is new)
+
+
 def test_only_a_new_cluster_without_its_own_mqtt_password_gets_a_generated_one():
     def is_generated(facts, values=None):
         return config.reads_mqtt_password_from_env(PROFILE, deployed(facts, values))
