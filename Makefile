@@ -12,7 +12,7 @@ SCENARIOS ?= $(if $(CORE),default)
 ONLY_CORE := $(if $(CORE),-m core)
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-changed test-all lint unit sanity package release docs reference matrix testbed-lint testbed-checks up down integration molecule nodes kubernetes bench bench-drain bench-unattended bench-outages chaos real env pins clean
+.PHONY: help demo test test-changed test-all lint unit sanity package release docs reference matrix testbed-lint testbed-checks up down integration molecule nodes kubernetes bench bench-drain bench-unattended bench-outages bench-aged chaos real env pins clean
 
 help:  ## Show this list
 	@$(PYTHON) -m tools.make_help $(firstword $(MAKEFILE_LIST))
@@ -94,6 +94,9 @@ bench-unattended:  ## Measure what MQTT clients see of evictions and crashes, on
 bench-outages:  ## Measure what MQTT clients see while a member is down, on four nodes; takes SERVER=PATH and OPTIONS="..."
 	@$(TESTBED) up --nodes 4
 	@$(INSIDE) python -m tools.bench.outages $(OPTIONS)
+
+bench-aged:  ## Age real servers as plain processes, and plot their memory and volume use; takes SERVER=PATH and OPTIONS="..."
+	@$(INSIDE) python -m tools.bench.aged $(OPTIONS)
 
 chaos: up  ## Test with damaged input, then inject random faults and check that the cluster recovers and loses no write
 	@INPUTS=100000 $(INSIDE) pytest -n 2 -q -k damaged_documents tests/unit/plugins/module_utils/test_untrusted.py
