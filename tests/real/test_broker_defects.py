@@ -1,0 +1,161 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Defects of the broker that the manual lists. A test fails when RobustMQ has fixed its defect."""
+
+from __future__ import annotations
+
+import time
+
+import pytest
+
+from tests.integration.support.cluster import kubectl
+from tests.integration.support.eventually import wait_until
+from tests.real.support.broker import POD, ManagedBroker
+from tests.real.support.raw_mqtt import RawClient
+
+TOPIC_COUNT = 100
+ACK_TIMEOUT_SECONDS = 20  # the server sends a message four times, and waits 5 s each time
+
+
+@pytest.fixture(scope="module")
+def broker(members):
+    members.server.skip_unless_profile("v0_4", "its broker is another program")
+    return ManagedBroker.deploy(members)
+
+
+@pytest.fixture(scope="module")
+def connect(broker):
+    address, login = broker.address, broker.superuser
+    return lambda client_id, **options: RawClient(address, login, client_id, **options)
+
+
+def create_topics(broker, *topics):
+    with broker.connect() as client:
+        for topic in topics:
+            client.publish_until_accepted(topic, "first")
+
+
+@pytest.fixture(scope="module")
+def plant(broker):
+    create_topics(broker, *(f"plant/{number}" for number in range(TOPIC_COUNT)))
+
+
+def subscribe_to_new_topic(broker, client, topic, qos=1):
+    create_topics(broker, topic)
+    client.subscribe(topic, qos=qos)
+    assert client.receive().payload == "first"
+
+
+def measure_delivery_seconds(publisher, subscriber, topic):
+    started_at = time.monotonic()
+    publisher.publish(topic, "measured")
+    subscriber.receive_until("measured")
+    return time.monotonic() - started_at
+
+
+@pytest.mark.parametrize("qos", [0, 1])
+def test_a_crashed_subscriber_loses_messages_and_at_qos_1_delays_all_clients(broker, connect, row, qos):
+    commands, readings = f"commands/{qos}", f"readings/{qos}"
+    with connect("server", clean=True) as server, connect(f"device-{qos}") as device:
+        subscribe_to_new_topic(broker, server, readings)
+        subscribe_to_new_topic(broker, device, commands, qos)
+        device.drop()
+        server.publish(commands, "lost")
+        # The first message can overtake the command. The third follows a complete pass of the delivery loop.
+        seconds = max(measure_delivery_seconds(server, server, readings) for _number in range(3))
+        row("delay of another client", f"{seconds:.1f} s")
+        assert (seconds > ACK_TIMEOUT_SECONDS / 2) == (qos == 1)
+
+        with connect(f"device-{qos}") as returned:
+            server.publish(commands, "new")
+            assert returned.has_session and "lost" not in returned.receive_until("new")
+
+
+def test_no_client_gets_a_message_while_the_broker_waits_for_one_puback(broker, connect):
+    with connect("slow", clean=True) as slow, connect("other", clean=True) as other:
+        subscribe_to_new_topic(broker, slow, "slow")
+        subscribe_to_new_topic(broker, other, "other", qos=0)
+        other.publish("slow", "unanswered")
+        slow.receive(acknowledge=False)
+        other.publish("other", "waiting")
+        assert slow.receive(acknowledge=False).payload == "unanswered"  # the repetition after 5 s
+        other.publish("other", "last")
+        assert not other.pending
+        slow.receive()
+        assert other.receive_until("last") == ["waiting"]
+
+
+def test_a_client_that_publishes_without_a_ping_is_disconnected(broker, connect, row):
+    create_topics(broker, "busy")
+    with connect("busy", clean=True, keep_alive=3) as client:
+        started_at = time.monotonic()
+        with pytest.raises(ConnectionError):
+            wait_until(lambda: client.publish("busy", "alive"), seconds=30, pause=0.5)
+    row("with a keep-alive of 3 s, after", f"{time.monotonic() - started_at:.1f} s")
+
+
+def test_a_packet_above_1000000_bytes_closes_the_connection(broker, connect):
+    create_topics(broker, "large")
+    with connect("large", clean=True) as client:
+        client.publish("large", "x" * 999_000)
+        with pytest.raises(ConnectionError):
+            client.publish("large", "x" * 1_000_001)
+
+
+def test_a_returning_client_can_get_a_message_before_its_connack(broker, connect, row):
+    with connect("returning") as client:
+        subscribe_to_new_topic(broker, client, "early", qos=0)
+    with connect("sender", clean=True, keep_alive=600) as sender:
+        for attempt in range(1, 5001):
+            sender.publish("early", "queued")
+            with connect("returning") as client:
+                if client.pending:
+                    row("reconnects until the first case", attempt)
+                    return
+    pytest.fail("every CONNACK came first")
+
+
+def read_cpu_ticks(members):
+    stat = kubectl("exec", POD, "-n", members.namespace, "--", "bash", "-c", 'echo "$(</proc/1/stat)"')
+    return sum(map(int, stat.rpartition(")")[2].split()[11:13]))
+
+
+def test_a_wildcard_subscription_costs_more_cpu_than_an_exact_one(members, plant, connect, row):
+    def count_ticks(suffix):
+        with connect("matching", clean=True) as client:
+            before = read_cpu_ticks(members)
+            for number in range(500):
+                client.subscribe(f"none/{number}/{suffix}")
+            client.subscribe("plant/0", qos=0)
+            client.receive()  # the server matches subscriptions in order
+            return read_cpu_ticks(members) - before
+
+    exact, wildcard = count_ticks("exact"), count_ticks("+/#")
+    row(
+        f"500 subscriptions, {TOPIC_COUNT} topics",
+        f"{exact / 100} s of CPU, {wildcard / 100} s with wildcards",
+    )
+    assert wildcard > 2 * exact
+
+
+@pytest.mark.parametrize("habit", ["unsubscribes first", "only subscribes"])
+def test_subscribing_at_every_connect_doubles_deliveries_unless_the_client_unsubscribes(
+    plant, connect, row, habit
+):
+    for _reconnect in range(10000 // TOPIC_COUNT + 5):
+        with connect(habit) as client:
+            if client.has_session and habit == "unsubscribes first":
+                client.unsubscribe("plant/#")
+            client.subscribe("plant/#", qos=0)
+    payloads = [f"{habit} {number}" for number in range(20)]
+    with connect(habit) as client:
+        for number, payload in enumerate(payloads):
+            client.publish(f"plant/{number}", payload)
+        received = []
+        for marker in range(5):
+            client.publish("plant/99", f"{habit}: end {marker}")
+            received += client.receive_until(f"{habit}: end {marker}")
+        client.unsubscribe("plant/#")
+    count = sum(payload in payloads for payload in received)
+    row("deliveries of 20 messages", count)
+    assert set(payloads) <= set(received) and (count > len(payloads)) == (habit == "only subscribes")
