@@ -4,6 +4,9 @@
 
 from __future__ import annotations
 
+import contextlib
+import resource
+import socket
 import time
 
 import pytest
@@ -11,6 +14,7 @@ import pytest
 from tests.integration.support.cluster import kubectl
 from tests.integration.support.eventually import wait_until
 from tests.real.support.broker import POD, ManagedBroker
+from tests.real.support.mqtt import PORT
 from tests.real.support.raw_mqtt import RawClient
 
 TOPIC_COUNT = 100
@@ -51,6 +55,19 @@ def measure_delivery_seconds(publisher, subscriber, topic):
     publisher.publish(topic, "measured")
     subscriber.receive_until("measured")
     return time.monotonic() - started_at
+
+
+def test_a_new_broker_accepts_more_than_5000_connections_from_one_address(broker, connect):
+    _soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
+    address = broker.address, PORT
+    with contextlib.ExitStack() as stack:
+        streams = [stack.enter_context(socket.create_connection(address, 30)) for _number in range(5100)]
+        with connect("last", clean=True):
+            for stream in streams:  # a connection that the broker has closed would be readable
+                stream.setblocking(False)
+                with pytest.raises(BlockingIOError):
+                    stream.recv(1)
 
 
 @pytest.mark.parametrize("qos", [0, 1])

@@ -47,6 +47,11 @@ _NEW_BROKER_DEFAULTS = {
     # An unfinished TLS handshake occupies one acceptor, without a timeout. The server has one by default.
     "broker_network.accept_thread_num": 1024,
 }
+# An existing broker keeps its limits without a warning.
+_NEW_BROKER_LIMITS = {
+    # Behind a proxy, all clients have one address. This is the server's limit for all addresses together.
+    "cluster_limit.max_connection_per_ip": 100_000_000,
+}
 # The members supply the defaults of these keys.
 _TOPIC_KEYS = (defaults.TOPIC_PARTITIONS_KEY, defaults.TOPIC_REPLICAS_KEY)
 
@@ -75,8 +80,8 @@ def render_config(
     )
 
     values = {**_DEFAULTS, **{path: member_settings[path] for path in _TOPIC_KEYS}}
-    initial = _set_values({}, values | _NEW_BROKER_DEFAULTS)
     with _refuse_invalid_toml():
+        initial = _set_values({}, values | _NEW_BROKER_DEFAULTS | _choose_limits(current))
         tables = config.deep_merge(_set_values({}, values), toml.parse(current)) if current else initial
         tables = _apply_overrides(tables, overrides, initial)
         return toml.render(_sort_keys(_set_values(tables, managed)))
@@ -124,7 +129,21 @@ def list_undeclared_settings(
     """Return the dotted keys of a rendered file whose values are neither the user's nor a default."""
     tables = toml.parse(text)
     declared = _flatten(toml.parse(render_config(cluster, tables, member_settings, "", overrides, None)))
-    return [path for path, value in _flatten(tables).items() if value != declared.get(path)]
+    return [
+        path
+        for path, value in _flatten(tables).items()
+        if value not in (declared.get(path), _DEFAULTS.get(path))
+    ]
+
+
+def _choose_limits(current: str) -> Object:
+    """Return a new broker's limits, except where this file has the earlier default, which a null selected."""
+    present = _flatten(toml.parse(current))
+    return {
+        path: value
+        for path, value in _NEW_BROKER_LIMITS.items()
+        if not current or present.get(path) != _DEFAULTS.get(path)
+    }
 
 
 @contextlib.contextmanager

@@ -38,6 +38,19 @@ def test_an_existing_broker_gets_no_new_default():
     assert not config.list_undeclared_settings(CLUSTER, MEMBER_SETTINGS, old, {})
 
 
+def test_an_existing_broker_keeps_its_limits_even_with_a_null_in_the_variable():
+    limits = {
+        "cluster_limit": {"max_connection_per_ip": None},
+        "mqtt_runtime": {"protocol": {"max_message_expiry_interval": None}},
+    }
+    old = render().replace("[cluster_limit]\nmax_connection_per_ip = 100000000\n\n", "")
+    assert len(config.list_changed_settings(old, render())) == 1
+    assert render(old) == render(old, limits) == old
+    assert render(render(), limits) == render()
+    assert not config.list_missing_defaults(old)
+    assert not config.list_undeclared_settings(CLUSTER, MEMBER_SETTINGS, old, {})
+
+
 def test_only_settings_that_the_variable_omits_are_undeclared():
     arguments = CLUSTER, MEMBER_SETTINGS, render("", CUSTOM)
     assert not config.list_undeclared_settings(*arguments, CUSTOM)
