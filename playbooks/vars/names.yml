@@ -122,6 +122,7 @@ broker_users: "{{ pc_broker_users | default('') | robustmq.placement_center.stru
 broker_expose: "{{ pc_broker_expose | default('') | robustmq.placement_center.structured(omit) }}"
 broker_resources: "{{ pc_broker_resources | default('') | robustmq.placement_center.structured(omit) }}"
 broker_storage_size: "{{ pc_broker_storage_size | default('') | robustmq.placement_center.given(omit) }}"
+broker_message_retention: "{{ pc_broker_message_retention | default('') | robustmq.placement_center.given(omit) }}"
 broker_config: "{{ pc_broker_config | default('') | robustmq.placement_center.structured(omit) }}"
 broker_discard_messages: "{{ pc_discard_messages | default('') | robustmq.placement_center.structured(omit) }}"
 

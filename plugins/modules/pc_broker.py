@@ -62,6 +62,12 @@ options:
       broker gets the members' size, or 100Gi if that is 20Gi.
     type: str
     version_added: "0.4.0"
+  message_retention:
+    description: >-
+      How long the broker keeps messages, from C(10m) to C(7d), with a unit. A shorter time deletes older
+      messages, but no retained messages or wills. If unset, the time stays, and a new cluster has C(7d).
+    type: str
+    version_added: "0.5.0"
   config:
     description: >-
       Server settings that are merged over the broker's current configuration. A null resets a setting.
@@ -145,6 +151,7 @@ SPEC: dict[str, t.Any] = {
     "expose": {"type": "dict"},
     "resources": {"type": "dict"},
     "storage_size": {"type": "str"},
+    "message_retention": {"type": "str"},
     "config": {"type": "dict", "default": {}},
     "adopt": {"type": "bool", "default": False},
     "discard_messages": {"type": "list", "elements": "str", "default": []},

@@ -64,6 +64,7 @@ IO_FILES = {
     "broker.plan",
     "broker.pod",
     "broker.precautions",
+    "broker.retention",
     "broker.topic_move",
     "broker.topics",
     "broker.trial",

@@ -791,6 +791,14 @@ variables:
       differences:
         - roles: [expand]
           option: broker_size
+    pc_broker_message_retention:
+      roles: [broker]
+      option: message_retention
+      type: str
+      description: >-
+        How long the broker keeps messages, from C(10m) to C(7d), with a unit. A shorter time deletes older messages, but no
+        retained messages or wills. If unset, the time stays, and a new cluster has C(7d).
+      version_added: 0.5.0
     pc_broker_config:
       roles: [broker]
       option: config

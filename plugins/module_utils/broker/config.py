@@ -16,12 +16,12 @@ from ..server import defaults, toml
 from ..server.config_keys import KEYS_BY_PROFILE
 from ..server.listeners import MQTT, MQTTS
 from ..server.profiles import Profile, Version
+from ..server.retention import DEFAULT_SECONDS, UNLIMITED_SECONDS
 
 MQTT_PORTS = {each.name: each.default_port for each in (MQTT, MQTTS)}
 ENGINE_PORT = defaults.ENGINE_PORT_WITHOUT_TABLE
 TLS_DIR = "/robustmq/tls"
 DAY_SECONDS = 86400
-RETENTION_SECONDS = 7 * DAY_SECONDS  # the server deletes older messages, whatever their expiry
 # A key of the configuration -> the key of the broker's Secret that has its value as a TOML string.
 SECRET_KEY_BY_PATH = {
     "mqtt_runtime.auth.default_user": "mqtt-username.toml",
@@ -36,8 +36,8 @@ _DEFAULTS = {
     "mqtt_runtime.auth.durable_sessions_enable": True,
     # This also applies to MQTT 5 clients that ask for no expiry, whose sessions would pile up in a week.
     "mqtt_runtime.protocol.default_session_expiry_interval": DAY_SECONDS,
-    "mqtt_runtime.protocol.max_session_expiry_interval": RETENTION_SECONDS,
-    "mqtt_runtime.protocol.max_message_expiry_interval": RETENTION_SECONDS,
+    "mqtt_runtime.protocol.max_session_expiry_interval": DEFAULT_SECONDS,
+    "mqtt_runtime.protocol.max_message_expiry_interval": DEFAULT_SECONDS,
 }
 _NEW_BROKER_DEFAULTS = {
     # Each connection belongs to one handler, and a CONNECT that waits for raft blocks its other clients.
@@ -51,6 +51,8 @@ _NEW_BROKER_DEFAULTS = {
 _NEW_BROKER_LIMITS = {
     # Behind a proxy, all clients have one address. This is the server's limit for all addresses together.
     "cluster_limit.max_connection_per_ip": 100_000_000,
+    # Retained messages get this expiry too. Other messages are deleted after their topic's retention.
+    "mqtt_runtime.protocol.max_message_expiry_interval": UNLIMITED_SECONDS,
 }
 # The members supply the defaults of these keys.
 _TOPIC_KEYS = (defaults.TOPIC_PARTITIONS_KEY, defaults.TOPIC_REPLICAS_KEY)

@@ -30,11 +30,11 @@ from ..k8s.client import Kube
 from ..operation.pod_termination import wait_until_pods_are_gone
 from ..operation.run_context import RunContext, run_with_lease
 from ..server import pod_scripts
-from ..server.pod_scripts import VOLUME_GUARD
+from ..server.pod_scripts import MESSAGE_RETENTION, VOLUME_GUARD
 from ..server.protocol import GrpcCall
 from ..volumes import broker_pvc_act
 from ..wait import Waiter
-from . import last_working, placement, pod, shared_subscriptions, volume
+from . import last_working, placement, pod, retention, self_recovery, shared_subscriptions, volume
 from .growth_rules import build_size_record
 from .members import Members, read_members
 from .offsets import plan_rewinds
@@ -103,6 +103,7 @@ def start(run: RunContext, members: Members, prepared: PreparedStart) -> None:
             unregister_with_topics(members, {BROKER_ID})
         if prepared.volume_plan.is_empty:
             wait_for_deletions(members, run.waiter)
+            retention.create_permanent_topics(members)
         try:
             running = _start_pod(run, members, broker, prepared.scripts, can_undo=bool(fallback))
         except pod.StartFailed as error:
@@ -200,7 +201,7 @@ def _undo(
 
 
 def _choose_scripts(ctx: ModuleContext, members: Members, broker: Broker) -> pod_scripts.Scripts:
-    """Return the volume guard, unless the broker's image cannot run it."""
+    """Return the scripts that precede the server, unless the broker's image cannot run them."""
     profile, image = members.spec.profile, broker.container["image"]
     working = find_working_image(broker.container, members.container)
     if cause := explain_unusable_image(ctx, profile, members.statefulset, image, working):
@@ -211,7 +212,12 @@ def _choose_scripts(ctx: ModuleContext, members: Members, broker: Broker) -> pod
         )
         return {}
     permit = f"{profile.config_dir}/{broker_names.PERMIT_FILE}"
-    return {VOLUME_GUARD: pod_scripts.build_words(VOLUME_GUARD, profile.data_dir, permit)}
+    return {
+        VOLUME_GUARD: pod_scripts.build_words(VOLUME_GUARD, profile.data_dir, permit),
+        MESSAGE_RETENTION: pod_scripts.build_words(
+            MESSAGE_RETENTION, *self_recovery.list_cache_arguments(profile)
+        ),
+    }
 
 
 def _rewind_to_own_volume(

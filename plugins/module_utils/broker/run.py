@@ -37,6 +37,7 @@ from .login import plan_login
 from .members import Members, read_members
 from .placement import plan_placement
 from .precautions import Precautions, plan_precautions
+from .retention import plan_retention
 from .server_files import ServerFiles
 from .topic_move import move_topics
 from .volume import VolumePlan, plan_volume, raise_if_terminating
@@ -81,13 +82,13 @@ def deploy_broker(
     config = next(each.desired for each in changes if each.desired["kind"] == "ConfigMap")["data"][
         broker_names.CONFIG_FILE
     ]
-    roles = plan_placement(
-        members, message_placement.is_wanted(members.spec.profile, members.statefulset, config)
-    )
+    is_on_broker = message_placement.is_wanted(members.spec.profile, members.statefulset, config)
+    roles = plan_placement(members, is_on_broker)
+    retention = plan_retention(ctx, members, current, is_on_broker)
     volume = plan_volume(ctx, members, name, current)
     needs_start = current is None or bool(volume.describe()) or _needs_new_pod(current, changes[-1])
     growth = plan_growth(ctx, name, current, size)
-    needs_start |= growth.needs_restart
+    needs_start |= growth.needs_restart or retention.needs_script
     if needs_start:
         raise_if_terminating(ctx, name)
     desired = Broker(changes[-1].dry_run_result, None)
@@ -107,6 +108,7 @@ def deploy_broker(
         *shared_subscriptions.describe_repair(ctx, members),
         *volume.describe(),
         *growth.lines,
+        *retention.describe(),
         *describe_missing_guard(ctx, members.statefulset),
         *(f"{each.action} {each.desired['kind']} {each.desired['metadata']['name']}" for each in differing),
         *(_describe_pod_change(current, needs_start) if current else ()),
@@ -127,6 +129,7 @@ def deploy_broker(
             else:
                 apply.apply_changes(ctx.kube, differing, force=True)
                 lifecycle.finish_start(run, members, name)
+            retention.carry_out(members)
             lines += growth.finish(run)
 
     warnings = exposure.check_plaintext(settings) + _check_sizes(ctx, members, desired, size)
@@ -138,7 +141,7 @@ def deploy_broker(
         "plan": lines,
         "diff": [build_diff(change.current, change.dry_run_result) for change in differing],
         "connection": connection,
-        "summary": _label_steps(ctx, lines) if ctx.check_mode else summary,
+        "summary": _label_steps(ctx, lines) if ctx.check_mode else summary + retention.summarize(),
     }
 
 

@@ -34,6 +34,11 @@ GRACE_SECONDS, KUBERNETES_GRACE_SECONDS = 2, 30
 STARTUP_TIMING = STARTUP_PROBE_TIMING | {"timeoutSeconds": 600}
 
 
+def list_cache_arguments(profile: Profile) -> tuple[str, int, int]:
+    """Return the arguments of a script that uses ``broker-cache.sh``."""
+    return f"{profile.config_dir}/{CONFIG_FILE}", profile.grpc_port, MQTT_PORTS["mqtt"]
+
+
 def set_probes(profile: Profile, container: Object, is_wanted: bool) -> None:
     """Add or remove the probes that run scripts. The user's own probes stay."""
     for script in (LOAD_SUBSCRIPTIONS, BROKER_ALIVE):
@@ -47,7 +52,7 @@ def set_probes(profile: Profile, container: Object, is_wanted: bool) -> None:
         "livenessProbe", pod_scripts.build_probe(BROKER_ALIVE, profile.grpc_port) | LIVENESS_TIMING
     )
     if engine_role.supports_image(profile, container["image"]):  # the record formats are known
-        arguments = (f"{profile.config_dir}/{CONFIG_FILE}", profile.grpc_port, MQTT_PORTS["mqtt"])
+        arguments = list_cache_arguments(profile)
         container.setdefault(
             "startupProbe", pod_scripts.build_probe(LOAD_SUBSCRIPTIONS, *arguments) | STARTUP_TIMING
         )

@@ -10,7 +10,7 @@ from ..deploy import message_placement
 from ..errors import Refused, report_changed_on_error
 from ..operation.run_context import RunContext
 from ..server.shards import PROBE_TOPICS, format_topics
-from . import lifecycle, placement, topics
+from . import lifecycle, placement, retention, topics
 from .members import Members
 from .placement_findings import OPT_IN_HINT
 
@@ -55,6 +55,7 @@ def move_topics(run: RunContext, members: Members, broker: Broker) -> list[str]:
                 request_restart(ctx.kube, broker)
                 topics.delete_topics(members, moving)
                 topics.wait_for_deletions(members, run.waiter)
+                retention.create_permanent_topics(members)
                 lifecycle.restart(run, members, broker)
     return lines
 

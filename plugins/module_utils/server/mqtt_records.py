@@ -87,12 +87,13 @@ def build_request(method: str, *fields: str | bytes) -> GrpcCall:
 
 def encode_user(user: User, now: int) -> bytes:
     """Return a user's record."""
-    texts = b"".join(map(_encode_string, (user.tenant, user.name, user.password)))
-    salt = b"\0" if user.salt is None else b"\1" + _encode_string(user.salt)
+    texts = b"".join(map(encode_string, (user.tenant, user.name, user.password)))
+    salt = b"\0" if user.salt is None else b"\1" + encode_string(user.salt)
     return texts + salt + bytes([user.is_superuser]) + now.to_bytes(8, "little")
 
 
-def _encode_string(text: str) -> bytes:
+def encode_string(text: str) -> bytes:
+    """Return a string as a part of a record."""
     return len(text.encode()).to_bytes(8, "little") + text.encode()
 
 

@@ -18,6 +18,52 @@ set -- /proc/1/fd/*
 echo "no_answer: the broker has not answered within $timeout_seconds seconds"
 exit 1
 """,
+    "broker-cache.sh": r"""
+source grpc.sh
+source leader.sh
+source record-stream.sh
+export LC_ALL=C
+config=$1 port=$2
+record='' count=0 batches=() batch_sizes=()
+find_leader() {
+local address addresses
+mapfile -t addresses <<<"$(grep -oE "[[:alnum:][][][:alnum:].:-]*:$port\>" "$config")"
+for address in $answering_address "${addresses[@]}"; do
+read -r _ leader <<<"$(print_leader "$1" "$address")"
+[[ $leader ]] && answering_address=$address && break
+done
+[[ $leader ]] && read_status "$leader" >/dev/null
+}
+list_records() {
+local timeout_seconds=240
+for_each_record "$2" < <(print_frame | post "meta.service.$1" "$leader" | to_hex)
+}
+read_record_number() {
+local bytes=${record:3*$1:24}
+[[ ${bytes:23} ]] && number=$((16#${bytes:13:2}${bytes:10:2}${bytes:7:2}${bytes:4:2}${bytes:1:2}))
+}
+skip_strings() {
+local index
+for ((position = index = 0; index < $1; index++)); do
+read_record_number "$position" && ((position += 8 + number)) || return
+done
+}
+add_to_batch() {
+local header length=$((size + 2))
+printf -v header ' %02x' 10 $((length % 128 + 128)) $((length / 128 % 128 + 128)) $((length >> 14)) 24 "$1" 34
+batches[count / 200]+=${header// /\\x}${2// /\\x}
+((batch_sizes[count / 200] += length + 4, count++))
+}
+send_batches() {
+local index size header timeout_seconds=3600
+for index in "${!batches[@]}"; do
+size=${batch_sizes[index]}
+printf -v header '\\x%02x' 0 $((size >> 24)) $((size >> 16 & 255)) $((size >> 8 & 255)) $((size & 255))
+printf %b "$header" "${batches[index]}" | post broker.BrokerService/UpdateCache "127.0.0.1:$port" |
+grep -aq 'grpc-status: *0' || return
+done
+}
+""",
     "engine-role.sh": r"""
 source grpc.sh
 source leader.sh
@@ -125,39 +171,20 @@ echo "$own_id ${addresses[$leader_id]}"
 }
 """,
     "load-subscriptions.sh": r"""
-source grpc.sh
-source leader.sh
-source record-stream.sh
-export LC_ALL=C
-config=$1 port=$2 mqtt_port=$3
+source broker-cache.sh
+mqtt_port=$3
 declare -A session_times=()
-count=0 batches=() batch_sizes=()
 fail() {
 echo "$1"
 exit 1
 }
-list_records() {
-local timeout_seconds=240
-for_each_record "$3" < <(print_frame | post "meta.service.mqtt.MqttService/$1" "$2" | to_hex)
-}
 list_from_leader() {
-local leader address addresses
-mapfile -t addresses <<<"$(grep -oE "[[:alnum:][][][:alnum:].:-]*:$port\>" "$config")"
-for address in $answering_address "${addresses[@]}"; do
-read -r _ leader <<<"$(print_leader "$1" "$address")"
-[[ $leader ]] && answering_address=$address && break
-done
-if ! { [[ $leader ]] && read_status "$leader" >/dev/null && list_records "$2" "$leader" "$3"; }; then
+if ! { find_leader "$1" && list_records "mqtt.MqttService/$2" "$3"; }; then
 fail "no_leader: cannot read the stored subscriptions, because no leader of raft group $1 answers"
 fi
 }
-read_record_number() {
-local bytes=${record:3*$1:24}
-[[ ${bytes:23} ]] && number=$((16#${bytes:13:2}${bytes:10:2}${bytes:7:2}${bytes:4:2}${bytes:1:2}))
-}
 read_client() {
-read_record_number 0 && ((position = 8 + number)) &&
-read_record_number "$position" && ((position += 8 + number)) && client=${record:0:3*position}
+skip_strings 2 && client=${record:0:3*position}
 }
 add_session() {
 local record=$1
@@ -166,21 +193,10 @@ read_client && read_record_number "$position" && ((number)) || return
 read_record_number $((position + 10)) && session_times[$client]=$number
 }
 add_subscription() {
-local record=$1 header length=$((size + 2))
+local record=$1
 read_client && [[ ${session_times[$client]} ]] && read_record_number -8 || return
 [[ $number -ge ${session_times[$client]} ]] || return
-printf -v header ' %02x' 10 $((length % 128 + 128)) $((length / 128 % 128 + 128)) $((length >> 14)) 24 2 34
-batches[count / 200]+=${header// /\\x}${2// /\\x}
-((batch_sizes[count / 200] += length + 4, count++))
-}
-send_batches() {
-local index size header timeout_seconds=3600
-for index in "${!batches[@]}"; do
-size=${batch_sizes[index]}
-printf -v header '\\x%02x' 0 $((size >> 24)) $((size >> 16 & 255)) $((size >> 8 & 255)) $((size & 255))
-printf %b "$header" "${batches[index]}" | post broker.BrokerService/UpdateCache "127.0.0.1:$port" |
-grep -aq 'grpc-status: *0' || return
-done
+add_to_batch 2 "$2" # the resource type Subscribe
 }
 until is_port_open "$mqtt_port"; do
 ((SECONDS < 10)) || fail "starting: the MQTT port is not open. The broker needs a quorum of members to start."
@@ -424,6 +440,53 @@ check_lag
 done
 true 2>/dev/null >"$marker"
 exit 0
+""",
+    "message-retention.sh": r"""
+source broker-cache.sh
+mqtt_port=$3
+shift 3
+declare -A sent=()
+layout='^(.{36} 00 00 00 00 01 00 00 00 02 00 00 00( 00| 01.{24}){2}) 80 3a 09 00 00 00 00 00(.{12} 00 .*)'
+add_shard() {
+local record=$1
+skip_strings 1 || return
+local shard=${record:0:3*position}
+[[ ${sent[$shard]} != xx ]] && skip_strings 2 || return
+[[ ${record:3*position+25:2} != 24 ]] || return # the topic starts with a dollar sign
+skip_strings 3 && [[ ${record:3*position} =~ $layout ]] || return
+sent[$shard]+=x
+local start=${2:0:3*(position + (size < 130 ? 1 : size < 16387 ? 2 : 3))}
+add_to_batch 9 "$start${BASH_REMATCH[1]}$retention${BASH_REMATCH[3]}" # the resource type Shard
+}
+check() {
+local seconds retention
+find_leader metadata_0 || return
+seconds=$(read_key placement-center-retention "$leader" | grep -aoE 'seconds=[1-9][0-9]{2,5};')
+seconds=${seconds//[^0-9]/}
+((seconds >= 600 && seconds <= 604800)) || seconds=604800
+((seconds != applied_seconds || (seconds < 604800 && SECONDS >= 300))) || return
+((seconds == applied_seconds)) || sent=()
+printf -v retention ' %02x' $((seconds & 255)) $((seconds >> 8 & 255)) $((seconds >> 16)) 0 0 0 0 0
+count=0 batches=() batch_sizes=()
+if list_records journal.EngineService/ListShard add_shard && send_batches; then
+((count || seconds != applied_seconds)) && echo "message retention: set to $seconds s for $count shard(s)"
+applied_seconds=$seconds SECONDS=0
+else
+echo "message retention: cannot set $seconds s, because a call failed. The next attempt is in a minute."
+applied_seconds=0
+fi
+}
+watch() {
+local applied_seconds=604800
+exec 3<> <(:) # a read from this pipe only waits
+until is_port_open "$mqtt_port"; do read -r -t 2 -u 3; done
+while :; do
+check
+read -r -t 60 -u 3
+done
+}
+watch </dev/null &
+exec "$@"
 """,
     "node-list.sh": r"""
 read_number() {

@@ -26,19 +26,21 @@ IMAGE_TEST_COMMAND = (
 LOG_HOLD, ENGINE_ROLE, VOLUME_GUARD = "log-hold", "engine-role", "volume-guard"
 MEMBER_READY, MEMBER_ALIVE = "member-ready", "member-alive"
 LOAD_SUBSCRIPTIONS, BROKER_ALIVE = "load-subscriptions", "broker-alive"
+MESSAGE_RETENTION = "message-retention"
 EMPTY_VOLUME_EXIT_CODE = 78  # of the volume guard
 # Pod templates and backups contain these commands, so a script's number of arguments must never change.
-_ARGUMENT_COUNTS = {LOG_HOLD: 5, ENGINE_ROLE: 1, VOLUME_GUARD: 2}
+_ARGUMENT_COUNTS = {LOG_HOLD: 5, ENGINE_ROLE: 1, VOLUME_GUARD: 2, MESSAGE_RETENTION: 3}
 
 Scripts = dict[str, list[str]]  # a script's name -> its words in the command
 
 
 def build_words(name: str, *arguments: object) -> list[str]:
     """Return the words that run a script. The files that it sources become part of its text."""
-    text = re.sub(
-        r"(?m)^source (\S+)$", lambda match: TEXT_BY_FILE[match[1]].strip(), TEXT_BY_FILE[f"{name}.sh"]
-    )
-    return [SHELL, "-c", text.strip(), name, *map(str, arguments)]
+    return [SHELL, "-c", _inline_sources(f"{name}.sh"), name, *map(str, arguments)]
+
+
+def _inline_sources(file: str) -> str:
+    return re.sub(r"(?m)^source (\S+)$", lambda match: _inline_sources(match[1]), TEXT_BY_FILE[file]).strip()
 
 
 def build_probe(name: str, *arguments: object) -> Object:

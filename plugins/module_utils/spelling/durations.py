@@ -59,6 +59,34 @@ def convert_duration(option: str, value: object, unit: Unit, reason: str = "bad_
     return int(amount)
 
 
+def format_seconds(seconds: int) -> str:
+    """Return a duration exactly, in the largest unit up to days that divides it, such as ``36h``."""
+    unit = next(each for each in (DAYS, HOURS, MINUTES, SECONDS) if seconds * 1000 % each.milliseconds == 0)
+    return f"{seconds * 1000 // unit.milliseconds}{unit.abbreviations[0]}"
+
+
+def convert_duration_with_unit(option: str, value: object, min_seconds: int, max_seconds: int) -> str:
+    """Return the canonical spelling of a duration for which a guessed unit would be dangerous.
+
+    :raises BadInput: the value has no unit, is not a whole number of seconds, or is outside the range.
+    """
+    text = str(value).strip().lower()
+    amount = _parse_amount(text, SECONDS)
+    if _PLAIN_NUMBER.fullmatch(text):
+        problem = "it has no unit."
+    elif amount is None or amount.denominator != 1:
+        problem = "it is not a positive duration in whole seconds."
+    elif not min_seconds <= amount <= max_seconds:
+        problem = f"it is too {'short' if amount < min_seconds else 'long'}."
+    else:
+        return format_seconds(int(amount))
+    hint = (
+        f"Write a time from {format_seconds(min_seconds)} to {format_seconds(max_seconds)}, with the unit m"
+        " (minutes), h (hours) or d (days)."
+    )
+    raise BadInput(option, value, problem, hint)
+
+
 def _parse_amount(text: str, unit: Unit) -> Fraction | None:
     if not text or len(text) > MAX_LENGTH:
         return None

@@ -125,6 +125,12 @@ def _convert_log_level(label: str, value: t.Any) -> t.Any:
     return "warn" if level == "warning" else level
 
 
+def _convert_retention(label: str, value: t.Any) -> str:
+    from ..server.retention import DEFAULT_SECONDS, MIN_SECONDS  # few runs need the server's modules
+
+    return durations.convert_duration_with_unit(label, value, MIN_SECONDS, DEFAULT_SECONDS)
+
+
 def _convert_entries(label: str, value: t.Any, convert: t.Callable[[str, str, t.Any], t.Any]) -> t.Any:
     """Apply ``convert(key, label, item)`` to a dictionary's items. Any other value is returned unchanged."""
     if not isinstance(value, t.Mapping):
@@ -194,6 +200,7 @@ def _convert_server_config(label: str, value: t.Any, tables: t.Sequence[Options]
 _CONVERTERS: t.Mapping[str, Converter] = {
     "config": _convert_server_config,
     "log_level": _convert_log_level,
+    "message_retention": _convert_retention,
     "min_free_percent": quantities.convert_percentage,
     "mover_resources": _convert_resources,
     "pre_stop": _convert_pod_fields,

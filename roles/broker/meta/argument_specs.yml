@@ -71,6 +71,12 @@ argument_specs:
           members' size, or 100Gi if that is 20Gi.
         type: str
         version_added: 0.4.0
+      broker_message_retention:
+        description: >-
+          How long the broker keeps messages, from C(10m) to C(7d), with a unit. A shorter time deletes older messages, but no
+          retained messages or wills. If unset, the time stays, and a new cluster has C(7d).
+        type: str
+        version_added: 0.5.0
       broker_config:
         description: Server settings that are merged over the broker's current configuration. A null resets a setting.
         type: dict

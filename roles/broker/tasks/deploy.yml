@@ -27,6 +27,7 @@
     expose: "{{ broker_expose | default(omit) }}"
     resources: "{{ broker_resources | default(omit) }}"
     storage_size: "{{ broker_storage_size | default(omit) }}"
+    message_retention: "{{ broker_message_retention | default(omit) }}"
     config: "{{ broker_config | default(omit) }}"
     discard_messages: "{{ broker_discard_messages | default(omit) }}"
   register: broker_result

@@ -10,7 +10,9 @@ import os
 
 from tests.integration.support.cluster import kubectl
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.members.messages import Messages
+from tests.integration.support.members.broker_records import encode_bincode
+from tests.integration.support.members.messages import SHARD_SERVICE, Messages, call_grpc
+from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.restore_runs import run_restore
 from tests.real.support.broker import ManagedBroker
 from tests.real.support.mqtt import Connection, Credentials, LoginRejected
@@ -114,6 +116,12 @@ def assert_new_topics_go_to_the_broker(members, broker):
     topic = f"new/{os.urandom(4).hex()}"
     broker.assert_delivers(topic)
     assert topic not in list_topics_on_members(members)
+
+
+def assert_retained_messages_and_wills_have_no_time_limit(members):
+    records = call_grpc(read_member_ip(members, 1), f"{SHARD_SERVICE}/ListShard")[1]
+    unlimited = b"".join(each for each in records if encode_bincode(100 * 365 * 86400) in each)
+    assert b"$retain-message" in unlimited and b"$last-will-message" in unlimited
 
 
 def read_pod_uids(members):

@@ -18,6 +18,7 @@ from tests.real.support.sensors import Sensors
 from .support import (
     assert_messages_kept,
     assert_new_topics_go_to_the_broker,
+    assert_retained_messages_and_wills_have_no_time_limit,
     deploy_with_messages,
     list_topics_on_members,
     read_pod_uids,
@@ -108,5 +109,6 @@ def check_old_topics_move_only_after_a_confirmation(members, broker):
     members.play_successfully("broker", **move)
     broker.assert_delivers(min(topic for topic in old if "saved/" in topic))
     assert not list_topics_on_members(members)
+    assert_retained_messages_and_wills_have_no_time_limit(members)
     assert not {"messages_on_members", "broker_outdated"} & set(run_status(members)["codes"])
     assert members.play_successfully("broker", **move).changed == 0

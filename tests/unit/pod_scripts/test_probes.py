@@ -1,19 +1,26 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The probes' scripts, with replies that no working server gives. Cluster tests cover the real replies."""
+"""The scripts that call a server, with replies that no working server gives. Cluster tests have real ones."""
 
 import contextlib
 import http.server
 import json
 import os
 import pathlib
+import signal
+import struct
 import subprocess
 import threading
 import uuid
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server import pod_scripts, protocol
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import (
+    pod_scripts,
+    protocol,
+    shards,
+)
 
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.broker_records import NO, YES, encode_bincode
 
 TRAILER = b"\x80\0\0\0\x0fgrpc-status:0\r\n"
@@ -154,3 +161,77 @@ def test_only_the_subscriptions_of_current_persistent_sessions_are_loaded(server
 def test_an_incomplete_list_loads_nothing_and_is_read_again(servers, tmp_path, reply):
     servers[1].replies["ListSubscribe"] = reply
     assert load_subscriptions(servers[1], tmp_path) == ("no_leader", b"")
+
+
+WEEK_SECONDS = 604800
+
+
+def build_shard(topic, seconds=WEEK_SECONDS, status=0, replicas=1, limits=NO + YES + bytes(8), is_system=NO):
+    settings = struct.pack("<6I", 0, 0, 0, status, replicas, 2) + limits + struct.pack("<QI", seconds, 1)
+    return encode_bincode(f"uid-{hash(topic)}", "id-0", topic, settings, is_system, "", 100)
+
+
+@contextlib.contextmanager
+def watch_retention(server, folder, value, records):
+    """Run the script without its pauses, and yield a function that returns what further rounds send."""
+
+    def run_rounds(new_value=None):
+        before = len(server.requests)
+        server.replies["Get"] = build_stream([new_value or value])
+        wait_until(lambda: [method for method, _body in server.requests[before:]].count("Get") > 4)
+        updates = [body[5:] for method, body in server.requests[before:] if method == "UpdateCache"]
+        fields = [shards.decode_protobuf_fields(each) for each in shards.list_records(updates)]
+        assert all(each[3] == 9 for each in fields)
+        return [each[4] for each in fields]
+
+    (folder / "config").write_text(f'[meta_addrs]\n1 = "127.0.0.1:{server.server_port}"\n')
+    server.replies["ListShard"] = build_stream(records)
+    words = pod_scripts.build_words(
+        pod_scripts.MESSAGE_RETENTION, folder / "config", *[server.server_port] * 2
+    )
+    words[2] = words[2].replace("-t 60", "-t 0.01").replace("SECONDS >= 300", "1")
+    with subprocess.Popen(
+        [*words, "sleep", "600"], stderr=subprocess.PIPE, start_new_session=True
+    ) as process:
+        try:
+            yield run_rounds
+        finally:
+            os.killpg(process.pid, signal.SIGKILL)
+        assert not process.stderr.read()
+
+
+def test_only_the_retention_of_client_topics_with_one_replica_is_shortened(servers, tmp_path):
+    topics = ["t", "'\"$(id) a[`id`] \\x00 %s ü\n", "x\0" + "t" * 200, "t" * 17000]
+    wanted = [{"topic": topic} for topic in topics] + [{"topic": "free", "limits": NO + NO}]
+    unwanted = [
+        build_shard("$retain-message"),
+        build_shard("system", is_system=YES),
+        build_shard("deleted", status=1),
+        build_shard("replicated", replicas=2),
+        build_shard("own time", seconds=60),
+        build_shard("another layout", limits=NO + NO + NO),
+        b"\xff" * 30,
+    ]
+    records = unwanted + [build_shard(**each) for each in wanted]
+    with watch_retention(servers[1], tmp_path, b"seconds=86400;", records) as run_rounds:
+        assert run_rounds() == [build_shard(**each, seconds=86400) for each in wanted] * 2
+
+
+def test_a_new_topic_and_a_longer_retention_reach_the_broker(servers, tmp_path):
+    with watch_retention(servers[1], tmp_path, b"seconds=600;", [build_shard("old")]) as run_rounds:
+        assert run_rounds() == [build_shard("old", 600)] * 2
+        servers[1].replies["ListShard"] = build_stream([build_shard("old"), build_shard("new")])
+        assert set(run_rounds()) == {build_shard("new", 600)}
+        assert run_rounds(b"seconds=604800;") == [build_shard("old"), build_shard("new")]
+
+
+@pytest.mark.parametrize("value", [b"", b"seconds=0;", b"seconds=599;", b"seconds=604801;", b"seconds=8640"])
+def test_a_missing_or_invalid_retention_changes_no_shard(servers, tmp_path, value):
+    with watch_retention(servers[1], tmp_path, value, [build_shard("t")]) as run_rounds:
+        assert not run_rounds()
+
+
+def test_a_retention_that_the_broker_has_not_accepted_is_sent_again(servers, tmp_path):
+    servers[1].replies["UpdateCache"] = b""
+    with watch_retention(servers[1], tmp_path, b"seconds=600;", [build_shard("t")]) as run_rounds:
+        assert len(run_rounds()) > 2

@@ -13,6 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server i
     log_hold,
     pod_scripts,
     protocol,
+    retention,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.pod_script_texts import (
     TEXT_BY_FILE,
@@ -54,7 +55,12 @@ def test_neither_kubernetes_nor_ansible_would_expand_a_script(name):
 
 
 @pytest.mark.parametrize(
-    "name, key", [("log-hold.sh", log_hold.REQUEST_KEY), ("engine-role.sh", engine_role.KEY)]
+    "name, key",
+    [
+        ("log-hold.sh", log_hold.REQUEST_KEY),
+        ("engine-role.sh", engine_role.KEY),
+        ("message-retention.sh", retention.KEY),
+    ],
 )
 def test_a_script_reads_the_key_that_the_playbooks_write(name, key):
     assert f"read_key {key} " in TEXT_BY_FILE[name]

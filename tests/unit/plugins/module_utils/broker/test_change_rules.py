@@ -44,7 +44,8 @@ def test_an_existing_broker_keeps_its_limits_even_with_a_null_in_the_variable():
         "mqtt_runtime": {"protocol": {"max_message_expiry_interval": None}},
     }
     old = render().replace("[cluster_limit]\nmax_connection_per_ip = 100000000\n\n", "")
-    assert len(config.list_changed_settings(old, render())) == 1
+    old = old.replace("max_message_expiry_interval = 3153600000", "max_message_expiry_interval = 604800")
+    assert len(config.list_changed_settings(old, render())) == 2
     assert render(old) == render(old, limits) == old
     assert render(render(), limits) == render()
     assert not config.list_missing_defaults(old)

@@ -1,0 +1,77 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The option ``message_retention``, its plan, and the stored value."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.retention import (
+    decide_retention,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import pod_scripts, retention
+from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling.options import (
+    normalize_option,
+)
+
+DAY, WEEK = 86400, 604800
+
+
+def build_broker(*command):
+    container = {"name": "broker", "command": [*command, "server"]}
+    return Broker({"spec": {"template": {"spec": {"containers": [container]}}}}, None)
+
+
+CURRENT = build_broker(*pod_scripts.build_words(pod_scripts.MESSAGE_RETENTION, "config", 1, 2))
+EARLIER = build_broker()
+
+
+@pytest.mark.parametrize(
+    "value, canonical", [("10m", "10m"), (" 1D12h", "36h"), ("1 week", "7d"), ("601s", "601s")]
+)
+def test_a_retention_with_a_unit_is_accepted(value, canonical):
+    assert normalize_option("message_retention", value) == canonical
+
+
+@pytest.mark.parametrize(
+    "value", [0, "0d", -1, "-1d", 86400, "86400", 1.5, True, "9m", "8d", "600.5s", "1y", "", ["1d"]]
+)
+def test_a_retention_without_a_unit_or_out_of_range_is_rejected(value):
+    with pytest.raises(BadInput) as caught:
+        normalize_option("message_retention", value)
+    assert caught.value.reason == "bad_input"
+
+
+@pytest.mark.parametrize(
+    "stored, option, broker, seconds, restarts, deletes",
+    [
+        (WEEK, None, EARLIER, WEEK, False, []),
+        (WEEK, "7d", EARLIER, WEEK, False, []),
+        (WEEK, "1d", EARLIER, DAY, True, [True]),
+        (DAY, None, EARLIER, DAY, True, [True]),
+        (WEEK, "1d", None, DAY, False, [True]),
+        (WEEK, "1d", CURRENT, DAY, False, [True]),
+        (DAY, None, CURRENT, DAY, False, []),
+        (DAY, "1d", CURRENT, DAY, False, []),
+        (DAY, "7d", CURRENT, WEEK, False, [False]),
+    ],
+)
+def test_the_plan_names_a_deletion_and_restarts_only_a_broker_without_the_script(
+    stored, option, broker, seconds, restarts, deletes
+):
+    plan = decide_retention(stored, option, broker, is_on_broker=True)
+    assert (plan.seconds, plan.needs_script) == (seconds, restarts)
+    assert ["deletes" in line for line in plan.describe()] == deletes
+
+
+def test_with_topics_on_members_only_a_shorter_retention_is_refused():
+    with pytest.raises(Refused) as caught:
+        decide_retention(WEEK, "1d", CURRENT, is_on_broker=False)
+    assert caught.value.reason == "messages_on_members"
+    assert decide_retention(DAY, "1d", EARLIER, is_on_broker=False) == (DAY, DAY, False)
+
+
+@pytest.mark.parametrize("values", [[], [b"seconds=599;"], [b"seconds=604801;"], [b"\xff"]])
+def test_a_missing_or_invalid_stored_value_means_seven_days(values):
+    assert retention.parse_seconds(values) == WEEK
