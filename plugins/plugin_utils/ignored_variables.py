@@ -6,12 +6,14 @@ from __future__ import annotations
 
 import os
 import pathlib
+import re
 import typing as t
 
 from ansible.errors import AnsibleError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import is_unset
 
+ASSIGNMENT = re.compile(r"^(pc_\w+)\s*:", re.MULTILINE)
 SUFFIXES = ("", ".yml", ".yaml", ".json")
 
 
@@ -72,8 +74,7 @@ def check_ignored_vars_files(
     for path in (place.with_name(place.name + suffix) for place in places for suffix in SUFFIXES):
         # Path.is_dir() raises an error in a directory that the user may not enter, such as /root.
         for file in sorted(path.rglob("*")) if os.path.isdir(path) else [path]:
-            content = _load(loader, file)
-            ignored = [name for name in content if name in unset] if isinstance(content, t.Mapping) else []
+            ignored = [name for name in _list_variables(loader, file) if name in unset]
             if ignored:
                 text = (
                     f"{file} sets {', '.join(ignored)}, but Ansible ignores that file, because it is not"
@@ -102,6 +103,17 @@ def list_user_folders(loader: t.Any, playbooks: t.Iterable[str]) -> list[pathlib
         for play in plays if isinstance(plays, list) else ():
             pending += [file.parent / str(play[key]) for key in play if key.endswith("import_playbook")]
     return list(dict.fromkeys([pathlib.Path.cwd(), *(file.parent for file in files)]))
+
+
+def _list_variables(loader: t.Any, file: pathlib.Path) -> t.Iterable[str]:
+    """Return the names that a file sets. Invalid YAML is searched for lines that look like an assignment."""
+    content = _load(loader, file)
+    if isinstance(content, t.Mapping):
+        return content
+    try:
+        return ASSIGNMENT.findall(file.read_text(encoding="utf-8", errors="replace"))
+    except OSError:
+        return []
 
 
 def _load(loader: t.Any, file: pathlib.Path) -> object:

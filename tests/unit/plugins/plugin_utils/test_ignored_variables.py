@@ -56,3 +56,12 @@ def test_ignored_variable_files_are_reported(tmp_path: pathlib.Path, name: str, 
     )
     assert [mentions(each, file, "pc_namespace") for each in found] == ([True] if expected else [])
     assert not any(mentions(each, name) for each in found for name in ("pc_name", "pc_ticket", "pc_image"))
+
+
+def test_an_ignored_file_with_invalid_yaml_is_reported(tmp_path):
+    (tmp_path / "group_vars").mkdir()
+    (tmp_path / "group_vars/all.yml").write_text("pc_namespace: mq\npc_image: [\n")
+    (error,) = ignored_variables.check_ignored_vars_files(
+        DataLoader(), [tmp_path], "c01", [], {"pc_namespace"}
+    )
+    assert mentions(error, "pc_namespace")
