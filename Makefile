@@ -95,7 +95,8 @@ bench-outages:  ## Measure what MQTT clients see while a member is down, on four
 	@$(TESTBED) up --nodes 4
 	@$(INSIDE) python -m tools.bench.outages $(OPTIONS)
 
-bench-aged:  ## Age real servers as plain processes, and plot their memory and volume use; takes SERVER=PATH and OPTIONS="..."
+bench-aged:  ## Age a real cluster on four nodes, run operations on it, and plot its memory and volume use; takes SERVER=PATH and OPTIONS="..."
+	@$(TESTBED) up --nodes 4
 	@$(INSIDE) python -m tools.bench.aged $(OPTIONS)
 
 chaos: up  ## Test with damaged input, then inject random faults and check that the cluster recovers and loses no write

@@ -1,96 +1,135 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Age three real members and a broker, run a plant's devices on them, and plot memory and volume use.
+"""`make bench-aged`: measure a real cluster whose caches and write-ahead files have reached their full size.
 
-The servers run as plain processes without a memory limit. The run fails if a message is lost, or if a server
-uses more than 80% of its default limit. The servers need about 8 GiB of memory and 30 GiB of disk.
+The plant is 1,000 devices that each publish 200 bytes every 10 seconds, and one persistent subscriber.
+The cluster has default variables. All parts together need about 8 GiB of memory and 65 GiB of disk.
 """
 
 import argparse
+import contextlib
 import json
 import os
 import sys
-import tempfile
 import time
 import typing as t
-from concurrent.futures import ThreadPoolExecutor, wait
-from pathlib import Path
 
-from tests.real.reproduce_empty_snapshot import ISOLATED_VARIABLE
-from tests.real.support.process_servers import LIMIT_BYTES_BY_NAME, NAME_BY_ID, Servers
-from tools.bench import aged_load
-from tools.bench.aged_plot import GIB, Sample, draw_plot
-from tools.bench.report import check_strictly, report_result
+from tests.integration.support.members import unplanned
+from tests.real.support.members import RealCluster
+from tools.bench import aged_load, clients, deploy
+from tools.bench.aged_operations import OPERATIONS, AgedCluster, report_losses
+from tools.bench.aged_plot import draw_plot
+from tools.bench.aged_usage import GIB, MIB, PODS, Sampler
+from tools.bench.process_cost import Cost, measure_command
+from tools.bench.report import check_at_most, check_strictly, report_result
+from tools.environment import COLLECTION, ROOT
 
-OUTPUT = Path(__file__).parents[2] / "tests/output/aged"
-SAMPLE_SECONDS = 2
-MAX_LIMIT_FRACTION = 0.8
-MIB = 1 << 20
-
-
-def run_phase(servers: Servers, samples: list[Sample], phase: str, *steps: t.Callable[[], t.Any]) -> t.Any:
-    """Run the steps at the same time while sampling, print the usage, and return the first step's result."""
-    with ThreadPoolExecutor(len(steps)) as pool:
-        futures = [pool.submit(step) for step in steps]
-        while wait(futures, SAMPLE_SECONDS).not_done:
-            usage = {name: servers.measure(node) for node, name in NAME_BY_ID.items()}
-            samples.append(Sample(time.monotonic(), phase, usage))
-    own = [sample for sample in samples if sample.phase == phase]
-    for name in NAME_BY_ID.values() if own else ():
-        first, last = own[0].usage[name], own[-1].usage[name]
-        print(
-            f"{phase}, {own[-1].seconds - own[0].seconds:.0f} s, {name}: memory {last.memory // MIB} MiB,"
-            f" write-ahead files from {first.write_ahead // MIB} to {last.write_ahead // MIB} MiB,"
-            f" volume from {first.volume // MIB} to {last.volume // MIB} MiB",
-            flush=True,
-        )
-    return next(iter([future.result() for future in futures]))
+PARTS = ("status", "plant-upgrade", "aging", "plant", *OPERATIONS)
+DEVICE_COUNT = 1000
+MAX_LIMIT_FRACTION, MAX_STATUS_RATIO, MAX_EXTRA_DELAY_SECONDS = 0.8, 2, 5
 
 
-def report_memory(samples: list[Sample], name: str) -> bool:
-    """Print a server's highest memory use, and return whether the default limit leaves enough to spare."""
-    peak = max(sample.usage[name].memory for sample in samples)
-    fraction = peak / LIMIT_BYTES_BY_NAME[name]
-    line = f"{name}: at most {peak // MIB} MiB, {fraction:.0%} of the default limit"
-    return report_result(line, check_strictly(fraction <= MAX_LIMIT_FRACTION))
+def measure_status(aged: AgedCluster, _options: argparse.Namespace) -> bool:
+    """Compare ``status`` under the plant with ``status`` under a tenth of its devices."""
+    costs: list[Cost] = []
+    variables = json.dumps({"pc_namespace": aged.cluster.namespace, "pc_profile": "v0_4"})
+    for count in (DEVICE_COUNT // 10, DEVICE_COUNT):
+        with aged.start_sensors(count, is_plant=True):
+            command = ("ansible-playbook", f"{COLLECTION}.status", "-e", variables)
+            costs.append(sorted(measure_command(*command) for _run in range(3))[1])
+    few, many = costs
+    return report_result(
+        f"status: {many.seconds:.1f} s and {many.mib:.0f} MiB with {DEVICE_COUNT} devices,"
+        f" {few.seconds:.1f} s and {few.mib:.0f} MiB with a tenth",
+        check_at_most(many.seconds / few.seconds, MAX_STATUS_RATIO),
+        check_at_most(many.mib / few.mib, MAX_STATUS_RATIO),
+    )
 
 
-def measure(servers: Servers, options: argparse.Namespace) -> bool:
-    """Run all phases, write the plot and its data, and return whether the targets are met."""
-    samples: list[Sample] = []
-    total_bytes = int(options.gib * GIB)
-    try:
-        run_phase(servers, samples, "idle", lambda: time.sleep(5 * SAMPLE_SECONDS))
-        if total_bytes:
-            steps = (lambda: aged_load.age_members(total_bytes), lambda: aged_load.age_broker(total_bytes))
-            run_phase(servers, samples, "aging", *steps)
-        sent, lost = run_phase(
-            servers, samples, "plant", lambda: aged_load.run_plant(options.devices, 60 * options.minutes)
-        )
-    finally:
-        OUTPUT.mkdir(parents=True, exist_ok=True)
-        (OUTPUT / "samples.json").write_text(json.dumps(samples))
-    (OUTPUT / "aged.svg").write_text(draw_plot(samples))
-    print(f"The plot is {OUTPUT / 'aged.svg'}.")
-    results = [report_memory(samples, name) for name in NAME_BY_ID.values()]
-    return report_result(f"plant: {lost} of {sent} messages lost", check_strictly(not lost)) and all(results)
+def upgrade_under_plant(aged: AgedCluster, _options: argparse.Namespace) -> bool:
+    """Compare the plant's longest delay in an upgrade with that of the minute before."""
+    with aged.start_sensors(DEVICE_COUNT, is_plant=True) as plant:
+        time.sleep(60)
+        usual_seconds = plant.measure().longest_delay_seconds
+        aged.play_upgrade()
+        figures = plant.measure()
+    return report_result(
+        f"upgrade under the plant, whose delay is otherwise {usual_seconds:.1f} s: {figures}",
+        check_strictly(not figures.failures),
+        check_at_most(figures.longest_delay_seconds - usual_seconds, MAX_EXTRA_DELAY_SECONDS),
+    )
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(prog="make bench-aged SERVER=PATH OPTIONS=", description=__doc__)
-    parser.add_argument("--gib", type=float, default=6, help="to write on each server first; 0 skips that")
-    parser.add_argument("--devices", type=int, default=1000, help="in the plant; at least 20")
-    parser.add_argument("--minutes", type=float, default=10, help="for which the plant runs")
-    options, binary = parser.parse_args(), os.environ.get("SERVER", "")
-    if not os.access(binary, os.X_OK):
-        parser.error("SERVER must be the path of a RobustMQ 0.4 binary")
-    if not os.environ.get(ISOLATED_VARIABLE):  # the server listens on all addresses
-        shell = ["sh", "-c", 'ip link set lo up && ulimit -n 8192 && exec "$@"', "sh", *sys.orig_argv]
-        os.execvpe("unshare", ["unshare", "--net", *shell], {**os.environ, ISOLATED_VARIABLE: "1"})
-    with tempfile.TemporaryDirectory() as folder, Servers(os.path.abspath(binary), Path(folder)) as servers:
-        servers.start_all()
-        sys.exit(not measure(servers, options))
+def age_servers(aged: AgedCluster, _options: argparse.Namespace) -> bool:
+    """Fill all caches and write-ahead files, and check that no server has restarted."""
+    hosts = [pod["status"]["podIP"] for pod in aged.cluster.list_member_pods()]
+    aged_load.fill_member_caches(aged.find_leader_ip("metadata_0"), hosts)
+    aged.age(*PODS)
+    aged_load.fill_broker_cache(aged.broker)
+    count = sum(unplanned.read_container(aged.cluster, pod)["restartCount"] for pod in PODS)
+    return report_result(f"aging: {count} restarts", check_strictly(not count))
+
+
+def run_plant(aged: AgedCluster, options: argparse.Namespace) -> bool:
+    """Run the plant, and print by how much each server's usage has grown."""
+    with aged.start_sensors(DEVICE_COUNT, is_plant=True) as plant:
+        before = {pod: aged.sampler.measure(pod) for pod in PODS}
+        time.sleep(60 * options.minutes)
+        for pod in PODS:
+            print(f"{pod}: from {before[pod]} to {aged.sampler.measure(pod)}")
+        return report_losses("plant", plant.measure())
+
+
+def report_memory(aged: AgedCluster, pod: str) -> bool:
+    """Print a server's highest memory use, and return whether its limit leaves enough to spare."""
+    peak = max(sample.usage[pod].memory for sample in aged.sampler.samples if pod in sample.usage)
+    limit = aged.cluster.get("pod", pod)["spec"]["containers"][0]["resources"]["limits"]["memory"]
+    fraction = peak / (float(limit.removesuffix("Gi")) * GIB)
+    text = f"{pod}: at most {peak // MIB} MiB, {fraction:.0%} of its limit of {limit}"
+    return report_result(text, check_strictly(fraction <= MAX_LIMIT_FRACTION))
+
+
+def write_plot(aged: AgedCluster) -> None:
+    """Save the samples and their plot."""
+    folder = ROOT / "tests/output" / aged.cluster.namespace
+    folder.mkdir(parents=True, exist_ok=True)
+    (folder / "samples.json").write_text(json.dumps(aged.sampler.samples))
+    (folder / "aged.svg").write_text(draw_plot(aged.sampler.samples))
+    print(f"The plot is {folder / 'aged.svg'}.")
+
+
+def deploy_cluster(stack: contextlib.ExitStack, gib: float) -> AgedCluster:
+    """Return a new cluster with a broker, which ``stack`` deletes. DEPLOY_VARIABLES can add variables."""
+    cluster = RealCluster.for_server(clients.import_server(), f"bench-aged-{time.strftime('%H%M%S')}")
+    variables = json.loads(os.environ.get("DEPLOY_VARIABLES", "{}"))
+    stack.callback(deploy.delete_namespace, cluster.namespace)
+    stack.callback(cluster.save_diagnostics, ROOT / "tests/output" / cluster.namespace)
+    for playbook in ("deploy", "broker"):
+        cluster.play_successfully(playbook, quick=False, **variables)
+    aged = AgedCluster(cluster, stack.enter_context(Sampler(cluster)), int(gib * GIB))
+    stack.callback(write_plot, aged)
+    return aged
+
+
+def main(arguments: t.Sequence[str]) -> int:
+    """Return 1 if a target is missed."""
+    parser = argparse.ArgumentParser(prog="python -m tools.bench.aged", description=__doc__)
+    parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS, help="what to run, in order")
+    parser.add_argument("--gib", type=float, default=5, help="the write-ahead files of an aged server")
+    parser.add_argument("--minutes", type=float, default=5, help="duration of the part plant")
+    options = parser.parse_args(arguments)
+    if not os.environ.get("SERVER"):
+        parser.error("set SERVER to a RobustMQ 0.4 binary or image archive")
+    steps = dict(zip(PARTS, (measure_status, upgrade_under_plant, age_servers, run_plant)))
+    outcomes = []
+    with contextlib.ExitStack() as stack:
+        aged = deploy_cluster(stack, options.gib)
+        for part in options.parts:
+            aged.sampler.phase = part
+            outcomes.append(steps[part](aged, options) if part in steps else OPERATIONS[part](aged))
+        outcomes += [report_memory(aged, pod) for pod in PODS]
+    return int(not all(outcomes))
 
 
 if __name__ == "__main__":
-    main()
+    sys.exit(main(sys.argv[1:]))

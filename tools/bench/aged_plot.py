@@ -6,26 +6,18 @@ import itertools
 import math
 import typing as t
 
-from tests.real.support.process_servers import Usage
+from tools.bench.aged_usage import GIB, PODS, Sample
 
-GIB = 1 << 30
 LEFT, WIDTH, HEIGHT, PANEL_HEIGHT = 40, 700, 130, 180
 MAX_POINTS = 150  # of one line; each point is the highest of the samples that it stands for
 COLOURS = ("#0072b2", "#56b4e9", "#009e73", "#d55e00")
 TITLES = ("Memory", "Write-ahead files", "Volume use")  # in the order of the fields of Usage
 
 
-class Sample(t.NamedTuple):
-    """All servers' usage at one moment."""
-
-    seconds: float
-    phase: str
-    usage: t.Mapping[str, Usage]
-
-
 def draw_plot(samples: t.Sequence[Sample]) -> str:
     """Return a picture with one panel for each quantity, and one line for each server."""
-    start, names = samples[0].seconds, list(samples[0].usage)
+    samples = [sample for sample in samples if len(sample.usage) == len(PODS)]
+    start = samples[0].seconds
     duration, bottom = samples[-1].seconds - start, len(TITLES) * PANEL_HEIGHT
     step = math.ceil(len(samples) / MAX_POINTS)
     groups = [samples[index : index + step] for index in range(0, len(samples), step)]
@@ -41,7 +33,7 @@ def draw_plot(samples: t.Sequence[Sample]) -> str:
         for gib in range(0, top_gib + 1, math.ceil(top_gib / 5)):
             y = round(base - HEIGHT * gib / top_gib)
             parts += [f'<path d="M{LEFT} {y}h{WIDTH}" stroke="#ddd"/>', _draw_text(LEFT - 22, y + 4, gib)]
-        for name, colour in zip(names, COLOURS):
+        for name, colour in zip(PODS, COLOURS):
             peaks = [max(each.usage[name][field] for each in group) / GIB for group in groups]
             points = " ".join(
                 f"{get_x(group[0].seconds)},{round(base - HEIGHT * peak / top_gib)}"
@@ -49,8 +41,8 @@ def draw_plot(samples: t.Sequence[Sample]) -> str:
             )
             parts.append(f'<polyline points="{points}" fill="none" stroke="{colour}" stroke-width="1.5"/>')
 
-    for index, (name, colour) in enumerate(zip(names, COLOURS)):
-        parts.append(_draw_text(LEFT + 340 + 95 * index, 18, name, colour))
+    for index, (name, colour) in enumerate(zip(PODS, COLOURS)):
+        parts.append(_draw_text(LEFT + 160 * index, 18, name, colour))
     for minute in range(0, int(duration / 60) + 1, math.ceil(duration / 600)):
         parts.append(_draw_text(get_x(start + 60 * minute) - 4, bottom + 16, f"{minute} min"))
     for before, sample in itertools.pairwise(samples):

@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import contextlib
 import itertools
+import json
+import random
 import selectors
 import socket
 import time
@@ -21,6 +23,7 @@ from .mqtt import PORT, SESSION_SECONDS, TIMEOUT_SECONDS, Credentials
 from .sensor_log import ConnectionAttempt, Reading, SensorLog
 
 KEEPALIVE_SECONDS = 120  # RobustMQ 0.4 closes a connection after 180 s without a ping, however busy it is
+QUANTITIES = ("temperature", "humidity", "pressure", "voltage", "current", "vibration", "flow")
 
 
 @dataclass
@@ -31,6 +34,7 @@ class ClientPool:
     credentials: Credentials
     log: SensorLog
     port: int = PORT
+    is_plant: bool = False  # the payloads are JSON with measured values
     selector: selectors.BaseSelector = field(default_factory=selectors.DefaultSelector)
 
     def serve_sockets(self, timeout_seconds: float) -> None:
@@ -103,12 +107,19 @@ class Client:
         self.log.disconnects += 1
 
 
+def _build_json(name: str) -> str:
+    """Return about 200 bytes that compress as a real sensor's message would."""
+    values = {quantity: round(random.uniform(0, 1000), 2) for quantity in QUANTITIES}
+    return json.dumps({"id": name, "time": round(time.time(), 3), **values})
+
+
 class Sensor(Client):
     """A client that publishes numbered messages at QoS 1. Each payload names its topic."""
 
     def __init__(self, pool: ClientPool, topic: str, is_mqtt5: bool) -> None:
         super().__init__(pool, topic.replace("/", "-"), is_mqtt5)
         self._topic, self._numbers = topic, itertools.count(1)
+        self._is_plant = pool.is_plant
         self._unanswered: dict[int, Reading] = {}  # by packet id
         self.mqtt.on_publish = lambda _client, _data, packet, code, _more: self._record_answer(packet, code)
 
@@ -125,7 +136,8 @@ class Sensor(Client):
 
     def _publish(self, topic: str) -> None:
         if self.mqtt.is_connected():
-            payload = f"{topic} {next(self._numbers)}".encode()
+            name = f"{topic} {next(self._numbers)}"
+            payload = (_build_json(name) if self._is_plant else name).encode()
             reading = self.log.readings[payload] = Reading(topic, time.monotonic(), is_mqtt5=self.is_mqtt5)
             self._unanswered[self.mqtt.publish(topic, payload, qos=1).mid] = reading
 

@@ -26,6 +26,7 @@ STORAGE_TIMEOUT_SECONDS = 30  # how long clients stall if the broker dials a dea
 NEW_CLIENT_INTERVAL_SECONDS = 2.0
 NEW_TOPICS_PER_SECOND = 10
 LATE_MESSAGE_SECONDS = 5
+PLANT_INTERVAL_SECONDS = 10
 
 
 class Sensors(Background):
@@ -33,6 +34,7 @@ class Sensors(Background):
 
     :param creates_topics: also publish one message to each of ten new topics a second, once messages flow.
         These messages count in all figures except the gap.
+    :param is_plant: each sensor publishes 200 bytes of JSON every 10 seconds, and no new client connects.
     """
 
     def __init__(
@@ -43,11 +45,12 @@ class Sensors(Background):
         *,
         creates_topics: bool = False,
         port: int = PORT,
+        is_plant: bool = False,
     ) -> None:
         super().__init__()
         self.address, self._prefix = address, f"sensors-{uuid.uuid4().hex[:6]}"
         self.log = SensorLog([f"{self._prefix}/{number}" for number in range(count)])
-        self._pool = ClientPool(address, credentials, self.log, port)
+        self._pool = ClientPool(address, credentials, self.log, port, is_plant)
         self._subscriber = Subscriber(self._pool, self._prefix)
         self._sensors = self._pool.create_sensors()
         self._topic_creators = [
@@ -109,12 +112,15 @@ class Sensors(Background):
             if self._topic_creators and self._measured_until:
                 next(creators).publish_to_new_topic()
 
+        seconds = PLANT_INTERVAL_SECONDS if self._pool.is_plant else 1
         intervals: dict[t.Callable[[], None], float] = {
             self._subscriber.keep_connected: 1,
-            lambda: next(sensors).publish_unless_waiting(): 1 / len(self._sensors),
+            lambda: next(sensors).publish_unless_waiting(): seconds / len(self._sensors),
             self._connect_new_client: NEW_CLIENT_INTERVAL_SECONDS,
             create_topic: 1 / NEW_TOPICS_PER_SECOND,
         }
+        if self._pool.is_plant:
+            del intervals[self._connect_new_client]
         due = dict.fromkeys(intervals, time.monotonic())
         while not self.stop_event.is_set():
             for task, interval in intervals.items():

@@ -1,0 +1,156 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The operations of ``make bench-aged``. Each one first ages the servers that it restarts or copies."""
+
+import signal
+import time
+import typing as t
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+
+from tests.integration.broker.support import expect_sessions_to_survive
+from tests.integration.support.cluster import NAME, PlaybookResult, kubectl
+from tests.integration.support.members import unplanned
+from tests.integration.support.playbooks.health_cases import read_member_ip
+from tests.real.support.broker import POD, ManagedBroker
+from tests.real.support.members import RealCluster
+from tests.real.support.sensor_log import SensorFigures
+from tests.real.support.sensors import Sensors
+from tools.bench import aged_load
+from tools.bench.aged_usage import MEMBERS, PODS, Sampler
+from tools.bench.report import check_at_most, check_strictly, report_result
+
+SENSOR_COUNT = 40
+MAX_GAP_SECONDS, MAX_CONNECTION_WAIT_SECONDS = 2, 5
+
+
+@dataclass
+class AgedCluster:
+    """A cluster with a broker, and the size of the write-ahead files at which a server counts as aged."""
+
+    cluster: RealCluster
+    sampler: Sampler
+    aged_bytes: int
+
+    @property
+    def broker(self) -> ManagedBroker:
+        """The managed broker."""
+        return ManagedBroker(self.cluster)
+
+    def find_leader_ip(self, group: str) -> str:
+        """Return the address of a raft group's leader."""
+        return read_member_ip(self.cluster, self.cluster.wait_for_leaders()[group])
+
+    def age(self, *pods: str) -> None:
+        """Write until these servers are aged."""
+        self.sampler.release_free_space()
+
+        def are_aged(group: t.Iterable[str]) -> bool:
+            sizes = [self.sampler.measure(pod).write_ahead for pod in group if pod in pods]
+            return all(size >= self.aged_bytes for size in sizes)
+
+        with ThreadPoolExecutor() as pool:
+            members = pool.submit(
+                aged_load.age_members, self.find_leader_ip("offset_0"), lambda: are_aged(MEMBERS)
+            )
+            aged_load.age_broker(self.broker, lambda: are_aged([POD]))
+            members.result()
+
+    def play(self, playbook: str, **variables: object) -> PlaybookResult:
+        """Run a playbook with default variables, and print its duration, forecast and warnings."""
+        start = time.monotonic()
+        run = self.cluster.play_successfully(playbook, quick=False, **variables)
+        print(f"{playbook} took {time.monotonic() - start:.0f} s")
+        for line in run.output.splitlines():
+            if any(word in line for word in ("forecast:", "write-ahead", "WARNING")):
+                print(f"  {line.strip()}", flush=True)
+        return run
+
+    def start_sensors(self, count: int = SENSOR_COUNT, is_plant: bool = False) -> Sensors:
+        """Return a workload that connects through the broker's Service."""
+        address = self.cluster.get("service", "broker")["spec"]["clusterIP"]
+        return Sensors(address, self.broker.superuser, count, is_plant=is_plant)
+
+    def play_upgrade(self) -> None:
+        """Replace every member's pod, with the other one of the server's two images."""
+        server, pod = self.cluster.server, self.cluster.get("pod", MEMBERS[0])
+        is_first = pod["spec"]["containers"][0]["image"] == server.image
+        self.play("upgrade", pc_image=server.next if is_first else server.image)
+
+
+def report_losses(name: str, figures: SensorFigures) -> bool:
+    """Print the figures, and return whether every acknowledged message has arrived."""
+    return report_result(f"{name}: {figures}", check_strictly(not figures.missing + figures.wrong_topic))
+
+
+def upgrade(aged: AgedCluster) -> bool:
+    """Upgrade the members."""
+    aged.age(*MEMBERS)
+    with aged.start_sensors() as sensors:
+        aged.play_upgrade()
+        figures = sensors.measure()
+    return report_result(
+        f"upgrade: {figures}",
+        check_strictly(not figures.failures),
+        check_at_most(figures.longest_gap_seconds, MAX_GAP_SECONDS),
+        check_at_most(figures.new_connections.longest_wait_seconds, MAX_CONNECTION_WAIT_SECONDS),
+    )
+
+
+def back_up_and_restore(aged: AgedCluster) -> bool:
+    """Restore a backup, and check that a queued message from before the backup arrives."""
+    aged.age(*PODS)
+    with aged.start_sensors() as sensors, expect_sessions_to_survive(aged.broker):
+        backup_id = aged.play("backup").last_result("pc_backup")["id"]
+        is_met = report_losses("backup", sensors.measure())
+        aged.play("restore", pc_backup_id=backup_id, pc_confirm=NAME, pc_confirm_backup=backup_id)
+    return is_met
+
+
+def replace_member(aged: AgedCluster) -> bool:
+    """Give the last member a copy of another member's volume."""
+    aged.age(*MEMBERS)
+    with aged.start_sensors() as sensors:
+        aged.play("replace_member", pc_ordinal=3, pc_discard=True, pc_confirm=NAME)
+        return report_losses("replace_member", sensors.measure())
+
+
+def kill_servers(aged: AgedCluster) -> bool:
+    """Kill the leader and then the broker. Kubernetes must restart each of them only once."""
+    leader = f"{NAME}-{aged.cluster.wait_for_leaders()['offset_0']}"
+    aged.age(leader, POD)
+    outcomes = []
+    with aged.start_sensors() as sensors:
+        for pod in (leader, POD):
+            before, start = unplanned.read_container(aged.cluster, pod)["restartCount"], time.monotonic()
+            with unplanned.expect_restart(aged.cluster, pod):
+                unplanned.send_signal(aged.cluster, pod, signal.SIGKILL)
+            count = unplanned.read_container(aged.cluster, pod)["restartCount"] - before
+            text = f"kill {pod}: Ready after {time.monotonic() - start:.0f} s and {count} restart(s)"
+            outcomes += [
+                report_result(text, check_strictly(count == 1)),
+                report_losses(pod, sensors.measure()),
+            ]
+    return all(outcomes)
+
+
+def drain(aged: AgedCluster) -> bool:
+    """Move a member away from a node that does not run the broker."""
+    nodes = {pod: aged.cluster.get("pod", pod)["spec"]["nodeName"] for pod in PODS}
+    pod = next(each for each in reversed(MEMBERS) if nodes[each] != nodes[POD])
+    aged.age(pod)
+    try:
+        with aged.start_sensors() as sensors:
+            aged.play("drain", pc_node=nodes[pod], pc_cordon=True)
+            return report_losses("drain", sensors.measure())
+    finally:
+        kubectl("uncordon", nodes[pod])
+
+
+OPERATIONS = {
+    "upgrade": upgrade,
+    "replace_member": replace_member,
+    "kill": kill_servers,
+    "drain": drain,
+    "restore": back_up_and_restore,
+}

@@ -1,0 +1,83 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Ages one member, as a plain process, until RocksDB deletes its write-ahead files.
+
+Usage: python -m tools.bench.aged_process BROKER_SERVER
+
+The server inherits the environment, so the allocator's settings can be compared. It needs 12 GiB of disk.
+"""
+
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import sizing
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import config, settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import profiles, toml
+
+from tests.real.reproduce_empty_snapshot import ISOLATED_VARIABLE, LOGGER_CONFIG, wait_for_startup
+from tools.bench import aged_load
+from tools.bench.aged_usage import GIB, MIB, Usage, measure_process
+from tools.bench.report import check_at_most, report_result
+
+HOST = "127.0.0.1"
+LOCAL_SETTINGS = {
+    "broker_id": 1,
+    "broker_ip": HOST,
+    "data_path": "data",
+    "storage_runtime": {"data_path": ["data/engine"]},
+    "log": {"log_config": "logger.toml", "log_path": "logs"},
+    "admin": dict.fromkeys(("username", "password", "jwt_secret"), os.urandom(16).hex()),
+}
+
+
+def build_config() -> str:
+    """Return a new member's configuration, with local addresses and paths."""
+    profile = profiles.PROFILES["v0_4"]
+    spec = settings.ClusterSpec("aged", "aged", 1, "cluster.local", profile)
+    text = config.render_config_files(spec, {}, "", None, has_short_queues=True)[profile.config_file]
+    tables = config.deep_merge(toml.parse(text), LOCAL_SETTINGS)
+    return str(toml.render(tables | {"meta_addrs": {"1": f"{HOST}:{profile.grpc_port}"}}))
+
+
+def measure(process: pathlib.Path, data: pathlib.Path) -> bool:
+    """Print the highest usage, and return whether the write-ahead files stay within the assumed size."""
+    samples: list[Usage] = []
+
+    def has_passed_cap() -> bool:
+        samples.append(measure_process(process, data))
+        largest = max(each.write_ahead for each in samples)
+        return largest > 2 * sizing.MAX_WRITE_AHEAD_BYTES or samples[-1].write_ahead < largest - 2 * GIB
+
+    print(f"idle: {measure_process(process, data)}", flush=True)
+    aged_load.fill_member_caches(HOST, [HOST])
+    aged_load.age_members(HOST, has_passed_cap)
+    peak = Usage(*map(max, zip(*samples)))
+    return report_result(
+        f"at most: {peak}; the files then shrank to {samples[-1].write_ahead // MIB} MiB",
+        check_at_most(peak.write_ahead, sizing.MAX_WRITE_AHEAD_BYTES),
+    )
+
+
+def main(binary: str) -> int:
+    """Return 1 if the write-ahead files grow larger than the collection assumes."""
+    if not os.environ.get(ISOLATED_VARIABLE):  # the server listens on all addresses
+        shell = ["sh", "-c", 'ip link set lo up && exec "$@"', "sh", *sys.orig_argv]
+        os.execvpe("unshare", ["unshare", "--net", *shell], {**os.environ, ISOLATED_VARIABLE: "1"})
+    with tempfile.TemporaryDirectory() as folder:
+        home = pathlib.Path(folder)
+        (home / "server.toml").write_text(build_config())
+        (home / "logger.toml").write_text(LOGGER_CONFIG)
+        command = [os.path.abspath(binary), "--conf=server.toml"]
+        with (home / "log").open("w") as log, subprocess.Popen(command, cwd=home, stdout=log) as server:
+            try:
+                wait_for_startup(home)
+                return int(not measure(pathlib.Path(f"/proc/{server.pid}"), home / "data"))
+            finally:
+                server.kill()
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1]) if len(sys.argv) == 2 else __doc__)
