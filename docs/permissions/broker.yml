@@ -12,6 +12,7 @@ rules:
   - {apiGroups: [apps], resources: [statefulsets], verbs: [create, patch, delete]}
   - {apiGroups: [""], resources: [pods], verbs: [delete]}
   - {apiGroups: [""], resources: [pods], verbs: [create]} # optional: tests new settings on a trial server
+  - {apiGroups: [""], resources: [pods, pods/resize], verbs: [patch]} # optional: changes CPU and memory without a restart
   - {apiGroups: [""], resources: [services, configmaps], verbs: [get, create, patch, delete]}
   - {apiGroups: [""], resources: [secrets], verbs: [get, create, patch]}
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, patch, delete]}

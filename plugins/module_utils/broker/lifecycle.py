@@ -34,7 +34,7 @@ from ..server.pod_scripts import MESSAGE_RETENTION, VOLUME_GUARD
 from ..server.protocol import GrpcCall
 from ..volumes import broker_pvc_act
 from ..wait import Waiter
-from . import last_working, placement, pod, retention, self_recovery, shared_subscriptions, volume
+from . import last_working, placement, pod, resize, retention, self_recovery, shared_subscriptions, volume
 from .growth_rules import build_size_record
 from .members import Members, read_members
 from .offsets import plan_rewinds
@@ -125,6 +125,7 @@ def start(run: RunContext, members: Members, prepared: PreparedStart) -> None:
 def finish_start(run: RunContext, members: Members, name: str) -> None:
     """Wait for a broker that is already starting, and give it the stored subscriptions."""
     broker = pod.wait_until_ready(run, name)
+    resize.restore_update_strategy(run, broker)
     volume.record_use(run.ctx, name)
     if not broker.has_subscriptions:
         _announce_subscriptions(run, members, broker)

@@ -29,7 +29,17 @@ from ..server.listeners import MQTT, MQTTS
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..server.pod_scripts import get_scripts
 from ..volumes.broker_pvc_act import describe_missing_guard, read_view
-from . import certificate, exposure, findings, last_working, lifecycle, plan, removal, shared_subscriptions
+from . import (
+    certificate,
+    exposure,
+    findings,
+    last_working,
+    lifecycle,
+    plan,
+    removal,
+    resize,
+    shared_subscriptions,
+)
 from .config import find_missing_defaults, list_undeclared_settings
 from .growth import parse_size, plan_growth
 from .growth_rules import get_known_size
@@ -66,10 +76,12 @@ def deploy_broker(
     adopt: bool = False,
     size: str = "",
     is_restore: bool = False,
+    may_resize: bool = True,
 ) -> Object:
     """Create or update the broker, wait until it serves, and return the keys for the result.
 
     :param is_restore: there are no variables for the broker, and no running broker to protect.
+    :param may_resize: new resources may be applied to the running pod.
     """
     ctx, name = run.ctx, settings.name
     current = read_broker(ctx.kube, ctx.namespace, name)
@@ -79,28 +91,24 @@ def deploy_broker(
             raise reason.to_error()
     changes = plan.plan_objects(members, settings, login.login, overrides, adopt, size)
     differing = [change for change in changes if change.action != "unchanged"]
-    config = next(each.desired for each in changes if each.desired["kind"] == "ConfigMap")["data"][
-        broker_names.CONFIG_FILE
-    ]
-    is_on_broker = message_placement.is_wanted(members.spec.profile, members.statefulset, config)
+    is_on_broker = message_placement.is_wanted(
+        members.spec.profile, members.statefulset, _get_config(changes)
+    )
     roles = plan_placement(members, is_on_broker)
     retention = plan_retention(ctx, members, current, is_on_broker)
     volume = plan_volume(ctx, members, name, current)
-    needs_start = current is None or bool(volume.describe()) or _needs_new_pod(current, changes[-1])
     growth = plan_growth(ctx, name, current, size)
-    needs_start |= growth.needs_restart or retention.needs_script
+    desired = Broker(changes[-1].dry_run_result, None)
+    must_restart = bool(volume.describe()) or growth.needs_restart or retention.needs_script
+    pod_plan = resize.plan_pod(ctx, current, desired, may_resize and not must_restart)
+    needs_start = must_restart or pod_plan.needs_start
     if needs_start:
         raise_if_terminating(ctx, name)
-    desired = Broker(changes[-1].dry_run_result, None)
-    precautions = Precautions(current, desired)
-    resources = desired.container["resources"]
-    if not is_restore:
-        if current is None or current.container.get("resources") != resources:
-            plan.check_requests_fit_on_a_node(ctx.kube, resources)
-        files = ServerFiles.from_tls_secret(config, _find_tls_secret(ctx, desired, changes))
-        precautions = plan_precautions(ctx, current, desired, files, needs_start)
-        if ctx.params["action"] == "deploy":
-            _warn_about_undeclared_settings(ctx, members, config, overrides)
+    precautions = (
+        Precautions(current, desired)
+        if is_restore
+        else _check_settings(ctx, members, current, changes, needs_start)
+    )
     lines = [
         *precautions.describe(),
         *login.describe(),
@@ -111,9 +119,12 @@ def deploy_broker(
         *retention.describe(),
         *describe_missing_guard(ctx, members.statefulset),
         *(f"{each.action} {each.desired['kind']} {each.desired['metadata']['name']}" for each in differing),
+        *pod_plan.lines,
         *(_describe_pod_change(current, needs_start) if current else ()),
     ]
     if run.announce_plan(lines):
+        if current and pod_plan.is_in_place and not resize.resize_pod(run, current, desired):
+            return deploy_broker(run, members, settings, overrides, adopt, size, is_restore, may_resize=False)
         prepared = lifecycle.prepare_start(run, members, desired, volume) if needs_start else None
         precautions.carry_out(run, members, has_bash=bool(prepared and prepared.scripts))
         with report_changed_on_error(changed=True):
@@ -126,6 +137,9 @@ def deploy_broker(
                 apply.apply_changes(ctx.kube, differing, force=True)
                 volume.carry_out(ctx)
                 lifecycle.start(run, members, prepared)
+            elif current and pod_plan.is_in_place:
+                resize.write_objects(run, current, changes)
+                lifecycle.finish_start(run, members, name)
             else:
                 apply.apply_changes(ctx.kube, differing, force=True)
                 lifecycle.finish_start(run, members, name)
@@ -258,11 +272,27 @@ def _warn_about_undeclared_settings(
         )
 
 
-def _needs_new_pod(current: Broker, change: ObjectChange) -> bool:
-    statefulset = current.statefulset
-    is_outdated = statefulset["spec"]["template"] != change.dry_run_result["spec"]["template"]
-    is_running = statefulset["spec"]["replicas"] and statefulset["status"].get("updatedReplicas")
-    return current.is_restart_due or is_outdated or not is_running
+def _check_settings(
+    ctx: ModuleContext,
+    members: Members,
+    current: Broker | None,
+    changes: list[ObjectChange],
+    needs_start: bool,
+) -> Precautions:
+    """Check the user's new settings as far as that is possible without a pod, and plan their trial."""
+    desired, config = Broker(changes[-1].dry_run_result, None), _get_config(changes)
+    if current is None or current.container.get("resources") != desired.container["resources"]:
+        plan.check_requests_fit_on_a_node(ctx.kube, desired.container["resources"])
+    files = ServerFiles.from_tls_secret(config, _find_tls_secret(ctx, desired, changes))
+    precautions = plan_precautions(ctx, current, desired, files, needs_start)
+    if ctx.params["action"] == "deploy":
+        _warn_about_undeclared_settings(ctx, members, config, ctx.params["config"])
+    return precautions
+
+
+def _get_config(changes: list[ObjectChange]) -> str:
+    config_map = next(each.desired for each in changes if each.desired["kind"] == "ConfigMap")
+    return str(config_map["data"][broker_names.CONFIG_FILE])
 
 
 def _keep_stopped(change: ObjectChange, volume: VolumePlan) -> None:
@@ -285,7 +315,8 @@ def _describe_pod_change(current: Broker, needs_start: bool) -> list[str]:
             else f"start pod {broker_names.get_pod_name(current.name)}"
         ]
     if current.is_ready and current.has_subscriptions:
-        return []
+        is_unfinished = broker_names.RESIZE_ANNOTATION in current.annotations
+        return [f"return StatefulSet {current.name} to rolling updates"] if is_unfinished else []
     return [
         (
             "restore the subscriptions of persistent MQTT sessions in broker pod"

@@ -21,6 +21,7 @@ RESTART_ANNOTATION = f"{KEY_PREFIX}broker-restart"  # the UID of the pod that mu
 SUBSCRIBED_ANNOTATION = f"{KEY_PREFIX}broker-subscribed"  # the container that has the subscriptions
 OFFSETS_ANNOTATION = f"{KEY_PREFIX}broker-check-offsets"  # the volume may be older than the consumer offsets
 SIZE_ANNOTATION = f"{KEY_PREFIX}broker-size"  # the PVC size for which the server needs no restart
+RESIZE_ANNOTATION = f"{KEY_PREFIX}broker-resize"  # the update strategy is OnDelete until a resize has ended
 REBIND_ANNOTATION = f"{KEY_PREFIX}broker-rebind"  # the PersistentVolume that a recovery gives a new PVC
 MEMBERS_ANNOTATION = f"{KEY_PREFIX}broker-members"  # the number of members in the configuration
 DIGEST_ANNOTATION = f"{KEY_PREFIX}broker-digest"  # on the pod: a hash of the configuration and certificate

@@ -15,7 +15,7 @@ from ..deploy import field_ownership, plan, template_fields
 from ..deploy.template_fields import FieldPath, format_path, get_field, set_field
 from ..errors import Refused
 from ..k8s.http.rest import FIELD_MANAGER
-from .resize import is_resource_only_change
+from ..operation.resize_rules import is_resource_only_change
 from .template import TemplateOptions
 
 EMPTY_TOLERATION_VALUES = (None, "")  # the API server drops such fields

@@ -8,24 +8,23 @@ update revision, so the rolling update skips it. Pods that were not resized are 
 
 from __future__ import annotations
 
-import copy
-import json
 import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..cluster import members, names
-from ..cluster.history import drop_empty_fields
+from ..cluster import members
 from ..cluster.model import Reason
 from ..errors import end_sentence
-from ..k8s.objects import get_container_status
-from ..k8s.quantities import parse_quantity
 from ..operation import steps
 from ..operation.model import Hold
+from ..operation.resize_rules import (
+    get_actual_resources,
+    get_kubelet_objection,
+    get_server_resources,
+    has_resources,
+    is_resized,
+)
 from ..operation.steps import Action, Done, StepState, WriteAction
-from ..server.profiles import find_server_container
-
-EMPTY_VALUES: tuple[t.Any, ...] = (None, {})  # in a pod template, these are equivalent to an absent field
 
 
 @dataclass(frozen=True)
@@ -41,56 +40,6 @@ class RevertResize(ResizePod):
     """The action that cancels a pending resize, so that the kubelet does not apply it later, unsupervised."""
 
     then: Hold
-
-
-def get_member_resources(template: Object) -> Object:
-    """Return the resources of the server container in a pod or pod template."""
-    return find_server_container(template["spec"], names.MEMBER_CONTAINER).get("resources") or {}
-
-
-def copy_pod_with_new_resources(template: Object, resources: Object) -> Object:
-    """Return a copy of a pod or pod template in which the server container has these resources."""
-    updated = copy.deepcopy(template)
-    find_server_container(updated["spec"], names.MEMBER_CONTAINER)["resources"] = resources
-    return updated
-
-
-def is_resource_only_change(old: Object, new: Object) -> bool:
-    """Return whether two pod templates differ in the server container's resources and in nothing else."""
-    is_otherwise_equal = drop_empty_fields(
-        copy_pod_with_new_resources(old, {}), EMPTY_VALUES
-    ) == drop_empty_fields(copy_pod_with_new_resources(new, {}), EMPTY_VALUES)
-    return is_otherwise_equal and get_member_resources(old) != get_member_resources(new)
-
-
-def _parse_quantities(resources: Object) -> dict[tuple[str, str], t.Any]:
-    return {
-        (section, name): parse_quantity(quantity)
-        for section in ("requests", "limits")
-        for name, quantity in resources.get(section, {}).items()
-    }
-
-
-def explain_why_resize_needs_restart(old: Object, new: Object) -> str:
-    """Return why this change of resources needs a restart, or an empty string if it does not.
-
-    Resizes that the API server rejects are not covered here. A server-side dry run finds those.
-    """
-    before, after = _parse_quantities(get_member_resources(old)), _parse_quantities(get_member_resources(new))
-    memory_limit, unlimited = ("limits", "memory"), float("inf")
-    if after.get(memory_limit, unlimited) < before.get(memory_limit, unlimited):
-        return "lowering the memory limit could kill the running process"
-    if before.keys() - after.keys():
-        return "a resource request or limit is being removed"
-
-    policies = find_server_container(new["spec"], names.MEMBER_CONTAINER).get("resizePolicy") or ()
-    if any(policy["restartPolicy"] != "NotRequired" for policy in policies):
-        return "the container's resizePolicy requires a restart"
-    return (
-        "the pod reads its CPU and memory settings only at startup, through a resourceFieldRef"
-        if "resourceFieldRef" in json.dumps(new)
-        else ""
-    )
 
 
 def decide_next_resize_action(state: StepState, template_digest: str, pod_uids: t.Container[str]) -> Action:
@@ -124,8 +73,8 @@ def decide_next_resize_action(state: StepState, template_digest: str, pod_uids: 
     if pod is None:
         return Done("The pods were resized in place. No member was restarted.")
 
-    desired = get_member_resources(state.statefulset["spec"]["template"])
-    if _parse_quantities(desired).items() <= _parse_quantities(get_member_resources(pod)).items():
+    desired = get_server_resources(state.statefulset["spec"]["template"])
+    if has_resources(get_server_resources(pod), desired):
         return _choose_action_after_resize_request(state, pod, desired)
     if sts.is_paused:
         return Done("No more pods are resized, because updates are paused.")
@@ -136,25 +85,10 @@ def decide_next_resize_action(state: StepState, template_digest: str, pod_uids: 
 
 def _choose_action_after_resize_request(state: StepState, pod: Object, desired: Object) -> Action:
     name = pod["metadata"]["name"]
-    actual = (
-        get_container_status(pod, find_server_container(pod["spec"], names.MEMBER_CONTAINER)["name"]).get(
-            "resources"
-        )
-        or {}
-    )
-    conditions = [
-        condition
-        for condition in pod["status"].get("conditions") or ()
-        if condition["type"].startswith("PodResize")
-    ]
-    if not conditions and _parse_quantities(desired).items() <= _parse_quantities(actual).items():
+    if is_resized(pod, desired):
         return steps.build_revision_label_patch(state, pod)
 
-    kubelet_message = "; ".join(
-        f"{condition['reason']}: {condition.get('message', '')}"
-        for condition in conditions
-        if condition.get("reason")
-    )
+    actual, kubelet_message = get_actual_resources(pod), get_kubelet_objection(pod)
     reason = Reason(
         "not_resized",
         f"Pod {name} has not been resized:"

@@ -10,8 +10,9 @@ from ..aliases import Object
 from ..cluster import history, views
 from ..cluster.model import Reason
 from ..context import ModuleContext
-from ..errors import PcError, Unreachable, end_sentence
-from ..k8s.objects import get_true_condition_types
+from ..errors import end_sentence
+from ..operation import resize_rules
+from ..operation.pod_resize import explain_why_pods_cannot_resize, request_resize
 from ..operation.pod_specs import REVISION_LABEL
 from ..operation.steps import Action, StepState, WriteAction
 from ..operation.stepwise import StepwiseOperation
@@ -30,11 +31,11 @@ def describe_resize_plan(ctx: ModuleContext, statefulset: Object, template: Obje
     Return an empty list unless the new pod template changes resources and nothing else.
     """
     old_template = statefulset["spec"]["template"]
-    if not resize.is_resource_only_change(old_template, template):
+    if not resize_rules.is_resource_only_change(old_template, template):
         return []
-    blocker = resize.explain_why_resize_needs_restart(
+    blocker = resize_rules.explain_why_resize_needs_restart(
         old_template, template
-    ) or _explain_why_pods_cannot_resize(ctx, _list_member_pods(ctx, statefulset), template)
+    ) or explain_why_pods_cannot_resize(ctx, _list_member_pods(ctx, statefulset), template)
     if blocker:
         return [f"The members must be restarted to get their new resources: {end_sentence(blocker)}"]
     return [
@@ -66,15 +67,15 @@ def resize_pods_in_place(ctx: ModuleContext, statefulset: Object) -> Object:
     resizable_revisions = {
         name
         for name, old_template in template_by_revision.items()
-        if resize.is_resource_only_change(old_template, template)
-        and not resize.explain_why_resize_needs_restart(old_template, template)
+        if resize_rules.is_resource_only_change(old_template, template)
+        and not resize_rules.explain_why_resize_needs_restart(old_template, template)
     }
     pods = [
         pod
         for pod in (_list_member_pods(ctx, statefulset) if resizable_revisions else ())
         if pod["metadata"]["labels"].get(REVISION_LABEL) in resizable_revisions
     ]
-    if not pods or _explain_why_pods_cannot_resize(ctx, pods, template):
+    if not pods or explain_why_pods_cannot_resize(ctx, pods, template):
         return {}
 
     operation = InPlaceResize(
@@ -87,34 +88,6 @@ def _list_member_pods(ctx: ModuleContext, statefulset: Object) -> list[Object]:
     return list(
         views.find_owned_pods(ctx.kube.list_objects("Pod", ctx.namespace).items, statefulset).values()
     )
-
-
-def _explain_why_pods_cannot_resize(ctx: ModuleContext, pods: t.Iterable[Object], template: Object) -> str:
-    """Return why one of the pods cannot be resized in place, or an empty string if all of them can.
-
-    A server-side dry run detects an API server that is too old, a change of the QoS class, an exceeded quota
-    and a missing permission. The result is then the API server's error message.
-    """
-    for pod in pods:
-        if "Ready" not in get_true_condition_types(pod):
-            return f"pod {pod['metadata']['name']} is not Ready, and replacing the pod may fix that"
-        try:
-            _request_resize(ctx, pod, resize.get_member_resources(template), dry_run=True)
-            ctx.kube.merge_patch("Pod", ctx.namespace, pod["metadata"]["name"], {}, dry_run=True)
-        except Unreachable:
-            raise
-        except PcError as exc:
-            return str(exc)
-    return ""
-
-
-def _request_resize(ctx: ModuleContext, pod: Object, resources: Object, dry_run: bool = False) -> None:
-    meta = {} if dry_run else {"resourceVersion": pod["metadata"]["resourceVersion"]}
-    patch = {
-        "metadata": meta,
-        "spec": {"containers": resize.copy_pod_with_new_resources(pod, resources)["spec"]["containers"]},
-    }
-    ctx.kube.merge_patch("Pod", ctx.namespace, pod["metadata"]["name"], patch, dry_run, subresource="resize")
 
 
 class InPlaceResize(StepwiseOperation):
@@ -142,5 +115,5 @@ class InPlaceResize(StepwiseOperation):
     def apply_write(self, action: WriteAction, state: StepState) -> None:
         """Send the resize request for a ResizePod action. The base class handles all other writes."""
         if isinstance(action, ResizePod):
-            _request_resize(self.ctx, action.pod, action.resources)
+            request_resize(self.ctx, action.pod, action.resources)
         super().apply_write(action, state)

@@ -14,7 +14,7 @@ from tests.integration.support.members.broker_records import encode_bincode
 from tests.integration.support.members.messages import SHARD_SERVICE, Messages, call_grpc
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.restore_runs import run_restore
-from tests.real.support.broker import ManagedBroker
+from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.mqtt import Connection, Credentials, LoginRejected
 
 PUBLISHED = Credentials("admin", "robustmq")
@@ -122,6 +122,11 @@ def assert_retained_messages_and_wills_have_no_time_limit(members):
     records = call_grpc(read_member_ip(members, 1), f"{SHARD_SERVICE}/ListShard")[1]
     unlimited = b"".join(each for each in records if encode_bincode(100 * 365 * 86400) in each)
     assert b"$retain-message" in unlimited and b"$last-will-message" in unlimited
+
+
+def read_broker_limit(members):
+    """Return the memory limit with which the kubelet runs the broker."""
+    return members.get("pod", POD)["status"]["containerStatuses"][0]["resources"]["limits"]["memory"]
 
 
 def read_pod_uids(members):

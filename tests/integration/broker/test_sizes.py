@@ -9,14 +9,14 @@ import re
 import pytest
 import yaml
 
-from tests.integration.broker.support import read_pod_uids
+from tests.integration.broker.support import read_broker_limit, read_pod_uids
 from tests.integration.support.cluster import NAME
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.crashes import list_memory_limits
 from tests.integration.support.playbooks.releases import FIFTH, install_release
 from tests.integration.support.playbooks.user import User
-from tests.real.support.broker import POD
-from tests.real.support.members import RealWriter
+from tests.real.support.broker import POD, ManagedBroker
+from tests.real.support.sensors import Sensors
 
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("default_requests")]
 
@@ -70,11 +70,18 @@ def test_a_cluster_of_release_0_4_keeps_its_sizes_until_the_advice_resizes_it_in
     assert list_memory_limits(members) == ["1Gi"] * 3
     assert all("undersized" in run.output for run in plans[:2])
 
-    hint = next(each["next"] for each in run_status(user)[1] if "pc_resources" in each["next"])
-    user.variables |= yaml.safe_load(re.search(r"pc_resources: \{.*\}", hint)[0])
-    with RealWriter(members) as writer:
+    warnings = run_status(user)[1]
+    for name in ("pc_resources", "pc_broker_resources"):
+        hint = next(each["next"] for each in warnings if name in each["next"])
+        user.variables |= yaml.safe_load(re.search(rf"{name}: \{{.*\}}", hint)[0])
+    broker = ManagedBroker(members)
+    with Sensors(broker.address, broker.superuser, 40) as sensors:
         user.succeed("upgrade")
-    assert not writer.count_lost_by_member()
+        user.succeed("broker")
+        figures = sensors.measure()
+    print(figures)
+    assert not figures.failures + figures.disconnects + figures.new_connections.failed, figures
     assert list_memory_limits(members) == ["3Gi"] * 3 and read_pod_uids(members) == pods
-    assert not any("pc_resources" in each["next"] for each in run_status(user)[1])
-    assert user.succeed("deploy").changed == 0
+    assert read_broker_limit(members) == "3Gi"
+    assert not any("_resources" in each["next"] for each in run_status(user)[1])
+    assert user.succeed("deploy").changed == user.succeed("broker").changed == 0

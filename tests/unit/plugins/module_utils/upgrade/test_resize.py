@@ -9,10 +9,10 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import resize_rules
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.downtime_estimates import (
     RestartCosts,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import resize
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.forecast import (
     choose_least_disruptive_order,
 )
@@ -31,8 +31,8 @@ OLD, MORE = {"cpu": "1", "memory": "1Gi"}, {"cpu": "2", "memory": "1024Mi"}
 
 def explain_restart(limits: Object, **more: t.Any) -> str:
     old, new = template(OLD, **more), template(limits, **more)
-    assert resize.is_resource_only_change(old, new)
-    return resize.explain_why_resize_needs_restart(old, new)
+    assert resize_rules.is_resource_only_change(old, new)
+    return resize_rules.explain_why_resize_needs_restart(old, new)
 
 
 def test_more_memory_or_another_cpu_limit_needs_no_restart() -> None:
@@ -51,7 +51,7 @@ def test_each_cause_of_a_restart_has_its_own_explanation() -> None:
 
 
 def test_no_pod_counts_as_of_a_revision_with_another_image() -> None:
-    assert not resize.is_resource_only_change(template(OLD, image="a"), template(MORE, image="b"))
+    assert not resize_rules.is_resource_only_change(template(OLD, image="a"), template(MORE, image="b"))
 
 
 @pytest.mark.parametrize(

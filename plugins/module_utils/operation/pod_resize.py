@@ -1,0 +1,44 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Asks Kubernetes to change the CPU and memory of a running server."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..context import ModuleContext
+from ..errors import PcError, Unreachable
+from ..k8s.objects import get_true_condition_types
+from . import resize_rules
+
+
+def explain_why_pods_cannot_resize(ctx: ModuleContext, pods: t.Iterable[Object], template: Object) -> str:
+    """Return why one of the pods cannot be resized in place, or an empty string if all of them can.
+
+    A server-side dry run detects an API server that is too old, a change of the QoS class, an exceeded quota
+    and a missing permission. The result is then the API server's error message.
+    """
+    for pod in pods:
+        if "Ready" not in get_true_condition_types(pod):
+            return f"pod {pod['metadata']['name']} is not Ready, and replacing the pod may fix that"
+        try:
+            request_resize(ctx, pod, resize_rules.get_server_resources(template), dry_run=True)
+            ctx.kube.merge_patch("Pod", ctx.namespace, pod["metadata"]["name"], {}, dry_run=True)
+        except Unreachable:
+            raise
+        except PcError as exc:
+            return str(exc)
+    return ""
+
+
+def request_resize(ctx: ModuleContext, pod: Object, resources: Object, dry_run: bool = False) -> None:
+    """Ask the kubelet to give the server these resources, unless the pod has changed since it was read."""
+    meta = {} if dry_run else {"resourceVersion": pod["metadata"]["resourceVersion"]}
+    patch = {
+        "metadata": meta,
+        "spec": {
+            "containers": resize_rules.copy_pod_with_new_resources(pod, resources)["spec"]["containers"]
+        },
+    }
+    ctx.kube.merge_patch("Pod", ctx.namespace, pod["metadata"]["name"], patch, dry_run, subresource="resize")

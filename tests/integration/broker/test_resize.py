@@ -1,0 +1,58 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""New resources for the running broker."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.integration.support.cluster import kubectl
+from tests.integration.support.eventually import wait_until
+from tests.real.support.broker import POD
+
+from .support import assert_messages_kept, deploy_with_messages, read_broker_limit, read_pod_uids
+
+pytestmark = pytest.mark.long
+
+
+def build_variables(limit, cpu="20m"):
+    return {"pc_broker_resources": {"requests": {"cpu": cpu, "memory": "64Mi"}, "limits": {"memory": limit}}}
+
+
+def read_strategy(members):
+    return members.get("statefulset", "broker")["spec"]["updateStrategy"]["type"]
+
+
+def test_a_higher_limit_needs_no_restart_even_if_the_run_is_killed(members, operator):
+    broker = deploy_with_messages(members)
+    pods, account = read_pod_uids(members), {"pc_kubeconfig": operator("observe", "broker").kubeconfig}
+    plan = members.play_successfully("broker", "--check", **build_variables("4Gi")).output
+    assert f"resize pod {POD} in place" in plan and "disconnects" not in plan
+    members.play_successfully("broker", **build_variables("4Gi"), **account)
+    assert read_broker_limit(members) == "4Gi"
+
+    process = members.start_playbook("broker", **build_variables("5Gi"))
+    process.wait_until(lambda: read_strategy(members) == "OnDelete", "the strategy OnDelete")
+    process.kill()
+    members.play_successfully("broker", **build_variables("5Gi"))
+    assert (read_broker_limit(members), read_strategy(members)) == ("5Gi", "RollingUpdate")
+    assert members.play_successfully("broker").changed == 0 and read_pod_uids(members) == pods
+
+    run = members.play_successfully("broker", **build_variables("3Gi"))
+    assert "lowering the memory limit" in run.output and read_pod_uids(members)[POD] != pods[POD]
+    assert_messages_kept(broker)
+
+
+def test_the_plan_changes_to_a_restart_if_the_node_cannot_resize_the_pod(members):
+    broker = deploy_with_messages(members)
+    pods, node = read_pod_uids(members), members.get("pod", POD)["spec"]["nodeName"]
+    all_cpu = kubectl("get", "node", node, "-o", "jsonpath={.status.allocatable.cpu}")
+    process = members.start_playbook("broker", **build_variables("3Gi", cpu=all_cpu))
+    process.wait_for_output("cannot resize the broker in place")
+    process.wait_for_output("disconnects all MQTT clients")
+    process.kill()
+
+    members.play_successfully("broker", **build_variables("3Gi"))
+    wait_until(lambda: read_strategy(members) == "RollingUpdate")
+    assert {**read_pod_uids(members), POD: pods[POD]} == pods
+    assert_messages_kept(broker)
