@@ -149,6 +149,8 @@ supervise() {
   done
   wait
   # The server has now read its pointers. If it had none, it must answer before a build may wait.
+  until is_port_open "$port"; do read -r -t 0.2 -u 3; done
+  SECONDS=0 # reading the write-ahead files can take minutes
   until read_status "127.0.0.1:$port" >/dev/null || ((SECONDS > 120)); do read -r -t 1 -u 3; done
   while :; do
     (watch)

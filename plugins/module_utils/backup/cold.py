@@ -28,6 +28,7 @@ from ..k8s.client import Kube, require_statefulset
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.statefulset_patch import patch_without_restart
 from ..operation import downtime_estimates
+from ..operation.restart_costs import read_replay_ms
 from ..operation.run_context import RunContext
 from ..server.profiles import RaftSnapshotBehavior
 from ..untrusted import parse_non_negative_int
@@ -86,8 +87,10 @@ class StoppedMemberLagMonitor:
                 "Run the ``status`` playbook to check the cluster.",
             )
         self.log_ends_at_stop = get_leader_log_indexes(observation, health)
+        observer = self.raft_monitor.observer
+        replay_ms = read_replay_ms(observer.kube, observer.namespace, observation, observer.profile)
         expected_downtime = downtime_estimates.estimate_restart_downtime_ms(
-            self.raft_monitor.observer.profile.restart_downtime_ms,
+            observer.profile.restart_downtime_ms + replay_ms,
             [member.pod for member in observation.members],
         )
         self._restart_seconds = downtime_estimates.compute_downtime_limits(expected_downtime).max_seconds

@@ -11,11 +11,13 @@ import contextlib
 import typing as t
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
+from functools import partial
 
 from ..aliases import Object
 from ..errors import PcError, call_or_return_failure
 from ..k8s.client import Kube
 from ..k8s.event_messages import get_event_timestamp
+from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..k8s.lookups import list_object_events
 from ..k8s.pod_diagnosis import CRASH_LOOP_BACKOFF
 from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
@@ -201,3 +203,10 @@ class NodeReader:
         A node whose statistics could not be read maps to a Reason instead.
         """
         return {name: future.result() for name, future in self._usage_futures.items()}
+
+
+def read_node_statistics(kube: Kube, nodes: t.Iterable[str]) -> list[Object]:
+    """Return the statistics of those kubelets that answer. The permission to read them is optional."""
+    read = partial(call_or_return_failure, Reason, kube.read_kubelet_stats)
+    with ThreadPoolExecutor(MAX_POOL_CONNECTIONS) as pool:
+        return [summary for summary in pool.map(read, nodes) if not isinstance(summary, Reason)]

@@ -21,6 +21,7 @@ from .model import Reason
 
 MIB, GIB = 1 << 20, 1 << 30
 HIGH_MEMORY_PERCENT = 85  # of the limit; a server with the default limit stays below that
+MAX_WRITE_AHEAD_BYTES = int(10.5 * GIB)  # RocksDB flushes all its buffers when the files reach this size
 MIN_VOLUME_SIZE = "16Gi"  # 10.5 GiB of write-ahead files, the data files, and the log hold's free space
 
 

@@ -13,7 +13,8 @@ import typing as t
 from dataclasses import dataclass
 
 from ..cluster.content import DOWNTIME_SAFETY_FACTOR
-from ..cluster.model import Pod
+from ..cluster.model import Pod, VolumeUsage
+from ..cluster.sizing import MAX_WRITE_AHEAD_BYTES
 from ..untrusted import is_dict_with_value_types
 
 # The pod setup time (from scheduling until volumes and network are ready) on the cluster where the profiles'
@@ -30,6 +31,8 @@ MAX_PLAUSIBLE_STARTUP_SECONDS = 600
 INITIAL_ESTIMATE_SAFETY_FACTOR = 3.0
 # Those effects do not grow with the time that a pod waits for its volume, so the factor adds at most this.
 MAX_INITIAL_MARGIN_MS = 10_000
+REPLAY_BYTES_PER_SECOND = 100 << 20  # how fast a starting server reads its write-ahead files
+FILE_SYSTEM_OVERHEAD_FRACTION = 0.02  # an empty xfs volume reports this much as used
 WRITE_PAUSE_MEMBER_COUNT = 3  # in a larger cluster, stopping two members does not pause writes
 # If two members restart together, writes continue for this fraction of the expected downtime: until the
 # second member has stopped, and again from the return of one member until the return of the other.
@@ -50,6 +53,19 @@ class DowntimeLimits(t.NamedTuple):
 NO_DOWNTIME_LIMIT = DowntimeLimits()
 
 
+def estimate_replay_ms(volumes: t.Iterable[VolumeUsage]) -> int:
+    """Estimate how long the slowest member of RobustMQ 0.4 reads its write-ahead files when it starts.
+
+    These files are most of what a member's volume contains. The result is in whole seconds, so it is 0 for a
+    young cluster.
+    """
+    used_bytes = max(
+        ((1 - FILE_SYSTEM_OVERHEAD_FRACTION) * each.capacity_bytes - each.free_bytes for each in volumes),
+        default=0,
+    )
+    return 1000 * int(max(0, min(used_bytes, MAX_WRITE_AHEAD_BYTES)) / REPLAY_BYTES_PER_SECOND)
+
+
 def estimate_restart_downtime_ms(profile_downtime_ms: int, pods: t.Iterable[Pod | None]) -> int:
     """Estimate a member's restart downtime in milliseconds, without data from an earlier restart.
 
@@ -57,7 +73,7 @@ def estimate_restart_downtime_ms(profile_downtime_ms: int, pods: t.Iterable[Pod 
     Setup runs from scheduling until volumes and network are ready, and is known only in whole seconds. An
     image pull comes after setup and is not counted.
 
-    :param profile_downtime_ms: the restart downtime from the server profile.
+    :param profile_downtime_ms: the restart downtime from the server profile, plus the time of a replay.
     :param pods: the members' current pods.
     """
     setup_times = []
@@ -161,6 +177,7 @@ class RestartCosts:
     extra_elections_per_restart: float = 0.0
     reconnect_seconds: int = 0  # how long a restarted member can stay cut off from the leader
     max_downtime_seconds: float = 0.0  # the downtime with a safety margin, which limits the write rate
+    replay_ms: int = 0  # the part of the downtime in which the server reads its write-ahead files
 
     def estimate_ms_until_election_starts(self, follower_count: int) -> int:
         """Return the average time from the loss of the leader until a follower starts an election.

@@ -7,11 +7,14 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ..aliases import Object
+from ..cluster import views
 from ..cluster.model import Observation
+from ..cluster.related_objects import read_node_statistics
 from ..errors import PcError
 from ..k8s.client import Kube
 from ..server import config_keys, toml
 from ..server.profiles import Profile
+from ..server.shards import has_message_storage
 from . import downtime_estimates, receipts_and_events
 from .downtime_estimates import DowntimeLimits, RestartCosts
 
@@ -32,17 +35,22 @@ def read_restart_costs(
 
     :param keeps_volumes: the volumes stay mounted, so a new pod does not wait for its volume.
     """
-    initial_estimate_ms = _estimate_downtime_ms(profile, observation, keeps_volumes)
+    replay_ms = read_replay_ms(kube, namespace, observation, profile)
+    initial_estimate_ms = _estimate_downtime_ms(profile, observation, keeps_volumes, replay_ms)
     receipts = _read_receipts(kube, namespace, observation)
+    downtime_ms = downtime_estimates.estimate_downtime_ms_from_receipts(
+        receipts, profile.kv_raft_group, initial_estimate_ms
+    )
+    if replay_ms:  # the restarts in the receipts may have had less to read
+        downtime_ms = max(downtime_ms, initial_estimate_ms)
     return RestartCosts(
-        downtime_estimates.estimate_downtime_ms_from_receipts(
-            receipts, profile.kv_raft_group, initial_estimate_ms
-        ),
+        downtime_ms,
         _read_election_timeouts_ms(kube, namespace, profile, config_map_name),
         profile.election_settle_ms,
         profile.elections_per_restart,
         profile.reconnect_seconds,
         downtime_estimates.compute_downtime_limits(initial_estimate_ms, receipts).max_seconds,
+        replay_ms,
     )
 
 
@@ -50,19 +58,37 @@ def read_downtime_limits(
     kube: Kube, namespace: str, observation: Observation, profile: Profile, keeps_volumes: bool = False
 ) -> DowntimeLimits:
     """Return how long a restarted member of this cluster may be down."""
+    replay_ms = read_replay_ms(kube, namespace, observation, profile)
     return downtime_estimates.compute_downtime_limits(
-        _estimate_downtime_ms(profile, observation, keeps_volumes),
+        _estimate_downtime_ms(profile, observation, keeps_volumes, replay_ms),
         _read_receipts(kube, namespace, observation),
     )
 
 
-def _estimate_downtime_ms(profile: Profile, observation: Observation, keeps_volumes: bool) -> int:
+def read_replay_ms(kube: Kube, namespace: str, observation: Observation, profile: Profile) -> int:
+    """Return how long a starting member reads its write-ahead files; 0 if no kubelet reports their size."""
+    if not has_message_storage(profile):
+        return 0
+    pvcs = {member.pvc.name for member in observation.members if member.pvc}
+    # A request to a dead node would only time out.
+    nodes = {member.pod.node for member in observation.members if member.pod and member.pod.ready}
+    return downtime_estimates.estimate_replay_ms(
+        usage
+        for summary in read_node_statistics(kube, nodes)
+        for name, usage in views.parse_volume_stats(summary, namespace).items()
+        if name in pvcs
+    )
+
+
+def _estimate_downtime_ms(
+    profile: Profile, observation: Observation, keeps_volumes: bool, replay_ms: int
+) -> int:
     pods = [member.pod for member in observation.members if member.pod]
     if keeps_volumes:
         pods = [
             replace(pod, sandbox_setup_seconds=downtime_estimates.BASELINE_POD_SETUP_SECONDS) for pod in pods
         ]
-    return downtime_estimates.estimate_restart_downtime_ms(profile.restart_downtime_ms, pods)
+    return downtime_estimates.estimate_restart_downtime_ms(profile.restart_downtime_ms + replay_ms, pods)
 
 
 def _read_receipts(kube: Kube, namespace: str, observation: Observation) -> list[Object]:

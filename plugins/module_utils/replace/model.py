@@ -39,6 +39,7 @@ class ReplaceOptions(Timing):
     reconnect_seconds: float = 0.0  # how long the leader may be unable to reach a restarted member
     max_write_pause_seconds: int = 0  # how long writes may be paused; only one pause is allowed
     restart_downtime_ms: int = 0  # how long a restarting member is down, according to the profile
+    replay_seconds: float = 0.0  # how much longer a start takes, to read the write-ahead files
     server_syncs_writes: bool = True  # a running member's disk contains every write that it acknowledged
     file_copy_bytes: int | None = None  # upper bound for a file-by-file copy; None if a snapshot is used
     is_file_copy_requested: bool = False  # the user chose the file copy, even if snapshots are available

@@ -24,6 +24,7 @@ from ..operation import raft_membership
 from ..operation.copy_estimates import NOT_MEASURED_MESSAGE
 from ..operation.message_watch import warn_before_stopping
 from ..operation.reconcile import LoopResult
+from ..operation.restart_costs import read_replay_ms
 from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from ..operation.stepwise import read_step_options
@@ -224,7 +225,9 @@ def _observe_cluster_and_measure_write_rate(replacement: VolumeReplacement) -> R
     If a volume will be cloned, also measure the write rate, which determines the copy method.
     """
     state = replacement.observe_once(RunHistory())
-    options = replacement.options
+    observer = replacement.observer
+    replay_ms = read_replay_ms(observer.kube, observer.namespace, state.observation, observer.profile)
+    options = replacement.options = replace(replacement.options, replay_seconds=replay_ms / 1000)
     is_source_stopped = decide.read_replacement_record(state).source is not None
     if (
         options.use_seed

@@ -310,7 +310,7 @@ def choose_action_to_switch_to_clone(
         state.health,
         state.history.stability.write_rate,
         record.marks,
-        estimate_start_on_seed_seconds(options.copy_timings),
+        estimate_start_on_seed_seconds(options.copy_timings) + options.replay_seconds,
     ):
         return DiscardCopy(record.seed, pvc.name, record_without_seed)
 

@@ -68,7 +68,8 @@ def _estimate_restart_ms(state: ReplaceState, options: ReplaceOptions) -> int:
     """
     pods = [member.pod for member in state.observation.members if member.ordinal != options.ordinal]
     attach_ms = round(1000 * options.copy_timings.attach_seconds) if options.copy_timings else 0
-    return max(downtime_estimates.estimate_restart_downtime_ms(options.restart_downtime_ms, pods), attach_ms)
+    server_ms = options.restart_downtime_ms + round(1000 * options.replay_seconds)
+    return max(downtime_estimates.estimate_restart_downtime_ms(server_ms, pods), attach_ms)
 
 
 def explain_why_pause_is_required(state: ReplaceState, options: ReplaceOptions) -> Reason | None:
@@ -85,8 +86,9 @@ def explain_why_pause_is_required(state: ReplaceState, options: ReplaceOptions) 
             f"The storage has no VolumeSnapshotClass, so up to {size_mib} MiB must be copied file by file."
         )
         return Reason("no_snapshot_class", message, options.ordinal)
+    seed_age_seconds = copy_estimates.estimate_seed_age_seconds(options.copy_timings) + options.replay_seconds
     return copy_estimates.add_timings_to_reason(
-        _check_write_rate(state, options, copy_estimates.estimate_seed_age_seconds(options.copy_timings)),
+        _check_write_rate(state, options, seed_age_seconds),
         options.copy_timings,
     )
 

@@ -327,6 +327,8 @@ for group in $groups; do
 [[ -p $shared.$group ]] && print_snapshot_id "$group" >"$shared.$group.0" &
 done
 wait
+until is_port_open "$port"; do read -r -t 0.2 -u 3; done
+SECONDS=0 # reading the write-ahead files can take minutes
 until read_status "127.0.0.1:$port" >/dev/null || ((SECONDS > 120)); do read -r -t 1 -u 3; done
 while :; do
 (watch)

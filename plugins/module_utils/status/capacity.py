@@ -4,17 +4,14 @@
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
-from concurrent.futures import ThreadPoolExecutor
 
 from ..aliases import Object
 from ..cluster import sizing, views
 from ..cluster.managed_broker import Broker
 from ..cluster.model import Observation, Reason
+from ..cluster.related_objects import read_node_statistics
 from ..context import ModuleContext
-from ..errors import PcError
-from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..k8s.pod_diagnosis import OOM_KILLED
 from ..server.profiles import Profile, find_server_container
 from ..volumes.broker_pvc_act import read_view
@@ -48,7 +45,9 @@ def check_capacity(
 
     # A request to a dead node would only time out. A minimum of 0 turns off all requests to kubelets.
     nodes = {pod.node for pod, _container in pods if pod.ready and ctx.params["min_free_percent"] != 0}
-    used = _read_memory_use(ctx, nodes)
+    used: dict[tuple[str, str], int] = {}
+    for summary in read_node_statistics(ctx.kube, nodes):
+        used |= views.parse_memory_stats(summary, ctx.namespace)
     memory: list[Object] = [
         {
             "pod": pod.name,
@@ -67,13 +66,3 @@ def check_capacity(
         warnings += sizing.check_memory(sizing.BROKER, profile, resources, broker_bytes, was_killed)
         warnings += sizing.check_volume(sizing.BROKER, profile, pvc.requested_size if pvc else "")
     return Capacity(memory, warnings)
-
-
-def _read_memory_use(ctx: ModuleContext, nodes: set[str]) -> dict[tuple[str, str], int]:
-    def read_node(node: str) -> dict[tuple[str, str], int]:
-        with contextlib.suppress(PcError):  # the permission on nodes is optional
-            return views.parse_memory_stats(ctx.kube.read_kubelet_stats(node), ctx.namespace)
-        return {}
-
-    with ThreadPoolExecutor(MAX_POOL_CONNECTIONS) as pool:
-        return {key: value for found in pool.map(read_node, nodes) for key, value in found.items()}

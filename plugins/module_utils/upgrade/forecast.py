@@ -25,6 +25,7 @@ from . import candidates
 from .moves.node_changes import NodeChanges
 
 AUTO_ORDER = "auto"  # selects the restart order with the shorter expected write gap
+LONG_REPLAY_MS = 5000  # the plan explains a replay from this duration on
 
 
 class DisruptionForecast(t.NamedTuple):
@@ -170,6 +171,11 @@ def build_rollout_plan(
 
     notes = format_write_rate_warning(observation.snapshot_behavior, costs.max_downtime_seconds)
     notes += held_logs.describe_for_plan(observation)
+    if costs.replay_ms >= LONG_REPLAY_MS:
+        notes.append(
+            f"A restarted member first reads its write-ahead files, for about {costs.replay_ms // 1000} s."
+            " While a raft leader does so, new MQTT connections wait."
+        )
     if costs.reconnect_seconds:
         notes.append(
             f"A restarted member may be cut off from the cluster for up to {costs.reconnect_seconds} s,"

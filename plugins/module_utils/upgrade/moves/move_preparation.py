@@ -139,7 +139,8 @@ class MovePreparation:
         costs = read_restart_costs(ctx.kube, ctx.namespace, observation, ctx.profile, config_map)
         pods = [member.pod for member in observation.members if member.pod]
         fastest_start = min((pod.seconds_to_ready for pod in pods if pod.seconds_to_ready), default=0)
-        start_ms = max(ctx.profile.restart_downtime_ms, min(1000 * fastest_start, costs.downtime_ms))
+        server_ms = ctx.profile.restart_downtime_ms + costs.replay_ms
+        start_ms = max(server_ms, min(1000 * fastest_start, costs.downtime_ms))
         return dataclasses.replace(costs, downtime_ms=start_ms)
 
     def _pull_image(
