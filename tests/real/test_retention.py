@@ -5,13 +5,14 @@
 from __future__ import annotations
 
 import pathlib
-import subprocess
+import shutil
 
 import pytest
 
 from tests.integration.broker.support import wait_for_payloads
 from tests.integration.support.cluster import kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.member_processes import find_server_pid_in_pod
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.mqtt import Connection
 from tools import apt
@@ -27,8 +28,7 @@ def copy_clock_library(members):
 
     if not find():
         apt.install_packages(REQUIREMENTS / "clock-packages.txt")
-    command = ["kubectl", "exec", "-i", POD, "-n", members.namespace, "--", "dd", f"of={LIBRARY_IN_POD}"]
-    subprocess.run(command, input=find().read_bytes(), capture_output=True, check=True)
+    shutil.copy(find(), f"/proc/{find_server_pid_in_pod(members, POD)}/root{LIBRARY_IN_POD}")
 
 
 def restart_on_day(members, broker, day):

@@ -62,8 +62,7 @@ def upgrade_under_plant(aged: AgedCluster, _options: argparse.Namespace) -> bool
 
 def age_servers(aged: AgedCluster, _options: argparse.Namespace) -> bool:
     """Fill all caches and write-ahead files, and check that no server has restarted."""
-    hosts = [pod["status"]["podIP"] for pod in aged.cluster.list_member_pods()]
-    aged_load.fill_member_caches(aged.find_leader_ip("metadata_0"), hosts)
+    aged_load.fill_key_buffers(aged.find_leader_ip("metadata_0"))
     aged.age(*PODS)
     aged_load.fill_broker_cache(aged.broker)
     count = sum(unplanned.read_container(aged.cluster, pod)["restartCount"] for pod in PODS)

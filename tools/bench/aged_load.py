@@ -12,22 +12,28 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.members.broker_records import commit_offset
+from tests.integration.support.members.broker_records import TENANT
 from tests.integration.support.members.messages import call_grpc, encode_field
-from tests.integration.support.members.raw_grpc import SERVICE, delete_key, put_key
+from tests.integration.support.members.raw_grpc import SERVICE, put_key, read_metrics
 from tests.real.support.broker import ManagedBroker
 from tests.real.support.raw_mqtt import RawClient
 
-RECORD_BYTES = 64_000
-CACHE_RECORDS = 10_000  # more than RocksDB's cache of 512 MiB holds
-BUFFERED_RECORDS = 4200  # as many as a column family keeps in memory before it flushes
-WRITER_COUNT = 4
-BATCH_SIZE = 400  # the write-ahead files are measured after this many records
-RECORD = os.urandom(RECORD_BYTES // 32).hex() * 16  # compresses well, which limits the benchmark's disk use
+BLOCK_BYTES = 4000  # RocksDB reads and caches blocks of about this size
+BLOCKS_PER_WRITE = 60
+CACHE_WRITES = 2400  # more than RocksDB's cache of 512 MiB holds
+BUFFERED_WRITES = 1000  # a column family keeps about this many in memory before it flushes them
+ROUND_WRITES, READ_GROUPS = 1200, 300
+KEPT_LOG_ENTRIES = 1200  # the other raft groups read past a group's log, so no large entry may stay there
+WRITER_COUNT = 3
+BATCH_SIZE = 30  # a follower that lags further could not receive its entries within raft's timeout
+BLOCK = os.urandom(BLOCK_BYTES // 32).hex() * 16  # compresses well, which limits the benchmark's disk use
+SHARDS = [f"shard-{number}" for number in range(BLOCKS_PER_WRITE)]
+OFFSETS = b"".join(encode_field(2, encode_field(2, shard) + encode_field(4, BLOCK)) for shard in SHARDS)
+NO_SHARD = encode_field(3, "none")
 
 
-def _repeat(count: int, step: t.Callable[[int], object]) -> None:
-    """Run a step for each number below ``count``, in several threads, and retry its timeouts."""
+def _repeat(numbers: t.Iterable[int], step: t.Callable[[int], object]) -> None:
+    """Run a step for each number, in several threads, and retry its timeouts."""
 
     def try_step(number: int) -> bool:
         with contextlib.suppress(OSError):
@@ -36,26 +42,60 @@ def _repeat(count: int, step: t.Callable[[int], object]) -> None:
         return False
 
     with ThreadPoolExecutor(WRITER_COUNT) as pool:
-        list(pool.map(lambda number: wait_until(lambda: try_step(number), seconds=180), range(count)))
+        list(pool.map(lambda number: wait_until(lambda: try_step(number), seconds=180), numbers))
 
 
-def fill_member_caches(leader: str, hosts: t.Sequence[str]) -> None:
-    """Write keys, read those that were flushed from every member, and delete all of them."""
+def _write(leader: str, group: str, count: int, step: t.Callable[[int], object]) -> None:
+    """Run a raft write for each number below ``count``, no faster than every member applies the writes."""
 
-    def read(number: int) -> None:
-        for host in hosts:
-            call_grpc(host, f"{SERVICE}/Get", encode_field(1, f"aged/{number}"))
+    def have_all_received(_number: int) -> None:
+        metrics = read_metrics(leader)[group]
+        if any(
+            each["index"] < metrics["last_log_index"] - BATCH_SIZE for each in metrics["replication"].values()
+        ):
+            raise TimeoutError
 
-    count = CACHE_RECORDS + BUFFERED_RECORDS
-    _repeat(count, lambda number: put_key(leader, f"aged/{number}", RECORD))
-    _repeat(CACHE_RECORDS, read)
-    _repeat(count, lambda number: delete_key(leader, f"aged/{number}"))
+    for first in range(0, count, BATCH_SIZE):
+        _repeat(range(first, min(count, first + BATCH_SIZE)), step)
+        _repeat([0], have_all_received)
 
 
-def age_members(leader: str, is_aged: t.Callable[[], bool]) -> None:
-    """Commit offsets, as the plant's subscriber does, until the members are aged."""
+def _encode_commit(number: int) -> bytes:
+    return encode_field(2, encode_field(1, f"aged-{number}") + OFFSETS + encode_field(3, TENANT))
+
+
+def _name_group(number: int) -> bytes:
+    return encode_field(1, TENANT) + encode_field(2, f"aged-{number}")
+
+
+def fill_key_buffers(leader: str) -> None:
+    """Fill the write buffers of the column family that has the keys, topics and users."""
+    _write(leader, "metadata_0", BUFFERED_WRITES, lambda _: put_key(leader, "aged", BLOCK * BLOCKS_PER_WRITE))
+    _write(leader, "metadata_0", KEPT_LOG_ENTRIES, lambda _: put_key(leader, "aged", "small"))
+
+
+def age_members(leader: str, hosts: t.Sequence[str], is_aged: t.Callable[[], bool]) -> None:
+    """Commit offsets until the members are aged, and delete them.
+
+    Each round first reads the groups of the previous round, which were flushed meanwhile. That fills the
+    caches while little is stored. The server regularly loads all stored offsets into its memory.
+    """
+
+    def commit(number: int) -> None:
+        group = number % ROUND_WRITES if number % ROUND_WRITES < READ_GROUPS else 0
+        for host in hosts if group else ():
+            call_grpc(host, f"{SERVICE}/GetOffsetData", _name_group(group))
+        call_grpc(leader, f"{SERVICE}/SaveOffsetData", _encode_commit(group))
+
+    def delete(number: int) -> None:
+        shards = b"".join(encode_field(3, shard) for shard in SHARDS) if number < READ_GROUPS else NO_SHARD
+        call_grpc(leader, f"{SERVICE}/DeleteOffsetData", _name_group(number) + shards)
+
+    numbers = itertools.count()
     while not is_aged():
-        _repeat(BATCH_SIZE, lambda number: commit_offset(leader, "aged", number, shard=RECORD))
+        _write(leader, "offset_0", 3 * BATCH_SIZE, lambda _: commit(next(numbers)))
+    if next(numbers):
+        _write(leader, "offset_0", KEPT_LOG_ENTRIES, delete)
 
 
 def age_broker(broker: ManagedBroker, is_aged: t.Callable[[], bool]) -> None:
@@ -64,17 +104,17 @@ def age_broker(broker: ManagedBroker, is_aged: t.Callable[[], bool]) -> None:
 
     def publish(thread: int) -> None:
         with RawClient(address, login, f"aged-{thread}", clean=True) as client:
-            for _number in range(BATCH_SIZE):
-                client.publish(f"aged/{thread}", RECORD)
+            for _number in range(10 * BATCH_SIZE):
+                client.publish(f"aged/{thread}", BLOCK * BLOCKS_PER_WRITE)
 
     while not is_aged():
-        _repeat(WRITER_COUNT, publish)
+        _repeat(range(WRITER_COUNT), publish)
 
 
 def fill_broker_cache(broker: ManagedBroker) -> None:
     """Read the oldest messages of ``age_broker``, which the broker has flushed."""
     with RawClient(broker.address, broker.superuser, "aged-reader", clean=True, keep_alive=90) as client:
         client.subscribe("aged/#", qos=0)
-        for _delivery in itertools.islice(iter(client.receive, None), CACHE_RECORDS):
+        for _delivery in itertools.islice(iter(client.receive, None), CACHE_WRITES):
             pass
         client.unsubscribe("aged/#")

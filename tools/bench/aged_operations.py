@@ -49,10 +49,10 @@ class AgedCluster:
             sizes = [self.sampler.measure(pod).write_ahead for pod in group if pod in pods]
             return all(size >= self.aged_bytes for size in sizes)
 
+        leader = self.find_leader_ip("offset_0")
+        hosts = [pod["status"]["podIP"] for pod in self.cluster.list_member_pods()]
         with ThreadPoolExecutor() as pool:
-            members = pool.submit(
-                aged_load.age_members, self.find_leader_ip("offset_0"), lambda: are_aged(MEMBERS)
-            )
+            members = pool.submit(aged_load.age_members, leader, hosts, lambda: are_aged(MEMBERS))
             aged_load.age_broker(self.broker, lambda: are_aged([POD]))
             members.result()
 

@@ -52,8 +52,8 @@ def measure(process: pathlib.Path, data: pathlib.Path) -> bool:
         return largest > 2 * sizing.MAX_WRITE_AHEAD_BYTES or samples[-1].write_ahead < largest - 2 * GIB
 
     print(f"idle: {measure_process(process, data)}", flush=True)
-    aged_load.fill_member_caches(HOST, [HOST])
-    aged_load.age_members(HOST, has_passed_cap)
+    aged_load.fill_key_buffers(HOST)
+    aged_load.age_members(HOST, [HOST], has_passed_cap)
     peak = Usage(*map(max, zip(*samples)))
     return report_result(
         f"at most: {peak}; the files then shrank to {samples[-1].write_ahead // MIB} MiB",
@@ -65,7 +65,8 @@ def main(binary: str) -> int:
     """Return 1 if the write-ahead files grow larger than the collection assumes."""
     if not os.environ.get(ISOLATED_VARIABLE):  # the server listens on all addresses
         shell = ["sh", "-c", 'ip link set lo up && exec "$@"', "sh", *sys.orig_argv]
-        os.execvpe("unshare", ["unshare", "--net", *shell], {**os.environ, ISOLATED_VARIABLE: "1"})
+        isolated = ["unshare", "--net", "--pid", "--mount-proc", "--kill-child"]
+        os.execvpe("unshare", [*isolated, *shell], {**os.environ, ISOLATED_VARIABLE: "1"})
     with tempfile.TemporaryDirectory() as folder:
         home = pathlib.Path(folder)
         (home / "server.toml").write_text(build_config())

@@ -8,7 +8,7 @@ import contextlib
 import copy
 import time
 
-from ..cluster import broker_names, views
+from ..cluster import broker_names, sizing, views
 from ..cluster.broker_names import CONTAINER, RESTART_ANNOTATION
 from ..cluster.managed_broker import (
     Broker,
@@ -69,6 +69,7 @@ def scale_up(
     overrides = listeners.build_closing_overrides(read_broker_config(run.ctx, broker.name))
     closed = {members.spec.profile.build_env_var_name(key): value for key, value in overrides.items()}
     container["env"] = [each for each in container["env"] if each["name"] not in closed]
+    container["env"] += sizing.list_missing_allocator_env(container)
     if not admits_clients:
         container["env"] += [{"name": name, "value": value} for name, value in closed.items()]
     if probe := container.get("readinessProbe", {}).get("tcpSocket"):

@@ -163,7 +163,7 @@ def _check_sizes(ctx: ModuleContext, members: Members, broker: Broker, size: str
     pvc, profile = read_view(ctx, broker.name), members.spec.profile
     size = size or (pvc.requested_size if pvc else get_known_size(broker.statefulset))
     return [
-        *sizing.check_memory(sizing.BROKER, profile, broker.container["resources"]),
+        *sizing.check_memory(sizing.BROKER, profile, broker.container),
         *sizing.check_volume(sizing.BROKER, profile, size),
     ]
 

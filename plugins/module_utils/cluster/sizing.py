@@ -21,8 +21,11 @@ from .model import Reason
 
 MIB, GIB = 1 << 20, 1 << 30
 HIGH_MEMORY_PERCENT = 85  # of the limit; a server with the default limit stays below that
-MAX_WRITE_AHEAD_BYTES = int(10.5 * GIB)  # RocksDB flushes all its buffers when the files reach this size
-MIN_VOLUME_SIZE = "16Gi"  # 10.5 GiB of write-ahead files, the data files, and the log hold's free space
+MAX_WRITE_AHEAD_BYTES = 11 * GIB  # RocksDB starts to flush its oldest buffers at 10.5 GiB
+MIN_VOLUME_SIZE = "16Gi"  # the write-ahead files, the data files, and the log hold's free space
+# Otherwise glibc keeps RocksDB's freed buffers, in up to eight arenas for each of the node's cores.
+ALLOCATOR_ENV = {"MALLOC_ARENA_MAX": "2", "MALLOC_MMAP_THRESHOLD_": "131072"}
+MIN_LIMIT_GIB, DEFAULT_LIMIT_GIB = 2, 3  # each is one more without these variables
 
 
 class Server(t.NamedTuple):
@@ -32,7 +35,6 @@ class Server(t.NamedTuple):
     resources: Object  # the default for a new cluster
     earlier_resources: Object  # the default of releases up to 0.4.0, and of the other profiles
     idle_memory: str  # the server cannot start with less
-    aged_memory: str  # the estimated use when the caches are full
     volume_size: str  # the default for a new cluster
     resources_variable: str
     resize_step: str
@@ -41,13 +43,15 @@ class Server(t.NamedTuple):
 
 MEMBER = Server(
     subject="each member",
-    resources={"requests": {"memory": "1Gi", "cpu": "500m"}, "limits": {"memory": "3Gi", "cpu": "1000m"}},
+    resources={
+        "requests": {"memory": "1Gi", "cpu": "500m"},
+        "limits": {"memory": f"{DEFAULT_LIMIT_GIB}Gi", "cpu": "1000m"},
+    },
     earlier_resources={
         "requests": {"memory": "512Mi", "cpu": "500m"},
         "limits": {"memory": "1Gi", "cpu": "1000m"},
     },
     idle_memory="192Mi",
-    aged_memory="2Gi",
     volume_size="20Gi",
     resources_variable="pc_resources",
     resize_step="run the ``upgrade`` playbook with that file. Where Kubernetes can resize pods in place, no"
@@ -57,10 +61,9 @@ MEMBER = Server(
 )
 BROKER = Server(
     subject="the broker",
-    resources={"requests": {"cpu": "100m", "memory": "1Gi"}, "limits": {"memory": "3Gi"}},
+    resources={"requests": {"cpu": "100m", "memory": "1Gi"}, "limits": {"memory": f"{DEFAULT_LIMIT_GIB}Gi"}},
     earlier_resources={"requests": {"cpu": "100m", "memory": "256Mi"}, "limits": {"memory": "2Gi"}},
     idle_memory="448Mi",
-    aged_memory="2Gi",
     volume_size="100Gi",
     resources_variable="pc_broker_resources",
     resize_step="run the ``broker`` playbook with that file. That restarts the broker, which disconnects all"
@@ -78,6 +81,26 @@ def choose_member_resources(profile: Profile, pod_spec: Object | None) -> Object
     current = find_server_container(pod_spec, profile.container_name).get("resources") if pod_spec else None
     is_earlier = not has_message_storage(profile) or _has_earlier_memory(MEMBER, current or {})
     return MEMBER.earlier_resources if is_earlier else MEMBER.resources
+
+
+def choose_member_allocator_env(profile: Profile, pod_spec: Object | None) -> dict[str, str]:
+    """Return the allocator's variables for the members. Existing members get only those that they have.
+
+    :param pod_spec: the spec of the existing members; None for a new cluster.
+    """
+    if not has_message_storage(profile):
+        return {}
+    return (
+        _get_allocator_env(find_server_container(pod_spec, profile.container_name))
+        if pod_spec
+        else ALLOCATOR_ENV
+    )
+
+
+def list_missing_allocator_env(container: Object) -> list[Object]:
+    """Return the entries for the allocator's variables that a container does not set."""
+    names = {each["name"] for each in container.get("env", ())}
+    return [{"name": name, "value": value} for name, value in ALLOCATOR_ENV.items() if name not in names]
 
 
 def choose_broker_volume_size(member_size: str) -> str:
@@ -108,20 +131,25 @@ def reject_limit_below_idle_use(server: Server, profile: Profile, resources: Obj
 
 
 def check_memory(
-    server: Server, profile: Profile, resources: Object, used_bytes: int = 0, was_killed: bool = False
+    server: Server, profile: Profile, container: Object, used_bytes: int = 0, was_killed: bool = False
 ) -> list[Reason]:
     """Return a warning if the memory limit is too low.
 
     :param used_bytes: the highest current use among the server's pods; 0 if it is unknown.
     :param was_killed: the running server's predecessor was OOMKilled.
     """
+    resources = container.get("resources") or {}
+    extra_gib = int(_get_allocator_env(container) != ALLOCATOR_ENV)
+    needed_gib = MIN_LIMIT_GIB + extra_gib
     limit = get_memory_limit_bytes(resources)
     if limit is None:
         return []
     advised = math.ceil(1.5 * limit / GIB) * GIB
-    if has_message_storage(profile) and limit < parse_quantity(server.aged_memory):
-        advised = int(parse_quantity(server.resources["limits"]["memory"]))
-        cause = f"RobustMQ's caches grow to about {server.aged_memory}, so the server will be OOMKilled"
+    if has_message_storage(profile) and limit < needed_gib * GIB:
+        advised = (DEFAULT_LIMIT_GIB + extra_gib) * GIB
+        cause = (
+            f"RobustMQ's caches grow for days, and with less than {needed_gib}Gi the server can be OOMKilled"
+        )
     elif was_killed:
         cause = "the server was OOMKilled"
     elif 100 * used_bytes > HIGH_MEMORY_PERCENT * limit:
@@ -144,7 +172,7 @@ def check_volume(server: Server, profile: Profile, size: str) -> list[Reason]:
         return []
     text = (
         f"The volume of {server.subject}, {size}, is too small: RobustMQ's write-ahead files alone can grow"
-        f" to 10.5 GiB, so the volume needs at least {MIN_VOLUME_SIZE}."
+        f" to {MAX_WRITE_AHEAD_BYTES // GIB} GiB, so the volume needs at least {MIN_VOLUME_SIZE}."
     )
     return [Reason("undersized", text, hint=server.expand_hint)]
 
@@ -152,12 +180,12 @@ def check_volume(server: Server, profile: Profile, size: str) -> list[Reason]:
 def check_members(profile: Profile, statefulset: Object, used_bytes: int = 0) -> list[Reason]:
     """Return the warnings about the memory limit and the volume size in the members' StatefulSet."""
     spec = statefulset["spec"]
-    resources = find_server_container(spec["template"]["spec"], profile.container_name).get("resources") or {}
+    container = find_server_container(spec["template"]["spec"], profile.container_name)
     sizes = [
         each["spec"]["resources"]["requests"]["storage"] for each in spec.get("volumeClaimTemplates") or ()
     ]
     return [
-        *check_memory(MEMBER, profile, resources, used_bytes),
+        *check_memory(MEMBER, profile, container, used_bytes),
         *check_volume(MEMBER, profile, max(sizes, key=parse_quantity, default="")),
     ]
 
@@ -165,6 +193,11 @@ def check_members(profile: Profile, statefulset: Object, used_bytes: int = 0) ->
 def format_warnings(warnings: t.Iterable[Reason]) -> list[str]:
     """Return the warnings as the lines that a plan shows."""
     return [f"{each.code}: {each.message} {each.format_hint()}" for each in warnings]
+
+
+def _get_allocator_env(container: Object) -> dict[str, str]:
+    env = {each["name"]: each.get("value") for each in container.get("env", ())}
+    return {name: value for name, value in ALLOCATOR_ENV.items() if env.get(name) == value}
 
 
 def _has_earlier_memory(server: Server, resources: Object) -> bool:

@@ -254,7 +254,13 @@ def _build_desired_statefulset(
     options = params["statefulset"]
     probe_options = probes.fill_in_preset(cluster.profile, options["probes"], facts.get_member_pod_spec())
     default_resources = sizing.choose_member_resources(cluster.profile, facts.get_member_pod_spec())
-    options = {**options, "probes": probe_options, "resources": options["resources"] or default_resources}
+    default_env = sizing.choose_member_allocator_env(cluster.profile, facts.get_member_pod_spec())
+    options = {
+        **options,
+        "probes": probe_options,
+        "resources": options["resources"] or default_resources,
+        "env": {**default_env, **options["env"]},
+    }
     if options["pre_stop"] is None:
         options = {**options, "pre_stop": facts.addresses.pre_stop}
     desired = render.build_statefulset(cluster, options, config_map_name, files, generation, secret_name)

@@ -61,8 +61,8 @@ def check_capacity(
     broker_bytes = used_by_pod.pop(broker_pod.name, 0) if broker_pod else 0
     warnings = sizing.check_members(profile, members, max(used_by_pod.values(), default=0))
     if broker:
-        resources, pvc = broker.container.get("resources") or {}, read_view(ctx, broker.name)
+        pvc = read_view(ctx, broker.name)
         was_killed = broker_pod is not None and OOM_KILLED in broker_pod.last_exit
-        warnings += sizing.check_memory(sizing.BROKER, profile, resources, broker_bytes, was_killed)
+        warnings += sizing.check_memory(sizing.BROKER, profile, broker.container, broker_bytes, was_killed)
         warnings += sizing.check_volume(sizing.BROKER, profile, pvc.requested_size if pvc else "")
     return Capacity(memory, warnings)

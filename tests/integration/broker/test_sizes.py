@@ -81,7 +81,7 @@ def test_a_cluster_of_release_0_4_keeps_its_sizes_until_the_advice_resizes_it_in
         figures = sensors.measure()
     print(figures)
     assert not figures.failures + figures.disconnects + figures.new_connections.failed, figures
-    assert list_memory_limits(members) == ["3Gi"] * 3 and read_pod_uids(members) == pods
-    assert read_broker_limit(members) == "3Gi"
+    assert list_memory_limits(members) == ["4Gi"] * 3 and read_pod_uids(members) == pods
+    assert read_broker_limit(members) == "4Gi"
     assert not any("_resources" in each["next"] for each in run_status(user)[1])
     assert user.succeed("deploy").changed == user.succeed("broker").changed == 0

@@ -22,10 +22,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 V0_4 = PROFILES["v0_4"]
+ALLOCATOR_ENTRIES = sizing.list_missing_allocator_env({})
 
 
 def build_resources(request, limit):
     return {"requests": {"memory": request}, "limits": {"memory": limit}}
+
+
+def check_memory(server, profile, resources, used_bytes=0, env=ALLOCATOR_ENTRIES, **observed):
+    return sizing.check_memory(server, profile, {"resources": resources, "env": env}, used_bytes, **observed)
 
 
 def read_advised_variables(warning):
@@ -55,9 +60,9 @@ def test_a_new_broker_gets_a_larger_volume_only_if_the_members_have_the_default(
 
 def test_the_defaults_leave_a_quarter_to_spare_and_fit_a_node_with_8_gib():
     for server in (MEMBER, BROKER):
-        aged_bytes = int(parse_quantity(server.aged_memory))
+        aged_bytes = sizing.MIN_LIMIT_GIB * GIB
         assert sizing.get_memory_limit_bytes(server.resources) >= 1.25 * aged_bytes
-        assert not sizing.check_memory(server, V0_4, server.resources, aged_bytes)
+        assert not check_memory(server, V0_4, server.resources, aged_bytes)
         assert not sizing.check_volume(server, V0_4, server.volume_size)
     member, broker = (parse_quantity(each.resources["requests"]["memory"]) for each in (MEMBER, BROKER))
     assert 3 * member + broker <= 6 * GIB  # the kubelet and the system's pods need the rest
@@ -74,9 +79,28 @@ def test_the_defaults_leave_a_quarter_to_spare_and_fit_a_node_with_8_gib():
     ],
 )
 def test_a_low_limit_gets_a_line_for_the_variables_file_that_ends_the_warning(resources, observed, advised):
-    (warning,) = sizing.check_memory(MEMBER, V0_4, resources, **observed)
+    (warning,) = check_memory(MEMBER, V0_4, resources, **observed)
     assert warning.code == "undersized" and read_advised_variables(warning) == {"pc_resources": advised}
-    assert not sizing.check_memory(MEMBER, V0_4, advised, observed.get("used_bytes", 0))
+    assert not check_memory(MEMBER, V0_4, advised, observed.get("used_bytes", 0))
+
+
+def test_a_limit_of_2_gib_is_enough_only_with_the_allocator_settings():
+    assert not check_memory(BROKER, V0_4, BROKER.earlier_resources)
+    (warning,) = check_memory(BROKER, V0_4, BROKER.earlier_resources, env=[])
+    assert read_advised_variables(warning)["pc_broker_resources"]["limits"] == {"memory": "4Gi"}
+    assert not check_memory(BROKER, V0_4, BROKER.resources, env=[])
+
+
+@pytest.mark.parametrize(
+    ("profile", "env", "has_settings"),
+    [("v0_4", None, True), ("v0_4", ALLOCATOR_ENTRIES, True), ("v0_4", [], False), ("contract", None, False)],
+)
+def test_only_new_members_of_robustmq_0_4_get_the_allocator_settings_and_keep_them(
+    profile, env, has_settings
+):
+    pod_spec = None if env is None else {"containers": [{"name": "placement-center", "env": env}]}
+    chosen = sizing.choose_member_allocator_env(PROFILES[profile], pod_spec)
+    assert chosen == (sizing.ALLOCATOR_ENV if has_settings else {})
 
 
 def test_a_small_volume_gets_a_line_for_the_variables_file():
@@ -85,9 +109,9 @@ def test_a_small_volume_gets_a_line_for_the_variables_file():
 
 
 def test_other_profiles_and_containers_without_a_limit_get_no_warning():
-    assert not sizing.check_memory(MEMBER, PROFILES["contract"], MEMBER.earlier_resources)
+    assert not check_memory(MEMBER, PROFILES["contract"], MEMBER.earlier_resources)
     assert not sizing.check_volume(MEMBER, PROFILES["v0_1"], "1Gi")
-    assert not sizing.check_memory(MEMBER, V0_4, {"requests": {"memory": "1Gi"}}, 9 * GIB)
+    assert not check_memory(MEMBER, V0_4, {"requests": {"memory": "1Gi"}}, 9 * GIB)
 
 
 def test_a_limit_below_the_idle_use_is_bad_input_only_for_robustmq_0_4():
