@@ -133,6 +133,8 @@ optional:
     without: Kubernetes creates the PVC for the broker's earlier volume from the volumeClaimTemplate, as before, with a warning (broker/volume.py).
   - rights: ["broker: namespace create pods"]
     without: New settings are not tested on a trial server, with a warning (broker/trial.py). A failed start is still undone.
+  - rights: ["broker: namespace patch pods", "broker: namespace patch pods/resize"]
+    without: New resources restart the broker, as before, and the plan names the missing right (broker/resize.py).
   - rights: ["client-probe: *"]
     without: A rolling update runs as before, and warns that MQTT clients are not measured (upgrade/client_gate.py).
   - rights: ["member-services: *"]
