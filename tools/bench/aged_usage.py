@@ -3,7 +3,9 @@
 """Samples the memory and the volumes of a cluster's servers, from the testbed's host."""
 
 import contextlib
-import subprocess
+import fcntl
+import os
+import struct
 import time
 import typing as t
 from pathlib import Path
@@ -18,6 +20,7 @@ MIB, GIB = 1 << 20, 1 << 30
 MEMBERS = tuple(f"{NAME}-{ordinal}" for ordinal in (1, 2, 3))
 PODS = (*MEMBERS, POD)
 SAMPLE_SECONDS = 2
+FITRIM = 0xC0185879
 DATA_IN_PROCESS = "root/robustmq/data"
 
 
@@ -67,7 +70,12 @@ class Sampler(Background):
         """Return the space of deleted files to the host, which the testbed's volumes do not do."""
         for pod in PODS:
             self.measure(pod)
-            subprocess.run(["fstrim", "."], cwd=self._processes[pod] / DATA_IN_PROCESS, check=False)
+            folder = os.open(self._processes[pod] / DATA_IN_PROCESS, os.O_RDONLY)
+            try:  # the program fstrim cannot use a path in another mount namespace
+                os.fsync(folder)
+                fcntl.ioctl(folder, FITRIM, struct.pack("QQQ", 0, 2**64 - 1, 0))
+            finally:
+                os.close(folder)
 
     def _try_to_measure(self, pod: str) -> Usage | None:
         with contextlib.suppress(OSError, IndexError, AssertionError):  # the server has ended
