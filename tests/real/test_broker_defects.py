@@ -18,7 +18,7 @@ from tests.real.support.mqtt import PORT
 from tests.real.support.raw_mqtt import RawClient
 
 TOPIC_COUNT = 100
-ACK_TIMEOUT_SECONDS = 20  # the server sends a message four times, and waits 5 s each time
+STALL_SECONDS = 5  # the server retries for 6 s if the socket is closed, and for 20 s if it is only silent
 
 
 @pytest.fixture(scope="module")
@@ -81,7 +81,7 @@ def test_a_crashed_subscriber_loses_messages_and_at_qos_1_delays_all_clients(bro
         # The first message can overtake the command. The third follows a complete pass of the delivery loop.
         seconds = max(measure_delivery_seconds(server, server, readings) for _number in range(3))
         row("delay of another client", f"{seconds:.1f} s")
-        assert (seconds > ACK_TIMEOUT_SECONDS / 2) == (qos == 1)
+        assert (seconds > STALL_SECONDS) == (qos == 1)
 
         with connect(f"device-{qos}") as returned:
             server.publish(commands, "new")
@@ -111,11 +111,11 @@ def test_a_client_that_publishes_without_a_ping_is_disconnected(broker, connect,
     row("with a keep-alive of 3 s, after", f"{time.monotonic() - started_at:.1f} s")
 
 
-def test_a_packet_above_1000000_bytes_closes_the_connection(broker, connect):
+def test_a_packet_above_1000000_bytes_gets_no_answer(broker, connect):
     create_topics(broker, "large")
     with connect("large", clean=True) as client:
         client.publish("large", "x" * 999_000)
-        with pytest.raises(ConnectionError):
+        with pytest.raises(TimeoutError):
             client.publish("large", "x" * 1_000_001)
 
 
@@ -139,9 +139,9 @@ def read_cpu_ticks(members):
 
 def test_a_wildcard_subscription_costs_more_cpu_than_an_exact_one(members, plant, connect, row):
     def count_ticks(suffix):
-        with connect("matching", clean=True) as client:
+        with connect(f"matching-{len(suffix)}", clean=True) as client:
             before = read_cpu_ticks(members)
-            for number in range(500):
+            for number in range(200):
                 client.subscribe(f"none/{number}/{suffix}")
             client.subscribe("plant/0", qos=0)
             client.receive()  # the server matches subscriptions in order
@@ -149,7 +149,7 @@ def test_a_wildcard_subscription_costs_more_cpu_than_an_exact_one(members, plant
 
     exact, wildcard = count_ticks("exact"), count_ticks("+/#")
     row(
-        f"500 subscriptions, {TOPIC_COUNT} topics",
+        f"200 subscriptions, {TOPIC_COUNT} topics",
         f"{exact / 100} s of CPU, {wildcard / 100} s with wildcards",
     )
     assert wildcard > 2 * exact
