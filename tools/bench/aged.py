@@ -114,7 +114,7 @@ def main(arguments: t.Sequence[str]) -> int:
     """Return 1 if a target is missed."""
     parser = argparse.ArgumentParser(prog="python -m tools.bench.aged", description=__doc__)
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS, help="what to run, in order")
-    parser.add_argument("--gib", type=float, default=5, help="the write-ahead files of an aged server")
+    parser.add_argument("--gib", type=float, default=6, help="the write-ahead files of an aged server")
     parser.add_argument("--minutes", type=float, default=5, help="duration of the part plant")
     options = parser.parse_args(arguments)
     if not os.environ.get("SERVER"):

@@ -8,7 +8,7 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
-from tests.integration.broker.support import expect_sessions_to_survive
+from tests.integration.broker.support import assert_messages_kept, publish_messages
 from tests.integration.support.cluster import NAME, PlaybookResult, kubectl
 from tests.integration.support.members import unplanned
 from tests.integration.support.playbooks.health_cases import read_member_ip
@@ -31,6 +31,7 @@ class AgedCluster:
     cluster: RealCluster
     sampler: Sampler
     aged_bytes: int
+    backup_id: str = ""
 
     @property
     def broker(self) -> ManagedBroker:
@@ -40,6 +41,10 @@ class AgedCluster:
     def find_leader_ip(self, group: str) -> str:
         """Return the address of a raft group's leader."""
         return read_member_ip(self.cluster, self.cluster.wait_for_leaders()[group])
+
+    def find_leader_pod(self) -> str:
+        """Return the pod that leads the raft group of the offsets."""
+        return f"{NAME}-{self.cluster.wait_for_leaders()['offset_0']}"
 
     def age(self, *pods: str) -> None:
         """Write until these servers are aged."""
@@ -67,9 +72,8 @@ class AgedCluster:
         return run
 
     def start_sensors(self, count: int = SENSOR_COUNT, is_plant: bool = False) -> Sensors:
-        """Return a workload that connects through the broker's Service."""
-        address = self.cluster.get("service", "broker")["spec"]["clusterIP"]
-        return Sensors(address, self.broker.superuser, count, is_plant=is_plant)
+        """Return a workload that connects to the broker's pod, which keeps its address if it is killed."""
+        return Sensors(self.broker.address, self.broker.superuser, count, is_plant=is_plant)
 
     def play_upgrade(self) -> None:
         """Replace every member's pod, with the other one of the server's two images."""
@@ -97,47 +101,54 @@ def upgrade(aged: AgedCluster) -> bool:
     )
 
 
-def back_up_and_restore(aged: AgedCluster) -> bool:
-    """Restore a backup, and check that a queued message from before the backup arrives."""
+def back_up(aged: AgedCluster) -> bool:
+    """Back up a member's and the broker's volume."""
     aged.age(*PODS)
-    with aged.start_sensors() as sensors, expect_sessions_to_survive(aged.broker):
-        backup_id = aged.play("backup").last_result("pc_backup")["id"]
-        is_met = report_losses("backup", sensors.measure())
-        aged.play("restore", pc_backup_id=backup_id, pc_confirm=NAME, pc_confirm_backup=backup_id)
+    publish_messages(aged.cluster, aged.broker)
+    with aged.start_sensors() as sensors:
+        aged.backup_id = aged.play("backup").last_result("pc_backup")["id"]
+        return report_losses("backup", sensors.measure())
+
+
+def restore(aged: AgedCluster) -> bool:
+    """Restore that backup, and read the messages from before it."""
+    is_met = bool(aged.backup_id) or back_up(aged)
+    aged.sampler.release_free_space()
+    aged.play("restore", pc_backup_id=aged.backup_id, pc_confirm=NAME, pc_confirm_backup=aged.backup_id)
+    assert_messages_kept(aged.broker)
+    print("restore: all saved messages have arrived", flush=True)
     return is_met
 
 
 def replace_member(aged: AgedCluster) -> bool:
-    """Give the last member a copy of another member's volume."""
+    """Give a follower a copy of another member's volume."""
     aged.age(*MEMBERS)
+    ordinal = max(set(aged.cluster.ordinals) - {aged.cluster.wait_for_leaders()["offset_0"]})
     with aged.start_sensors() as sensors:
-        aged.play("replace_member", pc_ordinal=3, pc_discard=True, pc_confirm=NAME)
+        aged.play("replace_member", pc_ordinal=ordinal, pc_discard=True, pc_confirm=NAME)
         return report_losses("replace_member", sensors.measure())
 
 
-def kill_servers(aged: AgedCluster) -> bool:
-    """Kill the leader and then the broker. Kubernetes must restart each of them only once."""
-    leader = f"{NAME}-{aged.cluster.wait_for_leaders()['offset_0']}"
-    aged.age(leader, POD)
-    outcomes = []
+def kill(aged: AgedCluster, pod: str) -> bool:
+    """Kill a server. Kubernetes must restart it only once."""
+    aged.age(pod)
     with aged.start_sensors() as sensors:
-        for pod in (leader, POD):
-            before, start = unplanned.read_container(aged.cluster, pod)["restartCount"], time.monotonic()
-            with unplanned.expect_restart(aged.cluster, pod):
-                unplanned.send_signal(aged.cluster, pod, signal.SIGKILL)
-            count = unplanned.read_container(aged.cluster, pod)["restartCount"] - before
-            text = f"kill {pod}: Ready after {time.monotonic() - start:.0f} s and {count} restart(s)"
-            outcomes += [
-                report_result(text, check_strictly(count == 1)),
-                report_losses(pod, sensors.measure()),
-            ]
-    return all(outcomes)
+        before, start = unplanned.read_container(aged.cluster, pod)["restartCount"], time.monotonic()
+        with unplanned.expect_restart(aged.cluster, pod):
+            unplanned.send_signal(aged.cluster, pod, signal.SIGKILL)
+        count = unplanned.read_container(aged.cluster, pod)["restartCount"] - before
+        text = f"kill {pod}: Ready after {time.monotonic() - start:.0f} s and {count} restart(s)"
+        return report_result(text, check_strictly(count == 1)) & report_losses(pod, sensors.measure())
 
 
 def drain(aged: AgedCluster) -> bool:
-    """Move a member away from a node that does not run the broker."""
+    """Move a member, preferably an aged follower, away from a node that does not run the broker."""
     nodes = {pod: aged.cluster.get("pod", pod)["spec"]["nodeName"] for pod in PODS}
-    pod = next(each for each in reversed(MEMBERS) if nodes[each] != nodes[POD])
+    leader = aged.find_leader_pod()
+    pod = max(
+        (each for each in MEMBERS if nodes[each] != nodes[POD]),
+        key=lambda each: (aged.sampler.measure(each).write_ahead >= aged.aged_bytes, each != leader),
+    )
     aged.age(pod)
     try:
         with aged.start_sensors() as sensors:
@@ -147,10 +158,13 @@ def drain(aged: AgedCluster) -> bool:
         kubectl("uncordon", nodes[pod])
 
 
-OPERATIONS = {
+# A restart deletes a server's write-ahead files. In this order, the members are aged only twice.
+OPERATIONS: dict[str, t.Callable[[AgedCluster], bool]] = {
+    "backup": back_up,
     "upgrade": upgrade,
+    "kill-broker": lambda aged: kill(aged, POD),
+    "restore": restore,
     "replace_member": replace_member,
-    "kill": kill_servers,
     "drain": drain,
-    "restore": back_up_and_restore,
+    "kill-leader": lambda aged: kill(aged, aged.find_leader_pod()),
 }

@@ -24,8 +24,8 @@ def read_strategy(members):
 
 
 def test_a_higher_limit_needs_no_restart_even_if_the_run_is_killed(members, operator):
-    broker = deploy_with_messages(members)
-    pods, account = read_pod_uids(members), {"pc_kubeconfig": operator("observe", "broker").kubeconfig}
+    account = {"pc_kubeconfig": operator("observe", "broker").kubeconfig}
+    broker, pods = deploy_with_messages(members), read_pod_uids(members)
     plan = members.play_successfully("broker", "--check", **build_variables("4Gi")).output
     assert f"resize pod {POD} in place" in plan and "disconnects" not in plan
     members.play_successfully("broker", **build_variables("4Gi"), **account)
