@@ -9,6 +9,12 @@ import typing as t
 from tools.bench.aged_usage import GIB, PODS, Sample
 
 LEFT, WIDTH, HEIGHT, PANEL_HEIGHT = 40, 700, 130, 180
+# REUSE-IgnoreStart
+LICENCE = """<!--
+SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+SPDX-License-Identifier: GPL-3.0-or-later
+-->"""
+# REUSE-IgnoreEnd
 MAX_POINTS = 150  # of one line; each point is the highest of the samples that it stands for
 COLOURS = ("#0072b2", "#56b4e9", "#009e73", "#d55e00")
 TITLES = ("Memory", "Write-ahead files", "Volume use")  # in the order of the fields of Usage
@@ -25,7 +31,7 @@ def draw_plot(samples: t.Sequence[Sample]) -> str:
     def get_x(seconds: float) -> int:
         return round(LEFT + WIDTH * (seconds - start) / duration)
 
-    parts = [f'<rect width="{WIDTH + 2 * LEFT}" height="{bottom + 50}" fill="white"/>']
+    parts = [LICENCE, f'<rect width="{WIDTH + 2 * LEFT}" height="{bottom + 50}" fill="white"/>']
     for field, title in enumerate(TITLES):
         base = (field + 1) * PANEL_HEIGHT
         top_gib = math.ceil(max(each[field] for sample in samples for each in sample.usage.values()) / GIB)

@@ -22,7 +22,6 @@ from .model import Reason
 MIB, GIB = 1 << 20, 1 << 30
 HIGH_MEMORY_PERCENT = 85  # of the limit; a server with the default limit stays below that
 MAX_WRITE_AHEAD_BYTES = 11 * GIB  # RocksDB starts to flush its oldest buffers at 10.5 GiB
-MIN_VOLUME_SIZE = "16Gi"  # the write-ahead files, the data files, and the log hold's free space
 # Otherwise glibc keeps RocksDB's freed buffers, in up to eight arenas for each of the node's cores.
 ALLOCATOR_ENV = {"MALLOC_ARENA_MAX": "2", "MALLOC_MMAP_THRESHOLD_": "131072"}
 MIN_LIMIT_GIB, DEFAULT_LIMIT_GIB = 2, 3  # each is one more without these variables
@@ -36,6 +35,7 @@ class Server(t.NamedTuple):
     earlier_resources: Object  # the default of releases up to 0.4.0, and of the other profiles
     idle_memory: str  # the server cannot start with less
     volume_size: str  # the default for a new cluster
+    min_volume_size: str
     resources_variable: str
     resize_step: str
     expand_hint: str
@@ -53,6 +53,7 @@ MEMBER = Server(
     },
     idle_memory="192Mi",
     volume_size="20Gi",
+    min_volume_size="16Gi",  # the write-ahead files, the data files, and the log hold's free space
     resources_variable="pc_resources",
     resize_step="run the ``upgrade`` playbook with that file. Where Kubernetes can resize pods in place, no"
     " member restarts.",
@@ -65,9 +66,10 @@ BROKER = Server(
     earlier_resources={"requests": {"cpu": "100m", "memory": "256Mi"}, "limits": {"memory": "2Gi"}},
     idle_memory="448Mi",
     volume_size="100Gi",
+    min_volume_size="32Gi",  # the history of metrics also grows without clients
     resources_variable="pc_broker_resources",
-    resize_step="run the ``broker`` playbook with that file. That restarts the broker, which disconnects all"
-    " MQTT clients.",
+    resize_step="run the ``broker`` playbook with that file. Where Kubernetes can resize pods in place, the"
+    " broker does not restart.",
     expand_hint="Put the line ``pc_broker_storage_size: 100Gi`` into your variables file. If the volume"
     " exists, run the ``broker`` playbook with ``pc_broker_storage_size=100Gi``.",
 )
@@ -163,16 +165,16 @@ def check_memory(
 
 
 def check_volume(server: Server, profile: Profile, size: str) -> list[Reason]:
-    """Return a warning if a volume cannot hold the write-ahead files. An empty size is unknown."""
+    """Return a warning if a volume is too small even for a light load. An empty size is unknown."""
     if (
         not has_message_storage(profile)
         or not size
-        or parse_quantity(size) >= parse_quantity(MIN_VOLUME_SIZE)
+        or parse_quantity(size) >= parse_quantity(server.min_volume_size)
     ):
         return []
     text = (
         f"The volume of {server.subject}, {size}, is too small: RobustMQ's write-ahead files alone can grow"
-        f" to {MAX_WRITE_AHEAD_BYTES // GIB} GiB, so the volume needs at least {MIN_VOLUME_SIZE}."
+        f" to {MAX_WRITE_AHEAD_BYTES // GIB} GiB, so the volume needs at least {server.min_volume_size}."
     )
     return [Reason("undersized", text, hint=server.expand_hint)]
 

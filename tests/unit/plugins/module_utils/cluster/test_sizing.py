@@ -104,7 +104,7 @@ def test_only_new_members_of_robustmq_0_4_get_the_allocator_settings_and_keep_th
 
 
 def test_a_small_volume_gets_a_line_for_the_variables_file():
-    (warning,) = sizing.check_volume(BROKER, V0_4, "2Gi")
+    (warning,) = sizing.check_volume(BROKER, V0_4, "20Gi")
     assert read_advised_variables(warning) == {"pc_broker_storage_size": BROKER.volume_size}
 
 
