@@ -125,7 +125,7 @@ def replace_member(aged: AgedCluster) -> bool:
     aged.age(*MEMBERS)
     ordinal = max(set(aged.cluster.ordinals) - {aged.cluster.wait_for_leaders()["offset_0"]})
     with aged.start_sensors() as sensors:
-        aged.play("replace_member", pc_ordinal=ordinal, pc_discard=True, pc_confirm=NAME)
+        aged.play("replace_member", pc_ordinal=ordinal, pc_discard=f"{NAME}-{ordinal}")
         return report_losses("replace_member", sensors.measure())
 
 

@@ -31,7 +31,7 @@ MAX_PLAUSIBLE_STARTUP_SECONDS = 600
 INITIAL_ESTIMATE_SAFETY_FACTOR = 3.0
 # Those effects do not grow with the time that a pod waits for its volume, so the factor adds at most this.
 MAX_INITIAL_MARGIN_MS = 10_000
-REPLAY_BYTES_PER_SECOND = 100 << 20  # how fast a starting server reads its write-ahead files
+REPLAY_BYTES_PER_SECOND = 60 << 20  # measured: how fast a starting server reads its write-ahead files
 FILE_SYSTEM_OVERHEAD_FRACTION = 0.02  # an empty xfs volume reports this much as used
 WRITE_PAUSE_MEMBER_COUNT = 3  # in a larger cluster, stopping two members does not pause writes
 # If two members restart together, writes continue for this fraction of the expected downtime: until the
