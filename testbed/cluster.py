@@ -127,7 +127,7 @@ def ensure_running(node_count: int = 1, version: str | None = None) -> None:
             paths.FINGERPRINT_FILE.write_text(json.dumps({"fingerprint": desired_fingerprint}))
         for cluster_node in set(nodes) - {HOST_NODE}:
             start_daemon(node.build_firewall_daemon(cluster_node, binaries["policies"]))
-        images.import_missing(images.build_all_specs(binaries))
+        _import_images(binaries)  # the kubelet deletes images when the disk is full
     log_progress(f"Kubernetes {kubernetes.read_version(binaries['kube'])} is running")
     log_progress(f"ready: export KUBECONFIG={paths.ADMIN_KUBECONFIG}; kubectl is {paths.BIN_DIR}/kubectl")
 
@@ -204,6 +204,10 @@ def _start_nodes(nodes: Sequence[Node]) -> None:
         )
 
 
+def _import_images(binaries: Mapping[str, Path]) -> None:
+    images.import_missing([images.build_pause_spec(binaries["pause"]), *images.build_all_specs(binaries)])
+
+
 def _create_cluster(binaries: Binaries, nodes: Sequence[Node]) -> None:
     """Create and start a new cluster."""
     kube = binaries["kube"]
@@ -219,11 +223,7 @@ def _create_cluster(binaries: Binaries, nodes: Sequence[Node]) -> None:
     _start_nodes(nodes)
 
     with ThreadPoolExecutor() as pool:
-        image_import = pool.submit(
-            lambda: images.import_missing(
-                [images.build_pause_spec(binaries["pause"]), *images.build_all_specs(binaries)]
-            )
-        )
+        image_import = pool.submit(_import_images, binaries)
         certificates.create(kube, nodes)
         log_progress("created the certificates")
         api = _start_control_plane(kube)
