@@ -3,7 +3,7 @@
 """`make bench-aged`: measure a real cluster whose caches and write-ahead files have reached their full size.
 
 The plant is 1,000 devices that each publish 200 bytes every 10 seconds, and one persistent subscriber.
-The cluster has default variables. All parts together need about 8 GiB of memory and 65 GiB of disk.
+The cluster has default variables. All parts together need about 8 GiB of memory and 130 GiB of disk.
 """
 
 import argparse

@@ -13,33 +13,11 @@ import subprocess
 import sys
 import tempfile
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import sizing
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import config, settings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server import profiles, toml
-
 from tests.real.reproduce_empty_snapshot import ISOLATED_VARIABLE, LOGGER_CONFIG, wait_for_startup
+from tests.real.support.single_member import HOST, MAX_WRITE_AHEAD_BYTES, build_config
 from tools.bench import aged_load
 from tools.bench.aged_usage import GIB, MIB, Usage, measure_process
 from tools.bench.report import check_at_most, report_result
-
-HOST = "127.0.0.1"
-LOCAL_SETTINGS = {
-    "broker_id": 1,
-    "broker_ip": HOST,
-    "data_path": "data",
-    "storage_runtime": {"data_path": ["data/engine"]},
-    "log": {"log_config": "logger.toml", "log_path": "logs"},
-    "admin": dict.fromkeys(("username", "password", "jwt_secret"), os.urandom(16).hex()),
-}
-
-
-def build_config() -> str:
-    """Return a new member's configuration, with local addresses and paths."""
-    profile = profiles.PROFILES["v0_4"]
-    spec = settings.ClusterSpec("aged", "aged", 1, "cluster.local", profile)
-    text = config.render_config_files(spec, {}, "", None, has_short_queues=True)[profile.config_file]
-    tables = config.deep_merge(toml.parse(text), LOCAL_SETTINGS)
-    return str(toml.render(tables | {"meta_addrs": {"1": f"{HOST}:{profile.grpc_port}"}}))
 
 
 def measure(process: pathlib.Path, data: pathlib.Path) -> bool:
@@ -49,7 +27,7 @@ def measure(process: pathlib.Path, data: pathlib.Path) -> bool:
     def has_passed_cap() -> bool:
         samples.append(measure_process(process, data))
         largest = max(each.write_ahead for each in samples)
-        return largest > 2 * sizing.MAX_WRITE_AHEAD_BYTES or samples[-1].write_ahead < largest - 2 * GIB
+        return largest > 2 * MAX_WRITE_AHEAD_BYTES or samples[-1].write_ahead < largest - 2 * GIB
 
     print(f"idle: {measure_process(process, data)}", flush=True)
     aged_load.fill_key_buffers(HOST)
@@ -57,7 +35,7 @@ def measure(process: pathlib.Path, data: pathlib.Path) -> bool:
     peak = Usage(*map(max, zip(*samples)))
     return report_result(
         f"at most: {peak}; the files then shrank to {samples[-1].write_ahead // MIB} MiB",
-        check_at_most(peak.write_ahead, sizing.MAX_WRITE_AHEAD_BYTES),
+        check_at_most(peak.write_ahead, MAX_WRITE_AHEAD_BYTES),
     )
 
 

@@ -174,7 +174,7 @@ def build_rollout_plan(
     if costs.replay_ms >= LONG_REPLAY_MS:
         notes.append(
             f"A restarted member first reads its write-ahead files, for about {costs.replay_ms // 1000} s."
-            " While a raft leader does so, new MQTT connections wait."
+            " While a raft leader does so, new MQTT connections wait or fail."
         )
     if costs.reconnect_seconds:
         notes.append(
