@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import types
 import typing as t
 
 import pytest
@@ -29,6 +30,8 @@ from .test_witness import BACKUP_OPTIONS
 
 class Written:
     """Three members of a cluster into which somebody writes; a second passes between two looks."""
+
+    namespace, kube = "mq", types.SimpleNamespace(read_kubelet_stats=lambda _node: {})
 
     def __init__(self, profile: str, rate: int) -> None:
         self.profile, self.rate, self.now, self.end, self.looks = PROFILES[profile], rate, 100, 5000, 0
