@@ -149,7 +149,7 @@ def deploy_broker(
     warnings = exposure.check_plaintext(settings) + _check_sizes(ctx, members, desired, size)
     if ctx.check_mode:
         warnings += exposure.check_new_node_ports(changes[0].current, changes[0].desired)
-    ctx.warnings.extend(f"{each.code}: {each.message} {each.format_hint()}" for each in warnings)
+    ctx.warnings.extend(sizing.format_warnings(warnings))
     connection, summary = _describe_connection(ctx, settings, login.login.username)
     return {
         "plan": lines,

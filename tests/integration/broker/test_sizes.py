@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A new cluster gets sizes that last. An existing cluster keeps its sizes, and is told how to raise them."""
+"""The default sizes of a new cluster, and the warnings and the resize of a cluster with earlier defaults."""
 
 from __future__ import annotations
 
