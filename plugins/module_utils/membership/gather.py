@@ -132,6 +132,10 @@ def _has_quorum_without_member(state: StepState, member: Member) -> bool:
     return any(safety.is_safe for safety in state.health.restart_safety if safety.ordinal == member.ordinal)
 
 
+def _estimate_start_seconds(options: GatherLeadersOptions) -> float:
+    return content.MEMBER_START_SECONDS + options.costs.replay_ms / 1000
+
+
 def estimate_write_outage_seconds(state: StepState, options: GatherLeadersOptions, member: Member) -> float:
     """Return how long the raft groups that a member leads accept no writes after the member stops.
 
@@ -160,7 +164,7 @@ def _needs_cloned_volume_if_stopped(state: StepState, options: GatherLeadersOpti
         if len(list_raft_groups_led_by_member(state, member)) < len(state.health.groups)
         else 0.0
     )
-    downtime_seconds = content.DOWNTIME_SAFETY_FACTOR * (election_seconds + content.MEMBER_START_SECONDS)
+    downtime_seconds = content.DOWNTIME_SAFETY_FACTOR * (election_seconds + _estimate_start_seconds(options))
     return (
         content.check_write_rate(
             state.stability.write_rate, state.observation.snapshot_behavior, member.ordinal, downtime_seconds
@@ -332,7 +336,7 @@ def _start_election_round(state: StepState, options: GatherLeadersOptions, leade
         max_blocked_seconds = (
             seconds_without_writes
             + entries / max(write_rates)
-            - content.MEMBER_START_SECONDS
+            - _estimate_start_seconds(options)
             - state.observation.snapshot_behavior.dns_cache_seconds
         )
         deadline_seconds = min(deadline_seconds, math.ceil(max_blocked_seconds))

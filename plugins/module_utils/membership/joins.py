@@ -43,6 +43,7 @@ class ScaleOptions(t.NamedTuple):
     replicas: int
     use_seed: bool = False
     copy_timings: CopyTimings | None = None  # how fast the storage is; None if it has not been measured
+    replay_seconds: float = 0.0  # how long a member reads the write-ahead files of a clone
 
 
 @dataclass(frozen=True)

@@ -93,7 +93,7 @@ def check_preconditions(state: StepState, options: ScaleOptions) -> t.Iterator[R
             state.stability.write_rate,
             state.observation.snapshot_behavior,
             next_ordinal,
-            estimate_seed_age_seconds(options.copy_timings),
+            estimate_seed_age_seconds(options.copy_timings) + options.replay_seconds,
         )
         yield from filter(None, [add_timings_to_reason(rate_problem, options.copy_timings)])
     if not _has_desired_members(state, options):

@@ -33,6 +33,7 @@ from ..k8s.storage.volume_commands import format_delete_pv_command
 from ..operation import copy_estimates, state_annotations
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.reconcile import Iteration
+from ..operation.restart_costs import read_replay_ms
 from ..operation.steps import PV_KIND, PVC_KIND, Action, Patch, StepState, WriteAction
 from ..operation.stepwise import StepwiseOperation
 from ..server import log_hold
@@ -83,7 +84,10 @@ class ScaleOperation(StepwiseOperation):
         self.scale_options = self.scale_options._replace(use_seed=self._should_clone_volume(state))
         if speed := self._build_storage_speed(state):
             timings = speed.read_stored_timings(state.sts.annotations)
-            self.scale_options = self.scale_options._replace(copy_timings=timings)
+            replay_ms = read_replay_ms(self.ctx.kube, self.ctx.namespace, state.observation, state.profile)
+            self.scale_options = self.scale_options._replace(
+                copy_timings=timings, replay_seconds=replay_ms / 1000
+            )
         self.message_loss = self._find_message_loss(state)
         result = self.run(state, f"{self.ctx.name} has {self.scale_options.replicas} members.")
         if self.ctx.check_mode and (forecast := scale.describe_copy_duration(state, self.scale_options)):

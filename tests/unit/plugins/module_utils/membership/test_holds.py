@@ -116,6 +116,13 @@ def test_shards_are_checked_only_for_a_round_that_replaces_a_volume() -> None:
     assert gather.find_leader_needing_cloned_volume(look(leaders="112"), GOAL) is None
 
 
+def test_an_aged_leader_that_would_replay_for_too_long_needs_a_new_volume() -> None:
+    state = look(leaders="112", rate=5)
+    aged = GOAL._replace(costs=RestartCosts(2500, PROFILE.election_timeout_range_ms, replay_ms=150_000))
+    assert gather.find_leader_needing_cloned_volume(state, GOAL) is None
+    assert gather.find_leader_needing_cloned_volume(state, aged).ordinal == 2
+
+
 @given(st.floats(0.1, 500))
 def test_a_hold_that_nobody_ends_ends_within_the_log(rate: float) -> None:
     action = gather.decide_next_election_action(look(leaders="112", rate=rate), GOAL)

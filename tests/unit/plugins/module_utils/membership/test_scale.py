@@ -198,3 +198,9 @@ def test_a_frozen_acknowledgement_time_is_ignored_only_while_one_of_many_voters_
 ):
     leader = well(1, voters=voters, quorum_ack_ms=20000)
     assert look(running, voters=voters, instead=[leader]).can_accept_writes == can_write
+
+
+@pytest.mark.parametrize(("replay_seconds", "codes"), [(0, []), (150, ["log_window"])])
+def test_the_replay_of_an_aged_clone_lowers_the_write_rate_limit(replay_seconds, codes):
+    options = joins.ScaleOptions(5, use_seed=True, replay_seconds=replay_seconds)
+    assert [reason.code for reason in scale.check_preconditions(look(rate=10), options)] == codes
