@@ -50,6 +50,14 @@ PUSHGATEWAY_IMAGE = "docker.io/prom/pushgateway:v1.11.3"
 EXECUTION_ENVIRONMENT_IMAGE = "docker.io/robustmq-testbed/execution-environment"
 
 _REPOSITORY = "docker.io/robustmq/placement-center"
+_FAULT_BY_V0_4_TAG = {
+    **dict.fromkeys(("0.4.11", "0.4.11-distroless", "0.4.12", "0.4.13-distroless"), ""),
+    "0.4.13-misreads": "other_message_keys",
+    "0.4.13-one-way": "migrates_messages",
+    "0.4.13-no-hold": "replaces_pointer",
+    "0.4.13-exits": "exit_at_start",
+    "0.4.13-hangs": "deadlock",
+}
 RELEASES = (
     Release(f"{_REPOSITORY}:0.1.28", "0.1.28", shape="v0_1"),
     Release(f"{_REPOSITORY}:0.3.0", "0.3.0"),
@@ -64,9 +72,10 @@ RELEASES = (
             shape="v0_4",
             entrypoint="./libs/broker-server",
             user="robustmq",
+            fault=fault,
             has_shell=not tag.endswith("distroless"),
         )
-        for tag in ("0.4.11", "0.4.11-distroless", "0.4.12")
+        for tag, fault in _FAULT_BY_V0_4_TAG.items()
     ),
 )
 

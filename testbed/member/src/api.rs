@@ -32,6 +32,7 @@ pub fn routes(app: Arc<App>) -> Router {
         .route("/cluster/node/leave", post(leave))
         .route("/cluster/user/create", post(create_user))
         .route("/cluster/user/delete", post(delete_user))
+        .route("/storage-engine/shard/list", post(list_shards))
         .route_layer(from_fn_with_state(app.clone(), require_token));
     let mut router = Router::new()
         .route("/metrics", get(async |State(app): State<Arc<App>>| exposition::render_metrics(&app)))
@@ -41,6 +42,13 @@ pub fn routes(app: Arc<App>) -> Router {
         router = router.merge(health_routes());
     }
     router.with_state(app)
+}
+
+/// Lists the shards that `UpdateCache` has changed, with their retention.
+async fn list_shards(State(app): State<Arc<App>>) -> String {
+    let build_row = |(name, seconds)| json!({"shard_info": {"shard_name": name, "config": {"retention_sec": seconds}}});
+    let rows: Vec<Value> = app.engine.retention_seconds.lock().unwrap().clone().into_iter().map(build_row).collect();
+    json!({"code": 0, "data": {"data": rows}, "error": null}).to_string()
 }
 
 fn health_routes() -> Router<Arc<App>> {

@@ -117,7 +117,8 @@ async fn start_group(
     let kv_path = settings.data.join("storage/kv").join(&file);
     let snapshots = settings.data.join("raft/snapshots");
     let machine = Machine::open(name, kv_path, snapshots, settings.snapshots, faults.clone()).await?;
-    let machine = machine.with_pointer((settings.shape == Shape::V0_4).then(|| Pointer::new(&settings.data, name)));
+    let pointer = Pointer::new(&settings.data, name, faults.is_active("replaces_pointer"));
+    let machine = machine.with_pointer((settings.shape == Shape::V0_4).then_some(pointer));
     // v0.1 has no connect timeout of its own for raft connections. It waits for the kernel's timeout.
     let waits_for_kernel_timeout = settings.shape == Shape::V0_1;
     let network = Network { group: name.into(), faults: faults.clone(), waits_for_kernel_timeout };

@@ -39,7 +39,7 @@ pub async fn store_named(app: Arc<App>, kind: Kind, request: NamedRecord) -> Res
     store(&app, kind, &format!("{}/{}", request.scope, request.name), &request.record).await
 }
 
-/// `DeleteUser`, `DeleteSubscribe` and `DeleteShareGroup`.
+/// `DeleteUser`, `DeleteConnector`, `DeleteSubscribe` and `DeleteShareGroup`.
 pub async fn delete_named(app: Arc<App>, kind: Kind, request: NamedRecord) -> Result<Empty, Status> {
     kind.delete(&app, &format!("{}/{}", request.scope, request.name)).await.map(|()| Empty {})
 }
@@ -64,6 +64,11 @@ pub async fn create_access_rule(app: Arc<App>, request: TenantRecord) -> Result<
 pub async fn store_tenant_record(app: Arc<App>, kind: Kind, request: TenantRecord) -> Result<Empty, Status> {
     let (tenant, name): (String, String) = decode(&request.record)?;
     store(&app, kind, &format!("{tenant}/{name}"), &request.record).await
+}
+
+/// `CreateConnector`. The reference broker runs no connector.
+pub async fn create_connector(app: Arc<App>, request: NamedRecord) -> Result<Empty, Status> {
+    store_tenant_record(app, Kind::CONNECTOR, TenantRecord { scope: request.scope, record: request.record }).await
 }
 
 /// `CreateSession`. Transient sessions are only in memory, so members list different ones.

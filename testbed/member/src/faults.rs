@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use serde::Serialize;
 
 /// The names of all faults. README.md describes their effects.
-pub const KINDS: [&str; 13] = [
+pub const KINDS: [&str; 16] = [
     "deadlock",
     "peers_lost",
     "disk_full",
@@ -26,6 +26,9 @@ pub const KINDS: [&str; 13] = [
     "threads_dead",
     "raft_stopped",
     "crash",
+    "other_message_keys",
+    "migrates_messages",
+    "replaces_pointer",
 ];
 
 /// An active fault as the admin port shows it.

@@ -31,6 +31,7 @@ impl Kind {
     pub const USER: Self = Self("user", "metadata_0");
     pub const ACCESS_RULE: Self = Self("access-rule", "metadata_0");
     pub const SUBSCRIPTION: Self = Self("subscription", "metadata_0");
+    pub const CONNECTOR: Self = Self("connector", "metadata_0");
     pub const OFFSET: Self = Self("offset", "offset_0");
     pub const TOPIC: Self = Self("topic", "data_0");
     pub const SESSION: Self = Self("session", "data_0");

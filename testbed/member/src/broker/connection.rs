@@ -18,6 +18,7 @@ use crate::calls::internal_error;
 use crate::records::unique_id;
 use crate::users;
 
+const RETAINED_PREFIX: &str = "retained/";
 const ACKNOWLEDGEMENT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The handle through which other tasks use a connection.
@@ -110,12 +111,22 @@ async fn try_serve(broker: &Arc<Broker>, stream: TcpStream) -> Outcome<()> {
 async fn respond(broker: &Arc<Broker>, client: &Arc<Client>, request: Packet) -> Outcome<()> {
     let response = match request {
         Packet::Publish(message) if message.qos_pid.qos() != QoS::Level2 => {
+            if message.retain {
+                let key = format!("{RETAINED_PREFIX}{}", message.topic_name);
+                let payload = String::from_utf8(message.payload.to_vec())?;
+                broker.app.engine.messages.update(&key, move |_| vec![payload.clone()]).await?;
+            }
             tokio::spawn(store_and_acknowledge(broker.clone(), client.clone(), message));
             return Ok(());
         }
         Packet::Subscribe(request) => {
             let mut codes = Vec::new();
             for (filter, options) in request.topics {
+                for payload in broker.app.engine.messages.read(&format!("{RETAINED_PREFIX}{filter}"))? {
+                    let mut message = v5::Publish::new(QosPid::Level0, (&*filter).try_into()?, payload.into());
+                    message.retain = true;
+                    client.outbox.send(message.into())?;
+                }
                 codes.push(match broker.app.sessions.subscribe(&broker.app, client, &filter, options.max_qos).await {
                     Ok(()) if options.max_qos == QoS::Level0 => SubscribeReasonCode::GrantedQoS0,
                     Ok(()) => SubscribeReasonCode::GrantedQoS1,

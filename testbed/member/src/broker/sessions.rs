@@ -11,6 +11,7 @@ use tonic::Status;
 
 use super::connection::Client;
 use crate::app::App;
+use crate::engine::model::Shard;
 use crate::records::{decode, encode, now};
 use crate::tenant;
 use crate::wire::{CreateSessionsRequest, Empty, NamedRecord, TenantRecord};
@@ -113,20 +114,24 @@ pub struct CacheUpdates {
 
 #[derive(Clone, PartialEq, prost::Message)]
 struct CacheUpdate {
-    /// 2 for a subscription.
+    /// 2 for a subscription, 9 for a shard.
     #[prost(int32, tag = "3")]
     resource_type: i32,
     #[prost(bytes = "vec", tag = "4")]
     data: Vec<u8>,
 }
 
-/// `UpdateCache`, which adds stored subscriptions to their sessions.
+/// `UpdateCache`, which adds stored subscriptions to their sessions, and records the retention of shards.
 pub async fn update_cache(app: Arc<App>, request: CacheUpdates) -> Result<Empty, Status> {
     for update in request.records.iter().filter(|update| update.resource_type == 2) {
         let (_, id, filter, _, level): (String, String, String, u64, u8) = decode(&update.data)?;
         let offline = Session { client: Arc::new(Client::offline(id.clone())), filters: BTreeMap::new() };
         let qos = if level == 0 { QoS::Level0 } else { QoS::Level1 };
         app.sessions.0.lock().unwrap().entry(id).or_insert(offline).filters.insert(filter, qos);
+    }
+    for update in request.records.iter().filter(|update| update.resource_type == 9) {
+        let shard: Shard = decode(&update.data)?;
+        app.engine.retention_seconds.lock().unwrap().insert(shard.name, shard.config.retention.seconds);
     }
     Ok(Empty {})
 }

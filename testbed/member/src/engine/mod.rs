@@ -25,7 +25,9 @@ pub struct Engine {
     /// The broker's failed writes to any node's shards.
     pub failed_writes: AtomicU64,
     pub failed_reads: AtomicU64,
-    messages: MessageStore,
+    /// The retention that `UpdateCache` has given to shards, by shard.
+    pub retention_seconds: Mutex<HashMap<String, u64>>,
+    pub messages: MessageStore,
     /// The last fetch of each follower, by shard and node id, for the shards that this member leads.
     fetches: Mutex<HashMap<(String, u64), Instant>>,
     /// The last heartbeat of each node. The lock also serialises all changes of the placement.
@@ -40,6 +42,7 @@ impl Engine {
             failed_writes: AtomicU64::new(0),
             failed_reads: AtomicU64::new(0),
             messages: MessageStore::new(path, faults),
+            retention_seconds: Mutex::default(),
             fetches: Mutex::default(),
             heartbeats: Default::default(),
         }

@@ -47,7 +47,16 @@ impl MessageStore {
             Err(TableError::TableDoesNotExist(_)) => return Ok(Vec::new()),
             table => table?,
         };
-        Ok(table.get(shard)?.map(|row| owned(row.value())).unwrap_or_default())
+        Ok(read_first(&table, &self.list_keys(shard))?)
+    }
+
+    /// Returns the keys under which a shard is looked up. The shard is written under the first one.
+    fn list_keys(&self, shard: &str) -> Vec<String> {
+        let (usual, other) = (shard.to_string(), format!("moved/{shard}"));
+        if self.faults.is_active("migrates_messages") {
+            return vec![other, usual];
+        }
+        vec![if self.faults.is_active("other_message_keys") { other } else { usual }]
     }
 
     /// Replaces a shard's messages with the result of `edit`, in one synced transaction. Fails on a full disk.
@@ -55,18 +64,26 @@ impl MessageStore {
     where
         F: Fn(Vec<String>) -> Vec<String> + Send + Sync + 'static,
     {
-        let shard = shard.to_string();
+        let keys = self.list_keys(shard);
         self.disk()?
             .try_write(move |transaction| {
                 let mut table = transaction.open_table(SHARDS)?;
-                let messages = edit(table.get(shard.as_str())?.map(|row| owned(row.value())).unwrap_or_default());
-                table.insert(shard.as_str(), messages.iter().map(String::as_str).collect::<Vec<_>>())?;
+                let messages = edit(read_first(&table, &keys)?);
+                table.insert(keys[0].as_str(), messages.iter().map(String::as_str).collect::<Vec<_>>())?;
                 Ok(())
             })
             .await
     }
 }
 
-fn owned(messages: Vec<&str>) -> Vec<String> {
-    messages.into_iter().map(String::from).collect()
+fn read_first(
+    table: &impl ReadableTable<&'static str, Vec<&'static str>>,
+    keys: &[String],
+) -> redb::Result<Vec<String>> {
+    for key in keys {
+        if let Some(row) = table.get(key.as_str())? {
+            return Ok(row.value().into_iter().map(String::from).collect());
+        }
+    }
+    Ok(Vec::new())
 }

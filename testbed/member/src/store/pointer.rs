@@ -19,12 +19,18 @@ const EXTENSIONS: [&str; 2] = ["bin", "meta"];
 pub struct Pointer {
     folder: PathBuf,
     kind: String,
+    /// Each snapshot gets a new pointer file, which defeats the log hold.
+    is_replaced: bool,
 }
 
 impl Pointer {
     /// Returns the pointer of a group such as `offset_0`. Its folder is next to the database folder `data`.
-    pub fn new(data: &Path, group: &str) -> Self {
-        Self { folder: data.with_file_name("_snapshot"), kind: group.split('_').next().unwrap_or(group).into() }
+    pub fn new(data: &Path, group: &str, is_replaced: bool) -> Self {
+        Self {
+            folder: data.with_file_name("_snapshot"),
+            kind: group.split('_').next().unwrap_or(group).into(),
+            is_replaced,
+        }
     }
 
     fn path(&self) -> PathBuf {
@@ -38,6 +44,9 @@ impl Pointer {
         fs::create_dir_all(&self.folder).await?;
         for extension in EXTENSIONS {
             fs::write(self.folder.join(format!("{id}.{extension}")), &id).await?;
+        }
+        if self.is_replaced && self.path().is_symlink() {
+            fs::remove_file(self.path()).await?;
         }
         fs::write(self.path(), id).await?; // as on RobustMQ, a blocked write also delays the exit
 
