@@ -12,7 +12,7 @@ SCENARIOS ?= $(if $(CORE),default)
 ONLY_CORE := $(if $(CORE),-m core)
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-changed test-all lint unit sanity package release docs reference matrix testbed-lint testbed-checks up down integration molecule nodes kubernetes bench bench-drain bench-unattended bench-outages bench-aged chaos real env pins clean
+.PHONY: help demo test test-changed test-all lint unit sanity package release docs reference matrix testbed-lint testbed-checks up down integration molecule nodes kubernetes bench bench-drain bench-unattended bench-outages bench-aged bench-next chaos real env pins clean
 
 help:  ## Show this list
 	@$(PYTHON) -m tools.make_help $(firstword $(MAKEFILE_LIST))
@@ -98,6 +98,10 @@ bench-outages:  ## Measure what MQTT clients see while a member is down, on four
 bench-aged:  ## Age a real cluster on four nodes, run operations on it, and plot its memory and volume use; takes SERVER=PATH and OPTIONS="..."
 	@$(TESTBED) up --nodes 4
 	@$(INSIDE) python -m tools.bench.aged $(OPTIONS)
+
+bench-next:  ## Measure an upgrade to an unknown release on four nodes; takes SERVER=PATH, NEXT=PATH and OPTIONS="..."
+	@$(TESTBED) up --nodes 4
+	@$(INSIDE) python -m tools.bench.next_release $(OPTIONS)
 
 chaos: up  ## Test with damaged input, then inject random faults and check that the cluster recovers and loses no write
 	@INPUTS=100000 $(INSIDE) pytest -n 2 -q -k damaged_documents tests/unit/plugins/module_utils/test_untrusted.py

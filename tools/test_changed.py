@@ -40,6 +40,7 @@ TESTS_BY_PACKAGE = {
     "server": ("health", "log_hold", CORE),
     "spelling": ("tests/integration/platform/test_spellings.py",),
     "status": ("health", "fleet"),
+    "trial": ("trial", "broker"),
     "upgrade": ("upgrade", f"{NODES}/test_drain.py", f"{NODES}/test_moves.py"),
     "volumes": ("health", "deploy"),
 }

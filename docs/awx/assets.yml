@@ -166,7 +166,7 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
       <<: *flag
       variable: pc_allow_unknown_version
       question_name: Allow an unknown version (pc_allow_unknown_version)
-      question_description: Accept an image whose tag contains no version. The default is false.
+      question_description: Accept an image without a known version or a passed trial. The default is false.
     - &small_backup
       <<: *flag
       variable: pc_allow_small
@@ -578,6 +578,7 @@ job_templates:
           - *profile
           - *broker_size
           - {<<: *adopt, question_description: Take over and restart a broker that this collection did not create. The default is false.}
+          - *unknown_version
     natural_key: *broker
   - <<: *template
     name: placement-center hibernate
@@ -890,6 +891,10 @@ job_templates:
           - *repository
           - *stable
           - *timeout
+          - <<: *text
+            variable: pc_drill_next_image
+            question_name: Next image (pc_drill_next_image)
+            question_description: Also tests an upgrade to this image. Empty tests only the restore.
     natural_key: *drill
   - <<: *template
     name: placement-center restore

@@ -18,6 +18,8 @@ rules:
   - {apiGroups: [apps], resources: [statefulsets], verbs: [get, list, create]}
   - {apiGroups: [""], resources: [pods], verbs: [list, watch]}
   - {apiGroups: [""], resources: [pods/proxy], verbs: [get, create]}
+  - {apiGroups: [""], resources: [pods], verbs: [create, patch]} # optional: runs the test broker, and tests an upgrade
+  - {apiGroups: [""], resources: [pods/portforward], verbs: [get, create]} # optional: reads the test broker's messages
   - {apiGroups: [""], resources: [events], verbs: [list]}
   - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list]}
   - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list]}

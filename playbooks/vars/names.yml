@@ -115,6 +115,7 @@ broker_name: "{{ pc_name | default('') | robustmq.placement_center.given('placem
 broker_profile: "{{ pc_profile | default('') | robustmq.placement_center.given('auto') }}"
 broker_adopt: "{{ pc_adopt | default('') | robustmq.placement_center.given(false) }}"
 broker_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(omit) }}"
+broker_allow_unknown_version: "{{ pc_allow_unknown_version | default('') | robustmq.placement_center.given(false) }}"
 broker_action: "{{ pc_broker_action | default('') | robustmq.placement_center.given('deploy') }}"
 broker_tls_secret: "{{ pc_broker_tls_secret | default('') | robustmq.placement_center.given(omit) }}"
 broker_service_type: "{{ pc_broker_service_type | default('') | robustmq.placement_center.given(omit) }}"
@@ -124,6 +125,9 @@ broker_resources: "{{ pc_broker_resources | default('') | robustmq.placement_cen
 broker_storage_size: "{{ pc_broker_storage_size | default('') | robustmq.placement_center.given(omit) }}"
 broker_message_retention: "{{ pc_broker_message_retention | default('') | robustmq.placement_center.given(omit) }}"
 broker_config: "{{ pc_broker_config | default('') | robustmq.placement_center.structured(omit) }}"
+broker_signing_key_file: >-
+  {{ [pc_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')
+  else omit }}
 broker_discard_messages: "{{ pc_discard_messages | default('') | robustmq.placement_center.structured(omit) }}"
 
 config_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
@@ -174,6 +178,7 @@ drill_restic_image: "{{ pc_restic_image | default('') | robustmq.placement_cente
 drill_rclone_image: "{{ pc_rclone_image | default('') | robustmq.placement_center.given(omit) }}"
 drill_mover_resources: "{{ pc_mover_resources | default('') | robustmq.placement_center.structured({}) }}"
 drill_backup_id: "{{ pc_backup_id | default('') | robustmq.placement_center.given(omit) }}"
+drill_next_image: "{{ pc_drill_next_image | default('') | robustmq.placement_center.given(omit) }}"
 drill_scratch: "{{ pc_drill_namespace | default('') | robustmq.placement_center.given }}"
 
 evidence_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"

@@ -69,6 +69,11 @@ options:
         M(robustmq.placement_center.pc_restore), work without adoption.
     type: bool
     default: false
+  allow_unknown_version:
+    description: Whether to start a new cluster with an unknown RobustMQ 0.4 image whose trial cannot finish.
+    type: bool
+    default: false
+    version_added: "0.5.0"
   wait_timeout:
     description:
       - Seconds to wait for the members of a new cluster. Members start one at a time, each after the previous
@@ -202,6 +207,7 @@ SPEC: dict[str, t.Any] = {
     "force": {"type": "bool", "default": False},
     "stage": {"type": "bool", "default": False},
     "adopt": {"type": "bool", "default": False},
+    "allow_unknown_version": {"type": "bool", "default": False},
     "record_claims": {"type": "bool", "default": False},
     **bootstrap_run.BOOTSTRAP_SPEC,
     **settings.COMPONENTS_SPEC,

@@ -82,6 +82,17 @@ options:
       Take over an existing broker that has the same object names. This restarts it.
     type: bool
     default: false
+  allow_unknown_version:
+    description: Whether to give the broker an unknown image whose trial cannot finish, or with which the
+      broker loses a probe. This does not override a loss of data that a trial has shown.
+    type: bool
+    default: false
+    version_added: "0.5.0"
+  signing_key_file:
+    description: File with the key that signed the backups, if that key is not in its Secret. An image that
+      cannot be rolled back needs a recent backup.
+    type: path
+    version_added: "0.5.0"
   discard_messages:
     description: >-
       The brokers that the action C(remove) removes, such as C(broker-102), or the members' pods for
@@ -154,6 +165,8 @@ SPEC: dict[str, t.Any] = {
     "message_retention": {"type": "str"},
     "config": {"type": "dict", "default": {}},
     "adopt": {"type": "bool", "default": False},
+    "allow_unknown_version": {"type": "bool", "default": False},
+    "signing_key_file": {"type": "path"},
     "discard_messages": {"type": "list", "elements": "str", "default": []},
     "progress_file": {"type": "path"},
     **STEP_TIMEOUT_SPEC,

@@ -16,6 +16,8 @@ description:
   - The test passes when these members are healthy, contain everything that the manifest lists, and return the
     test record that was written before the backup. The backup then gets a signed record of the test and has
     verification level 3. The module deletes everything that it created.
+  - If the backup has the managed broker's volume, a test broker starts on it, without connectors, and must
+    deliver its messages. If that broker cannot be run, the module warns.
   - The production cluster is not affected. Raft addresses the test members by their production names, so the
     test members have no DNS, and their hosts files map those names to each other. A NetworkPolicy blocks all
     other traffic.
@@ -49,6 +51,11 @@ options:
       - If empty, the module creates a namespace for each test and deletes it afterwards.
     type: str
     default: ""
+  next_image:
+    description: An image to which the test members and the test broker are upgraded after they have passed.
+      The checks are then repeated.
+    type: str
+    version_added: "0.5.0"
 """
 
 EXAMPLES = r"""
@@ -87,6 +94,11 @@ summary:
   description: One-line summary of the test result.
   type: str
   returned: success
+topics_read:
+  description: Number of sampled topics from which the test broker has delivered a message of the backup.
+  type: int
+  version_added: "0.5.0"
+  returned: when a test broker has run
 cleaned:
   description: Leftovers of an interrupted run that the module removed, or would remove in check mode.
   type: list
@@ -118,6 +130,7 @@ SPEC: dict[str, t.Any] = {
     "backup_id": {"type": "str", "default": "latest"},
     **STABLE_SECONDS_SPEC,
     "scratch": {"type": "str", "default": ""},
+    "next_image": {"type": "str"},
     **MOVER_SPEC,
     **OBJECT_DEFAULTS_SPEC,
 }

@@ -123,7 +123,8 @@ options:
     type: bool
     default: false
   allow_unknown_version:
-    description: Whether to allow an image whose tag does not contain a version.
+    description: Whether to allow an image whose tag contains no version or names an unknown release, although
+      it has not passed a trial. This does not override a loss of data that a trial has shown.
     type: bool
     default: false
   force:

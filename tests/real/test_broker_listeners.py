@@ -9,8 +9,10 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import certificate
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import broker_names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
+    broker_names,
+    certificate,
+)
 
 from tests.integration.broker.support import run_status
 from tests.integration.support.cluster import kubectl

@@ -62,6 +62,13 @@ def deploy_cluster(stack: contextlib.ExitStack, options: argparse.Namespace) -> 
     return cluster
 
 
+def build_sensors(cluster: RealCluster) -> Sensors:
+    """Return a workload that connects through the broker's node port."""
+    node = cluster.get("pod", POD)["status"]["hostIP"]
+    port = cluster.get("service", "broker")["spec"]["ports"][0]["nodePort"]
+    return Sensors(node, ManagedBroker(cluster).superuser, SENSOR_COUNT, port=port)
+
+
 def measure_event(cluster: RealCluster, sensors: Sensors, name: str) -> bool:
     """Run an event, print what the clients saw, and return whether that meets the target."""
     event, start = EVENTS[name], time.monotonic()
@@ -122,9 +129,7 @@ def main(arguments: t.Sequence[str]) -> int:
         parser.error("--plain needs --parts with one event, because an event can damage that cluster")
     with contextlib.ExitStack() as stack:
         cluster = deploy_cluster(stack, options)
-        node = cluster.get("pod", POD)["status"]["hostIP"]
-        port = cluster.get("service", "broker")["spec"]["ports"][0]["nodePort"]
-        with Sensors(node, ManagedBroker(cluster).superuser, SENSOR_COUNT, port=port) as sensors:
+        with build_sensors(cluster) as sensors:
             outcomes = [met for part in options.parts for met in run_part(cluster, sensors, part, options)]
         if options.plain:  # a comparison has no targets
             return 0

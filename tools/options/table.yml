@@ -667,10 +667,13 @@ variables:
       default: false
       description: Allow a version that is older than the running version.
     pc_allow_unknown_version:
-      roles: [upgrade]
+      roles: [broker, upgrade]
       type: bool
       default: false
-      description: Allow an image whose tag contains no version.
+      description: Allow an image without a known version, although it has not passed a trial.
+      differences:
+        - roles: [broker]
+          version_added: 0.5.0
     pc_write_probe:
       roles: [drain, restart, rollback, upgrade]
       type: bool
@@ -906,12 +909,14 @@ variables:
         only the plan is shown.
       version_added: 0.3.0
     pc_backup_signing_key_file:
-      roles: [backup, drill, monitoring, recover, report, restore, status, upgrade]
+      roles: [backup, broker, drill, monitoring, recover, report, restore, status, upgrade]
       option: signing_key_file
       type: path
       description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
       convert: path
       differences:
+        - roles: [broker]
+          version_added: 0.5.0
         - roles: [backup, drill]
           type: str
           description: File with the key that signs backup manifests. By default, the key is in the Secret C(NAME-backup-key).
@@ -1084,6 +1089,12 @@ variables:
         StorageClass of the restored volumes, if the StatefulSet no longer exists. If empty, the restore uses the class of the
         existing StatefulSet, or else that of the backup.
       version_added: 0.3.0
+    pc_drill_next_image:
+      roles: [drill]
+      option: next_image
+      type: str
+      description: Upgrade the test cluster to this image, and check its records and messages again.
+      version_added: 0.5.0
     pc_drill_namespace:
       roles: [drill, recover]
       option: scratch

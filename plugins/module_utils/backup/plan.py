@@ -16,6 +16,7 @@ from ..cluster.names import (
     GUARD_ANNOTATION,
     KEY_PREFIX,
     PROFILE_ANNOTATION,
+    TRIAL_ANNOTATION_PREFIX,
     WHEN_SCALED_IN,
 )
 from ..cluster.pvc_findings import check_pvc_resize_finished
@@ -223,7 +224,8 @@ def export_object(obj: Object, kind: str, api_version: str) -> Object:
     }
     annotations = {}
     for key, value in metadata.pop("annotations", {}).items():
-        if key in _EXPORTED_ANNOTATIONS or not key.startswith(_DROPPED_ANNOTATION_PREFIXES):
+        is_exported = key in _EXPORTED_ANNOTATIONS or key.startswith(TRIAL_ANNOTATION_PREFIX)
+        if is_exported or not key.startswith(_DROPPED_ANNOTATION_PREFIXES):
             annotations[key] = value
     if annotations:
         metadata["annotations"] = annotations

@@ -8,6 +8,7 @@ import contextlib
 import typing as t
 
 from ..aliases import Object, Options
+from ..cluster.server_files import TLS_DIR
 from ..deploy import config
 from ..deploy.admin_credentials import MQTT_PASSWORD_PATH
 from ..deploy.settings import ClusterSpec
@@ -20,7 +21,6 @@ from ..server.retention import DEFAULT_SECONDS, UNLIMITED_SECONDS
 
 MQTT_PORTS = {each.name: each.default_port for each in (MQTT, MQTTS)}
 ENGINE_PORT = defaults.ENGINE_PORT_WITHOUT_TABLE
-TLS_DIR = "/robustmq/tls"
 DAY_SECONDS = 86400
 # A key of the configuration -> the key of the broker's Secret that has its value as a TOML string.
 SECRET_KEY_BY_PATH = {

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from ..aliases import Object
 from ..cluster import broker_names
+from ..cluster.history import has_unfinished_rollout
 from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.model import Reason
 from ..context import ModuleContext
@@ -15,6 +16,7 @@ from ..errors import Refused
 from ..server import access_rules, engine_role
 from ..server.mqtt_calls import MqttClient
 from ..server.mqtt_records import PUBLISHED_LOGIN
+from ..server.pod_scripts import ENGINE_ROLE
 from ..server.profiles import Profile, find_server_container
 from ..server.shards import has_message_storage
 from . import placement_findings
@@ -63,7 +65,9 @@ def check_managed_broker(broker: Broker, members: Object, profile: Profile) -> l
         "has restarted, and clients with persistent sessions get no messages unless they subscribe again": (
             not broker.has_subscriptions
         ),
-        f"does not run the members' image {image}": broker.container["image"] != image,
+        f"runs image {broker.container['image']}, and does not run the members' image {image}": (
+            broker.container["image"] != image and not has_unfinished_rollout(members)
+        ),
         f"is not configured for {replicas} members": (
             broker.annotations.get(broker_names.MEMBERS_ANNOTATION) != str(replicas)
         ),
@@ -93,7 +97,7 @@ def check_placement(members: Members, config: str) -> list[Reason]:
     """Return the warnings about topics that members store or can get. ``config`` is the broker's file."""
     profile, pods, shards = members.spec.profile, members.pod_by_id, list_shards(members.mqtt)
     if not message_placement.has_script(profile, members.statefulset):
-        can_opt_in = engine_role.supports_image(profile, members.container["image"])
+        can_opt_in = members.image_facts.can_offer(members.container["image"], ENGINE_ROLE)
         return placement_findings.check_topics(
             shards, pods, placement_findings.OPT_IN_HINT if can_opt_in else ""
         )

@@ -17,6 +17,7 @@ from functools import partial
 from ..aliases import Object
 from ..cluster.broker_names import BROKER_LABEL, CONFIG_FILE, CONTAINER, MEMBERS_ANNOTATION, is_managed
 from ..cluster.managed_broker import Broker, get_secret_of_volume
+from ..cluster.server_files import ServerFiles, encode
 from ..context import ModuleContext
 from ..errors import Conflict, Forbidden, InvalidObject
 from ..k8s.preconditions import write_unless_edited
@@ -24,7 +25,6 @@ from ..operation.pod_specs import REVISION_LABEL, build_owner_reference
 from ..server import toml
 from ..server.profiles import find_server_container
 from .config import TLS_DIR
-from .server_files import ServerFiles, encode
 
 COPY_VOLUME = "last-working"
 

@@ -22,23 +22,24 @@ from ..cluster.managed_broker import (
     patch_statefulset,
     request_restart,
 )
+from ..cluster.server_exit import MEMORY_HINT
 from ..context import ModuleContext
 from ..deploy import message_placement
-from ..deploy.image_check import explain_unusable_image, find_working_image
 from ..errors import Forbidden, PcError, Refused, end_sentence, report_changed_on_error
 from ..k8s.client import Kube
 from ..operation.pod_termination import wait_until_pods_are_gone
 from ..operation.run_context import RunContext, run_with_lease
 from ..server import pod_scripts
+from ..server.listeners import list_cache_script_arguments
 from ..server.pod_scripts import MESSAGE_RETENTION, VOLUME_GUARD
 from ..server.protocol import GrpcCall
+from ..trial.image_check import explain_unusable_image, find_working_image
 from ..volumes import broker_pvc_act
 from ..wait import Waiter
-from . import last_working, placement, pod, resize, retention, self_recovery, shared_subscriptions, volume
+from . import last_working, placement, pod, resize, retention, shared_subscriptions, volume
 from .growth_rules import build_size_record
 from .members import Members, read_members
 from .offsets import plan_rewinds
-from .server_exit import MEMORY_HINT
 from .topics import unregister_with_topics, wait_for_deletions
 
 
@@ -213,11 +214,14 @@ def _choose_scripts(ctx: ModuleContext, members: Members, broker: Broker) -> pod
         )
         return {}
     permit = f"{profile.config_dir}/{broker_names.PERMIT_FILE}"
+    arguments = {
+        VOLUME_GUARD: (profile.data_dir, permit),
+        MESSAGE_RETENTION: list_cache_script_arguments(profile),
+    }
     return {
-        VOLUME_GUARD: pod_scripts.build_words(VOLUME_GUARD, profile.data_dir, permit),
-        MESSAGE_RETENTION: pod_scripts.build_words(
-            MESSAGE_RETENTION, *self_recovery.list_cache_arguments(profile)
-        ),
+        name: pod_scripts.build_words(name, *words)
+        for name, words in arguments.items()
+        if not members.image_facts.explain_unusable_script(image, name)
     }
 
 

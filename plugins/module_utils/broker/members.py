@@ -8,6 +8,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import evaluation, shard_loss
+from ..cluster.image_facts import ImageFacts
 from ..cluster.model import Observation
 from ..cluster.observe import Observer
 from ..context import ModuleContext
@@ -33,6 +34,11 @@ class Members(t.NamedTuple):
         """The name of each member's pod, by the member's node id."""
         spec = self.spec
         return {spec.profile.member_id(ordinal): f"{spec.name}-{ordinal}" for ordinal in spec.ordinals}
+
+    @property
+    def image_facts(self) -> ImageFacts:
+        """What is known about the cluster's images."""
+        return ImageFacts.from_statefulset(self.spec.profile, self.statefulset)
 
     @property
     def container(self) -> Object:

@@ -10,7 +10,7 @@ import typing as t
 from dataclasses import replace
 
 from ..aliases import Object, Options
-from ..cluster import broker_names, broker_service, node_search, sizing
+from ..cluster import broker_names, broker_service, certificate, node_search, sizing
 from ..cluster.broker_names import BROKER_ID, BrokerSettings, is_managed
 from ..cluster.managed_broker import Broker
 from ..deploy import active_config, admin_credentials, convergence, network, preserved_settings
@@ -22,7 +22,7 @@ from ..k8s.selectors import matches_selector
 from ..server import toml, versions
 from ..server.mqtt_records import Login
 from ..server.pod_scripts import get_scripts, set_scripts
-from . import certificate, config, exposure
+from . import config, exposure
 from .expose_option import parse_expose_option
 from .members import Members
 from .render import BrokerObjects
@@ -57,10 +57,12 @@ def plan_objects(
     overrides: Options,
     adopt: bool = False,
     size: str = "",
+    image: str = "",
 ) -> list[ObjectChange]:
     """Return the change to each of the broker's objects, with the StatefulSet last.
 
     :param size: for the volumeClaimTemplate of a new StatefulSet; empty for the default.
+    :param image: empty for the image in the members' pod template.
     :raises PcError: a setting is invalid, or an object cannot be written.
     """
     cluster, kube = members.spec, members.mqtt.kube
@@ -88,7 +90,7 @@ def plan_objects(
         settings._replace(tls_secret=settings.tls_secret or get_default_tls_secret(settings.name)),
         config.render_config(cluster, access, member_settings, settings.config, overrides, version),
     )
-    builder = BrokerObjects(cluster, members.statefulset, settings)
+    builder = BrokerObjects(cluster, members.statefulset, settings, image)
     new_tls_secrets, tls_secret = _read_or_build_tls_secret(kube, builder)
     policies = kube.list_objects("NetworkPolicy", cluster.namespace).items
     statefulset = builder.build_statefulset(

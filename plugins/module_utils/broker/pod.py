@@ -15,6 +15,7 @@ from ..cluster.managed_broker import (
     patch_statefulset,
     read_broker,
 )
+from ..cluster.server_exit import LOG_IN_STATUS, MEMORY_HINT, explain_exit
 from ..deploy.message_placement import read_broker_config
 from ..errors import Conflict, Refused, end_sentence
 from ..k8s.client import Kube
@@ -30,7 +31,6 @@ from ..timing import STUCK_TIMEOUT_SECONDS
 from ..wait import describe_wait
 from . import self_recovery
 from .members import Members
-from .server_exit import LOG_IN_STATUS, MEMORY_HINT, explain_exit
 from .volume import raise_if_lost
 
 POLL_SECONDS = 0.5
@@ -63,7 +63,7 @@ def scale_up(
     template = copy.deepcopy(broker.statefulset["spec"]["template"])
     container = find_server_container(template["spec"], CONTAINER)
     set_scripts(container, scripts)
-    self_recovery.set_probes(members.spec.profile, container, bool(scripts) and admits_clients)
+    self_recovery.set_probes(members.image_facts, container, bool(scripts) and admits_clients)
     self_recovery.prepare_for_evictions(template, members.statefulset["spec"]["selector"])
     container.update(LOG_IN_STATUS)
     overrides = listeners.build_closing_overrides(read_broker_config(run.ctx, broker.name))

@@ -7,18 +7,19 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ..cluster import certificate
 from ..cluster.broker_names import DIGEST_ANNOTATION, is_managed
 from ..cluster.managed_broker import Broker
+from ..cluster.server_exit import MEMORY_HINT
+from ..cluster.server_files import ServerFiles
 from ..context import ModuleContext
 from ..errors import Refused
 from ..k8s.pod_diagnosis import OOM_KILLED
 from ..operation.run_context import RunContext
-from . import certificate, last_working, trial
+from . import last_working, trial
 from .config import list_changed_settings
 from .members import Members
 from .render import compute_digest
-from .server_exit import MEMORY_HINT
-from .server_files import ServerFiles
 
 _CERTIFICATE = "certificate"
 _TLS_ERROR = re.compile(r"private key|certificate", re.IGNORECASE)
@@ -44,7 +45,6 @@ class Precautions(t.NamedTuple):
 
     def carry_out(self, run: RunContext, members: Members, has_bash: bool) -> None:
         """Take the steps, or raise Refused if the trial server fails."""
-        trial.delete_pods(run)
         if self.files_to_test and (
             cause := trial.explain_failed_start(run, members, self.desired, self.files_to_test, has_bash)
         ):

@@ -12,17 +12,16 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..cluster import broker_names, broker_service, names, object_defaults, sizing
 from ..cluster.broker_names import BROKER_ID, BROKER_LABEL, BrokerSettings
+from ..cluster.server_files import TLS_DIR
 from ..deploy import admin_credentials, network
 from ..deploy.config import render_logger_config
 from ..deploy.settings import ClusterSpec
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT
+from ..operation.pod_specs import extract_inherited_fields
 from ..server.listeners import parse_pod_ports
 from ..server.profiles import find_server_container
 from . import exposure, ingress_rules
-from .config import ENGINE_PORT, MQTT_PORTS, SECRET_KEY_BY_PATH, TLS_DIR
-
-# The broker's pod gets these fields from the members' pods.
-INHERITED_FIELDS = ("securityContext", "imagePullSecrets", "nodeSelector", "tolerations", "priorityClassName")
+from .config import ENGINE_PORT, MQTT_PORTS, SECRET_KEY_BY_PATH
 
 
 def compute_digest(config: str, certificate: str) -> str:
@@ -37,6 +36,7 @@ class BrokerObjects:
     cluster: ClusterSpec
     members: Object  # their StatefulSet
     settings: BrokerSettings
+    image: str = ""  # empty for the image in the members' pod template
 
     @property
     def selector(self) -> dict[str, str]:
@@ -112,7 +112,7 @@ class BrokerObjects:
                 "annotations": {**inherited.pod_annotations, broker_names.DIGEST_ANNOTATION: digest},
             },
             "spec": {
-                **{key: member_spec[key] for key in INHERITED_FIELDS if key in member_spec},
+                **extract_inherited_fields(member_spec),
                 "automountServiceAccountToken": False,
                 "enableServiceLinks": False,
                 "containers": [self._build_container()],
@@ -162,7 +162,7 @@ class BrokerObjects:
             ]
         return {
             "name": broker_names.CONTAINER,
-            "image": member["image"],
+            "image": self.image or member["image"],
             "imagePullPolicy": "IfNotPresent",
             "command": profile.build_command(),
             "env": env,

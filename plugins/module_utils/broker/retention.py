@@ -65,14 +65,23 @@ def decide_retention(
     return RetentionPlan(stored_seconds, seconds, is_on_broker and lacks_script and seconds < DEFAULT_SECONDS)
 
 
+def read_stored_seconds(members: Members) -> int:
+    """Return the retention that the members store."""
+    request = retention.build_read_request(members.spec.profile)
+    return retention.parse_seconds(members.mqtt.read_list(request, bytes))
+
+
 def plan_retention(
     ctx: ModuleContext, members: Members, broker: Broker | None, is_on_broker: bool
 ) -> RetentionPlan:
     """Return the plan for the option ``message_retention``, and warn if new topics would ignore it."""
-    values = members.mqtt.read_list(retention.build_read_request(members.spec.profile), bytes)
     plan = decide_retention(
-        retention.parse_seconds(values), ctx.params.get("message_retention"), broker, is_on_broker
+        read_stored_seconds(members), ctx.params.get("message_retention"), broker, is_on_broker
     )
+    cause = members.image_facts.explain_unusable_script(members.container["image"], MESSAGE_RETENTION)
+    if cause and plan.seconds < plan.stored_seconds:
+        hint = "Unset ``pc_broker_message_retention``."
+        raise Refused("config_other_version", f"Cannot shorten the message retention: {cause}", hint)
     if plan.seconds < DEFAULT_SECONDS and not is_on_broker:
         ctx.warnings.append(
             "messages_on_members: Topics that members store keep their messages for 7 days, not for the"

@@ -7,10 +7,12 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object, Options
-from ..cluster import broker_names, sizing
+from ..cluster import broker_names, certificate, sizing
 from ..cluster.broker_names import BrokerSettings
+from ..cluster.history import has_unfinished_rollout
 from ..cluster.managed_broker import Broker, find_managed_broker, read_broker, read_settings
 from ..cluster.model import Reason
+from ..cluster.server_files import ServerFiles
 from ..context import ModuleContext
 from ..deploy import (
     active_config,
@@ -28,9 +30,11 @@ from ..operation.run_context import RunContext
 from ..server.listeners import MQTT, MQTTS
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..server.pod_scripts import get_scripts
+from ..server.retention import DEFAULT_SECONDS
+from ..trial.image_check import list_running_images
+from ..trial.run import ImageTrial
 from ..volumes.broker_pvc_act import describe_missing_guard, read_view
 from . import (
-    certificate,
     exposure,
     findings,
     last_working,
@@ -43,12 +47,12 @@ from . import (
 from .config import find_missing_defaults, list_undeclared_settings
 from .growth import parse_size, plan_growth
 from .growth_rules import get_known_size
+from .image_change import approve_image, list_broker_protections
 from .login import plan_login
 from .members import Members, read_members
 from .placement import plan_placement
 from .precautions import Precautions, plan_precautions
 from .retention import plan_retention
-from .server_files import ServerFiles
 from .topic_move import move_topics
 from .volume import VolumePlan, plan_volume, raise_if_terminating
 
@@ -89,7 +93,9 @@ def deploy_broker(
     if any(user.username == PUBLISHED_LOGIN.username for user in login.users_to_set):
         for reason in findings.check_published_password(members.mqtt):  # clients may use that password
             raise reason.to_error()
-    changes = plan.plan_objects(members, settings, login.login, overrides, adopt, size)
+    changes = plan.plan_objects(
+        members, settings, login.login, overrides, adopt, size, _choose_image(ctx, members, current)
+    )
     differing = [change for change in changes if change.action != "unchanged"]
     is_on_broker = message_placement.is_wanted(
         members.spec.profile, members.statefulset, _get_config(changes)
@@ -109,7 +115,11 @@ def deploy_broker(
         if is_restore
         else _check_settings(ctx, members, current, changes, needs_start)
     )
+    trial_lines: list[str] = []
+    if needs_start and not is_restore:
+        members, trial_lines = _test_image(run, members, current, desired, retention.seconds)
     lines = [
+        *trial_lines,
         *precautions.describe(),
         *login.describe(),
         *roles.lines,
@@ -157,6 +167,36 @@ def deploy_broker(
         "connection": connection,
         "summary": _label_steps(ctx, lines) if ctx.check_mode else summary + retention.summarize(),
     }
+
+
+def _choose_image(ctx: ModuleContext, members: Members, current: Broker | None) -> str:
+    """Return the members' image, unless they may still be rolled back to the image that the broker runs."""
+    image = str(members.container["image"])
+    if current and current.container["image"] != image and has_unfinished_rollout(members.statefulset):
+        image = current.container["image"]
+        ctx.warnings.append(
+            f"broker_outdated: The broker keeps image {image}, because an update of the members is"
+            " unfinished. Finish or roll back that update, and run the broker playbook again."
+        )
+    return image
+
+
+def _test_image(
+    run: RunContext, members: Members, current: Broker | None, desired: Broker, retention_seconds: int
+) -> tuple[Members, list[str]]:
+    """Test the image of a broker that is to start. Return the members with the result, and the plan lines."""
+    image, running = desired.container["image"], {}
+    if current:
+        old = current.container["image"]
+        if old == image and not current.is_ready:  # a trial would prolong the outage
+            return members, []
+        running = list_running_images(filter(None, [current.pod]), broker_names.CONTAINER) or {old: old}
+    if not members.image_facts.list_trials(image, running):
+        return members, []
+    trial = ImageTrial(run, members.image_facts, members.statefulset, image, running)
+    protections = list_broker_protections(current, retention_seconds)
+    statefulset, lines = approve_image(trial, members.statefulset, protections)
+    return members._replace(statefulset=statefulset), lines
 
 
 def _check_sizes(ctx: ModuleContext, members: Members, broker: Broker, size: str) -> list[Reason]:
@@ -349,7 +389,9 @@ def _restart(run: RunContext, members: Members) -> Object:
             last_working.get_mounted_tls_secret(broker.template), _find_tls_secret(ctx, broker, [])
         )
     precautions = plan_precautions(ctx, broker, broker, files, needs_start=True)
+    members, trial_lines = _test_image(run, members, broker, broker, DEFAULT_SECONDS)
     lines = [
+        *trial_lines,
         *precautions.describe(),
         lifecycle.describe_restart(broker.name),
         *shared_subscriptions.describe_repair(ctx, members),
@@ -363,7 +405,7 @@ def _restart(run: RunContext, members: Members) -> Object:
 def _add_probes(run: RunContext, members: Members) -> Object:
     ctx, template = run.ctx, members.statefulset["spec"]["template"]
     unchanged: Object = {"plan": [], "summary": []}
-    if not restart_protection.is_broker_restart_needed(ctx, members.spec.profile, template):
+    if not restart_protection.is_broker_restart_needed(ctx, members.image_facts, template):
         return unchanged
     if not ctx.kube.is_allowed("patch", "", "secrets", ctx.namespace):  # only the broker's Role has this
         ctx.warnings.append(

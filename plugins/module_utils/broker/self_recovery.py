@@ -8,14 +8,13 @@
 from __future__ import annotations
 
 from ..aliases import Object
-from ..cluster.broker_names import CONFIG_FILE
+from ..cluster.image_facts import ImageFacts
 from ..cluster.scheduling import HOSTNAME_LABEL
-from ..deploy.probes import STARTUP_PROBE_TIMING, build_probe_handler
+from ..deploy.probes import STARTUP_PROBE_TIMING, build_port_startup_probe
 from ..nodes.spread import build_preferred_anti_affinity
-from ..server import engine_role, pod_scripts
+from ..server import pod_scripts
+from ..server.listeners import list_cache_script_arguments
 from ..server.pod_scripts import BROKER_ALIVE, LOAD_SUBSCRIPTIONS
-from ..server.profiles import Profile
-from .config import MQTT_PORTS
 
 # Karpenter's do-not-disrupt and a PodDisruptionBudget are left out, because they would block node upgrades.
 AUTOSCALER_ANNOTATIONS = {
@@ -34,29 +33,21 @@ GRACE_SECONDS, KUBERNETES_GRACE_SECONDS = 2, 30
 STARTUP_TIMING = STARTUP_PROBE_TIMING | {"timeoutSeconds": 600}
 
 
-def list_cache_arguments(profile: Profile) -> tuple[str, int, int]:
-    """Return the arguments of a script that uses ``broker-cache.sh``."""
-    return f"{profile.config_dir}/{CONFIG_FILE}", profile.grpc_port, MQTT_PORTS["mqtt"]
-
-
-def set_probes(profile: Profile, container: Object, is_wanted: bool) -> None:
-    """Add or remove the probes that run scripts. The user's own probes stay."""
+def set_probes(facts: ImageFacts, container: Object, has_scripts: bool) -> None:
+    """Set the probes that the container's image can run. The user's own probes stay."""
+    profile, image = facts.profile, container["image"]
     for script in (LOAD_SUBSCRIPTIONS, BROKER_ALIVE):
         container.pop(pod_scripts.find_probe(container, script), None)
-    port_probe = build_probe_handler(profile, None) | STARTUP_PROBE_TIMING
+    port_probe = build_port_startup_probe(profile)
     if container.get("startupProbe") == port_probe:
         del container["startupProbe"]
-    if not is_wanted:
-        return
-    container.setdefault(
-        "livenessProbe", pod_scripts.build_probe(BROKER_ALIVE, profile.grpc_port) | LIVENESS_TIMING
-    )
-    if engine_role.supports_image(profile, container["image"]):  # the record formats are known
-        arguments = list_cache_arguments(profile)
-        container.setdefault(
-            "startupProbe", pod_scripts.build_probe(LOAD_SUBSCRIPTIONS, *arguments) | STARTUP_TIMING
-        )
-    # The server replays its write-ahead files before it opens a port, and the liveness probe would kill it.
+    if has_scripts and not facts.explain_unusable_script(image, BROKER_ALIVE):
+        probe = pod_scripts.build_probe(BROKER_ALIVE, profile.grpc_port)
+        container.setdefault("livenessProbe", probe | LIVENESS_TIMING)
+    if has_scripts and not facts.explain_unusable_script(image, LOAD_SUBSCRIPTIONS):
+        probe = pod_scripts.build_probe(LOAD_SUBSCRIPTIONS, *list_cache_script_arguments(profile))
+        container.setdefault("startupProbe", probe | STARTUP_TIMING)
+    # The server replays its write-ahead files before it opens a port, and a liveness probe would kill it.
     container.setdefault("startupProbe", port_probe)
 
 

@@ -11,7 +11,9 @@ from __future__ import annotations
 import typing as t
 
 from ..server import log_hold
+from ..server.pod_scripts import LOG_HOLD
 from ..server.profiles import Profile
+from .image_facts import ImageFacts
 from .model import Member, Observation, Reason, StatefulSetView
 
 MIN_DELAYED_ENTRIES = 400
@@ -84,7 +86,9 @@ def describe_for_plan(observation: Observation) -> list[str]:
 def list_status_warnings(observation: Observation, profile: Profile) -> t.Iterator[Reason]:
     """Yield a warning that offers the log hold, or the state of the hold while a member depends on it."""
     sts = observation.sts
-    if sts is None or sts.replicas < 2 or not log_hold.supports_image(profile, sts.image):
+    if sts is None or sts.replicas < 2:
+        return
+    if not ImageFacts.from_annotations(profile, sts.annotations).can_offer(sts.image, LOG_HOLD):
         return
     if not sts.has_log_hold:
         entries = profile.raft_snapshots.lag_threshold_entries

@@ -51,6 +51,7 @@ SETTINGS_ANNOTATION = f"{KEY_PREFIX}settings"
 # release left behind. ``deploy/field_ownership`` explains them.
 DECLARED_FIELDS_ANNOTATION = f"{KEY_PREFIX}declared-fields"
 LEFTOVER_FIELDS_ANNOTATION = f"{KEY_PREFIX}leftover-fields"
+TRIAL_ANNOTATION_PREFIX = f"{KEY_PREFIX}trial-"  # followed by the checksum of an image trial's result
 BOOTSTRAP_ANNOTATION = f"{KEY_PREFIX}bootstrap"  # during the first start: the final number of members
 # The ordinal that has raft id 1, if it differs from the profile's.
 FIRST_ORDINAL_ANNOTATION = f"{KEY_PREFIX}first-ordinal"
@@ -338,6 +339,7 @@ OPENSHIFT_SCRAPER_PEER: Object = {
 # StatefulSet's name.
 SEED_LABEL = f"{KEY_PREFIX}seed"
 ROLE_LABEL = f"{KEY_PREFIX}move"  # the purpose of a helper pod of a restart
+TRIAL_ROLE = "trial"  # tests an image, the broker's settings or the move of a volume
 MOUNT_ROLE = "mount"  # keeps a member's volume mounted
 SEED_KINDS = ("Pod", "PersistentVolumeClaim", "VolumeSnapshot")  # in deletion order
 

@@ -128,7 +128,7 @@ def build_probes(
     tcp_handler = build_probe_handler(profile, None)
     probes: Object = {}
     if generation > FIRST_GENERATION or overrides.get("startup"):
-        probes["startupProbe"] = {**tcp_handler, **STARTUP_PROBE_TIMING, **(overrides.get("startup") or {})}
+        probes["startupProbe"] = build_port_startup_probe(profile) | (overrides.get("startup") or {})
 
     if preset == SCRIPT_PRESET:
         return probes | _build_script_probes(profile, overrides)
@@ -193,6 +193,11 @@ def remove_script_probes(profile: Profile, container: Object) -> None:
     for script in _SCRIPT_BY_PROBE.values():
         if key := pod_scripts.find_probe(container, script):
             container[key] = plain[key]
+
+
+def build_port_startup_probe(profile: Profile) -> Object:
+    """Return the startup probe that waits for a server's gRPC port."""
+    return build_probe_handler(profile, None) | STARTUP_PROBE_TIMING
 
 
 def build_probe_handler(profile: Profile, path: str | None) -> Object:

@@ -5,14 +5,15 @@
 from __future__ import annotations
 
 from ..aliases import Object
+from ..cluster.image_facts import ImageFacts
 from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.model import Reason
 from ..context import ModuleContext
-from ..server import engine_role, log_hold
+from ..server import engine_role
 from ..server.defaults import Settings
-from ..server.pod_scripts import ENGINE_ROLE, LOG_HOLD, get_scripts
+from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOG_HOLD, get_scripts
 from ..server.profiles import Profile, find_server_container
-from .probes import has_earlier_default, has_script_probes
+from .probes import build_port_startup_probe, has_earlier_default, has_script_probes
 
 
 def check_protection(
@@ -27,7 +28,8 @@ def check_protection(
     A cluster whose user has chosen other probes gets none.
     """
     server = find_server_container(members["spec"]["template"]["spec"], profile.container_name)
-    has_probes, needs_restart = has_script_probes(server), _lacks_probes(profile, server, broker)
+    facts = ImageFacts.from_statefulset(profile, members).assume_passed(server["image"])
+    has_probes, needs_restart = has_script_probes(server), _lacks_probes(facts, server, broker)
     if not profile.has_probe_scripts or not (
         needs_restart if has_probes else has_earlier_default(profile, server)
     ):
@@ -36,12 +38,12 @@ def check_protection(
     can_move_topics = (
         broker
         and not engine_role.explain_unsuitable_settings(settings)
-        and engine_role.supports_image(profile, image)
+        and facts.can_offer(image, ENGINE_ROLE)
     )
     gaps = [
         (not has_probes, "a member is Ready before it has caught up", "pc_probes=raft"),
         (
-            LOG_HOLD not in scripts and log_hold.supports_image(profile, image),
+            LOG_HOLD not in scripts and facts.can_offer(image, LOG_HOLD),
             "a member that is down can lose records",
             "pc_log_hold=true",
         ),
@@ -65,19 +67,19 @@ def check_protection(
     return [Reason("restarts_unprotected", text, hint=hint)]
 
 
-def is_broker_restart_needed(ctx: ModuleContext, profile: Profile, template: Object) -> bool:
+def is_broker_restart_needed(ctx: ModuleContext, facts: ImageFacts, template: Object) -> bool:
     """Return whether members with this pod template have opted in, while the managed broker has yet to."""
-    server = find_server_container(template["spec"], profile.container_name)
+    server = find_server_container(template["spec"], facts.profile.container_name)
     if not has_script_probes(server):
         return False
-    return _lacks_probes(profile, server, find_managed_broker(ctx.kube, ctx.namespace, ctx.name))
+    return _lacks_probes(facts, server, find_managed_broker(ctx.kube, ctx.namespace, ctx.name))
 
 
-def _lacks_probes(profile: Profile, server: Object, broker: Broker | None) -> bool:
+def _lacks_probes(facts: ImageFacts, server: Object, broker: Broker | None) -> bool:
     """Return whether a restart would give the broker its probes. Only the members' image is known to work."""
     return (
         broker is not None
-        and not broker.has_startup_probe
+        and broker.container.get("startupProbe") in (None, build_port_startup_probe(facts.profile))
         and broker.container["image"] == server["image"]
-        and engine_role.supports_image(profile, server["image"])
+        and not facts.explain_unusable_script(server["image"], LOAD_SUBSCRIPTIONS)
     )

@@ -10,19 +10,22 @@ from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..cluster import names, object_defaults, shard_loss, sizing
+from ..cluster.image_facts import ImageFacts
 from ..cluster.managed_broker import find_managed_broker, request_restart
 from ..cluster.observe import COMPARE_IF_LOG_PURGED
 from ..cluster.views import is_blocking_evictions
 from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages_option
 from ..errors import Forbidden, raise_first, report_changed_on_error
+from ..k8s.client import require_statefulset
 from ..k8s.lookups import drop_node_size_error_if_autoscaled
 from ..k8s.openshift import wait_for_uid_range
 from ..k8s.tested_versions import warn_if_kubernetes_too_old
 from ..nodes.observe import check_network_policy_enforcement
 from ..operation.message_watch import warn_before_stopping
-from ..operation.run_context import lift_block_of_killed_run
+from ..operation.run_context import RunContext, lift_block_of_killed_run
 from ..server.shards import has_message_storage
+from ..trial.records import save_records
 from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act
 from ..volumes.pvc_record import PvcRecordUpdateResult
 from ..volumes.pvc_writes import record_guard_choice
@@ -68,6 +71,17 @@ class DeployPlan:
     warnings: list[str] = field(default_factory=list)
 
     @property
+    def is_first_start(self) -> bool:
+        """Whether the pod template is written directly, because no cluster runs yet."""
+        facts = self.facts
+        return not facts.orphaned_pods and (facts.statefulset is None or facts.is_first_start_unfinished)
+
+    @property
+    def statefulset_change(self) -> plan.ObjectChange:
+        """The change to the StatefulSet, which every plan with the option ``statefulset`` has."""
+        return next(each for each in self.changes if each.desired["kind"] == "StatefulSet")
+
+    @property
     def template_change(self) -> plan.ObjectChange | None:
         """Return the StatefulSet's change if its pod template differs; otherwise None."""
         return plan.find_pod_template_change(self.changes)
@@ -86,6 +100,8 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
     deploy_plan = _build_plan(ctx)
     if not ctx.check_mode:
         _apply_plan(ctx, deploy_plan)
+    elif ctx.params["statefulset"] and deploy_plan.is_first_start:
+        _test_first_image(ctx, deploy_plan, deploy_plan.statefulset_change)
     elif deploy_plan.deferred_template_change and has_message_storage(deploy_plan.cluster.profile):
         warn_before_stopping(ctx, ctx.create_observer().observe())  # a real run warns when it stages
     revive_actions = _replace_stuck_pods_and_undo_scale_in(ctx, deploy_plan)
@@ -202,7 +218,7 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
 
 
 def _list_size_warnings(deploy_plan: DeployPlan) -> list[str]:
-    change = next(each for each in deploy_plan.changes if each.desired["kind"] == "StatefulSet")
+    change = deploy_plan.statefulset_change
     return sizing.format_warnings(sizing.check_members(deploy_plan.cluster.profile, change.dry_run_result))
 
 
@@ -250,13 +266,10 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
         bootstrap_run.make_config_map_mutable(
             ctx.kube, cluster, name, files, bootstrap.get_replicas_to_resume_with(facts.statefulset)
         )
-    if not facts.orphaned_pods and (facts.statefulset is None or facts.is_first_start_unfinished):
-        for change in sts_changes:  # for a running cluster, staging the template does this
-            current = change.current["spec"]["template"] if change.current else None
-            deploy_plan.warnings += script_setup.remove_if_unusable(
-                ctx, cluster.profile, change.desired, current
-            )
-    apply.apply_changes(ctx.kube, sts_changes, deploy_plan.force_conflicts)
+    if sts_changes and deploy_plan.is_first_start:  # for a running cluster, staging the template does this
+        _test_image_and_write_statefulset(ctx, deploy_plan, sts_changes[0])
+    else:
+        apply.apply_changes(ctx.kube, sts_changes, deploy_plan.force_conflicts)
     if staged_change:
         message_placement.prepare_switch(ctx, cluster, staged_change)
     if (
@@ -267,6 +280,42 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
         )
     ):
         ctx.kube.merge_patch("StatefulSet", ctx.namespace, ctx.name, patch)  # the other changes are staged
+
+
+def _test_first_image(ctx: ModuleContext, deploy_plan: DeployPlan, change: plan.ObjectChange) -> ImageFacts:
+    """Return what the image of a new StatefulSet can do."""
+    cluster, image = deploy_plan.cluster, ctx.params["statefulset"]["image"]
+    facts = ImageFacts.from_statefulset(cluster.profile, change.current or change.desired)
+    if facts.is_listed(image):
+        return facts
+    # Imported here, so that a run with a known release loads no MQTT client.
+    from ..trial.run import ImageTrial
+
+    is_recovery = bool(deploy_plan.facts.list_reusable_pvcs(cluster))  # the image has written those volumes
+    with RunContext(ctx, "deploy") as run:
+        trial = ImageTrial(run, facts, change.desired, image)
+        for line in trial.carry_out(is_required=not (ctx.params["allow_unknown_version"] or is_recovery)):
+            run.log(f"plan: {line}")
+    return trial.facts
+
+
+def _test_image_and_write_statefulset(
+    ctx: ModuleContext, deploy_plan: DeployPlan, change: plan.ObjectChange
+) -> None:
+    facts = _test_first_image(ctx, deploy_plan, change)
+    current = change.current["spec"]["template"] if change.current else None
+    deploy_plan.warnings += script_setup.remove_if_unusable(ctx, facts, change.desired, current)
+    apply.apply_changes(ctx.kube, [change], deploy_plan.force_conflicts)
+    if facts.records:
+        save_records(ctx, facts, require_statefulset(ctx.kube, ctx.namespace, ctx.name))
+
+
+def _will_restart_broker(ctx: ModuleContext, deploy_plan: DeployPlan, change: plan.ObjectChange) -> bool:
+    """Return whether the broker gets its probes after this change of the members' StatefulSet."""
+    facts = ImageFacts.from_statefulset(deploy_plan.cluster.profile, change.dry_run_result)
+    if deploy_plan.template_change:
+        facts = facts.assume_passed(ctx.params["statefulset"]["image"])
+    return restart_protection.is_broker_restart_needed(ctx, facts, change.desired["spec"]["template"])
 
 
 def _replace_stuck_pods_and_undo_scale_in(
@@ -358,9 +407,7 @@ def _finish_deployment_and_build_result(
         "template": template,
         "bootstrapping": is_bootstrapping,
         "broker_lacks_probes": any(
-            restart_protection.is_broker_restart_needed(
-                ctx, cluster.profile, each.desired["spec"]["template"]
-            )
+            _will_restart_broker(ctx, deploy_plan, each)
             for each in changes
             if each.desired["kind"] == "StatefulSet"
         ),

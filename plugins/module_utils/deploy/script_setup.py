@@ -5,13 +5,14 @@
 from __future__ import annotations
 
 from ..aliases import Object, Options
+from ..cluster.image_facts import ImageFacts
 from ..context import ModuleContext
 from ..server import engine_role, log_hold, pod_scripts
 from ..server.defaults import Settings
-from ..server.pod_scripts import ENGINE_ROLE, LOG_HOLD, get_scripts
+from ..server.pod_scripts import ENGINE_ROLE, LOG_HOLD, MEMBER_ALIVE, MEMBER_READY, get_scripts
 from ..server.profiles import Profile, find_server_container
+from ..trial.image_check import explain_unusable_image, find_working_image
 from . import preserved_settings, probes
-from .image_check import explain_unusable_image, find_working_image
 
 _WARNINGS = {
     LOG_HOLD: (
@@ -28,7 +29,7 @@ _WARNINGS = {
 }
 _PROBES_WARNING = (
     "restarts_unprotected: The members get the probes of the preset quick, so Kubernetes can evict a member"
-    " while another one is still catching up. Cause: {cause} With an image that has these programs, set"
+    " while another one is still catching up. Cause: {cause} With an image that can run the scripts, set"
     " pc_probes to raft."
 )
 
@@ -38,10 +39,13 @@ def choose_scripts(
 ) -> tuple[list[str], list[str]]:
     """Return the scripts that the members are to run, and a warning for each that they cannot have.
 
+    An image that needs a trial gets its scripts here, and loses them in ``remove_if_unusable``.
+
     :param current_spec: the pod spec that the members run; None for a new cluster.
     """
     current = get_scripts(find_server_container(current_spec, profile.container_name)) if current_spec else {}
-    obstacles = {name: _explain_unknown_release(profile, name, options["image"]) for name in _WARNINGS}
+    facts = ImageFacts(profile).assume_passed(options["image"])
+    obstacles = {name: facts.explain_unusable_script(options["image"], name) for name in _WARNINGS}
     obstacles[ENGINE_ROLE] = obstacles[ENGINE_ROLE] or engine_role.explain_unsuitable_settings(settings)
 
     wanted = {LOG_HOLD: options["log_hold"], ENGINE_ROLE: options["messages_on_broker"]}
@@ -72,26 +76,28 @@ def add_to_pod_spec(profile: Profile, spec: Object, names: list[str], current_sp
 
 
 def remove_if_unusable(
-    ctx: ModuleContext, profile: Profile, statefulset: Object, current: Object | None
+    ctx: ModuleContext, facts: ImageFacts, statefulset: Object, current: Object | None
 ) -> list[str]:
     """Remove the scripts that the image cannot run from a StatefulSet's template, and return the warnings.
 
     :param current: the template that the members run; None for a new cluster.
     """
+    profile = facts.profile
     server = find_server_container(statefulset["spec"]["template"]["spec"], profile.container_name)
     old = find_server_container(current["spec"], profile.container_name) if current else {}
-    scripts, has_probes = get_scripts(server), probes.has_script_probes(server)
-    working_image = find_working_image(old)
-    if not (scripts or has_probes) or server["image"] == working_image:
-        return []
-    obstacles = {name: _explain_unknown_release(profile, name, server["image"]) for name in scripts}
-    cause = ""
-    if has_probes or not all(obstacles.values()):
-        cause = explain_unusable_image(ctx, profile, statefulset, server["image"], working_image)
-    names, warnings = _split_by_obstacle({name: obstacles[name] or cause for name in scripts})
+    scripts, image = get_scripts(server), server["image"]
+    running = pod_scripts.list_names(old) if old.get("image") == image else []
+    obstacles = {
+        name: "" if name in running else facts.explain_unusable_script(image, name)
+        for name in pod_scripts.list_names(server)
+    }
+    if not all(obstacles.values()) and not facts.find_record(image):
+        lacks_bash = explain_unusable_image(ctx, profile, statefulset, image, find_working_image(old))
+        obstacles = {name: cause or lacks_bash for name, cause in obstacles.items()}
+    names, warnings = _split_by_obstacle({name: obstacles[name] for name in scripts})
     if scripts:
         pod_scripts.set_scripts(server, {name: scripts[name] for name in names})
-    if has_probes and cause:
+    if cause := obstacles.get(MEMBER_READY) or obstacles.get(MEMBER_ALIVE):
         probes.remove_script_probes(profile, server)
         warnings.append(_PROBES_WARNING.format(cause=cause))
     return warnings
@@ -112,13 +118,6 @@ def remove_if_config_is_unsuitable(
     ):
         return [_WARNINGS[ENGINE_ROLE].format(cause=cause)]
     return []
-
-
-def _explain_unknown_release(profile: Profile, name: str, image: str) -> str:
-    supports_image = log_hold.supports_image if name == LOG_HOLD else engine_role.supports_image
-    if supports_image(profile, image):
-        return ""
-    return f"the tag of image {image} names no RobustMQ release that this feature was tested with."
 
 
 def _split_by_obstacle(obstacles: dict[str, str]) -> tuple[list[str], list[str]]:

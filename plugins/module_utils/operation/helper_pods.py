@@ -8,11 +8,13 @@ import contextlib
 import typing as t
 
 from ..aliases import Object
+from ..cluster.names import TRIAL_ROLE
 from ..errors import PcError
 from ..k8s.client import Kube
 from ..k8s.lookups import list_object_events
 from ..wait import describe_wait
 from .pending_pods import explain_pending_pod, has_ended, has_image_error
+from .pod_specs import build_helper_selector
 
 
 def wait_for_pod(
@@ -54,3 +56,8 @@ def delete_pods(kube: Kube, namespace: str, selector: str) -> None:
         for pod in kube.list_objects("Pod", namespace, selector).items:
             with contextlib.suppress(PcError):
                 kube.delete({**pod, "kind": "Pod"})
+
+
+def delete_trial_pods(kube: Kube, namespace: str, cluster_name: str) -> None:
+    """Delete a cluster's trial servers. Kubernetes then deletes their Secrets and NetworkPolicies."""
+    delete_pods(kube, namespace, build_helper_selector(cluster_name, TRIAL_ROLE))

@@ -157,6 +157,12 @@ def build_short_lived_pod_spec(
     }
 
 
+def extract_inherited_fields(member_spec: Object) -> Object:
+    """Return the fields of the members' pod spec that the broker and the trial servers get too."""
+    keys = ("securityContext", "imagePullSecrets", "nodeSelector", "tolerations", "priorityClassName")
+    return {key: member_spec[key] for key in keys if key in member_spec}
+
+
 def _extract_security_context(pod_or_container: Object) -> Object:
     return (
         {"securityContext": pod_or_container["securityContext"]}

@@ -12,7 +12,7 @@ from functools import cached_property
 from ..aliases import Log
 from ..cluster import evaluation, members
 from ..cluster.model import Reason
-from ..cluster.names import MOUNT_ROLE
+from ..cluster.names import MOUNT_ROLE, TRIAL_ROLE
 from ..cluster.observe import Observer
 from ..cluster.raft import MAX_LAG_SPEC
 from ..context import ModuleContext
@@ -86,7 +86,7 @@ class RunContext(contextlib.ExitStack):
 
         It also aborts a wait if the run loses its Lease or the playbook ends.
         """
-        return Waiter(self.ctx.params["step_timeout"], self._raise_if_run_must_stop)
+        return Waiter(self.ctx.params["step_timeout"], self.raise_if_run_must_stop)
 
     @cached_property
     def observer(self) -> Observer:
@@ -122,7 +122,7 @@ class RunContext(contextlib.ExitStack):
         if self._stops_members:
             self.enter_context(service_removal.remove_terminating_pods_from_services(self.ctx))
         if self._lease_scope == self.ctx.name:
-            self._release_volumes_of_killed_run()
+            self._delete_helpers_of_killed_run()
 
     def announce_plan(self, lines: list[str]) -> bool:
         """Show the plan. If it is to be carried out, take the Lease and return True."""
@@ -181,9 +181,9 @@ class RunContext(contextlib.ExitStack):
         health = evaluation.evaluate_health(observation, limits)
         return disruption_budget.list_reasons_to_keep_block(observation, health)
 
-    def _release_volumes_of_killed_run(self) -> None:
-        """Delete helper pods that keep a volume mounted. Even a terminated one blocks the PVC's deletion."""
-        selector = pod_specs.build_helper_selector(self.ctx.name, MOUNT_ROLE)
+    def _delete_helpers_of_killed_run(self) -> None:
+        """Delete trial servers, and helper pods that mount a volume, which block its PVC's deletion."""
+        selector = pod_specs.build_helper_selector(self.ctx.name, MOUNT_ROLE, TRIAL_ROLE)
         helper_pods.delete_pods(self.kube, self.ctx.namespace, selector)
 
     def annotate_lease_on_release(self, annotations: t.Mapping[str, str]) -> None:
@@ -204,7 +204,7 @@ class RunContext(contextlib.ExitStack):
         """Whether this run has the Lease and may write."""
         return self._lease is not None and self._lease.is_held
 
-    def _raise_if_run_must_stop(self) -> None:
+    def raise_if_run_must_stop(self) -> None:
         """Raise Refused if this run has lost its Lease or the playbook has ended."""
         reason = find_reason_to_abort(not self.lease_loss_description, self.ctx.progress.abandoned)
         if reason is not None:

@@ -15,13 +15,13 @@ from ..backup import file_lists, manifests, plan
 from ..backup.manifests import SURVIVOR_KEY, CopySource
 from ..backup.steps import BackupRun, CopyContext, build_manifest
 from ..cluster import members, views
+from ..cluster.image_facts import ImageFacts
 from ..cluster.model import Member, Pvc
 from ..cluster.observe import CONTAINER_NOT_STARTED
 from ..copies import commit_index, verification
 from ..errors import Refused, end_sentence, raise_first
 from ..k8s.storage.volume_specs import ReadySnapshot
 from ..operation.steps import StepState
-from ..server import versions
 from ..server.content import build_record_digest
 from ..volumes import data_annotations
 from ..volumes.model import parse_persistent_volume
@@ -53,13 +53,8 @@ class SurvivingVolumeInspector:
         """
         state = self.state
         if annotation := data_annotations.read_data_annotation(t.cast(Object, state.find_pvc(ordinal))):
-            raise_first(
-                list(
-                    versions.check_version_change(
-                        state.profile, [annotation.image], state.sts.image, False, False
-                    )
-                )
-            )
+            facts = ImageFacts.from_annotations(state.profile, state.sts.annotations)
+            raise_first(facts.check_version_change([annotation.image], state.sts.image, False, False))
         volume = state.find_bound_volume(ordinal)
         driver = parse_persistent_volume(volume).driver if volume else ""
         return self.backup_run.snapshots.choose_snapshot_class(driver, self.backup_run.snapshot_class)

@@ -9,348 +9,23 @@ from __future__ import annotations
 
 import contextlib
 import time
-import typing as t
-from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..backup import manifests
-from ..backup.gaps import format_member_list
 from ..backup.manifests import StoredBackup
-from ..cluster import evaluation
-from ..cluster.blocked_proxy import find_blocked_proxy_code
-from ..cluster.model import Reason
 from ..cluster.names import find_data_pvc_template
-from ..cluster.observe import Observer
-from ..cluster.raft import HealthLimits
 from ..context import ModuleContext
 from ..copies.job_runner import JobRunner
-from ..copies.verification import read_api_server_peers
-from ..deploy import admin_secret
-from ..deploy.settings import ClusterSpec
-from ..errors import BadInput, Forbidden, PcError, Refused, retry_on_conflict
-from ..k8s.client import Kube
+from ..errors import BadInput, Refused
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.openshift import fit_statefulset_to_namespace
-from ..k8s.storage.volume_specs import build_pv_reservation_patch
-from ..k8s.storage.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
-from ..operation.model import MAX_COUNTED_GAP_SECONDS
 from ..operation.run_context import RunContext
-from ..server.calls import KeyValueClient, read_member_records
 from ..server.profiles import Profile
-from ..server.protocol import MalformedReply
-from ..timing import STUCK_TIMEOUT_SECONDS
-from ..wait import StuckDetector, Waiter, describe_wait, describe_wait_by_reasons
-from . import backup_source, class_change, drill_cleanup, drill_dry_run, manifest_objects, objects, verify
+from . import backup_source, class_change, drill_cleanup, drill_dry_run, manifest_objects, objects
 from .backup_source import VolumeRestorer
 from .drill_cleanup import DrillObjectFilter
-from .first_members import have_first_members_caught_up
-from .objects import DrillJournal
-
-POLL_INTERVAL_SECONDS = 0.5
-
-
-@dataclass
-class RestoreTester:
-    """Restores one backup into a test cluster and verifies that cluster."""
-
-    kube: Kube
-    profile: Profile
-    manifest: Object
-    journal: DrillJournal
-    volume_restorer: VolumeRestorer
-    health_limits: HealthLimits
-    log: t.Callable[[str], None]
-    waiter: Waiter
-    stable_seconds: float
-    volumes_by_ordinal: dict[int, str] = field(default_factory=dict)
-    records_verified: bool = False  # every test member has the records that the manifest describes
-
-    @property
-    def scratch_namespace(self) -> str:
-        """The namespace in which the test members run."""
-        return self.journal.scratch_namespace
-
-    @property
-    def drill_labels(self) -> dict[str, str]:
-        """The labels for the objects that this drill (restore test) creates."""
-        return self.journal.labels
-
-    def restore_and_verify(self, statefulset: Object) -> None:
-        """Restore the backup, start the test members, and verify them against the manifest.
-
-        :param statefulset: the StatefulSet from the backup manifest.
-        :raises PcError: the backup does not produce a healthy cluster, or the test could not be completed.
-        """
-        journal = self.journal
-        hostnames = objects.read_member_hostnames(self.manifest, self.profile)
-        # The namespace comes first, so that controllers can set it up while the volumes are restored.
-        if not journal.prepared_namespace:
-            cluster_namespace = self.kube.get("Namespace", journal.namespace)
-            self.kube.create(
-                objects.build_scratch_namespace(self.scratch_namespace, self.drill_labels, cluster_namespace)
-            )
-        self.volume_restorer.restore_volumes(
-            journal, journal.volume_ordinals, {}, self._label_restored_volume
-        )
-
-        api_server_peers = read_api_server_peers(self.kube, journal.namespace, journal.name)
-        self._create_object_with_drill_labels(
-            objects.build_drill_network_policy(self.scratch_namespace, self.drill_labels, api_server_peers)
-        )
-        first_ordinals = manifests.read_restore_layout(self.manifest).start_first or journal.ordinals
-        delayed_ordinals = sorted(self.volumes_by_ordinal.keys() - set(first_ordinals))
-        for ordinal, volume_name in sorted(self.volumes_by_ordinal.items()):
-            self._move_volume_to_member_pvc(ordinal, volume_name, delay_binding=ordinal in delayed_ordinals)
-
-        for config_map in objects.build_drill_config_maps(self.manifest, self.scratch_namespace):
-            self._create_object_with_drill_labels(config_map)
-        cluster_spec = ClusterSpec(
-            self.scratch_namespace, journal.name, journal.replicas, "cluster.local", self.profile
-        )
-        admin_secrets = admin_secret.build_restore_test_secrets(cluster_spec, statefulset)
-        for secret in admin_secrets:
-            self._create_object_with_drill_labels(secret)
-
-        service_ips = {
-            host: self._create_member_service(ordinal) for ordinal, host in sorted(hostnames.items())
-        }
-        drill_statefulset = objects.build_drill_statefulset(
-            fit_statefulset_to_namespace(self.kube, statefulset, self.scratch_namespace),
-            self.scratch_namespace,
-            journal.replicas,
-            service_ips,
-        )
-        self._copy_pod_secrets(
-            self.kube.inject_defaults(drill_statefulset),
-            [secret["metadata"]["name"] for secret in admin_secrets],
-        )
-        self._create_object_with_drill_labels(drill_statefulset)
-        self.log(
-            f"starting {journal.replicas} test members in namespace {self.scratch_namespace}; they are"
-            " isolated from the production members"
-        )
-        if not manifests.read_record_digest(self.manifest):
-            self.log(verify.CONTENT_NOT_RECORDED_MESSAGE)
-        if delayed_ordinals:
-            self._wait_until_first_members_catch_up()
-        for ordinal in delayed_ordinals:
-            self._reserve_volume_for_member_pvc(ordinal, self.volumes_by_ordinal[ordinal])
-            self._delete_staging_pvc(ordinal)
-        self._wait_until_members_pass_checks()
-
-    def _create_object_with_drill_labels(self, obj: Object) -> None:
-        """Create the object with the labels of the drill (restore test).
-
-        The cleanup needs these labels to find the object in a namespace that also contains other objects.
-        """
-        self.kube.create(objects.add_drill_labels(obj, self.drill_labels))
-
-    def _copy_pod_secrets(self, drill_statefulset: Object, already_created: t.Container[str]) -> None:
-        """Copy the Secrets that the test pods use, including image pull secrets, to the test namespace."""
-        for name, is_required in objects.list_referenced_secrets(
-            drill_statefulset["spec"]["template"]
-        ).items():
-            if name in already_created:
-                continue
-            try:
-                secret = self.kube.get("Secret", name, self.journal.namespace)
-            except Forbidden:
-                if is_required:
-                    raise
-                self.log(
-                    f"this account is not allowed to read the optional Secret {name}, so it is not copied;"
-                    " the test members can still start if their image is available without that Secret"
-                )
-                continue
-            if secret is not None:
-                self.kube.create(
-                    objects.build_drill_secret(secret, self.scratch_namespace, self.drill_labels)
-                )
-
-    def _label_restored_volume(self, ordinal: int, volume_name: str) -> None:
-        is_staging_pvc = make_claim_ref_matcher(
-            ClaimRef(self.journal.namespace, self.journal.staging_pvc_name(ordinal))
-        )
-        patch_pv_after_owner_check(
-            self.kube, volume_name, {"metadata": {"labels": self.drill_labels}}, is_staging_pvc
-        )
-        if ordinal in self.journal.ordinals:  # the broker's files are verified, but no broker is started
-            self.volumes_by_ordinal[ordinal] = volume_name
-
-    def _move_volume_to_member_pvc(self, ordinal: int, volume_name: str, delay_binding: bool = False) -> None:
-        """Move a restored volume from its temporary (staging) PVC to the PVC that the test member mounts.
-
-        :param delay_binding: create the new PVC, but do not let it bind yet. The member's pod stays Pending
-            until the caller reserves the volume for the new PVC.
-        """
-        if not delay_binding:
-            self._reserve_volume_for_member_pvc(ordinal, volume_name)
-        self.kube.create(
-            objects.build_drill_member_pvc(self.scratch_namespace, self.journal, ordinal, volume_name)
-        )
-        if not delay_binding:
-            self._delete_staging_pvc(ordinal)
-
-    def _reserve_volume_for_member_pvc(self, ordinal: int, volume_name: str) -> None:
-        staging_ref = ClaimRef(self.journal.namespace, self.journal.staging_pvc_name(ordinal))
-        patch = {
-            "spec": build_pv_reservation_patch(
-                "", self.scratch_namespace, self.journal.member_pvc_name(ordinal)
-            )["spec"]
-        }
-        retry_on_conflict(
-            lambda: patch_pv_after_owner_check(
-                self.kube, volume_name, patch, make_claim_ref_matcher(staging_ref)
-            )
-        )
-
-    def _delete_staging_pvc(self, ordinal: int) -> None:
-        """Delete the temporary (staging) PVC into which the member's data was restored.
-
-        Call this only after the test member's own PVC exists, because the cleanup cannot find a volume that
-        has no PVC.
-        """
-        pvc = self.kube.get(
-            "PersistentVolumeClaim", self.journal.staging_pvc_name(ordinal), self.journal.namespace
-        )
-        if pvc is not None:
-            self.kube.delete({**pvc, "kind": "PersistentVolumeClaim"})
-
-    def _wait_until_first_members_catch_up(self) -> None:
-        """Wait until the members that must start before all others have caught up with each other's raft log.
-
-        :raises Refused: these members have not caught up when the timeout expires.
-        """
-        observer = Observer(self.kube, self.scratch_namespace, self.journal.name, self.profile, measure=False)
-        for _attempt in self.waiter.poll(POLL_INTERVAL_SECONDS):
-            describe_wait(
-                "The test cluster starts in two stages. The members that started first must catch up with"
-                " each other's raft log before the other members start.",
-                self.scratch_namespace,
-            )
-            if have_first_members_caught_up(observer, self.manifest):
-                return
-        first_members = format_member_list(manifests.read_restore_layout(self.manifest).start_first)
-        message = (
-            f"Backup {self.journal.backup} did not produce a healthy test cluster: {first_members} did not"
-            " start or did not catch up."
-        )
-        raise Refused("drill_failed", message)
-
-    def _create_member_service(self, ordinal: int) -> str:
-        """Create the test member's Service and return its cluster IP."""
-        service = self.kube.create(
-            objects.build_drill_member_service(
-                self.scratch_namespace, self.journal.name, ordinal, self.profile, self.drill_labels
-            )
-        )
-        return str(service["spec"]["clusterIP"])
-
-    def _wait_until_members_pass_checks(self) -> None:
-        """Wait until the test members have passed every check for ``stable_seconds`` without interruption.
-
-        :raises Refused: the timeout expired, or a member is missing records of the backup.
-        """
-        observer = Observer(self.kube, self.scratch_namespace, self.journal.name, self.profile, measure=False)
-        passing_since = 0.0
-        last_logged_code = ""
-        is_blocked = StuckDetector[t.Sequence[Reason]](STUCK_TIMEOUT_SECONDS, find_blocked_proxy_code)
-        for _attempt in self.waiter.poll(POLL_INTERVAL_SECONDS):
-            check_started_at = time.monotonic()
-            failures = self.waiter.retry(lambda: self._find_verification_failures(observer))
-            describe_wait_by_reasons(failures, self.scratch_namespace)
-            if failures or time.monotonic() - check_started_at > MAX_COUNTED_GAP_SECONDS:
-                passing_since = 0.0
-            elif not passing_since:
-                passing_since = time.monotonic()
-
-            if passing_since and time.monotonic() - passing_since >= self.stable_seconds:
-                self.log("every test member is healthy and matches the backup manifest")
-                return
-            if failures and failures[0].code != last_logged_code:
-                last_logged_code = failures[0].code
-                self.log(f"waiting: {last_logged_code}: {failures[0].message}")
-            if is_blocked(failures, time.monotonic()):  # this says nothing about the backup
-                raise Refused(
-                    failures[0].code, f"Cannot check the test cluster's members. {failures[0].message}"
-                )
-            if last_logged_code == verify.CONTENT_LOST_CODE:
-                break
-
-        cause = (
-            failures[0]
-            if failures
-            else Reason(
-                "not_stable", "The timeout expired before the test cluster had stayed healthy long enough."
-            )
-        )
-        message = (
-            f"Backup {self.journal.backup} did not produce a healthy test cluster: {cause.code}:"
-            f" {cause.message}"
-        )
-        raise Refused("drill_failed", message)
-
-    def _find_verification_failures(self, observer: Observer) -> tuple[Reason, ...]:
-        """Compare the test members with the backup, and return the failures; empty if there are none.
-
-        The checks run in this order and stop at the first check that fails:
-
-        1. The raft state matches the backup manifest.
-        2. Every member has the test key that was written just before the backup.
-        3. Every member has the records that the backup contains.
-        """
-        observation = observer.observe()
-        pod_uids = frozenset(member.pod.uid for member in observation.members if member.pod)
-        service_names = (observation.sts.name, observation.sts.service_name) if observation.sts else ()
-        # A drill has one Service per member instead of the usual Services, so treat those as complete.
-        observation = replace(observation, ready_endpoints=dict.fromkeys(service_names, pod_uids))
-
-        health = evaluation.evaluate_health(observation, self.health_limits)
-        target_indexes = verify.read_leader_log_indexes(observation, health)
-        raft_failures = verify.check_raft_state(self.manifest, observation, health, target_indexes)
-        if raft_failures:
-            return raft_failures
-        marker = self.manifest.get("canary")  # a backup made for a quorum recovery has no marker
-        return (
-            verify.check_members_return_test_value(marker, self._read_test_key_from_members())
-            if marker
-            else ()
-        ) or self._check_for_missing_records()
-
-    def _check_for_missing_records(self) -> tuple[Reason, ...]:
-        """Return a failure for each test member that is missing records of the backup.
-
-        No client can write to the test members, so the check is not repeated once it has passed.
-        """
-        backup_digest = manifests.read_record_digest(self.manifest)
-        if self.records_verified or not backup_digest:
-            return ()
-        records_by_ordinal = {}
-        for ordinal in self.journal.ordinals:
-            pod_name = f"{self.journal.name}-{ordinal}"
-            records_by_ordinal[ordinal] = read_member_records(
-                self.kube, self.scratch_namespace, pod_name, self.profile, backup_digest
-            )
-        failures = verify.check_for_missing_records(self.manifest, records_by_ordinal, no_writes_since=True)
-        self.records_verified = not failures
-        return failures
-
-    def _read_test_key_from_members(self) -> dict[int, str | None]:
-        """Read the test key that was written just before the backup from each test member.
-
-        Return the values by member ordinal. A value is None if the request failed.
-        """
-        kv_client = KeyValueClient(self.kube, self.scratch_namespace, self.profile)
-        key = self.manifest["canary"]["key"]
-        values: dict[int, str | None] = {}
-        for ordinal in self.journal.ordinals:
-            pod_name = f"{self.journal.name}-{ordinal}"
-            try:
-                values[ordinal] = kv_client.get(pod_name, key)
-            except (PcError, MalformedReply):
-                values[ordinal] = None
-
-        return values
+from .drill_members import RestoreTester
+from .drill_rehearsal import rehearse
 
 
 def check_scratch_namespace(ctx: ModuleContext, scope: DrillObjectFilter) -> None:
@@ -404,11 +79,10 @@ def check_drill_pod_privileges(ctx: ModuleContext, backup: StoredBackup) -> list
 
 def run_restore_test(
     run: RunContext, scope: DrillObjectFilter, profile: Profile, backup: StoredBackup
-) -> tuple[str, list[str]]:
+) -> Object:
     """Restore the backup into a test cluster and verify it. Always delete the test objects afterwards.
 
-    Return two values: the time at which the test passed, and the leftovers of earlier tests that were deleted
-    first. Each leftover is given as ``kind/name``.
+    Return the keys for the module's result.
     """
     ctx = run.ctx
     params, manifest = ctx.params, backup.manifest
@@ -456,6 +130,7 @@ def run_restore_test(
     drill_dry_run.check_drill_objects_can_be_created(ctx.kube, manifest, profile, journal, mover, sample)
     try:
         tester.restore_and_verify(statefulset)
+        details = rehearse(ctx, tester)
         passed_at = time.strftime(
             "%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + ctx.kube.clock_offset_seconds())
         )
@@ -464,4 +139,4 @@ def run_restore_test(
             drill_cleanup.delete_leftover_objects(ctx.kube, scope, params["step_timeout"])
         raise
     drill_cleanup.delete_leftover_objects(ctx.kube, scope, params["step_timeout"])
-    return passed_at, deleted_leftovers
+    return {"proven": passed_at, "cleaned": deleted_leftovers, **details}

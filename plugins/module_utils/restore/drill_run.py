@@ -11,6 +11,7 @@ from ..backup import catalog, gaps, manifests
 from ..backup.store import BackupStore
 from ..cluster.names import get_drill_lease_scope
 from ..context import ModuleContext
+from ..deploy.settings import validate_image
 from ..errors import raise_first
 from ..operation.last_runs import run_and_record_result
 from ..operation.lease import check_for_unfinished_restore
@@ -32,6 +33,8 @@ def run_drill(ctx: ModuleContext) -> dict[str, t.Any]:
 def _test_backup(run: RunContext) -> dict[str, t.Any]:
     ctx = run.ctx
     scope = DrillObjectFilter(ctx.namespace, ctx.name, ctx.params["scratch"])
+    image = ctx.params.get("next_image")
+    upgrade = f" and an upgrade to image {validate_image(image)}" if image else ""
     drill.check_scratch_namespace(ctx, scope)
     progress, store = ctx.progress, BackupStore(ctx.kube, ctx.namespace, ctx.name)
     keys = store.read_verification_keys(ctx.params["signing_key_file"])
@@ -59,24 +62,24 @@ def _test_backup(run: RunContext) -> dict[str, t.Any]:
             f"{obj['kind']}/{obj['metadata']['name']}"
             for obj in drill_cleanup.find_leftover_objects(ctx.kube, scope)
         ]
-        result["summary"] = f"Backup {backup.id} would be tested by restoring it into a test cluster."
+        result["summary"] = (
+            f"Backup {backup.id} would be tested by restoring it into a test cluster{upgrade}."
+        )
         return {"changed": True, "state": "planned", "proven": "", "cleaned": leftovers, **result}
     started_at = time.monotonic()
     run.take_lease()
-    passed_at, deleted_leftovers = drill.run_restore_test(run, scope, profile, backup)
+    result |= drill.run_restore_test(run, scope, profile, backup)
     if keys:  # always true here: without a signing key, the backup was rejected above
         store.save_restore_test_record(
-            backup, manifests.sign_restore_test_record(backup.id, passed_at, keys[0])
+            backup, manifests.sign_restore_test_record(backup.id, result["proven"], keys[0])
         )
     result["summary"] = (
-        f"Backup {backup.id} passed the restore test. The test cluster was deleted afterwards."
+        f"Backup {backup.id} passed the restore test{upgrade}. The test cluster was deleted afterwards."
     )
     progress.log(result["summary"])
     return {
         "changed": True,
         "state": "done",
-        "proven": passed_at,
-        "cleaned": deleted_leftovers,
         "seconds": round(time.monotonic() - started_at, 1),
         **result,
     }

@@ -371,6 +371,6 @@ def build_drill_statefulset(
 def build_drill_member_pvc(namespace: str, journal: RestoreJournal, ordinal: int, volume_name: str) -> Object:
     """Return the PVC through which a test member mounts its restored volume."""
     labels = build_drill_labels(journal.namespace, journal.name)
-    pvc = build_pvc(namespace, journal.member_pvc_name(ordinal), labels, journal.like)
+    pvc = build_pvc(namespace, journal.member_pvc_name(ordinal), labels, journal.get_pvc_settings(ordinal))
     pvc["spec"]["volumeName"] = volume_name
     return pvc

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..backup import manifests
 from ..backup.gaps import format_member_list
+from ..cluster.image_facts import ImageFacts
 from ..cluster.names import (
     AUTO_PROFILE,
     DEFAULT_PROFILE,
@@ -24,7 +25,6 @@ from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_
 from ..k8s.storage.volume_commands import format_delete_pv_command
 from ..operation.member_progress import format_wait_or_stop_line
 from ..operation.model import Hold, Wait
-from ..server import versions
 from ..server.profiles import PROFILES, Profile
 from ..untrusted import is_dict_with_value_types
 from ..volumes.model import EBS_PROVISIONERS
@@ -216,7 +216,8 @@ def _check_statefulset_can_be_restored(
         )
 
     image = find_server_container(spec["template"]["spec"], options.profile.container_name)["image"]
-    yield from versions.check_image_can_read_data(options.profile, cluster["image"], image)
+    facts = ImageFacts.from_statefulset(options.profile, statefulset)
+    yield from facts.check_image_can_read_data(cluster["image"], image)
 
 
 def check_storage_class_and_quota(

@@ -11,8 +11,8 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import history, names, views
+from ..cluster.image_facts import ImageFacts
 from ..k8s.objects import build_merge_patch
-from ..server import versions
 from ..server.profiles import Profile, find_server_container
 
 
@@ -49,7 +49,8 @@ def choose_template(
         if revision["metadata"]["name"] == status.get("currentRevision"):
             template = history.get_revision_template(revision)
             image = find_server_container(template["spec"], profile.container_name)["image"]
-            if not versions.check_image_can_read_data(profile, backup_image, image):
+            facts = ImageFacts.from_statefulset(profile, statefulset)
+            if not facts.check_image_can_read_data(backup_image, image):
                 return template
     return own_template
 

@@ -49,6 +49,7 @@ class ScheduleSpec:
     scrapers: t.Sequence[Object] | None = ()  # NetworkPolicy peers; None creates no NetworkPolicy
     pod_secrets: t.Sequence[str] = ()  # the Secrets that a drill copies for its test members
     tls_secret: str = ""  # the managed broker's, which ``status`` compares with the served certificate
+    can_test_broker: bool = False  # this account has the rights for a drill's broker, and so can grant them
     user_id: int = DEFAULT_RUN_AS_USER
     namespace_uid: str = ""
     # Adds the user's and the members' labels and scheduling settings to a Job.
@@ -110,7 +111,8 @@ def _build_account(spec: ScheduleSpec, playbook: str, variables: Options) -> lis
     if playbook == "drill":
         drill_namespace = variables["pc_drill_namespace"]
         account["metadata"]["annotations"] = {DRILL_NAMESPACE_ANNOTATION: drill_namespace}
-        roles.append(("Role", global_name, drill_namespace, list(rights.DRILL_NAMESPACE_RULES)))
+        broker_rules = rights.DRILL_BROKER_RULES if spec.can_test_broker else ()
+        roles.append(("Role", global_name, drill_namespace, [*rights.DRILL_NAMESPACE_RULES, *broker_rules]))
 
     objects, version = [account], f"{RBAC_GROUP}/v1"
     for kind, role, namespace, rules in roles:

@@ -35,6 +35,10 @@ DRILL_NAMESPACE_RULES = (
     _build_rule(NETWORKING, "networkpolicies", "list create delete"),
     _build_rule("apps", "statefulsets", "get list create delete"),
 )
+DRILL_BROKER_RULES = (
+    _build_rule("", "pods", "create patch"),
+    _build_rule("", "pods/portforward", "get create"),
+)
 
 
 def _get_backup_source(playbook: str, variables: Options) -> str:

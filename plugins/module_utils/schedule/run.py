@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ..aliases import Object
+from ..aliases import Object, Options
 from ..cluster import names, schedule_names
 from ..cluster.custom_checks import CustomChecks
 from ..cluster.managed_broker import find_managed_broker
@@ -26,6 +26,7 @@ from ..k8s.security import DEFAULT_RUN_AS_USER, get_openshift_project_uid
 from ..untrusted import is_dict_with_value_types
 from . import cron, options, render
 from .backup_checks import check_backup_settings
+from .rights import DRILL_BROKER_RULES
 
 # In the order of deletion. The ServiceAccount is last, because it records the drill's namespace.
 KINDS = (
@@ -125,9 +126,19 @@ def _build_spec(
         scrapers=choose_scrapers(ctx.kube, params["http_clients"]) if params["network_policy"] else None,
         pod_secrets=sorted(name for name in secrets if not names.is_admin_secret_copy(name, ctx.name)),
         tls_secret=_find_tls_secret(ctx) if variables.get("status", {}).get("pc_status_probe") else "",
+        can_test_broker="drill" in variables and _can_test_broker(ctx, variables["drill"]),
         user_id=get_openshift_project_uid(namespace) or DEFAULT_RUN_AS_USER,
         namespace_uid=namespace.get("metadata", {}).get("uid", ""),
         add_defaults=ctx.object_defaults.add_defaults,
+    )
+
+
+def _can_test_broker(ctx: ModuleContext, drill_variables: Options) -> bool:
+    return all(
+        ctx.kube.is_allowed(verb, "", resource, drill_variables["pc_drill_namespace"])
+        for rule in DRILL_BROKER_RULES
+        for resource in rule["resources"]
+        for verb in rule["verbs"]
     )
 
 

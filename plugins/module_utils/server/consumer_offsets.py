@@ -69,8 +69,13 @@ def list_groups(subscription: Subscription, topics: t.AbstractSet[str]) -> list[
     """Return a subscription's consumer groups: one for each topic that its filter matches."""
     text = subscription.topic_filter
     candidates = topics if "+" in text or "#" in text else topics & {text}
-    prefix = f"directly_sub_{subscription.client_id}_{text}_"
-    return [Group(subscription.tenant, prefix + topic) for topic in candidates if _matches(text, topic)]
+    tenant, client_id = subscription.tenant, subscription.client_id
+    return [build_group(tenant, client_id, text, topic) for topic in candidates if _matches(text, topic)]
+
+
+def build_group(tenant: str, client_id: str, topic_filter: str, topic: str) -> Group:
+    """Return the consumer group in which a subscription reads one topic."""
+    return Group(tenant, f"directly_sub_{client_id}_{topic_filter}_{topic}")
 
 
 def _matches(topic_filter: str, topic: str) -> bool:

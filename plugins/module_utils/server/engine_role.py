@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from . import defaults, protocol, versions
+from . import defaults, protocol
 from .profiles import Profile
 from .protocol import GrpcCall, MalformedReply
 from .shards import ByteReader
@@ -77,11 +77,6 @@ def build_key_request(profile: Profile, is_on_broker: bool) -> GrpcCall:
     """Return the request that turns the members' script on or off."""
     body = protocol.encode_kv_set_request(KEY, ON_BROKER if is_on_broker else ON_ALL_NODES)
     return GrpcCall(f"{profile.kv_service}/Set", body)
-
-
-def supports_image(profile: Profile, image: str) -> bool:
-    """Return whether the image's tag names a release whose record format was checked."""
-    return versions.parse_image_version(image) in profile.engine_role_versions
 
 
 def explain_unsuitable_settings(settings: defaults.Settings) -> str:

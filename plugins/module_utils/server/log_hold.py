@@ -9,8 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from . import pod_scripts, versions
-from .profiles import Profile
+from . import pod_scripts
 
 REQUEST_KEY = "placement-center-log-hold"  # the value "until=UNIX_SECONDS" holds the log until that time
 REQUEST_SECONDS = 3600
@@ -25,11 +24,6 @@ class HoldLimits(t.NamedTuple):
 
 
 LIMITS = HoldLimits()
-
-
-def supports_image(profile: Profile, image: str) -> bool:
-    """Return whether the image's tag names a release whose source was checked against the script."""
-    return versions.parse_image_version(image) in profile.log_hold_versions
 
 
 def build_command_prefix(data_dir: str, grpc_port: int, limits: HoldLimits = LIMITS) -> list[str]:

@@ -27,6 +27,7 @@ LOG_HOLD, ENGINE_ROLE, VOLUME_GUARD = "log-hold", "engine-role", "volume-guard"
 MEMBER_READY, MEMBER_ALIVE = "member-ready", "member-alive"
 LOAD_SUBSCRIPTIONS, BROKER_ALIVE = "load-subscriptions", "broker-alive"
 MESSAGE_RETENTION = "message-retention"
+_PROBE_SCRIPTS = (MEMBER_READY, MEMBER_ALIVE, LOAD_SUBSCRIPTIONS, BROKER_ALIVE)
 EMPTY_VOLUME_EXIT_CODE = 78  # of the volume guard
 # Pod templates and backups contain these commands, so a script's number of arguments must never change.
 _ARGUMENT_COUNTS = {LOG_HOLD: 5, ENGINE_ROLE: 1, VOLUME_GUARD: 2, MESSAGE_RETENTION: 3}
@@ -41,6 +42,15 @@ def build_words(name: str, *arguments: object) -> list[str]:
 
 def _inline_sources(file: str) -> str:
     return re.sub(r"(?m)^source (\S+)$", lambda match: _inline_sources(match[1]), TEXT_BY_FILE[file]).strip()
+
+
+def update_texts(container: Object) -> None:
+    """Give a container's scripts and probes the texts of this release of the collection."""
+    if scripts := get_scripts(container):
+        set_scripts(container, {name: build_words(name, *words[4:]) for name, words in scripts.items()})
+    for name in _PROBE_SCRIPTS:
+        if key := find_probe(container, name):
+            container[key] |= build_probe(name, *container[key]["exec"]["command"][4:])
 
 
 def build_probe(name: str, *arguments: object) -> Object:
@@ -59,6 +69,11 @@ def find_probe(container: t.Mapping[str, t.Any], name: str) -> str:
 def get_scripts(container: t.Mapping[str, t.Any]) -> Scripts:
     """Return the scripts that precede the server's command."""
     return _split_command(container)[0]
+
+
+def list_names(container: t.Mapping[str, t.Any]) -> list[str]:
+    """Return the names of the scripts in a container's command and probes."""
+    return [*get_scripts(container), *(name for name in _PROBE_SCRIPTS if find_probe(container, name))]
 
 
 def get_server_command(container: t.Mapping[str, t.Any]) -> list[str]:

@@ -138,6 +138,8 @@ class Profile:
     default_probe_preset: str = "tuned"  # for a new cluster that does not get the preset "raft"
     has_probe_scripts: bool = False  # the scripts of the preset "raft" can read this server's raft status
     hang_probe_path: str | None = None  # any HTTP path that shows that the process is not frozen
+    # The lists of versions cover the releases up to this one. None: no image of this profile needs a trial.
+    last_listed_version: Version | None = None
     log_hold_versions: tuple[Version, ...] = ()  # the releases on which the log hold may run
     engine_role_versions: tuple[Version, ...] = ()  # the releases whose node record may be rewritten
 
@@ -401,6 +403,7 @@ PROFILES: dict[str, Profile] = {
             " documentation)"
         ),
         join_guard_min_version=(0, 4, 4),
+        last_listed_version=(0, 4, 11),
         # These have the same snapshot and log code, and openraft 0.9.24.
         engine_role_versions=((0, 4, 10), (0, 4, 11)),
         log_hold_versions=((0, 4, 8), (0, 4, 9), (0, 4, 10), (0, 4, 11)),

@@ -214,9 +214,14 @@ def decode_broker(record: bytes) -> RegisteredBroker | None:
 
 def decode_node_id(record: bytes) -> int:
     """Return the id in a record of a ``NodeList`` reply, or raise MalformedReply."""
+    return decode_node_id_and_host(record)[0]
+
+
+def decode_node_id_and_host(record: bytes) -> tuple[int, str]:
+    """Return the id and the untrusted host in a record of a ``NodeList`` reply, or raise MalformedReply."""
     reader = ByteReader(record)
     _read_roles(reader)
-    return _read_id_and_host(record, reader)[0]
+    return _read_id_and_host(record, reader)
 
 
 def _read_roles(reader: ByteReader) -> list[str]:

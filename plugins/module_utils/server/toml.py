@@ -42,7 +42,7 @@ def _render_sections(table: t.Mapping[str, t.Any], path: tuple[str, ...]) -> t.I
         name = ".".join(map(_format_key, path))
         header.append(f"[{name}]")
     assignments = [
-        f"{_format_key(key)} = {_format_value(value)}"
+        f"{_format_key(key)} = {format_value(value)}"
         for key, value in table.items()
         if not _needs_table_header(value)
     ]
@@ -74,7 +74,8 @@ def quote_string(text: str) -> str:
     return json.dumps(text, ensure_ascii=False).replace("\x7f", "\\u007f")
 
 
-def _format_value(value: object) -> str:
+def format_value(value: object) -> str:
+    """Return a value as TOML, on one line."""
     if isinstance(value, bool):
         return "true" if value else "false"
 
@@ -83,8 +84,8 @@ def _format_value(value: object) -> str:
     if isinstance(value, str):
         return quote_string(value)
     if isinstance(value, (list, tuple)):
-        return f"[{', '.join(map(_format_value, value))}]"
+        return f"[{', '.join(map(format_value, value))}]"
     if isinstance(value, t.Mapping):
-        pairs = [f"{_format_key(key)} = {_format_value(item)}" for key, item in value.items()]
+        pairs = [f"{_format_key(key)} = {format_value(item)}" for key, item in value.items()]
         return f"{{ {', '.join(pairs)} }}" if pairs else "{}"
     raise TypeError(f"TOML cannot represent the value {value!r}.")

@@ -114,23 +114,6 @@ def check_version_change(
     return refusals
 
 
-def check_image_can_read_data(profile: Profile, data_image: str, server_image: str) -> list[Refused]:
-    """Check that ``server_image`` can start on data written by ``data_image``.
-
-    Return the failed preconditions, or an empty list if there are none. Restores and recoveries use this
-    check. Unlike upgrades, they have no option to override it.
-    """
-    hint = f"Set the StatefulSet's image to {data_image}, which wrote the data. Then try again."
-    refusals = check_version_change(profile, [data_image], server_image, False, False)
-    if check_storage_format(profile, [data_image], server_image):  # no upgrade could set that image
-        hint = (
-            "Delete the StatefulSet with the ``robustmq.placement_center.destroy`` playbook, which stops the"
-            " cluster and keeps its PVCs and backups. Then repeat the restore, which recreates the"
-            f" StatefulSet with the image that wrote the backup's data, {data_image}."
-        )
-    return [Refused(refusal.reason, str(refusal), hint) for refusal in refusals]
-
-
 def check_storage_format(profile: Profile, data_images: t.Iterable[str], target_image: str) -> list[Refused]:
     """Return an error if the target image stores data in another format than one of ``data_images``.
 

@@ -10,9 +10,9 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..aliases import Object
-from ..broker.certificate import parse_facts
-from ..broker.certificate_rules import CertificateFacts, check_served_certificate
 from ..cluster.broker_names import BROKER_ID, get_pod_name
+from ..cluster.certificate import parse_facts
+from ..cluster.certificate_rules import CertificateFacts, check_served_certificate
 from ..cluster.managed_broker import Broker
 from ..cluster.model import Reason
 from ..context import ModuleContext

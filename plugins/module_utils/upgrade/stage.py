@@ -9,6 +9,7 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..cluster import evaluation, node_search, views
+from ..cluster.image_facts import ImageFacts
 from ..cluster.members import check_unfinished_operations
 from ..cluster.model import Health, Observation
 from ..cluster.names import STAGED_ANNOTATION
@@ -96,7 +97,7 @@ def dry_run_pod_template_patch(
 
 def check_preconditions(
     kube: Kube,
-    profile: Profile,
+    facts: ImageFacts,
     observation: Observation,
     health: Health,
     staged: StagedTemplate,
@@ -108,7 +109,7 @@ def check_preconditions(
     :param planned_config_maps: the ConfigMaps that will be written together with the template.
     """
     template = staged.patched_statefulset["spec"]["template"]
-    container = views.find_server_container(template["spec"], profile.container_name)
+    container = views.find_server_container(template["spec"], facts.profile.container_name)
     running_images = {member.pod.image for member in observation.members if member.pod}
     requests = container.get("resources", {}).get("requests", {})
 
@@ -117,8 +118,7 @@ def check_preconditions(
         return bool(schedulable) and not list(check_resource_requests_fit_on_a_node(requests, schedulable))
 
     refusals = [
-        *versions.check_version_change(
-            profile,
+        *facts.check_version_change(
             running_images,
             container["image"],
             options.allow_downgrade,

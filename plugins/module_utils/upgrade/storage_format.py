@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decides how an update between two storage formats may end: by a rollback, and not by continuing. Pure.
 
-No playbook starts such an update. Another tool or an earlier release of this collection may have.
+A playbook starts such an update only if the new image reads the old format. Another tool or an earlier
+release of this collection may have started any.
 """
 
 from __future__ import annotations
@@ -11,11 +12,11 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import history
+from ..cluster.image_facts import ImageFacts
 from ..cluster.model import Pod
 from ..cluster.names import get_annotation
 from ..errors import Refused
 from ..server.profiles import Profile, find_server_container
-from ..server.versions import check_storage_format
 
 
 def check_update_can_continue(profile: Profile, statefulset: Object, pods: t.Sequence[Pod]) -> list[Refused]:
@@ -25,7 +26,8 @@ def check_update_can_continue(profile: Profile, statefulset: Object, pods: t.Seq
         return []
     hint = "Undo the unfinished update with the ``rollback`` playbook."
     image = _get_image(profile, statefulset["spec"]["template"])
-    errors = check_storage_format(profile, (pod.image for pod in pods), image)
+    facts = ImageFacts.from_statefulset(profile, statefulset)
+    errors = facts.check_storage_format([pod.image for pod in pods], image)
     return [Refused(error.reason, str(error), hint) for error in errors]
 
 
@@ -37,9 +39,10 @@ def check_rollback(
     :param target: the ControllerRevision to return to.
     """
     image = _get_image(profile, history.get_revision_template(target))
-    errors = check_storage_format(profile, (pod.image for pod in pods), image)
+    facts = ImageFacts.from_statefulset(profile, statefulset)
+    errors = facts.check_storage_format([pod.image for pod in pods], image)
     if errors and target["metadata"]["name"] == _find_revision_before_update(statefulset, pods):
-        affected = sorted(pod.name for pod in pods if check_storage_format(profile, [pod.image], image))
+        affected = sorted(pod.name for pod in pods if facts.check_storage_format([pod.image], image))
         warning = (
             f"{errors[0].reason}: The unfinished update moved these pods to a server version with another"
             f" storage format: {', '.join(affected)}. The rollback does not convert the data that this"

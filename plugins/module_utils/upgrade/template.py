@@ -19,7 +19,7 @@ from ..cluster.names import (
     STAGED_ANNOTATION,
     STATE_ANNOTATION,
 )
-from ..deploy import config, field_ownership, render, settings
+from ..deploy import config, field_ownership, render
 from ..deploy.admin_credentials import MQTT_PASSWORD_PATH, is_mqtt_password_variable
 from ..deploy.preserved_settings import MemberConfig
 from ..deploy.probes import adapt_readiness_probe_to_version, build_probes, fill_in_preset, keep_script_texts
@@ -68,9 +68,8 @@ def build_updated_template(
     updated: Object = copy.deepcopy(template)
     container = views.find_server_container(updated["spec"], spec.profile.container_name)
     if options.image:
-        image = settings.validate_image(options.image)
-        adapt_readiness_probe_to_version(spec.profile, container, versions.parse_image_version(image))
-        container["image"] = image
+        adapt_readiness_probe_to_version(spec.profile, container, versions.parse_image_version(options.image))
+        container["image"] = options.image
 
     if options.resources is not None:
         container["resources"] = validate_resources("resources", options.resources)

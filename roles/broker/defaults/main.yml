@@ -5,5 +5,6 @@
 broker_namespace: robustmq
 broker_name: placement-center
 broker_profile: auto
+broker_allow_unknown_version: false
 broker_action: deploy
 broker_users: []

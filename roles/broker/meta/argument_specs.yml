@@ -29,6 +29,11 @@ argument_specs:
       broker_step_timeout:
         description: Seconds to wait for the broker's pod.
         type: raw
+      broker_allow_unknown_version:
+        description: Allow an image without a known version, although it has not passed a trial.
+        type: bool
+        default: false
+        version_added: 0.5.0
       broker_action:
         description: >-
           C(deploy) creates or updates the broker, C(restart) restarts it, C(remove) unregisters brokers, and C(replace_password)
@@ -80,6 +85,10 @@ argument_specs:
       broker_config:
         description: Server settings that are merged over the broker's current configuration. A null resets a setting.
         type: dict
+      broker_signing_key_file:
+        description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
+        type: path
+        version_added: 0.5.0
       broker_discard_messages:
         description: The brokers that the action C(remove) removes, such as C(broker-102). Their messages are lost.
         type: list

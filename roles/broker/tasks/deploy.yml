@@ -21,6 +21,7 @@
     profile: "{{ broker_profile }}"
     adopt: "{{ broker_adopt | default(omit) }}"
     step_timeout: "{{ broker_step_timeout | default(omit) }}"
+    allow_unknown_version: "{{ broker_allow_unknown_version }}"
     action: "{{ broker_action }}"
     tls_secret: "{{ broker_tls_secret | default(omit) }}"
     service_type: "{{ broker_service_type | default(omit) }}"
@@ -29,5 +30,6 @@
     storage_size: "{{ broker_storage_size | default(omit) }}"
     message_retention: "{{ broker_message_retention | default(omit) }}"
     config: "{{ broker_config | default(omit) }}"
+    signing_key_file: "{{ broker_signing_key_file | default(omit) }}"
     discard_messages: "{{ broker_discard_messages | default(omit) }}"
   register: broker_result

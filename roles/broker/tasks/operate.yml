@@ -14,5 +14,6 @@
     adopt: "{{ broker_adopt | default(omit) }}"
     step_timeout: "{{ broker_step_timeout | default(omit) }}"
     action: "{{ broker_action }}"
+    allow_unknown_version: "{{ broker_allow_unknown_version }}"
     discard_messages: "{{ broker_discard_messages | default(omit) }}"
   register: broker_result

@@ -62,6 +62,10 @@ argument_specs:
       drill_backup_id:
         description: The exact ID of the backup. C(latest) selects the newest backup that is finished, verified and signed.
         type: str
+      drill_next_image:
+        description: Upgrade the test cluster to this image, and check its records and messages again.
+        type: str
+        version_added: 0.5.0
       drill_scratch:
         description: >-
           An existing namespace for the restore test, which is kept afterwards. By default, each test creates a namespace and deletes

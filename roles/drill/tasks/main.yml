@@ -21,6 +21,7 @@
         rclone_image: "{{ drill_rclone_image | default(omit) }}"
         mover_resources: "{{ drill_mover_resources }}"
         backup_id: "{{ drill_backup_id | default(omit) }}"
+        next_image: "{{ drill_next_image | default(omit) }}"
         scratch: "{{ drill_scratch }}"
       register: drill_done
   always:

@@ -42,6 +42,7 @@
         statefulset: "{{ statefulset_options }}"
         force: "{{ statefulset_storage_plan.get('force') or statefulset_config_plan.get('force') or statefulset_force }}"
         adopt: "{{ statefulset_adopt }}"
+        allow_unknown_version: "{{ upgrade_allow_unknown_version | default(omit) }}"
         stage: true
         wait_timeout: 0  # the members of a new cluster are started below, where a failure leaves evidence
         record_claims: true  # a claim in the place of a recorded one is accepted before health is asked for

@@ -108,7 +108,7 @@ argument_specs:
         type: bool
         default: false
       upgrade_allow_unknown_version:
-        description: Allow an image whose tag contains no version.
+        description: Allow an image without a known version, although it has not passed a trial.
         type: bool
         default: false
       upgrade_write_probe:

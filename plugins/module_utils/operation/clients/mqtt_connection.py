@@ -41,6 +41,7 @@ class MqttConnection(contextlib.ExitStack):
         if not HAS_PAHO:
             raise ProbeUnusable("The Python package paho-mqtt 2.1 or later is not installed.")
         self.deliveries: list[tuple[str, bytes]] = []  # topic and payload; the caller removes them
+        self.retained_topics: set[str] = set()  # the topics whose retained message has arrived
         self._login, self._listener = login, listener
         self._title = f"The broker in pod {login.namespace}/{login.pod}"
         self._codes: dict[int, int] = {}  # the broker's reason codes by packet id
@@ -56,12 +57,10 @@ class MqttConnection(contextlib.ExitStack):
         client.on_connect = lambda _client, _data, _flags, code, _more: self._record(_CONNECT_ID, [code])
         client.on_publish = lambda _client, _data, packet, code, _more: self._record(packet, [code])
         client.on_subscribe = lambda _client, _data, packet, codes, _more: self._record(packet, codes)
-        client.on_message = lambda _client, _data, item: self.deliveries.append(
-            (item.topic, bytes(item.payload))
-        )
+        client.on_message = lambda _client, _data, message: self._receive(message)
 
-    def connect(self, kube: Kube) -> None:
-        """Open the port-forward and log in."""
+    def connect(self, kube: Kube, session_seconds: int = 0) -> None:
+        """Open the port-forward and log in. With ``session_seconds``, the session is persistent."""
         login = self._login
         stream = self.enter_context(
             open_stream(kube, login.namespace, login.pod, login.port, self._listener.has_tls)
@@ -71,33 +70,41 @@ class MqttConnection(contextlib.ExitStack):
         if [pod["metadata"]["uid"] for pod in pods] != [login.uid]:
             raise ProbeFailure(f"{self._title} is restarting.")
 
-        properties = _build_properties(PacketTypes.CONNECT, SessionExpiryInterval=0)
+        properties = _build_properties(PacketTypes.CONNECT, SessionExpiryInterval=session_seconds)
         # paho has no public way to use WebSocket on a given socket.
         vars(self._client)["_create_socket_connection"] = lambda: stream
         self._client.connect_timeout = ANSWER_TIMEOUT_SECONDS
         self._client.connect(
-            UNUSED_HOST, keepalive=KEEPALIVE_SECONDS, clean_start=True, properties=properties
+            UNUSED_HOST, keepalive=KEEPALIVE_SECONDS, clean_start=not session_seconds, properties=properties
         )
         self.callback(self._client.disconnect)
         self.wait_for_success(_CONNECT_ID, "login")
 
-    def subscribe(self, topics: t.Iterable[str]) -> None:
-        """Subscribe at QoS 0. At QoS 1, all subscribers would wait for this distant client's answers."""
-        options = SubscribeOptions(qos=0, retainHandling=SubscribeOptions.RETAIN_DO_NOT_SEND)
+    def subscribe(self, topics: t.Iterable[str], qos: int = 0, gets_retained: bool = False) -> None:
+        """Subscribe to topics. At QoS 1, all subscribers wait for this distant client's answers."""
+        options = SubscribeOptions(qos=qos)
+        if not gets_retained:
+            options.retainHandling = SubscribeOptions.RETAIN_DO_NOT_SEND
         _result, packet = self._client.subscribe([(topic, options) for topic in topics])
         self.wait_for_success(packet or -1, "subscription")
 
-    def publish(self, topic: str, payload: bytes) -> int:
+    def publish(
+        self, topic: str, payload: bytes, expiry_seconds: int = MESSAGE_EXPIRY_SECONDS, retain: bool = False
+    ) -> int:
         """Send a message at QoS 1, and return its packet id."""
-        properties = _build_properties(PacketTypes.PUBLISH, MessageExpiryInterval=MESSAGE_EXPIRY_SECONDS)
-        return self._client.publish(topic, payload, qos=1, properties=properties).mid
+        properties = _build_properties(PacketTypes.PUBLISH, MessageExpiryInterval=expiry_seconds)
+        return self._client.publish(topic, payload, qos=1, retain=retain, properties=properties).mid
 
     def send_and_receive(self, topic: str, payload: bytes) -> None:
         """Subscribe to a topic, and block until a new message has come back."""
         self.subscribe([topic])
         self.wait_for_success(self.publish(topic, payload), "message")
+        self.wait_for_delivery(lambda: (topic, payload) in self.deliveries)
+
+    def wait_for_delivery(self, has_arrived: t.Callable[[], object]) -> None:
+        """Process packets until a message has arrived."""
         deadline = time.monotonic() + ANSWER_TIMEOUT_SECONDS
-        while (topic, payload) not in self.deliveries:
+        while not has_arrived():
             if time.monotonic() > deadline:
                 raise ProbeFailure(
                     f"{self._title} did not deliver the probe's message in {ANSWER_TIMEOUT_SECONDS:.0f} s."
@@ -131,6 +138,12 @@ class MqttConnection(contextlib.ExitStack):
             self.poll()
         if not is_accepted:
             raise ProbeFailure(f"{self._title} rejected the probe's {subject}.")
+
+    def _receive(self, message: t.Any) -> None:
+        self.deliveries.append((message.topic, bytes(message.payload)))
+        # RobustMQ 0.4.11 sets a user property instead of the retain flag.
+        if message.retain or "retain_push_flag" in dict(getattr(message.properties, "UserProperty", ())):
+            self.retained_topics.add(message.topic)
 
     def _record(self, packet: int, codes: t.Iterable[t.Any]) -> None:
         self._codes[packet] = max((code.value for code in codes), default=FIRST_FAILURE_CODE)

@@ -11,11 +11,12 @@ from __future__ import annotations
 import typing as t
 
 from ...aliases import Object
+from ...cluster.names import TRIAL_ROLE
 from ...cluster.scheduling import HOSTNAME_LABEL
 from ...operation import pod_specs
 from ...server.profiles import Profile
 
-TRIAL_ROLE, ANCHOR_ROLE, PAUSE_ROLE = "trial", "anchor", "pause"
+ANCHOR_ROLE, PAUSE_ROLE = "anchor", "pause"
 CONTAINER_NAME = "wait"
 
 

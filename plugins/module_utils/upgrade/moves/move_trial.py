@@ -9,6 +9,7 @@ import time
 from ...aliases import Object
 from ...cluster import scheduling
 from ...cluster.model import Pvc
+from ...cluster.names import TRIAL_ROLE
 from ...errors import PcError, TimedOut
 from ...k8s.permissions import Permission
 from ...k8s.storage.pvc_deletion import PVC_KIND, delete_pvc_and_its_volume
@@ -19,7 +20,7 @@ from ...operation.pod_specs import build_owner_reference
 from ...operation.run_context import RunContext
 from ...wait import describe_wait
 from . import move_helpers, move_pods
-from .move_pods import TRIAL_ROLE, HelperPod
+from .move_pods import HelperPod
 
 # The rights in docs/permissions/volume-move.yml.
 TRIAL_PERMISSIONS = (

@@ -9,18 +9,22 @@ import json
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import (
-    certificate,
     config,
-    trial_objects,
+    trial,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.server_exit import explain_exit
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.server_files import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import certificate
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.server_exit import (
+    explain_exit,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.server_files import (
     ServerFiles,
     encode,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.trial import objects
 
 CLUSTER = ClusterSpec("mq", "pc", 3, "", PROFILES["v0_4"])
 MEMBER_SETTINGS = {defaults.TOPIC_PARTITIONS_KEY: 1, defaults.TOPIC_REPLICAS_KEY: 3}
@@ -88,9 +92,10 @@ def test_the_trial_server_has_no_route_volume_or_password_of_the_cluster():
         "spec": {"containers": [container], "volumes": [{"name": "live"}]},
     }
     statefulset = {"metadata": {"name": "pc", "namespace": "mq"}, "spec": {"template": template}}
-    pod = trial_objects.build_pod(statefulset, CLUSTER.profile, template["spec"], "a", has_bash=True)
+    pod = trial.build_pod(statefulset, CLUSTER.profile, Broker(statefulset, None), has_bash=True)
     pod["metadata"]["uid"] = "1"
-    policy, secret = trial_objects.build_dependents(pod, CLUSTER.profile, ServerFiles(render()), "password")
+    files = ServerFiles(config.render_trial_config(CLUSTER.profile, render(), "password"))
+    policy, secret = objects.build_dependents(pod, CLUSTER.profile, files)
     assert "live" not in json.dumps(pod)
     assert b"member.mq" not in base64.b64decode(secret["data"]["server.toml"])
     assert policy["spec"].pop("podSelector")["matchLabels"].items() <= pod["metadata"]["labels"].items()

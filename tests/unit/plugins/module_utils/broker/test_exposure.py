@@ -4,10 +4,10 @@
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import (
-    certificate_rules,
     expose_option,
     exposure,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import certificate_rules
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
     BrokerSettings,
 )

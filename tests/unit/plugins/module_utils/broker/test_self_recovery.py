@@ -8,9 +8,10 @@ import itertools
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import self_recovery
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.image_facts import ImageFacts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-PROFILE = PROFILES["v0_4"]
+FACTS = ImageFacts(PROFILES["v0_4"])
 KNOWN, LATER = (f"ghcr.io/robustmq/robustmq:{tag}" for tag in ("v0.4.11", "v0.4.99"))
 
 
@@ -19,10 +20,10 @@ def test_a_broker_of_any_release_has_an_hour_to_replay_its_write_ahead_files(bef
     container = {}
     for image in (before, after):
         container["image"] = image
-        self_recovery.set_probes(PROFILE, container, is_wanted=True)
+        self_recovery.set_probes(FACTS, container, has_scripts=True)
     startup = container["startupProbe"]
     assert "livenessProbe" in container and startup["periodSeconds"] * startup["failureThreshold"] >= 3600
     assert ("exec" in startup) == (after == KNOWN)
 
-    self_recovery.set_probes(PROFILE, container, is_wanted=False)
-    assert container == {"image": after}
+    self_recovery.set_probes(FACTS, container, has_scripts=False)
+    assert "tcpSocket" in container.pop("startupProbe") and container == {"image": after}

@@ -41,6 +41,7 @@ def choose(current, settings=(), **options):
     "current, options, expected",
     [
         (None, {}, BOTH),
+        (None, {"image": "robustmq:nightly"}, BOTH),  # a trial decides later
         (None, {"log_hold": False}, [ENGINE_ROLE]),
         (None, {"messages_on_broker": False}, [LOG_HOLD]),
         *((scripts, {}, scripts) for scripts in ([], [LOG_HOLD], [ENGINE_ROLE], BOTH)),
@@ -58,13 +59,13 @@ def test_a_new_cluster_gets_both_scripts_and_an_existing_one_only_on_request(cur
     "obstacle",
     [
         {"image": "robustmq:v0.4.9"},
-        {"image": "robustmq:latest"},
+        {"image": "robustmq:v0.4.7"},
         {"settings": {defaults.TOPIC_REPLICAS_KEY: 3}},
         {"settings": {defaults.NODE_TIMEOUT_KEY: 30_000}},
     ],
 )
 def test_an_unsuitable_cluster_stays_as_it_is_and_a_request_gets_a_warning(obstacle):
-    assert choose(None, **obstacle) == ([] if obstacle.get("image") == "robustmq:latest" else [LOG_HOLD], [])
+    assert choose(None, **obstacle) == ([] if obstacle.get("image") == "robustmq:v0.4.7" else [LOG_HOLD], [])
     scripts, (warning,) = choose([], messages_on_broker=True, **obstacle)
     assert not scripts and warning.startswith("messages_on_members:")
 

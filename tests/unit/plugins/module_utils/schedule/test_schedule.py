@@ -72,7 +72,9 @@ def test_a_job_can_change_only_what_its_backup_source_needs(playbook, source, an
 
 
 def test_a_drill_gets_the_documented_role_in_its_own_namespace():
-    assert flatten(rights.DRILL_NAMESPACE_RULES) == read_documented("Role", "drill")
+    assert flatten((*rights.DRILL_NAMESPACE_RULES, *rights.DRILL_BROKER_RULES)) == read_documented(
+        "Role", "drill"
+    )
 
 
 def test_status_only_reads_and_has_no_access_to_secrets():

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.image_facts import ImageFacts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import versions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
@@ -49,7 +50,7 @@ def test_what_is_meant_is_allowed_but_never_a_move_of_the_format() -> None:
 
 @pytest.mark.parametrize("server_image, code", [("pc:0.2.0", "downgrade"), ("pc:latest", "version_unknown")])
 def test_the_hint_for_stored_data_names_its_image_and_no_variable_of_upgrade(server_image, code):
-    (refusal,) = versions.check_image_can_read_data(PROFILES["contract"], "pc:0.3.0", server_image)
+    (refusal,) = ImageFacts(PROFILES["contract"]).check_image_can_read_data("pc:0.3.0", server_image)
     assert refusal.reason == code and "pc:0.3.0" in refusal.hint and "pc_allow" not in refusal.hint
 
 
@@ -69,4 +70,4 @@ def test_only_a_change_of_the_storage_format_is_rejected(same_format: list[int])
 
 @pytest.mark.parametrize("image", [*(f"mq:v0.4.{patch}" for patch in range(12)), "mq@sha256:00"])
 def test_an_image_can_always_read_its_own_backup(image: str) -> None:
-    assert versions.check_image_can_read_data(PROFILES["v0_4"], image, image) == []
+    assert ImageFacts(PROFILES["v0_4"]).check_image_can_read_data(image, image) == []

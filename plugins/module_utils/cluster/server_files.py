@@ -8,7 +8,9 @@ import base64
 from dataclasses import dataclass, field
 
 from ..aliases import Object
-from ..cluster.broker_names import CONFIG_FILE
+from .broker_names import CONFIG_FILE
+
+TLS_DIR = "/robustmq/tls"
 
 
 @dataclass(frozen=True)

@@ -1,16 +1,16 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Explains from a pod's status why the broker's server has exited. Pure."""
+"""Explains from a pod's status why a server has exited. Pure."""
 
 from __future__ import annotations
 
 import re
 
 from ..aliases import Object
-from ..cluster.broker_names import CONTAINER
 from ..k8s.objects import get_container_status
 from ..k8s.pod_diagnosis import OOM_KILLED, START_FAILURE_REASONS
 from ..redact import format_safe_excerpt, sanitize_line
+from .broker_names import CONTAINER
 
 # The kubelet then copies the end of the log into the pod's status, so no right to read logs is needed.
 LOG_IN_STATUS = {"terminationMessagePolicy": "FallbackToLogsOnError"}
@@ -20,9 +20,9 @@ _HARMLESS_MODULE = "common_base::version"  # also logs errors in a working serve
 _ERROR_LINE = re.compile(r"(?:\bERROR\b|^Error:)(.+)", re.MULTILINE)
 
 
-def explain_exit(pod: Object) -> str:
+def explain_exit(pod: Object, container: str = CONTAINER) -> str:
     """Return a clause that quotes the server's last error; empty if the server has never exited."""
-    status = get_container_status(pod, CONTAINER)
+    status = get_container_status(pod, container)
     ended = status.get("state", {}).get("terminated") or status.get("lastState", {}).get("terminated")
     if not ended:
         return ""

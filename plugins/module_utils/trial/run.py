@@ -1,0 +1,151 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs the trials that an image needs, unless their results are recorded."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+from dataclasses import dataclass, field
+
+from ..aliases import Object
+from ..cluster.image_facts import UPGRADE, ImageFacts, TrialRecord, compute_checksum
+from ..errors import Forbidden, InvalidObject, Refused, end_sentence
+from ..operation import helper_pods
+from ..operation.run_context import RunContext
+from ..server.pod_script_texts import TEXT_BY_FILE
+from ..server.pod_scripts import LOG_HOLD
+from ..wait import Waiter
+from . import data_checks, rules, script_checks
+from .image_check import LACKS_PROGRAMS, ImageTest, inspect_image
+from .servers import CheckFailed, Servers, TrialBlocked, explain_missing_access
+
+IMAGE_TIMEOUT_SECONDS = 300
+
+
+@dataclass
+class ImageTrial:
+    """The trial of one image. ``facts`` gets its results."""
+
+    run: RunContext
+    facts: ImageFacts
+    statefulset: Object  # the members', with the settings for the trial's pods
+    image: str
+    running_images: t.Mapping[str, str] = field(default_factory=dict)  # from ``list_running_images``
+
+    def carry_out(self, is_required: bool) -> list[str]:
+        """Test the image, and return the lines for the plan. Check mode assumes that the image passes.
+
+        :param is_required: raise Refused if anything but a missing Role keeps the trial from finishing.
+        """
+        ctx, image = self.run.ctx, self.image
+        if not self.facts.list_trials(image, self.running_images):
+            return []
+        self._warn_about_damaged_records()
+        if cause := explain_missing_access(ctx.kube, ctx.namespace, "image-trial.yml"):
+            return self._warn_unless_recorded(cause)
+        if ctx.check_mode:
+            known, self.facts = self.facts, self._assume_passed()
+            return [] if known == self.facts else [f"test image {image} in a trial, on temporary pods"]
+        self.run.take_lease()
+        try:
+            self._run_missing_trials()
+            return []
+        except CheckFailed as error:
+            cause = f"In a new test cluster, {error}"
+            code, hint = (
+                "pod_crashing",
+                "Use a RobustMQ 0.4 image that starts with the default configuration.",
+            )
+        except (TrialBlocked, Forbidden, InvalidObject) as error:
+            cause = str(error)
+            code, hint = "version_unknown", "Remove that obstacle, and run the playbook again."
+        if is_required:
+            text = end_sentence(f"Cannot finish the trial of image {image}. {cause}")
+            raise Refused(code, text, f"{hint} To use the image untested, {rules.ALLOW_UNKNOWN}.")
+        return self._warn_unless_recorded(cause)
+
+    @property
+    def _timeout_seconds(self) -> int:
+        return int(self.run.ctx.params.get("image_timeout") or IMAGE_TIMEOUT_SECONDS)
+
+    def _assume_passed(self) -> ImageFacts:
+        return self.facts.assume_passed(self.image, self.running_images.keys() - {self.image})
+
+    def _warn_unless_recorded(self, cause: str) -> list[str]:
+        if self._assume_passed() != self.facts:
+            warning = rules.format_untried_warning(self.facts, self.image, self.running_images, cause)
+            self.run.ctx.warnings.append(warning)
+        return []
+
+    def _warn_about_damaged_records(self) -> None:
+        patch = self.facts.build_annotation_patch(self.statefulset)
+        if keys := sorted(key for key, text in patch.items() if text is None):
+            self.run.log(  # a run that fails returns no warnings
+                f"warning: note_damaged: These annotations of StatefulSet {self.run.ctx.name} are ignored,"
+                f" because they are not intact records of a trial: {', '.join(keys)}."
+            )
+
+    def _run_missing_trials(self) -> None:
+        new = inspect_image(
+            self.run.ctx, self.facts.profile, self.statefulset, self.image, self._timeout_seconds
+        )
+        if new.is_missing and self.image not in self.running_images:
+            code = "image_unavailable" if self.running_images else "pod_image"
+            raise Refused(code, end_sentence(f"Cannot pull image {self.image}: {new.obstacle}"))
+        if not new.reference:
+            raise TrialBlocked(new.obstacle or "The container runtime reports no digest")
+        for old_image in self.facts.list_trials(self.image, self.running_images):
+            old = self.running_images.get(old_image, "")
+            source = _get_digest(old) if old_image else compute_checksum(repr(TEXT_BY_FILE))
+            inputs = f"{source} {_get_digest(new.reference)}"
+            failures = next((each.failures for each in self.facts.records if each.inputs == inputs), None)
+            if failures is None:
+                failures = self._test_data(old, new.reference) if old_image else self._test_scripts(new)
+            self.facts = self.facts.add(TrialRecord(old_image, self.image, inputs, failures))
+            if UPGRADE in failures:
+                return
+
+    def _test_data(self, old: str, new: str) -> dict[str, str]:
+        if _get_digest(old) == _get_digest(new):
+            return {}
+        with self._create_servers("upgrading and rolling back a test cluster") as servers:
+            failures = data_checks.find_failures(servers, old, new)
+        if UPGRADE in failures:  # an image that never starts says nothing about the data
+            with self._create_servers("starting a server on an empty folder") as servers:
+                servers.add(1, new)
+                servers.wait_until_started(1)
+        return failures
+
+    def _test_scripts(self, new: ImageTest) -> dict[str, str]:
+        # Kubernetes ignores a tag in front of a digest, but restarts a container whose image name changes.
+        other_name = self.image if self.image != new.reference else self.image.replace("@", ":trial@")
+
+        def test_without(failures: dict[str, str]) -> dict[str, str]:
+            scripts = rules.PROTECTIONS.keys() - failures.keys()
+            with self._create_servers("checking the pod scripts in a test cluster") as servers:
+                return failures | script_checks.find_failures(servers, new.reference, other_name, scripts)
+
+        if not new.has_bash:
+            return test_without(
+                dict.fromkeys(rules.PROTECTIONS, f"it turned out that the image {LACKS_PROGRAMS}")
+            )
+        try:
+            return test_without({})
+        except CheckFailed as error:  # no other script can block a server
+            return test_without({LOG_HOLD: f"with the log hold, {error}"})
+
+    @contextlib.contextmanager
+    def _create_servers(self, purpose: str) -> t.Iterator[Servers]:
+        """Yield a test cluster without servers, and delete its pods afterwards."""
+        ctx = self.run.ctx
+        self.run.log(f"trial of image {self.image}: {purpose}")
+        waiter = Waiter(self._timeout_seconds, self.run.raise_if_run_must_stop)
+        try:
+            yield Servers(ctx.kube, self.facts.profile, self.statefulset, waiter)
+        finally:
+            helper_pods.delete_trial_pods(ctx.kube, ctx.namespace, ctx.name)
+
+
+def _get_digest(reference: str) -> str:
+    return reference.rpartition("@")[2]

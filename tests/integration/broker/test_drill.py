@@ -1,0 +1,69 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A drill of a backup that has the broker's volume."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.integration.membership.support import REAL_SERVER
+from tests.integration.support.cluster import Cluster, kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.broker_records import TENANT, encode_bincode
+from tests.integration.support.members.messages import call_grpc, encode_field
+from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.health_cases import read_member_ip
+from tests.integration.support.playbooks.restore_runs import list_drill_leftovers
+from tests.integration.trial.support import name_faulty_image
+
+from .support import assert_messages_kept, deploy_with_messages
+
+MQTT_SERVICE = "/meta.service.mqtt.MqttService"
+
+
+@pytest.fixture
+def scratch(members):
+    """Yield the namespace for the test cluster."""
+    cluster = Cluster(f"{members.namespace}-drill")
+    kubectl("create", "namespace", cluster.namespace)
+    yield cluster
+    cluster.remove()
+
+
+def create_connector(members, broker):
+    if REAL_SERVER:
+        fields = {"connector_name": "archive", "connector_type": "file", "topic_name": "saved/1"}
+        config = {"config": '{"local_file_path": "/robustmq/data/archive"}'}
+        broker.create("connector", [fields | config | {"failure_strategy": {"strategy": "discard"}}])
+    else:
+        request = encode_field(2, "archive") + encode_field(3, encode_bincode(TENANT, "archive"))
+        call_grpc(read_member_ip(members, 1), f"{MQTT_SERVICE}/CreateConnector", request)
+
+
+def list_connectors(cluster):
+    return call_grpc(read_member_ip(cluster, 1), f"{MQTT_SERVICE}/ListConnectors").get(1, [])
+
+
+@pytest.mark.long
+def test_a_drill_reads_the_messages_without_connectors_and_rehearses_an_upgrade(members, scratch, operator):
+    account = operator("observe", "backup")
+    account.grant_in_namespace(scratch.namespace, "drill")
+    broker = deploy_with_messages(members)
+    create_connector(members, broker)
+    create_backup(members)
+    variables = {"pc_drill_namespace": scratch.namespace, "pc_kubeconfig": account.kubeconfig}
+
+    drill = members.start_playbook("drill", pc_drill_next_image=members.server.next, **variables)
+    drill.wait_until(lambda: len(scratch.get("pod")["items"]) == 4, "the test broker", seconds=300)
+    assert list_connectors(members) and not list_connectors(scratch)
+    assert drill.process.wait(600) == 0, drill.output
+    assert "10 of 10 sampled" in drill.output and drill.output.count("upgrading test pod") == 4
+
+    if not REAL_SERVER:
+        run = members.play("drill", pc_drill_next_image=name_faulty_image("misreads"), **variables)
+        assert run.failure()["reason"] == "drill_failed" and "were lost" in run.failure()["msg"], run.output
+        kubectl("create", "quota", "members-only", "--hard=pods=3", "-n", scratch.namespace)
+        run = members.play_successfully("drill", **variables)
+        assert "members-only" in run.output and "topics_read" not in run.last_result("pc_drill")
+    wait_until(lambda: not list_drill_leftovers(members) and not scratch.get("pod")["items"], seconds=90)
+    assert_messages_kept(broker)

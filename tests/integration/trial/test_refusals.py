@@ -1,0 +1,109 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Images that fail their trial, and trials that cannot finish."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from tests.integration.broker.support import (
+    deploy_with_messages,
+    expect_sessions_to_survive,
+    run_status,
+)
+from tests.integration.support.cluster import NAME, kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.backup_runs import create_backup
+
+from .support import (
+    MEMBER_SCRIPTS,
+    TRIAL_LINE,
+    assert_upgrade_refused,
+    list_scripts,
+    list_trial_objects,
+    name_faulty_image,
+    tag_in_mirror,
+)
+
+
+@pytest.mark.core
+@pytest.mark.gate
+def test_an_image_that_misreads_stored_messages_is_refused_and_not_tried_again(members):
+    broker, image = deploy_with_messages(members), name_faulty_image("misreads")
+    with expect_sessions_to_survive(broker):
+        output = assert_upgrade_refused(members, image, "storage_format_moved")
+    assert "3 of 3 queued messages were lost" in output and TRIAL_LINE.format(image) in output
+    alias = tag_in_mirror(members, image)
+    output = assert_upgrade_refused(members, alias, "storage_format_moved", pc_allow_unknown_version=True)
+    assert TRIAL_LINE.format(alias) not in output
+
+
+@pytest.mark.long
+def test_an_image_that_breaks_the_log_hold_is_refused_until_the_hold_is_given_up(members):
+    members.play_successfully("deploy")
+    image = name_faulty_image("no-hold")
+    assert "pc_log_hold" in assert_upgrade_refused(
+        members, image, "log_not_held", pc_allow_unknown_version=True
+    )
+    members.play_successfully("deploy", pc_image=image, pc_log_hold=False)
+    assert list_scripts(members) == MEMBER_SCRIPTS - {"log-hold"}
+    assert "log_not_held" not in run_status(members)["codes"]
+
+
+@pytest.mark.long
+def test_an_image_without_a_way_back_needs_a_backup_and_only_its_canary_is_rolled_back(members):
+    members.play_successfully("deploy")
+    image = name_faulty_image("one-way")
+    assert "Only a restore" in assert_upgrade_refused(members, image, "backup_too_old")
+    create_backup(members)
+    members.play_successfully("upgrade", pc_image=image, pc_canary=True)
+    assert "storage_format_moved" in members.play_successfully("rollback").output
+    members.play_successfully("upgrade", pc_image=image)
+    assert members.play("rollback").failure()["reason"] == "storage_format_moved"
+
+
+@pytest.mark.long
+def test_images_that_are_missing_exit_hang_or_lack_bash_are_refused(members):
+    members.play_successfully("deploy")
+    assert_upgrade_refused(members, "127.0.0.1:1/robustmq:v0.4.13", "image_unavailable")
+    assert "exited with code 1" in assert_upgrade_refused(members, name_faulty_image("exits"), "pod_crashing")
+    assert_upgrade_refused(members, name_faulty_image("hangs"), "pod_crashing")
+    output = assert_upgrade_refused(members, name_faulty_image("distroless"), "log_not_held")
+    assert all(word in output for word in ("lacks Bash", "pc_messages_on_broker", "pc_probes"))
+
+
+@pytest.mark.long
+def test_a_killed_trial_is_cleaned_up_and_a_quota_needs_the_users_consent(members):
+    members.play_successfully("deploy")
+    image = members.server.next
+    killed = members.start_playbook("upgrade", pc_image=image)
+    killed.wait_until(lambda: len(members.get("pod")["items"]) > 4, "two trial pods")
+    killed.kill()
+    assert list_trial_objects(members)
+
+    kubectl("create", "quota", "few-pods", "--hard=pods=5", "-n", members.namespace)
+    wait_until(lambda: members.get("quota", "few-pods").get("status"))
+    assert "few-pods" in assert_upgrade_refused(members, image, "version_unknown")
+    run = members.play_successfully("upgrade", pc_image=image, pc_allow_unknown_version=True, pc_canary=True)
+    assert "version_unknown" in run.output
+    assert list_scripts(members, f"{NAME}-3") == {"member-ready", "member-alive"}
+
+
+@pytest.mark.long
+def test_a_moved_tag_and_an_edited_record_are_tried_again(members):
+    image = tag_in_mirror(members, members.server.next)
+    assert "in a trial" in members.play_successfully("deploy", "--check", pc_image=image).output
+    members.play_successfully("deploy", pc_image=image)
+    assert list_scripts(members) == MEMBER_SCRIPTS
+    assert members.play_successfully("deploy", pc_image=image).changed == 0
+
+    tag_in_mirror(members, name_faulty_image("misreads"))
+    assert_upgrade_refused(members, image, "storage_format_moved", pc_env={"CHANGED": "1"})
+    annotations = members.get("statefulset", NAME)["metadata"]["annotations"]
+    (key,) = (key for key, text in annotations.items() if "were lost" in text)
+    forged = json.dumps(json.loads(annotations[key]) | {"failures": {}})
+    kubectl("annotate", "--overwrite", "statefulset", NAME, f"{key}={forged}", "-n", members.namespace)
+    output = assert_upgrade_refused(members, image, "storage_format_moved", pc_env={"CHANGED": "1"})
+    assert TRIAL_LINE.format(image) in output and "note_damaged" in output

@@ -1,0 +1,40 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What follows from the result of a trial."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.image_facts import (
+    ImageFacts,
+    TrialRecord,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import pod_scripts
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.trial import rules
+
+IMAGE = "mq:next"
+ALL_FAILED = ImageFacts(
+    PROFILES["v0_4"], (TrialRecord("", IMAGE, "", dict.fromkeys(rules.PROTECTIONS, "it broke")),)
+)
+
+
+@pytest.mark.parametrize(
+    ("script", "variable"),
+    [
+        (pod_scripts.LOG_HOLD, "pc_log_hold"),
+        (pod_scripts.ENGINE_ROLE, "pc_messages_on_broker"),
+        (pod_scripts.MEMBER_READY, "pc_probes"),
+        (pod_scripts.MESSAGE_RETENTION, "pc_broker_message_retention"),
+        (pod_scripts.LOAD_SUBSCRIPTIONS, "pc_allow_unknown_version"),
+    ],
+)
+def test_a_failed_protection_is_given_up_only_with_the_variable_in_its_hint(script, variable):
+    (error,) = rules.check_protections(ALL_FAILED, IMAGE, [script], allow_unknown_version=False)
+    assert variable in error.hint and "it broke" in str(error)
+    is_allowed = not rules.check_protections(ALL_FAILED, IMAGE, [script], allow_unknown_version=True)
+    assert is_allowed == (variable == "pc_allow_unknown_version")
+
+
+def test_a_cluster_without_protections_loses_none():
+    assert not rules.check_protections(ALL_FAILED, IMAGE, [], allow_unknown_version=False)
