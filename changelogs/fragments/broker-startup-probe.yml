@@ -3,5 +3,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 bugfixes:
   - >-
-    A broker of a RobustMQ release after v0.4.11 gets a startup probe when a playbook next starts the broker. Its liveness probe
+    Every broker gets a startup probe when a playbook next starts the broker. Its liveness probe
     could kill a server that was still replaying its write-ahead files.

@@ -48,6 +48,7 @@ sections:
   - title: "How-to: change"
     toctree:
       - upgrade
+      - image_trial
       - rollback
       - restart
       - pause
