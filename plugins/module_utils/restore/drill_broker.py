@@ -21,7 +21,7 @@ from ..server.shards import ByteReader
 from ..trial import objects as trial_objects
 from ..trial import samples
 from ..trial.node_config import Node
-from ..trial.servers import START_SECONDS, CheckFailed, Servers, TrialBlocked
+from ..trial.servers import CheckFailed, Servers, TrialBlocked
 from . import objects
 from .objects import DrillJournal
 
@@ -117,7 +117,7 @@ def count_readable_topics(servers: Servers, topics: t.Iterable[str]) -> int:
     count = 0
     for topic in topics:
         failure = f"topic {shards.format_topics([topic])} delivered no message"
-        count += servers.expect(failure, functools.partial(read_oldest, topic), START_SECONDS)[0] != MARKER
+        count += servers.expect(failure, functools.partial(read_oldest, topic))[0] != MARKER
     return count
 
 

@@ -16,7 +16,7 @@ from ..operation.run_context import RunContext
 from ..server.pod_script_texts import TEXT_BY_FILE
 from ..server.pod_scripts import LOG_HOLD
 from ..wait import Waiter
-from . import data_checks, rules, script_checks
+from . import data_checks, rules, samples, script_checks
 from .image_check import LACKS_PROGRAMS, ImageTest, inspect_image
 from .servers import CheckFailed, Servers, TrialBlocked, explain_missing_access
 
@@ -111,10 +111,10 @@ class ImageTrial:
             return {}
         with self._create_servers("upgrading and rolling back a test cluster") as servers:
             failures = data_checks.find_failures(servers, old, new)
-        if UPGRADE in failures:  # an image that never starts says nothing about the data
+        if UPGRADE in failures:  # an image that fails without data says nothing about the data
             with self._create_servers("starting a server on an empty folder") as servers:
                 servers.add(1, new)
-                servers.wait_until_started(1)
+                samples.store_user(servers)
         return failures
 
     def _test_scripts(self, new: ImageTest) -> dict[str, str]:

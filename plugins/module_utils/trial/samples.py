@@ -14,7 +14,7 @@ from ..operation.clients.mqtt_connection import MqttConnection
 from ..server import consumer_offsets, engine_role
 from ..server.mqtt_records import TENANT, Login, User, build_request, hash_password
 from .node_config import EXPIRY_SECONDS
-from .servers import START_SECONDS, CheckFailed, Servers
+from .servers import CheckFailed, Servers
 
 DELIVERED, NEW, RETAINED = b"delivered", b"new", b"retained"
 QUEUED = (b"queued-1", b"queued-2", b"queued-3")
@@ -44,9 +44,14 @@ def send(connection: MqttConnection, topic: str, payload: bytes, retain: bool = 
     connection.wait_for_success(connection.publish(topic, payload, EXPIRY_SECONDS, retain), "message")
 
 
+def store_user(servers: Servers) -> Login:
+    """Store a new user, which needs no broker."""
+    return servers.expect("the members did not store a user", lambda: _create_user(servers))
+
+
 def store(servers: Servers) -> Sample:
     """Store a new sample."""
-    login = servers.expect("the members did not store a user", lambda: _store_user(servers), START_SECONDS)
+    login = store_user(servers)
     # Only the messages of the broker's topics are read by the broker's image.
     with contextlib.suppress(Refused):
         members = servers.build_client()
@@ -54,9 +59,7 @@ def store(servers: Servers) -> Sample:
             if engine_role.ROLE in member.roles:
                 members.write(member.build_request(is_engine=False))
     sample = servers.expect(
-        "a new client could not send and receive messages",
-        lambda: _store_session(servers, login),
-        START_SECONDS,
+        "a new client could not send and receive messages", lambda: _store_session(servers, login)
     )
     with contextlib.suppress(CheckFailed):  # another release may name the consumer groups differently
         servers.expect("no offset was stored", lambda: _has_offset(servers, sample), COMMIT_SECONDS)
@@ -106,7 +109,7 @@ def check_messages(servers: Servers, sample: Sample, subscribes: bool = True) ->
     servers.expect("a retained message was lost", lambda: _read_retained(servers, sample))
 
 
-def _store_user(servers: Servers) -> Login:
+def _create_user(servers: Servers) -> Login:
     login, salt = Login(f"user-{secrets.token_hex(4)}", secrets.token_hex(16)), secrets.token_hex(8)
     user = User(TENANT, login.username, hash_password(login.password, salt), salt, is_superuser=False)
     servers.build_client().store_user(user, exists=False)

@@ -12,7 +12,6 @@ from concurrent.futures import ThreadPoolExecutor
 from ..aliases import Object
 from ..cluster.broker_names import BROKER_ID
 from ..errors import Unreachable
-from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..server import calls, engine_role, log_hold, protocol, retention, shards
 from ..server.listeners import list_cache_script_arguments
 from ..server.metrics import RaftGroupView
@@ -34,10 +33,11 @@ from ..server.protocol import GrpcCall
 from ..server.shard_calls import read_all_shards
 from . import samples
 from .node_config import PROBE_TIMING
-from .servers import MEMBER_IDS, START_SECONDS, CheckFailed, Servers
+from .servers import MEMBER_IDS, CheckFailed, Servers
 
 LEADER, FOLLOWER, ABSENT = MEMBER_IDS
 HELD_ENTRIES = 520  # the log hold asks the other members after 500 entries
+PARALLEL_WRITES = 20  # more would time out on a busy node
 HOLD_SECONDS = 7  # after this time, the log hold has asked them and acted
 RETENTION_SECONDS = 7777
 
@@ -116,7 +116,7 @@ def _build_broker_fields(profile: Profile) -> Object:
 
 def _write(servers: Servers, call: GrpcCall, count: int = 1) -> None:
     def write_all() -> list[None]:
-        with ThreadPoolExecutor(MAX_POOL_CONNECTIONS) as pool:
+        with ThreadPoolExecutor(count) as pool:
             return list(pool.map(servers.build_client().write, [call] * count))
 
     servers.expect(f"the members did not accept the call {call.path.rpartition('/')[2]}", write_all)
@@ -141,10 +141,13 @@ def _check_log_hold(servers: Servers) -> None:
     before = servers.expect("the leader did not answer", read_leader).snapshot
     servers.delete(ABSENT)
     _write(servers, shards.build_unregister_node_request(ABSENT))
-    _write(servers, engine_role.build_key_request(profile, is_on_broker=False), HELD_ENTRIES)
+    for _first in range(0, HELD_ENTRIES, PARALLEL_WRITES):
+        _write(servers, engine_role.build_key_request(profile, is_on_broker=False), PARALLEL_WRITES)
     servers.waiter.sleep(HOLD_SECONDS)
     during = servers.expect("the leader did not answer", read_leader).snapshot
     _write(servers, protocol.build_remove_member_request(profile, ABSENT, MEMBER_IDS))
+    # The member may have registered again while it stopped.
+    _write(servers, shards.build_unregister_node_request(ABSENT))
     if during != before:
         raise CheckFailed("the raft log was not kept for a member that was down")
     servers.expect(
@@ -153,11 +156,7 @@ def _check_log_hold(servers: Servers) -> None:
 
 
 def _check_subscriptions(servers: Servers, sample: samples.Sample) -> None:
-    servers.expect(
-        "the broker's startup probe failed",
-        lambda: servers.get_status(BROKER_ID).get("started"),
-        START_SECONDS,
-    )
+    servers.expect("the broker's startup probe failed", lambda: servers.get_status(BROKER_ID).get("started"))
     samples.check_messages(servers, sample, subscribes=False)
 
 
@@ -193,5 +192,4 @@ def _check_retention(servers: Servers) -> None:
         )
         return bool(re.search(rb'"retention_sec": ?%d\b' % RETENTION_SECONDS, reply.body))
 
-    # If its first attempt fails, the script waits for a minute.
-    servers.expect("the broker did not shorten the retention of a topic", is_shortened, START_SECONDS)
+    servers.expect("the broker did not shorten the retention of a topic", is_shortened)

@@ -40,8 +40,7 @@ T = t.TypeVar("T")
 
 MEMBER_IDS = (1, 2, 3)
 POLL_SECONDS = 0.3
-CHECK_SECONDS = 25
-START_SECONDS = 90  # allows for a raft election
+CHECK_SECONDS = 90  # allows for a raft election, and for a pod script that retries once a minute
 MAX_CRASHES = 2  # a member exits if its pod's network does not let it join yet
 RIGHTS = (
     ("create", "", "pods"),
@@ -168,7 +167,7 @@ class Servers:
         for node_id, status in statuses.items():
             self._wait_for_new_container(node_id, status.get("containerID"))
 
-    def wait_until_started(self, *node_ids: int, seconds: float = START_SECONDS) -> None:
+    def wait_until_started(self, *node_ids: int, seconds: float = CHECK_SECONDS) -> None:
         """Wait until the startup probes of these servers have passed."""
         self.expect(
             "the server did not open its configured ports",
@@ -184,7 +183,7 @@ class Servers:
         last_error: Exception | None = None
         self._refresh()
         for _attempt in self.waiter.poll(POLL_SECONDS, seconds):
-            describe_wait(f"In the test cluster, so far, {failure}.", self.namespace)
+            describe_wait(f"In the test cluster, so far, {failure}.")
             try:
                 if result := attempt():
                     return result
