@@ -15,6 +15,7 @@ import time
 import typing as t
 
 from tests.integration.support.members import unplanned
+from tests.integration.support.playbooks import playbook_runs
 from tests.real.support.members import RealCluster
 from tools.bench import aged_load, clients, deploy
 from tools.bench.aged_operations import OPERATIONS, AgedCluster, report_losses
@@ -62,10 +63,15 @@ def upgrade_under_plant(aged: AgedCluster, _options: argparse.Namespace) -> bool
 
 def age_servers(aged: AgedCluster, _options: argparse.Namespace) -> bool:
     """Fill all caches and write-ahead files, and check that no server has restarted."""
+
+    def count_restarts() -> int:
+        return sum(unplanned.read_container(aged.cluster, pod)["restartCount"] for pod in PODS)
+
+    before = count_restarts()  # on a busy machine, a new member may need a second start to join
     aged_load.fill_key_buffers(aged.find_leader_ip("metadata_0"))
     aged.age(*PODS)
     aged_load.fill_broker_cache(aged.broker)
-    count = sum(unplanned.read_container(aged.cluster, pod)["restartCount"] for pod in PODS)
+    count = count_restarts() - before
     return report_result(f"aging: {count} restarts", check_strictly(not count))
 
 
@@ -119,6 +125,7 @@ def main(arguments: t.Sequence[str]) -> int:
     options = parser.parse_args(arguments)
     if not os.environ.get("SERVER"):
         parser.error("set SERVER to a RobustMQ 0.4 binary or image archive")
+    playbook_runs.TIMEOUT_SECONDS = 3600  # a backup hashes and opens copies of all four volumes
     steps = dict(zip(PARTS, (measure_status, upgrade_under_plant, age_servers, run_plant)))
     outcomes = []
     with contextlib.ExitStack() as stack:

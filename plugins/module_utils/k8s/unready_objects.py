@@ -44,7 +44,9 @@ def _explain_pvc(pvc: Object, events: list[Object]) -> tuple[str, str]:
 
 def _explain_pod(pod: Object, events: list[Object]) -> tuple[str, str]:
     phase, uid = pod.get("status", {}).get("phase", "Pending"), pod["metadata"]["uid"]
-    if phase in ("Succeeded", "Failed") or "Ready" in get_true_condition_types(pod):
+    # A short-lived helper pod has a readiness gate that keeps it out of all Services.
+    condition = "ContainersReady" if "activeDeadlineSeconds" in pod["spec"] else "Ready"
+    if phase in ("Succeeded", "Failed") or condition in get_true_condition_types(pod):
         return "", ""
     if pod["spec"].get("nodeName"):
         events = [event for event in events if event.get("reason") != "FailedScheduling"]

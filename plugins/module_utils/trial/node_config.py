@@ -16,7 +16,7 @@ from ..server.mqtt_records import Login
 from ..server.profiles import Profile
 
 OWN_IP = "$(POD_IP)"  # Kubernetes replaces this text in an environment variable
-RESOURCES = {"requests": {"cpu": "25m", "memory": "256Mi"}, "limits": {"cpu": "1", "memory": "768Mi"}}
+RESOURCES = {"requests": {"cpu": "100m", "memory": "256Mi"}, "limits": {"cpu": "1", "memory": "768Mi"}}
 PROBE_TIMING = {"periodSeconds": 1, "timeoutSeconds": 60, "failureThreshold": 3600}
 EXPIRY_SECONDS = 3600  # of the test sessions and messages
 
@@ -43,6 +43,7 @@ class Node(t.NamedTuple):
             profile.advertised_address_key: self.host,
             "admin": dict.fromkeys(profile.admin_credential_env_vars, superuser.password),
             "broker_network": {
+                "handler_thread_num": 512,  # the reader of a retained message blocks one for 20 s
                 "queue_size": 64,  # the server allocates its queues at its start
                 "tls_cert": f"{TLS_DIR}/tls.crt",
                 "tls_key": f"{TLS_DIR}/tls.key",

@@ -134,9 +134,7 @@ def _store_session(servers: Servers, login: Login) -> Sample:
 
 def _read_retained(servers: Servers, sample: Sample) -> bool:
     with servers.connect(sample.login) as connection:
-        connection.subscribe([sample.retained_topic], gets_retained=True)
-        connection.wait_for_delivery(lambda: connection.retained_topics)
-        return (sample.retained_topic, RETAINED) in connection.deliveries
+        return connection.read_retained(sample.retained_topic) == RETAINED
 
 
 def _has_offset(servers: Servers, sample: Sample) -> bool:

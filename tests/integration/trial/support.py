@@ -4,57 +4,60 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from testbed import images
 from tests.integration.broker.support import read_pod_uids
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.real.support.broker import POD
+from tests.real.support.members import RealCluster
 
 TRIAL_LINE = "trial of image {}: "
 MEMBER_SCRIPTS = {"log-hold", "engine-role", "member-ready", "member-alive"}
 BROKER_SCRIPTS = {"volume-guard", "message-retention", "load-subscriptions", "broker-alive"}
 
 
-def name_faulty_image(fault):
+def name_faulty_image(fault: str) -> str:
     return f"ghcr.io/robustmq/robustmq:v0.4.13-{fault}"
 
 
-def tag_in_mirror(members, image):
+def tag_in_mirror(members: RealCluster, image: str) -> str:
     """Point this test's own tag, which names no version, at an image. Return that name."""
     name = f"mirror.testbed/robustmq:{members.namespace}"
     images.run_ctr("images", "tag", "--force", image, name)
     return name
 
 
-def name_by_digest(image):
+def name_by_digest(image: str) -> str:
     """Return a name that has only the image's digest."""
     name = f"{image.rpartition(':')[0]}@{images.parse_image_digests(images.run_ctr('images', 'ls'))[image]}"
     images.run_ctr("images", "tag", "--force", image, name)
     return name
 
 
-def read_image(members, pod):
-    return members.get("pod", pod)["spec"]["containers"][0]["image"]
+def read_image(members: RealCluster, pod: str) -> str:
+    return str(members.get("pod", pod)["spec"]["containers"][0]["image"])
 
 
-def list_scripts(members, pod=f"{NAME}-1"):
+def list_scripts(members: RealCluster, pod: str = f"{NAME}-1") -> set[str]:
     container = repr(members.get("pod", pod)["spec"]["containers"][0])
     return {name for name in MEMBER_SCRIPTS | BROKER_SCRIPTS if repr(name) in container}
 
 
-def assert_fully_protected(members):
+def assert_fully_protected(members: RealCluster) -> None:
     assert (list_scripts(members), list_scripts(members, POD)) == (MEMBER_SCRIPTS, BROKER_SCRIPTS)
 
 
-def list_trial_objects(members):
+def list_trial_objects(members: RealCluster) -> list[str]:
     names = kubectl("get", "pod,secret,networkpolicy", "-n", members.namespace, "-o", "name").split()
     return [name for name in names if "-seed-" in name]
 
 
-def assert_upgrade_refused(members, image, reason, **variables):
+def assert_upgrade_refused(members: RealCluster, image: str, reason: str, **variables: t.Any) -> str:
     """Assert that ``upgrade`` fails, restarts no pod and leaves nothing behind. Return its output."""
 
-    def read_state():
+    def read_state() -> object:
         pods = {name: uid for name, uid in read_pod_uids(members).items() if "-seed-" not in name}
         return pods, members.get("statefulset", NAME)["spec"]
 

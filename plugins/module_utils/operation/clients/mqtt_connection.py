@@ -41,7 +41,7 @@ class MqttConnection(contextlib.ExitStack):
         if not HAS_PAHO:
             raise ProbeUnusable("The Python package paho-mqtt 2.1 or later is not installed.")
         self.deliveries: list[tuple[str, bytes]] = []  # topic and payload; the caller removes them
-        self.retained_topics: set[str] = set()  # the topics whose retained message has arrived
+        self._retained: dict[str, bytes] = {}  # payloads by topic
         self._login, self._listener = login, listener
         self._title = f"The broker in pod {login.namespace}/{login.pod}"
         self._codes: dict[int, int] = {}  # the broker's reason codes by packet id
@@ -80,13 +80,17 @@ class MqttConnection(contextlib.ExitStack):
         self.callback(self._client.disconnect)
         self.wait_for_success(_CONNECT_ID, "login")
 
-    def subscribe(self, topics: t.Iterable[str], qos: int = 0, gets_retained: bool = False) -> None:
+    def subscribe(self, topics: t.Iterable[str], qos: int = 0) -> None:
         """Subscribe to topics. At QoS 1, all subscribers wait for this distant client's answers."""
-        options = SubscribeOptions(qos=qos)
-        if not gets_retained:
-            options.retainHandling = SubscribeOptions.RETAIN_DO_NOT_SEND
+        options = SubscribeOptions(qos=qos, retainHandling=SubscribeOptions.RETAIN_DO_NOT_SEND)
         _result, packet = self._client.subscribe([(topic, options) for topic in topics])
         self.wait_for_success(packet or -1, "subscription")
+
+    def read_retained(self, topic: str) -> bytes:
+        """Return a topic's retained message. RobustMQ 0.4.11 confirms that subscription only 20 s later."""
+        self._client.subscribe(topic)
+        self.wait_for_delivery(lambda: topic in self._retained)
+        return self._retained[topic]
 
     def publish(
         self, topic: str, payload: bytes, expiry_seconds: int = MESSAGE_EXPIRY_SECONDS, retain: bool = False
@@ -143,7 +147,7 @@ class MqttConnection(contextlib.ExitStack):
         self.deliveries.append((message.topic, bytes(message.payload)))
         # RobustMQ 0.4.11 sets a user property instead of the retain flag.
         if message.retain or "retain_push_flag" in dict(getattr(message.properties, "UserProperty", ())):
-            self.retained_topics.add(message.topic)
+            self._retained[message.topic] = bytes(message.payload)
 
     def _record(self, packet: int, codes: t.Iterable[t.Any]) -> None:
         self._codes[packet] = max((code.value for code in codes), default=FIRST_FAILURE_CODE)

@@ -52,6 +52,13 @@ def test_a_pod_is_explained_by_what_blocks_it_now(pod, events, expected):
     assert ["pc-1" in line and expected in line for line in lines] == ([True] if expected else [])
 
 
+def test_a_running_helper_pod_is_not_reported():
+    pod = build_pod()
+    pod["spec"]["activeDeadlineSeconds"] = 600
+    pod["status"]["conditions"].append({"type": "ContainersReady", "status": "True"})
+    assert explain_unready_objects("pc", [pod], [], [STARTUP]) == []
+
+
 def test_only_an_unbound_pvc_is_explained():
     pvcs = [
         {"metadata": {"name": f"data-pc-{ordinal}", "uid": "u"}, "status": {"phase": phase}}
