@@ -73,6 +73,16 @@ optional:
     without: >-
       drill creates a Secret only for a pod template that names one. A pull Secret that the account may not read is skipped, and release
       a44cf7e2 copied no Secret at all (restore/drill.py).
+  - rights:
+      - "drill: namespace create pods"
+      - "drill: namespace patch pods"
+      - "drill: namespace create pods/portforward"
+      - "drill: namespace get pods/portforward"
+      - "drill-anywhere: cluster create pods"
+      - "drill-anywhere: cluster patch pods"
+      - "drill-anywhere: cluster create pods/portforward"
+      - "drill-anywhere: cluster get pods/portforward"
+    without: drill tests only the members, as before, and warns that the broker's messages were not read (restore/drill_rehearsal.py).
   - rights: ["upgrade: namespace create secrets"]
     without: upgrade assumes that a Secret named in the pod template exists (k8s/client.py).
   - rights:
@@ -137,6 +147,8 @@ optional:
     without: New resources restart the broker, as before, and the plan names the missing right (broker/resize.py).
   - rights: ["client-probe: *"]
     without: A rolling update runs as before, and warns that MQTT clients are not measured (upgrade/client_gate.py).
+  - rights: ["image-trial: *"]
+    without: An unknown image is judged by its tag, as before, and one warning names what is unchecked or lost (trial/run.py).
   - rights: ["member-services: *"]
     without: >-
       New and restored clusters use the pods' addresses, as before, with a warning (deploy/member_services_run.py). On a cluster with member

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import commit_index
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
-    drill,
+    drill_members,
     objects,
     observe,
     plan,
@@ -125,10 +125,10 @@ def test_a_drill_demands_exactly_what_the_copy_had_and_asks_until_it_is_there(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     readings = [{**COPY, **lists(w="abcf")}] * 3 + [COPY] * 3
-    monkeypatch.setattr(drill, "read_member_records", lambda *_who: readings.pop(0))
+    monkeypatch.setattr(drill_members, "read_member_records", lambda *_who: readings.pop(0))
     journal = objects.DrillJournal(**{f.name: getattr(WANTED, f.name) for f in fields(WANTED)})
     parts: dict[str, t.Any] = dict.fromkeys(("kube", "profile", "volume_restorer", "log", "waiter"))
-    driller = drill.RestoreTester(
+    driller = drill_members.RestoreTester(
         **parts, manifest=paper(), journal=journal, health_limits=LIMITS, stable_seconds=1.0
     )
     assert [[r.code for r in driller._check_for_missing_records()] for _look in range(3)] == [
