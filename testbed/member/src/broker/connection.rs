@@ -121,17 +121,23 @@ async fn respond(broker: &Arc<Broker>, client: &Arc<Client>, request: Packet) ->
         }
         Packet::Subscribe(request) => {
             let mut codes = Vec::new();
+            let mut has_retained = false;
             for (filter, options) in request.topics {
                 for payload in broker.app.engine.messages.read(&format!("{RETAINED_PREFIX}{filter}"))? {
                     let mut message = v5::Publish::new(QosPid::Level0, (&*filter).try_into()?, payload.into());
                     message.retain = true;
                     client.outbox.send(message.into())?;
+                    has_retained = true;
                 }
                 codes.push(match broker.app.sessions.subscribe(&broker.app, client, &filter, options.max_qos).await {
                     Ok(()) if options.max_qos == QoS::Level0 => SubscribeReasonCode::GrantedQoS0,
                     Ok(()) => SubscribeReasonCode::GrantedQoS1,
                     Err(_) => SubscribeReasonCode::UnspecifiedError,
                 });
+            }
+            if has_retained {
+                // RobustMQ also acknowledges such a subscription long after it has sent the message.
+                tokio::time::sleep(std::time::Duration::from_secs(20)).await;
             }
             v5::Suback::new(request.pid, codes).into()
         }
