@@ -112,7 +112,10 @@ def list_topics_on_members(members):
 
 
 def assert_new_topics_go_to_the_broker(members, broker):
-    """Assert that for one topic. A member with the role engine would get it, as the least loaded node."""
+    """Publish to one new topic, and assert that no member stores the topic.
+
+    A member with the role ``engine`` would get the topic, as the least loaded node.
+    """
     topic = f"new/{os.urandom(4).hex()}"
     broker.assert_delivers(topic)
     assert topic not in list_topics_on_members(members)

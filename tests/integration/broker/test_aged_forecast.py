@@ -16,7 +16,7 @@ from tests.integration.support.members.member_processes import find_server_pid_i
 pytestmark = pytest.mark.long
 
 
-def test_a_fuller_volume_raises_the_forecast_and_lowers_the_write_rate_limit(members):
+def test_restart_plan_forecasts_longer_blocking_and_a_lower_write_rate_for_a_fuller_volume(members):
     def read_plan():
         output = members.play_successfully("restart", "--check", quick=False).output
         seconds = re.search(r"writes blocked for ([0-9.]+) s", output)[1]

@@ -32,7 +32,9 @@ def build_host_variables():
     return variables
 
 
-def test_jobs_create_device_users_and_follow_the_advice_about_the_broker(members, operator, tmp_path):
+def test_awx_jobs_create_device_users_without_leaking_passwords_and_run_the_advised_actions(
+    members, operator, tmp_path
+):
     account = operator("observe", "broker", "port-forward")
     members.play_successfully("deploy", **XFS)
     login.apply_secret(members, "device-passwords", valve=VALVE.password)

@@ -20,18 +20,18 @@ OUT_OF_RANGE = {"runtime": {"default_topic_partition_num": -1}}
 
 
 @pytest.mark.long
-def test_a_bad_change_leaves_a_serving_broker(members, operator):
+def test_bad_broker_change_is_refused_or_rolled_back_and_the_broker_keeps_its_messages(members, operator):
     account = operator("observe", "broker").kubeconfig
     broker = deploy_with_messages(members)
     check_bad_input_is_refused(members, account)
     forbid_creating_pods(members)
     check_a_failed_start_is_undone_after_kills(members, account)
     check_an_undeclared_setting_is_reported_and_removed(members)
-    check_a_broker_without_a_copy_gets_one(members)
+    check_a_missing_last_working_secret_is_recreated(members)
     assert_messages_kept(broker)
 
 
-def check_a_broker_without_a_copy_gets_one(members):
+def check_a_missing_last_working_secret_is_recreated(members):
     pods = read_pod_uids(members)
     kubectl("delete", "secret", "broker-last-working", "-n", members.namespace)
     members.play_successfully("broker")

@@ -27,7 +27,7 @@ pytestmark = pytest.mark.long
 DOOR, VALVE = Credentials("door", """from-vault ü'"$"""), Credentials("valve", "from-a-secret")
 
 
-def declare(*users):
+def build_user_entries(*users):
     return [{"name": name, "password": password} for name, password in users]
 
 
@@ -43,7 +43,7 @@ def write_vault_variables(folder):
     return key, "-e", f"@{folder}/users.yml"
 
 
-def test_declared_users_log_in_and_no_output_has_their_passwords(members, operator, tmp_path):
+def test_declared_mqtt_users_can_log_in_and_no_output_contains_their_passwords(members, operator, tmp_path):
     account = {"pc_kubeconfig": operator("observe", "broker").kubeconfig}
     members.play_successfully("deploy")
     login.apply_secret(members, "devices", valve=VALVE.password, empty="")
@@ -59,23 +59,23 @@ def test_declared_users_log_in_and_no_output_has_their_passwords(members, operat
 
     rotated = DOOR._replace(password="second-password")
     for entries, code in [
-        (declare(DOOR), "bad_input"),
-        (declare(("admin", VALVE.password)), "bad_input"),
+        (build_user_entries(DOOR), "bad_input"),
+        (build_user_entries(("admin", VALVE.password)), "bad_input"),
         ([{"name": "a", "secret": "devices", "key": "empty"}], "bad_input"),
         ([{"name": "a", "secret": VALVE.password}], "secret_missing"),
     ]:
-        runs.append(members.play("broker", "-vvv", pc_broker_users=declare(rotated) + entries))
+        runs.append(members.play("broker", "-vvv", pc_broker_users=build_user_entries(rotated) + entries))
         assert runs[-1].failure()["reason"] == code and can_log_in(broker, DOOR)
     for text in ("from-vault", VALVE.password, rotated.password, stored["door"].password):
         assert not any(text in run.output for run in runs)
 
-    assert members.run_module("pc_mqtt_users", users=declare(rotated))["undeclared"] == ["valve"]
+    assert members.run_module("pc_mqtt_users", users=build_user_entries(rotated))["undeclared"] == ["valve"]
     wait_until(lambda: can_log_in(broker, rotated))
     assert can_log_in(broker, VALVE) and not can_log_in(broker, DOOR)
 
     call_grpc(host, f"{MQTT}/CreateAcl", encode_field(2, json.dumps(build_deny_rule("subtree", "plant/#"))))
     run = members.play_successfully(
-        "broker", pc_broker_users={"declared": declare(rotated), "remove_undeclared": True}
+        "broker", pc_broker_users={"declared": build_user_entries(rotated), "remove_undeclared": True}
     )
     wait_until(lambda: not can_log_in(broker, VALVE))
     assert can_log_in(broker, broker.superuser) and "acl_ineffective" in run.output
@@ -90,7 +90,7 @@ def create_groups(members, prefix, count):
     }
 
 
-def test_share_groups_go_to_the_broker_and_a_repair_waits_for_all_members(members):
+def test_broker_leads_new_share_groups_and_the_repair_waits_until_all_members_run(members):
     members.play_successfully("deploy")
     members.play_successfully("broker")
     assert "share_groups_at_risk" not in run_status(members)["codes"]

@@ -22,7 +22,7 @@ MQTT_SERVICE = "/meta.service.mqtt.MqttService"
 
 
 @pytest.fixture
-def scratch(members):
+def drill_cluster(members):
     """Yield the namespace for the test cluster."""
     cluster = Cluster(f"{members.namespace}-drill")
     kubectl("create", "namespace", cluster.namespace)
@@ -45,25 +45,29 @@ def list_connectors(cluster):
 
 
 @pytest.mark.long
-def test_a_drill_reads_the_messages_without_connectors_and_rehearses_an_upgrade(members, scratch, operator):
+def test_drill_reads_broker_messages_without_connectors_and_tests_an_upgrade(
+    members, drill_cluster, operator
+):
     account = operator("observe", "backup")
-    account.grant_in_namespace(scratch.namespace, "drill")
+    account.grant_in_namespace(drill_cluster.namespace, "drill")
     broker = deploy_with_messages(members)
     create_connector(members, broker)
     create_backup(members)
-    variables = {"pc_drill_namespace": scratch.namespace, "pc_kubeconfig": account.kubeconfig}
+    variables = {"pc_drill_namespace": drill_cluster.namespace, "pc_kubeconfig": account.kubeconfig}
 
     drill = members.start_playbook("drill", pc_drill_next_image=members.server.next, **variables)
-    drill.wait_until(lambda: len(scratch.get("pod")["items"]) == 4, "the test broker", seconds=300)
-    assert list_connectors(members) and not list_connectors(scratch)
+    drill.wait_until(lambda: len(drill_cluster.get("pod")["items"]) == 4, "the test broker", seconds=300)
+    assert list_connectors(members) and not list_connectors(drill_cluster)
     assert drill.process.wait(600) == 0, drill.output
     assert "10 of 10 sampled" in drill.output and drill.output.count("upgrading test pod") == 4
 
     if not REAL_SERVER:
         run = members.play("drill", pc_drill_next_image=name_faulty_image("misreads"), **variables)
         assert run.failure()["reason"] == "drill_failed" and "were lost" in run.failure()["msg"], run.output
-        kubectl("create", "quota", "members-only", "--hard=pods=3", "-n", scratch.namespace)
+        kubectl("create", "quota", "members-only", "--hard=pods=3", "-n", drill_cluster.namespace)
         run = members.play_successfully("drill", **variables)
         assert "members-only" in run.output and "topics_read" not in run.last_result("pc_drill")
-    wait_until(lambda: not list_drill_leftovers(members) and not scratch.get("pod")["items"], seconds=90)
+    wait_until(
+        lambda: not list_drill_leftovers(members) and not drill_cluster.get("pod")["items"], seconds=90
+    )
     assert_messages_kept(broker)

@@ -32,7 +32,7 @@ def assert_loss_is_reported(members, volume):
     assert f"pc_volumes={volume}" in members.play("broker").failure()["hint"]
 
 
-def test_kubernetes_cannot_start_the_broker_on_a_new_volume(members):
+def test_volume_guard_blocks_the_broker_on_a_new_volume_until_its_messages_are_discarded(members):
     broker = deploy_with_messages(members)
     with broker.connect("persistent", keep_session=True) as client:
         client.subscribe("saved/#")
@@ -65,7 +65,7 @@ def test_kubernetes_cannot_start_the_broker_on_a_new_volume(members):
         wait_for_payloads(client, later)
 
 
-def test_an_image_without_bash_gets_warnings_and_the_playbooks_notice_a_new_volume(cluster):
+def test_image_without_bash_gets_warnings_and_playbooks_still_detect_a_new_broker_volume(cluster):
     members = RealCluster.for_server(REFERENCE_SERVER, cluster.namespace)
     output = members.play_successfully("deploy", pc_image=f"{REFERENCE_SERVER.image}-distroless").output
     assert "messages_on_members" in output and "lacks Bash" in members.play_successfully("broker").output

@@ -33,7 +33,9 @@ def patch(members, kind, name, **fields):
     kubectl("patch", kind, name, "-n", members.namespace, "--type=merge", "-p", json.dumps(fields))
 
 
-def test_runs_and_restores_keep_what_the_user_has_chosen(members, operator, tmp_path):
+def test_broker_runs_and_restores_keep_the_service_type_and_ports_that_the_user_chose(
+    members, operator, tmp_path
+):
     account = {"pc_kubeconfig": operator("observe", "broker").kubeconfig}
     members.play_successfully("deploy")
     run = members.play_successfully("broker", pc_broker_service_type="NodePort", **account)
@@ -121,7 +123,7 @@ def check_restores(members, folder):
 
 
 def remove_service_from_manifest(members, backup_id, key):
-    """Make the backup look like one of release 0.3.0."""
+    """Remove the broker's Service from the backup manifest, as in a backup of release 0.3.0."""
     name = f"{NAME}-b-{backup_id}"
     manifest = json.loads(members.get("configmap", name)["data"]["manifest.json"])
     del manifest["broker_service"]

@@ -22,8 +22,8 @@ from tests.real.support.mqtt import Connection
 from .support import assert_messages_kept, deploy_with_messages, run_status
 
 
-def list_leaders(members, word):
-    return [shard.leader for shard in Messages(members).list_shards() if word in shard.topic]
+def list_shard_leaders(members, topic_part):
+    return [shard.leader for shard in Messages(members).list_shards() if topic_part in shard.topic]
 
 
 @contextlib.contextmanager
@@ -49,7 +49,7 @@ def test_members_without_topics_are_replaced_and_removed_without_touching_the_br
     uid = members.get("pod", POD)["metadata"]["uid"]
     status = run_status(members, pc_status_probe=True)
     assert (status["messages_flow"], status["broker_failed_writes"]) == (True, 0)
-    assert list_leaders(members, "probe") == [101]
+    assert list_shard_leaders(members, "probe") == [101]
 
     def assert_no_effect(playbook, module, **variables):
         run = members.play_successfully(playbook, **variables)
@@ -69,7 +69,7 @@ def test_members_without_topics_are_replaced_and_removed_without_touching_the_br
     broker.assert_delivers("after/growth")
     assert_no_effect("scale", "pc_scale", pc_replicas=3)
 
-    assert list_leaders(members, "after/") == [101] * 4
+    assert list_shard_leaders(members, "after/") == [101] * 4
     assert members.get("pod", POD)["metadata"]["uid"] == uid
     assert_messages_kept(broker)
     backup = create_backup(members)
@@ -80,7 +80,7 @@ def test_members_without_topics_are_replaced_and_removed_without_touching_the_br
 def test_stopping_a_member_with_topics_warns_and_reports_the_failed_writes(members):
     broker = deploy_with_messages(members, pc_messages_on_broker=False)
     assert run_status(members, pc_status_probe=True)["messages_flow"]
-    assert set(list_leaders(members, "probe")) == {1, 2, 3, 101}
+    assert set(list_shard_leaders(members, "probe")) == {1, 2, 3, 101}
     plan = members.play_successfully("upgrade", "--check", pc_log_level="debug")
     assert "messages_on_members" in plan.output
 

@@ -51,7 +51,7 @@ def find_saved_shard(members, leader):
 
 @pytest.mark.core
 @pytest.mark.gate
-def test_a_lost_namespace_comes_back_with_the_broker_its_messages_and_its_password(members, tmp_path):
+def test_restore_of_a_deleted_namespace_recovers_the_broker_its_messages_and_its_password(members, tmp_path):
     broker, key = deploy_with_messages(members), create_key_file(tmp_path)
     superuser, host = broker.superuser, read_member_ip(members, 1)
     broker_records.create_session(host, "offline")
@@ -155,7 +155,7 @@ def check_messages_come_back_after_destroy_has_deleted_the_pvcs(members, broker,
 
 
 @pytest.mark.long
-def test_recover_restarts_the_broker_and_scale_offers_its_update(members):
+def test_recover_restarts_the_broker_and_scale_suggests_the_broker_playbook(members):
     broker = deploy_with_messages(members, pc_messages_on_broker=False)
     uid = members.get("pod", POD)["metadata"]["uid"]
     host = read_member_ip(members, 1)
@@ -173,7 +173,7 @@ def test_recover_restarts_the_broker_and_scale_offers_its_update(members):
 
 
 @pytest.mark.long
-def test_a_broker_run_that_is_killed_after_each_write_finishes(members):
+def test_broker_run_completes_when_killed_and_rerun_after_each_write(members):
     members.play_successfully("deploy")
     broker = ManagedBroker(members)
     assert len(rerun_until_complete(members, "pc_broker")) >= 8
@@ -210,9 +210,9 @@ def test_status_reports_stalled_messages_and_a_frozen_member_is_restarted(member
 
 
 @pytest.mark.long
-def test_the_messages_of_a_lost_volume_are_discarded_only_on_request(members):
+def test_messages_of_a_lost_volume_are_discarded_only_with_pc_discard_messages(members):
     broker = deploy_with_messages(members, pc_messages_on_broker=False)
-    check_a_broker_gets_its_volume_back_and_never_starts_empty_unasked(members, broker)
+    check_the_broker_reuses_its_volume_and_starts_empty_only_on_request(members, broker)
     check_deploy_marks_the_broker_as_outdated_when_it_accepts_lost_messages(members)
 
 
@@ -222,20 +222,20 @@ def check_a_backup_without_the_broker_keeps_the_complete_backup(members, complet
     assert any(lost_object in warning["message"] for warning in backup["concerns"])
 
 
-def check_a_broker_gets_its_volume_back_and_never_starts_empty_unasked(members, broker):
-    doomed = ("statefulset/broker", f"pvc/data-{POD}", "-n", members.namespace)
+def check_the_broker_reuses_its_volume_and_starts_empty_only_on_request(members, broker):
+    delete_arguments = ("statefulset/broker", f"pvc/data-{POD}", "-n", members.namespace)
     volume = members.get("pvc", f"data-{POD}")["spec"]["volumeName"]
     kubectl("patch", "service/broker", "-n", members.namespace, "-p", '{"spec": {"type": "NodePort"}}')
     complete_id = create_backup(members)["id"]
-    kubectl("delete", *doomed[1:], "--wait=false")
+    kubectl("delete", *delete_arguments[1:], "--wait=false")
     check_a_backup_without_the_broker_keeps_the_complete_backup(members, complete_id, f"PVC data-{POD}")
-    kubectl("delete", *doomed)
+    kubectl("delete", *delete_arguments)
     check_a_backup_without_the_broker_keeps_the_complete_backup(members, complete_id, "StatefulSet broker")
     assert_messages_kept(ManagedBroker.deploy(members))
     assert members.get("service", "broker")["spec"]["type"] == "NodePort"
 
     kubectl("patch", "pv", volume, "-p", '{"spec": {"persistentVolumeReclaimPolicy": "Delete"}}')
-    kubectl("delete", *doomed)
+    kubectl("delete", *delete_arguments)
     assert members.play("broker").failure()["reason"] == "messages_at_risk"
     topic = find_saved_shard(members, 101).topic
     members.play_successfully("broker", pc_discard_messages=POD)

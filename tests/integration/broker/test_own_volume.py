@@ -48,7 +48,7 @@ def is_guarded(members):
     return GUARD in metadata["finalizers"] and "deletionTimestamp" not in metadata
 
 
-def test_only_a_broker_whose_volume_was_full_is_restarted_when_the_volume_grows(members):
+def test_growing_the_broker_volume_restarts_the_broker_only_if_the_volume_was_full(members):
     broker = deploy(members, "1Gi")
     pods = read_pod_uids(members)
     with fill_volume(find_volume_mount(members, POD)):
@@ -78,7 +78,7 @@ def test_only_a_broker_whose_volume_was_full_is_restarted_when_the_volume_grows(
     assert not members.run_module("pc_pvc_grow", broker_size="4Gi")["changed"]
 
 
-def test_recover_gives_the_broker_its_volume_back_while_the_members_run(members):
+def test_recover_rebinds_the_broker_volume_without_restarting_the_members(members):
     broker = deploy(members, "3Gi")
     volume, pods = read_volume(members), read_pod_uids(members)
     del pods[POD]
@@ -112,7 +112,7 @@ def test_recover_gives_the_broker_its_volume_back_while_the_members_run(members)
     wait_until(lambda: PVC not in kubectl("get", "pvc", "-n", members.namespace))
 
 
-def test_a_guarded_pvc_that_is_smaller_than_the_members_survives_deletion_and_restore(members):
+def test_guarded_broker_pvc_smaller_than_the_member_pvcs_survives_deletion_and_restore(members):
     broker = deploy(members, "1Gi", **GUARDED)
     assert is_guarded(members)
     kubectl("delete", f"pvc/{PVC}", f"pod/{POD}", "--wait=false", "-n", members.namespace)
@@ -125,7 +125,7 @@ def test_a_guarded_pvc_that_is_smaller_than_the_members_survives_deletion_and_re
     assert_messages_kept(broker)
 
 
-def test_a_guarded_pvc_returns_after_namespace_deletion_and_goes_with_destroy(members):
+def test_guarded_broker_pvc_is_recovered_after_namespace_deletion_and_deleted_by_destroy(members):
     broker = deploy(members, "1Gi", **GUARDED)
     image = members.get("pod", POD)["spec"]["containers"][0]["image"]
     volume = read_volume(members)

@@ -42,7 +42,7 @@ def replace_pod(members, ordinal):
     wait_until(lambda: "engine role: removed" in kubectl("logs", *pod, check=False), seconds=120, pause=1)
 
 
-def test_clients_of_a_new_cluster_do_not_notice_a_members_outage(members):
+def test_mqtt_clients_of_a_new_cluster_are_unaffected_by_a_member_outage(members):
     members.has_default_probes = False  # the liveness probe would restart a frozen leader before an election
     members.play_successfully("deploy")
     split_leaders(members)  # the server alone then never finishes deleting a topic
@@ -75,7 +75,7 @@ def check_removing_the_broker_lets_the_members_store_topics_again(members):
     assert {1, 2, 3} <= {shard.leader for shard in messages.list_shards()}
 
 
-def test_a_cluster_of_the_previous_release_is_switched_under_load(members, tmp_path):
+def test_cluster_of_an_earlier_release_switches_to_topics_on_the_broker_under_load(members, tmp_path):
     members.env = releases.install_release(releases.FOURTH, tmp_path)
     broker = deploy_with_messages(members)
     members.env, pods = {}, read_pod_uids(members)

@@ -19,7 +19,9 @@ from .support import PUBLISHED, can_log_in, restore, run_status
 pytestmark = pytest.mark.long
 
 
-def test_a_second_run_and_bad_input_change_nothing_and_any_password_works(members, operator):
+def test_broker_playbook_is_idempotent_rejects_bad_input_and_accepts_special_password_characters(
+    members, operator
+):
     account = {"pc_kubeconfig": operator("observe", "broker").kubeconfig}
     assert "placement_center.broker" in members.play_successfully("deploy").output
     before = members.read_resource_versions()
@@ -70,15 +72,15 @@ def test_a_second_run_and_bad_input_change_nothing_and_any_password_works(member
         broker.assert_delivers(topic)
 
 
-def test_an_own_broker_is_made_safe_and_taken_over(members, tmp_path):
+def test_broker_playbook_adopts_a_user_installed_broker_and_replaces_its_default_password(members, tmp_path):
     members.play_successfully("deploy")
     kubectl("delete", "secret", f"{NAME}-mqtt", "-n", members.namespace)  # as in an earlier release
-    own, host = Broker.install(members, tmp_path), read_member_ip(members, 1)
-    named = encode_field(1, "default") + encode_field(2, "admin")
-    call_grpc(host, f"{broker_records.MQTT}/DeleteUser", named)
+    user_broker, host = Broker.install(members, tmp_path), read_member_ip(members, 1)
+    user_request = encode_field(1, "default") + encode_field(2, "admin")
+    call_grpc(host, f"{broker_records.MQTT}/DeleteUser", user_request)
     record = broker_records.encode_bincode("default", *PUBLISHED, b"\0\1", 0)
-    call_grpc(host, f"{broker_records.MQTT}/CreateUser", named + encode_field(3, record))
-    with own.connect() as client:
+    call_grpc(host, f"{broker_records.MQTT}/CreateUser", user_request + encode_field(3, record))
+    with user_broker.connect() as client:
         client.publish_until_accepted("before", "kept")
 
     kubectl("scale", "statefulset/broker", "--replicas=2", "-n", members.namespace)
@@ -94,7 +96,7 @@ def test_an_own_broker_is_made_safe_and_taken_over(members, tmp_path):
     assert members.play("broker").failure()["reason"] == "set_foreign"
     run, broker = members.play_successfully("broker", pc_adopt=True), ManagedBroker(members)
     assert "-e pc_broker_action=replace_password" in run.output and can_log_in(broker, PUBLISHED)
-    assert broker.superuser == own.superuser and members.play_successfully("broker").changed == 0
+    assert broker.superuser == user_broker.superuser and members.play_successfully("broker").changed == 0
     with broker.connect() as client:
         client.subscribe("before")
         wait_until(lambda: client.received)
@@ -108,5 +110,5 @@ def test_an_own_broker_is_made_safe_and_taken_over(members, tmp_path):
     assert "mqtt_published" in output and f"PVC data-{POD} gets a new volume" in output
 
 
-def test_a_profile_without_brokers_is_refused(running):
+def test_broker_playbook_refuses_a_profile_without_brokers(running):
     assert running.play("broker").failure()["reason"] == "other_profile"

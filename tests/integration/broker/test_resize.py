@@ -23,7 +23,7 @@ def read_strategy(members):
     return members.get("statefulset", "broker")["spec"]["updateStrategy"]["type"]
 
 
-def test_a_higher_limit_needs_no_restart_even_if_the_run_is_killed(members, operator):
+def test_higher_broker_memory_limit_needs_no_restart_even_if_the_run_is_killed(members, operator):
     account = {"pc_kubeconfig": operator("observe", "broker").kubeconfig}
     broker, pods = deploy_with_messages(members), read_pod_uids(members)
     plan = members.play_successfully("broker", "--check", **build_variables("4Gi")).output
@@ -43,7 +43,7 @@ def test_a_higher_limit_needs_no_restart_even_if_the_run_is_killed(members, oper
     assert_messages_kept(broker)
 
 
-def test_the_plan_changes_to_a_restart_if_the_node_cannot_resize_the_pod(members):
+def test_broker_resize_falls_back_to_a_restart_if_the_node_cannot_resize_the_pod(members):
     broker = deploy_with_messages(members)
     pods, node = read_pod_uids(members), members.get("pod", POD)["spec"]["nodeName"]
     all_cpu = kubectl("get", "node", node, "-o", "jsonpath={.status.allocatable.cpu}")

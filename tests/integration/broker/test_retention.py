@@ -24,14 +24,14 @@ pytestmark = pytest.mark.long
 DELETION = "permanently deletes"
 
 
-def wait_for_script(members, seconds):
+def wait_for_retention_log_line(members, seconds):
     line = f"message retention: set to {seconds} s for {len(MESSAGES)} shard"
     wait_until(
         lambda: line in kubectl("logs", POD, "-n", members.namespace, check=False), seconds=150, pause=2
     )
 
 
-def test_the_retention_changes_without_a_restart_and_survives_one(members, operator):
+def test_message_retention_changes_without_a_broker_restart_and_persists_across_a_restart(members, operator):
     account = {"pc_kubeconfig": operator("observe", "broker").kubeconfig}
     broker = deploy_with_messages(members)
     assert_retained_messages_and_wills_have_no_time_limit(members)
@@ -41,14 +41,14 @@ def test_the_retention_changes_without_a_restart_and_survives_one(members, opera
     pods, one_day = read_pod_uids(members), {"pc_broker_message_retention": "1d"}
     assert DELETION in members.play_successfully("broker", "--check", **one_day).output
     assert DELETION in members.play_successfully("broker", **one_day, **account).output
-    wait_for_script(members, 86400)
+    wait_for_retention_log_line(members, 86400)
     assert [members.play_successfully("broker", **each).changed for each in (one_day, {})] == [0, 0]
     assert read_pod_uids(members) == pods
 
     broker.restart()
-    wait_for_script(members, 86400)
+    wait_for_retention_log_line(members, 86400)
     assert DELETION not in members.play_successfully("broker", pc_broker_message_retention="7d").output
-    wait_for_script(members, 604800)
+    wait_for_retention_log_line(members, 604800)
     assert_messages_kept(broker)
 
     members.play_successfully("broker", pc_broker_action="remove", pc_discard_messages=POD)
@@ -65,5 +65,5 @@ def test_a_broker_of_the_previous_release_restarts_only_for_a_shorter_retention(
 
     run = members.play_successfully("broker", pc_broker_message_retention="36h")
     assert DELETION in run.output and read_pod_uids(members)[POD] != pods[POD]
-    wait_for_script(members, 129600)
+    wait_for_retention_log_line(members, 129600)
     assert_messages_kept(broker)

@@ -37,7 +37,7 @@ def run_status(user):
     return run, [each for each in run.last_result("pc_health")["concerns"] if each["code"] == "undersized"]
 
 
-def test_a_new_cluster_gets_sizes_without_a_warning_and_rejects_impossible_ones(members, tmp_path):
+def test_default_sizes_cause_no_warning_and_impossible_memory_sizes_are_rejected(members, tmp_path):
     user = create_user(members, tmp_path)
     tiny, huge = {"limits": {"memory": "128Mi"}}, {"requests": {"memory": "900Gi"}}
     user.fail("size_invalid", "deploy", pc_resources=tiny)
@@ -58,14 +58,16 @@ def test_a_new_cluster_gets_sizes_without_a_warning_and_rejects_impossible_ones(
     assert user.succeed("deploy").changed == user.succeed("broker").changed == 0
 
 
-def test_a_cluster_of_release_0_4_keeps_its_sizes_until_the_advice_resizes_it_in_place(members, tmp_path):
+def test_cluster_of_release_0_4_keeps_its_sizes_until_the_advised_resources_resize_pods_in_place(
+    members, tmp_path
+):
     user = create_user(members, tmp_path)
     members.env = install_release(FIFTH, tmp_path / "release")
     user.succeed("deploy")
     user.succeed("broker")
     members.env, pods = {}, read_pod_uids(members)
 
-    plans = [user.succeed(*words) for words in (["deploy"], ["upgrade", "--check"], ["broker"])]
+    plans = [user.succeed(*arguments) for arguments in (["deploy"], ["upgrade", "--check"], ["broker"])]
     assert plans[0].changed == 0 and read_pod_uids(members) == pods
     assert list_memory_limits(members) == ["1Gi"] * 3
     assert all("undersized" in run.output for run in plans[:2])

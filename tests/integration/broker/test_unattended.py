@@ -33,7 +33,7 @@ def wait_for_readiness(members, pod, is_ready):
     wait_until(lambda: read_container(members, pod).get("ready") is is_ready, seconds=90, pause=1)
 
 
-def test_each_probe_result_of_a_member(members):
+def test_member_probes_report_each_fault_and_restart_the_member_only_if_a_restart_helps(members):
     members.server = REFERENCE_SERVER  # only that server has faults that can be switched on
     members.play_successfully("deploy", pc_storage_size="64Mi")
     with faults.inject_fault(members, 2, "slow_catch_up", "--value", "500"):
@@ -70,7 +70,7 @@ def test_each_probe_result_of_a_member(members):
     assert [read_container(members, pod)["restartCount"] for pod in MEMBERS] == [0, 0, 2]
 
 
-def test_any_deleted_pods_return_and_a_lost_quorum_restarts_nothing(members):
+def test_any_deleted_pods_become_ready_again_and_a_lost_quorum_restarts_no_container(members):
     members.play_successfully("deploy")
     broker = ManagedBroker.deploy(members)
     for pair in itertools.combinations(MEMBERS, 2):
@@ -113,7 +113,7 @@ def test_the_broker_restores_many_subscriptions_and_needs_only_a_quorum(members)
     assert members.play_successfully("broker").changed == 0
 
 
-def test_different_leaders_affect_no_subscriber(members):
+def test_subscribers_are_unaffected_when_raft_groups_have_different_leaders(members):
     members.has_default_probes = False  # the liveness probe would restart a frozen leader before an election
     members.play_successfully("deploy")
     broker = ManagedBroker.deploy(members)
@@ -127,7 +127,7 @@ def test_different_leaders_affect_no_subscriber(members):
     assert len({group["leader"] for group in status["groups"]}) > 1 and "leaders_apart" not in status["codes"]
 
 
-def test_a_cluster_of_the_previous_release_opts_in_with_one_run(members, tmp_path):
+def test_cluster_of_an_earlier_release_enables_unattended_recovery_with_one_deploy(members, tmp_path):
     members.env = releases.install_release(releases.FOURTH, tmp_path)
     members.play_successfully("deploy")
     broker = ManagedBroker.deploy(members)
@@ -162,7 +162,10 @@ def test_a_cluster_of_the_previous_release_opts_in_with_one_run(members, tmp_pat
 
 
 def check_status_offers_a_missing_default(members):
-    """The switch skips a broker that an earlier restart has given its probes."""
+    """Check that ``status`` reports a missing default setting, and that a ``broker`` run adds the setting.
+
+    The opt-in run of ``deploy`` skips a broker that already got its probes from an earlier restart.
+    """
     config = members.get("configmap", "broker")["data"]["server.toml"]
     patch = {"data": {"server.toml": config.replace("handler_thread_num = 2048", "")}}
     kubectl("patch", "configmap/broker", "-n", members.namespace, "-p", json.dumps(patch))

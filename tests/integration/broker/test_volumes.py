@@ -48,7 +48,7 @@ def count_guarded_pvcs(members):
     )
 
 
-def test_the_cluster_returns_to_the_volumes_from_before_a_restore(members, tmp_path):
+def test_recover_returns_the_cluster_to_the_volumes_from_before_a_restore(members, tmp_path):
     broker, runbook = deploy_with_messages(members, pc_guard_claims=True), open_runbook(members, tmp_path)
     backup, before = create_backup(members), read_data_pvcs(members, "volumeName")
     later = [(topic, "after the backup") for topic, _payload in MESSAGES]
@@ -85,7 +85,7 @@ def test_the_cluster_returns_to_the_volumes_from_before_a_restore(members, tmp_p
     assert not create_backup(members, pc_delete_kept=unwanted, pc_confirm=NAME)["changed"]
 
 
-def test_all_pvcs_are_deleted_and_later_a_member_starts_empty(members):
+def test_recover_keeps_messages_after_all_pvcs_are_deleted_and_after_a_member_starts_empty(members):
     broker, volumes = deploy_with_messages(members, pc_messages_on_broker=False), list_pv_names(members)
     # At the default write rate, the recovery would stop all members instead of restarting one at a time.
     with expect_no_lost_writes(members, choose_write_pause(members)):
@@ -109,7 +109,7 @@ def test_all_pvcs_are_deleted_and_later_a_member_starts_empty(members):
     assert_messages_kept(broker)
 
 
-def test_a_running_cluster_moves_to_another_storage_class(members):
+def test_backup_and_restore_move_the_members_and_the_broker_to_another_storage_class(members):
     broker = deploy_with_messages(members)
     create_repository(members)
     create_storage_class("fast")
