@@ -28,37 +28,37 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.trial im
 
 CLUSTER = ClusterSpec("mq", "pc", 3, "", PROFILES["v0_4"])
 MEMBER_SETTINGS = {defaults.TOPIC_PARTITIONS_KEY: 1, defaults.TOPIC_REPLICAS_KEY: 3}
-CUSTOM = {"broker_network": {"queue_size": 9}, "mqtt_runtime": {"keep_alive": {"enable": False}}}
+CUSTOM_SETTINGS = {"broker_network": {"queue_size": 9}, "mqtt_runtime": {"keep_alive": {"enable": False}}}
 
 
-def render(current="", overrides=None):
+def render_config(current="", overrides=None):
     access = {"cluster_name": "pc", "meta_addrs": {"1": "member.mq.svc:1228"}}
     return config.render_config(CLUSTER, access, MEMBER_SETTINGS, current, overrides or {}, None)
 
 
-def test_an_existing_broker_gets_no_new_default():
-    old = render().replace("accept_thread_num = 1024\n", "")
-    assert render(old) == old != render()
+def test_existing_broker_config_gets_no_new_default_setting():
+    old = render_config().replace("accept_thread_num = 1024\n", "")
+    assert render_config(old) == old != render_config()
     assert not config.list_undeclared_settings(CLUSTER, MEMBER_SETTINGS, old, {})
 
 
-def test_an_existing_broker_keeps_its_limits_even_with_a_null_in_the_variable():
+def test_existing_broker_keeps_its_limits_when_the_overrides_set_them_to_null():
     limits = {
         "cluster_limit": {"max_connection_per_ip": None},
         "mqtt_runtime": {"protocol": {"max_message_expiry_interval": None}},
     }
-    old = render().replace("[cluster_limit]\nmax_connection_per_ip = 100000000\n\n", "")
+    old = render_config().replace("[cluster_limit]\nmax_connection_per_ip = 100000000\n\n", "")
     old = old.replace("max_message_expiry_interval = 3153600000", "max_message_expiry_interval = 604800")
-    assert len(config.list_changed_settings(old, render())) == 2
-    assert render(old) == render(old, limits) == old
-    assert render(render(), limits) == render()
+    assert len(config.list_changed_settings(old, render_config())) == 2
+    assert render_config(old) == render_config(old, limits) == old
+    assert render_config(render_config(), limits) == render_config()
     assert not config.list_missing_defaults(old)
     assert not config.list_undeclared_settings(CLUSTER, MEMBER_SETTINGS, old, {})
 
 
-def test_only_settings_that_the_variable_omits_are_undeclared():
-    arguments = CLUSTER, MEMBER_SETTINGS, render("", CUSTOM)
-    assert not config.list_undeclared_settings(*arguments, CUSTOM)
+def test_broker_setting_is_undeclared_only_if_the_overrides_omit_it():
+    arguments = CLUSTER, MEMBER_SETTINGS, render_config("", CUSTOM_SETTINGS)
+    assert not config.list_undeclared_settings(*arguments, CUSTOM_SETTINGS)
     assert config.list_undeclared_settings(*arguments, {}) == [
         "broker_network.queue_size",
         "mqtt_runtime.keep_alive.enable",
@@ -72,14 +72,18 @@ def test_only_settings_that_the_variable_omits_are_undeclared():
         {"broker_network": None, "mqtt_runtime": None, "roles": None},
     ],
 )
-def test_null_returns_to_the_default(nulls):
-    assert render(render("", CUSTOM), nulls) == render(render(), nulls) == render()
+def test_null_override_resets_a_broker_setting_to_its_default(nulls):
+    assert (
+        render_config(render_config("", CUSTOM_SETTINGS), nulls)
+        == render_config(render_config(), nulls)
+        == render_config()
+    )
 
 
 @pytest.mark.parametrize(
     ("days", "problem"), [(-2, "is not valid before"), (-1.001, ""), (3650, "expired at")]
 )
-def test_certificate_dates(days, problem):
+def test_certificate_is_reported_as_invalid_only_outside_its_validity_period(days, problem):
     now = 1_800_000_000
     encoded = encode(certificate.create_self_signed(["broker"], now)["tls.crt"])
     assert certificate.explain_invalid_dates(encoded, now + days * 86400).partition(" 20")[0] == problem
@@ -94,7 +98,7 @@ def test_the_trial_server_has_no_route_volume_or_password_of_the_cluster():
     statefulset = {"metadata": {"name": "pc", "namespace": "mq"}, "spec": {"template": template}}
     pod = trial.build_pod(statefulset, CLUSTER.profile, Broker(statefulset, None), has_bash=True)
     pod["metadata"]["uid"] = "1"
-    files = ServerFiles(config.render_trial_config(CLUSTER.profile, render(), "password"))
+    files = ServerFiles(config.render_trial_config(CLUSTER.profile, render_config(), "password"))
     policy, secret = objects.build_dependents(pod, CLUSTER.profile, files)
     assert "live" not in json.dumps(pod)
     assert b"member.mq" not in base64.b64decode(secret["data"]["server.toml"])
@@ -111,7 +115,7 @@ def test_the_trial_server_has_no_route_volume_or_password_of_the_cluster():
         ('panicked at a.rs\n7 | default_password = "other"', "default_password"),
     ],
 )
-def test_only_the_servers_error_is_quoted(log, quoted):
+def test_exit_explanation_quotes_only_the_error_from_the_server_log(log, quoted):
     status = {"name": "broker", "lastState": {"terminated": {"exitCode": 1, "message": log}}}
     text = explain_exit({"status": {"containerStatuses": [status]}})
     assert quoted in text and "other" not in text

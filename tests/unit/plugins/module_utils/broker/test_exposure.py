@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which listeners the broker exposes, and what ``status`` says about their certificate."""
+"""Which listeners the broker exposes, and what ``status`` reports about their certificate."""
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import (
@@ -15,11 +15,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import listeners
 
 DAY = 86400
-NEW, APPS = BrokerSettings("broker", service_type="NodePort"), [{"podSelector": {}}]
+NEW_SETTINGS, APP_SOURCES = BrokerSettings("broker", service_type="NodePort"), [{"podSelector": {}}]
 MOVED_WEBSOCKET = "[mqtt_runtime.server]\nwebsocket_port = {}\n"
 
 
-def declare(settings=NEW, **option):
+def apply_expose_option(settings=NEW_SETTINGS, **option):
     return exposure.apply_option(settings, expose_option.parse_expose_option(option), {})
 
 
@@ -43,36 +43,38 @@ def build_rule(*ports, sources=()):
         ({"source_ranges": ["10.0.0.0/8"]}, "only a load balancer"),
     ],
 )
-def test_bad_input_is_rejected(option, text):
+def test_invalid_expose_option_is_rejected(option, text):
     with pytest.raises(BadInput, match=text):
-        declare(**option)
+        apply_expose_option(**option)
 
 
 @pytest.mark.parametrize(
     "before, names, after",
     [
-        ([build_rule(1883, 1885, 9, sources=APPS)], "wss", [build_rule(9, 8085, sources=APPS)]),
-        ([build_rule("mqtt", sources=APPS), build_rule(1885)], "mqtts", [build_rule(1885)]),
+        ([build_rule(1883, 1885, 9, sources=APP_SOURCES)], "wss", [build_rule(9, 8085, sources=APP_SOURCES)]),
+        ([build_rule("mqtt", sources=APP_SOURCES), build_rule(1885)], "mqtts", [build_rule(1885)]),
         (
-            [build_rule(1883, sources=APPS), build_rule(1885)],
+            [build_rule(1883, sources=APP_SOURCES), build_rule(1885)],
             "ws wss",
-            [build_rule(8083, sources=APPS), build_rule(8085)],
+            [build_rule(8083, sources=APP_SOURCES), build_rule(8085)],
         ),
-        ([{"from": APPS}], "ws", [{"from": APPS}]),
+        ([{"from": APP_SOURCES}], "ws", [{"from": APP_SOURCES}]),
         ([], "mqtts", [{"ports": build_rule(1885)["ports"]}]),
     ],
 )
-def test_the_policy_follows_the_listeners_and_keeps_its_sources(before, names, after):
+def test_network_policy_follows_the_exposed_listeners_and_keeps_its_sources(before, names, after):
     declared = dict.fromkeys(names.split())
-    settings = declare(NEW._replace(policy={"ingress": before}), listeners=declared)
+    settings = apply_expose_option(NEW_SETTINGS._replace(policy={"ingress": before}), listeners=declared)
     assert settings.policy["ingress"] == after
-    assert declare(settings, listeners=declared) == declare(settings) == settings
+    assert apply_expose_option(settings, listeners=declared) == apply_expose_option(settings) == settings
 
 
-def test_plaintext_causes_a_warning_only_if_it_leaves_kubernetes():
-    assert "mqtt (port 1883)" in exposure.check_plaintext(NEW)[0].message
-    assert not exposure.check_plaintext(exposure.limit_to_cluster(NEW))
-    assert not exposure.check_plaintext(declare()._replace(policy={"ingress": [build_rule(1885)]}))
+def test_plaintext_listener_causes_a_warning_only_if_exposed_outside_kubernetes():
+    assert "mqtt (port 1883)" in exposure.check_plaintext(NEW_SETTINGS)[0].message
+    assert not exposure.check_plaintext(exposure.limit_to_cluster(NEW_SETTINGS))
+    assert not exposure.check_plaintext(
+        apply_expose_option()._replace(policy={"ingress": [build_rule(1885)]})
+    )
 
 
 @pytest.mark.parametrize(
@@ -84,15 +86,17 @@ def test_a_new_node_port_outside_the_default_range_causes_a_warning(current, des
     assert bool(exposure.check_new_node_ports(old if current else None, new)) == has_warning
 
 
-def test_the_service_and_the_policy_follow_a_listener_that_the_configuration_moves():
-    settings = declare(NEW._replace(policy={"ingress": [build_rule(1883)]}), listeners={"ws": {}})
+def test_service_targets_the_configured_listener_port_and_a_port_conflict_is_rejected():
+    settings = apply_expose_option(
+        NEW_SETTINGS._replace(policy={"ingress": [build_rule(1883)]}), listeners={"ws": {}}
+    )
     moved = exposure.replace_config(settings, MOVED_WEBSOCKET.format(9001))
     assert exposure.find_exposed_listeners(moved)[listeners.WS]["targetPort"] == 9001
     with pytest.raises(BadInput, match="mqtt and ws cannot both"):
         exposure.replace_config(settings, MOVED_WEBSOCKET.format(1883))
 
 
-def test_a_start_without_clients_adds_only_the_keys_that_the_file_does_not_have():
+def test_overrides_that_close_listeners_add_only_keys_missing_from_the_config():
     values = listeners.build_closing_overrides(MOVED_WEBSOCKET.format(9001))
     assert values["mqtt_runtime.server.tcp_port"] == "1884\nwebsockets_port = 1888"
     assert values["mqtt_runtime.server.websocket_port"] == "1887"

@@ -35,12 +35,12 @@ def build_run_and_members(replies):
     return run, Members(ClusterSpec("mq", "pc", 3, "", PROFILES["v0_4"]), STATEFULSET, mqtt)
 
 
-def test_a_failed_read_is_repeated():
+def test_offset_rewind_plan_retries_a_failed_read_of_subscriptions():
     assert offsets.plan_rewinds(*build_run_and_members([FAILURE, []]), {}) == []
 
 
 @pytest.mark.parametrize("is_ready", [True, False])
-def test_a_failed_read_stops_no_broker_and_reports_one_that_is_down(monkeypatch, is_ready):
+def test_restart_after_a_failed_read_stops_no_broker_and_reports_if_the_broker_is_down(monkeypatch, is_ready):
     monkeypatch.setattr(Broker, "is_ready", is_ready)
     run, members = build_run_and_members(FAILURE)
     with pytest.raises(Refused, match="consumer offsets") as caught:

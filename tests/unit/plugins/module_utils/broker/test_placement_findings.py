@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What ``status`` says about topics that are not on the broker."""
+"""What ``status`` reports about topics that are not on the broker."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def build_shard(topic, *nodes):
     return Shard(f"{topic}-0", topic, 0, nodes[0], nodes, nodes)
 
 
-def test_only_topics_whose_single_copy_is_on_a_member_are_counted():
+def test_topic_warning_counts_only_topics_whose_single_replica_is_on_a_member():
     harmless = [build_shard("a", 101), build_shard("b", 1, 2), build_shard(PROBE_TOPICS[0], 1)]
     assert not placement_findings.check_topics(harmless, PODS, "")
     (warning,) = placement_findings.check_topics(
@@ -29,7 +29,7 @@ def test_only_topics_whose_single_copy_is_on_a_member_are_counted():
     assert warning.message.startswith("2 ") and "(pc-2), including stray." in warning.message
 
 
-def test_a_missing_system_topic_is_named():
+def test_warning_names_a_missing_system_topic():
     missing, *others = (build_shard(topic, 101) for topic in sorted(SYSTEM_TOPICS))
     assert not placement_findings.check_system_topics([missing, *others])
     assert missing.topic in placement_findings.check_system_topics(others)[0].message

@@ -14,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.s
 from tests.messages import mentions
 
 
-def test_a_broker_that_is_a_raft_member_is_kept_whether_or_not_it_runs():
+def test_broker_removal_is_rejected_when_the_broker_is_a_raft_member():
     spec = ClusterSpec("mq", "pc", 3, "", PROFILES["v0_4"])
     with pytest.raises(Refused) as caught:
         removal._check_stopped(members.Members(spec, {}, mqtt=None), RegisteredBroker(2, "pc-1"))

@@ -23,8 +23,8 @@ def build_broker(*command):
     return Broker({"spec": {"template": {"spec": {"containers": [container]}}}}, None)
 
 
-CURRENT = build_broker(*pod_scripts.build_words(pod_scripts.MESSAGE_RETENTION, "config", 1, 2))
-EARLIER = build_broker()
+BROKER_WITH_SCRIPT = build_broker(*pod_scripts.build_words(pod_scripts.MESSAGE_RETENTION, "config", 1, 2))
+BROKER_WITHOUT_SCRIPT = build_broker()
 
 
 @pytest.mark.parametrize(
@@ -46,18 +46,18 @@ def test_a_retention_without_a_unit_or_out_of_range_is_rejected(value):
 @pytest.mark.parametrize(
     "stored, option, broker, seconds, restarts, deletes",
     [
-        (WEEK, None, EARLIER, WEEK, False, []),
-        (WEEK, "7d", EARLIER, WEEK, False, []),
-        (WEEK, "1d", EARLIER, DAY, True, [True]),
-        (DAY, None, EARLIER, DAY, True, [True]),
+        (WEEK, None, BROKER_WITHOUT_SCRIPT, WEEK, False, []),
+        (WEEK, "7d", BROKER_WITHOUT_SCRIPT, WEEK, False, []),
+        (WEEK, "1d", BROKER_WITHOUT_SCRIPT, DAY, True, [True]),
+        (DAY, None, BROKER_WITHOUT_SCRIPT, DAY, True, [True]),
         (WEEK, "1d", None, DAY, False, [True]),
-        (WEEK, "1d", CURRENT, DAY, False, [True]),
-        (DAY, None, CURRENT, DAY, False, []),
-        (DAY, "1d", CURRENT, DAY, False, []),
-        (DAY, "7d", CURRENT, WEEK, False, [False]),
+        (WEEK, "1d", BROKER_WITH_SCRIPT, DAY, False, [True]),
+        (DAY, None, BROKER_WITH_SCRIPT, DAY, False, []),
+        (DAY, "1d", BROKER_WITH_SCRIPT, DAY, False, []),
+        (DAY, "7d", BROKER_WITH_SCRIPT, WEEK, False, [False]),
     ],
 )
-def test_the_plan_names_a_deletion_and_restarts_only_a_broker_without_the_script(
+def test_retention_plan_announces_deletions_and_restarts_only_a_broker_without_the_script(
     stored, option, broker, seconds, restarts, deletes
 ):
     plan = decide_retention(stored, option, broker, is_on_broker=True)
@@ -67,11 +67,11 @@ def test_the_plan_names_a_deletion_and_restarts_only_a_broker_without_the_script
 
 def test_with_topics_on_members_only_a_shorter_retention_is_refused():
     with pytest.raises(Refused) as caught:
-        decide_retention(WEEK, "1d", CURRENT, is_on_broker=False)
+        decide_retention(WEEK, "1d", BROKER_WITH_SCRIPT, is_on_broker=False)
     assert caught.value.reason == "messages_on_members"
-    assert decide_retention(DAY, "1d", EARLIER, is_on_broker=False) == (DAY, DAY, False)
+    assert decide_retention(DAY, "1d", BROKER_WITHOUT_SCRIPT, is_on_broker=False) == (DAY, DAY, False)
 
 
 @pytest.mark.parametrize("values", [[], [b"seconds=599;"], [b"seconds=604801;"], [b"\xff"]])
-def test_a_missing_or_invalid_stored_value_means_seven_days(values):
+def test_missing_or_invalid_stored_retention_means_seven_days(values):
     assert retention.parse_seconds(values) == WEEK

@@ -12,10 +12,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 FACTS = ImageFacts(PROFILES["v0_4"])
-KNOWN, LATER = (f"ghcr.io/robustmq/robustmq:{tag}" for tag in ("v0.4.11", "v0.4.99"))
+KNOWN_IMAGE, LATER_IMAGE = (f"ghcr.io/robustmq/robustmq:{tag}" for tag in ("v0.4.11", "v0.4.99"))
 
 
-@pytest.mark.parametrize(("before", "after"), list(itertools.product((KNOWN, LATER), repeat=2)))
+@pytest.mark.parametrize(("before", "after"), list(itertools.product((KNOWN_IMAGE, LATER_IMAGE), repeat=2)))
 def test_a_broker_of_any_release_has_an_hour_to_replay_its_write_ahead_files(before, after):
     container = {}
     for image in (before, after):
@@ -23,7 +23,7 @@ def test_a_broker_of_any_release_has_an_hour_to_replay_its_write_ahead_files(bef
         self_recovery.set_probes(FACTS, container, has_scripts=True)
     startup = container["startupProbe"]
     assert "livenessProbe" in container and startup["periodSeconds"] * startup["failureThreshold"] >= 3600
-    assert ("exec" in startup) == (after == KNOWN)
+    assert ("exec" in startup) == (after == KNOWN_IMAGE)
 
     self_recovery.set_probes(FACTS, container, has_scripts=False)
     assert "tcpSocket" in container.pop("startupProbe") and container == {"image": after}

@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.m
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import leading_zeros
 
 PASSWORD = "7654321"
-DOOR = {"name": "door", "password": PASSWORD}
+DECLARED_USER = {"name": "door", "password": PASSWORD}
 BAD_PASSWORDS = ("", None, int(PASSWORD), [PASSWORD], f"{PASSWORD}\n", "\x85", "\ud800", PASSWORD * 10_000)
 
 
@@ -29,17 +29,17 @@ BAD_PASSWORDS = ("", None, int(PASSWORD), [PASSWORD], f"{PASSWORD}\n", "\x85", "
         [PASSWORD],
         {"door": PASSWORD},
         {"remove_undeclared": True},
-        {"declared": [DOOR], "remove_undeclared": "no"},
-        [DOOR, DOOR],
+        {"declared": [DECLARED_USER], "remove_undeclared": "no"},
+        [DECLARED_USER, DECLARED_USER],
         [{"name": "door"}],
         [{"name": "door", f"password:{PASSWORD}": None}],
         [{"name": "door", "secret": f"../{PASSWORD}"}],
-        [{**DOOR, "secret": "both"}],
-        *([{**DOOR, "name": name}] for name in ("", "door@plant", 1)),
-        *([{**DOOR, "password": password}] for password in BAD_PASSWORDS),
+        [{**DECLARED_USER, "secret": "both"}],
+        *([{**DECLARED_USER, "name": name}] for name in ("", "door@plant", 1)),
+        *([{**DECLARED_USER, "password": password}] for password in BAD_PASSWORDS),
     ],
 )
-def test_bad_input_is_rejected_without_showing_the_password(value):
+def test_invalid_user_declaration_is_rejected_without_showing_the_password(value):
     with pytest.raises(Refused) as caught:
         parse_declaration(value)
     assert caught.value.reason == "bad_input" and PASSWORD not in caught.value.full_message
@@ -50,7 +50,7 @@ def test_a_password_that_yaml_reads_as_octal_is_not_shown():
     assert PASSWORD not in error.full_message
 
 
-def test_only_differing_users_are_written_and_others_are_removed_only_on_request():
+def test_user_plan_writes_only_changed_users_and_removes_undeclared_users_only_on_request():
     stored = {name: User(TENANT, name, PASSWORD) for name in ("admin", "plain", "other")}
     stored |= {name: User(TENANT, name, hash_password(PASSWORD, "s"), "s") for name in ("same", "rotated")}
     passwords = {**dict.fromkeys(("new", "plain", "same"), PASSWORD), "rotated": "next"}

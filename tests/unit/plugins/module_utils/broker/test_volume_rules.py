@@ -27,11 +27,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes 
 PVC = Pvc(
     "data-broker-101", 101, "uid", "Bound", "2Gi", "2Gi", "pv", mounts=(PvcMount("broker-101", "node", 101),)
 )
-GROWING = replace(PVC, requested_size="9Gi")
-FAILING = replace(GROWING, resize_status="ControllerResizeInfeasible")
+GROWING_PVC = replace(PVC, requested_size="9Gi")
+FAILED_RESIZE_PVC = replace(GROWING_PVC, resize_status="ControllerResizeInfeasible")
 
 
-def with_usage(used_mib):
+def build_pvc_with_usage(used_mib):
     return replace(PVC, usage=VolumeUsage(2000 << 20, (2000 - used_mib) << 20, 9, 9, "1970-01-01T00:00:01Z"))
 
 
@@ -50,12 +50,12 @@ def build_pvc(volume, cluster="placement-center", **metadata):
         (PVC, "2048Mi", False),
         (PVC, "1Gi", False),
         (PVC, "3Gi", True),
-        (GROWING, "3Gi", False),
-        (FAILING, "3Gi", True),
-        (FAILING, "2Gi", False),
+        (GROWING_PVC, "3Gi", False),
+        (FAILED_RESIZE_PVC, "3Gi", True),
+        (FAILED_RESIZE_PVC, "2Gi", False),
     ],
 )
-def test_only_a_failing_request_is_lowered(pvc, size, expected):
+def test_broker_pvc_size_request_is_lowered_only_if_the_resize_is_failing(pvc, size, expected):
     assert growth_rules.needs_request(pvc, size) is expected
 
 
@@ -63,13 +63,15 @@ def test_only_a_failing_request_is_lowered(pvc, size, expected):
     ("pvc", "failed_writes", "expected"),
     [
         (PVC, 1, True),
-        (with_usage(960), 0, False),
-        (with_usage(960), None, True),
-        (with_usage(500), None, False),
+        (build_pvc_with_usage(960), 0, False),
+        (build_pvc_with_usage(960), None, True),
+        (build_pvc_with_usage(500), None, False),
         (PVC, None, None),
     ],
 )
-def test_disk_usage_decides_only_if_failed_writes_are_unknown(pvc, failed_writes, expected):
+def test_disk_usage_decides_whether_the_volume_was_full_only_if_failed_writes_are_unknown(
+    pvc, failed_writes, expected
+):
     assert growth_rules.has_been_full(pvc, "1Gi", failed_writes) is expected
 
 
@@ -77,29 +79,31 @@ def test_disk_usage_decides_only_if_failed_writes_are_unknown(pvc, failed_writes
     ("annotations", "expected"),
     [
         (growth_rules.build_size_record(PVC), "2Gi"),
-        (growth_rules.build_size_record(GROWING), "1Gi"),
+        (growth_rules.build_size_record(GROWING_PVC), "1Gi"),
         ({SIZE_ANNOTATION: "large"}, "1Gi"),
     ],
 )
-def test_the_template_has_the_known_size_until_a_finished_resize_is_recorded(annotations, expected):
+def test_known_broker_pvc_size_is_the_template_size_until_a_finished_resize_is_recorded(
+    annotations, expected
+):
     spec = {"volumeClaimTemplates": [{"spec": {"resources": {"requests": {"storage": "1Gi"}}}}]}
     assert growth_rules.get_known_size({"metadata": {"annotations": annotations}, "spec": spec}) == expected
 
 
-def test_a_full_volume_fails_status_with_advice_for_the_broker():
-    (reason,) = broker_pvc.check_for_status(with_usage(1990), 2, None).reasons
+def test_full_broker_volume_fails_status_with_a_hint_to_expand_it():
+    (reason,) = broker_pvc.check_for_status(build_pvc_with_usage(1990), 2, None).reasons
     assert (reason.code, reason.member) == ("volume_full", None)
     assert "pc_broker_storage_size=4Gi" in reason.format_hint()
-    assert not broker_pvc.check_for_status(with_usage(1990), 2, 0).reasons
+    assert not broker_pvc.check_for_status(build_pvc_with_usage(1990), 2, 0).reasons
 
 
 @pytest.mark.parametrize(("minimum", "warning_count"), [(None, 0), (10, 1)])
-def test_unknown_free_space_does_not_fail_status(minimum, warning_count):
-    found = broker_pvc.check_for_status(PVC, 2, minimum)
-    assert not found.reasons and len(found.concerns) == warning_count
+def test_unknown_free_space_on_the_broker_volume_does_not_fail_status(minimum, warning_count):
+    findings = broker_pvc.check_for_status(PVC, 2, minimum)
+    assert not findings.reasons and len(findings.concerns) == warning_count
 
 
-def test_a_pvc_for_an_earlier_volume_has_its_size_and_class_and_the_label():
+def test_broker_pvc_for_an_existing_volume_gets_its_size_storage_class_and_the_broker_label():
     spec = {"claimRef": {"namespace": "mq"}, "accessModes": ["ReadWriteOnce"], "capacity": {"storage": "7Gi"}}
     pvc = broker_pvc.build_for_volume({"metadata": {"name": "pv"}, "spec": spec}, "pc", "broker", True)
     assert (pvc["spec"]["resources"]["requests"]["storage"], pvc["spec"]["storageClassName"]) == ("7Gi", "")
@@ -108,7 +112,7 @@ def test_a_pvc_for_an_earlier_volume_has_its_size_and_class_and_the_label():
 
 
 @pytest.mark.parametrize(
-    ("pvc", "named", "recorded", "is_lost", "expected"),
+    ("pvc", "named_volume", "recorded_volume", "is_lost", "expected"),
     [
         (build_pvc("a"), "", "", False, None),
         (build_pvc("a"), "a", "a", False, None),
@@ -123,10 +127,10 @@ def test_a_pvc_for_an_earlier_volume_has_its_size_and_class_and_the_label():
         (None, "", "", True, None),
     ],
 )
-def test_a_recovery_binds_only_a_volume_that_is_named_or_has_the_messages(
-    pvc, named, recorded, is_lost, expected
+def test_broker_recovery_binds_only_a_volume_that_is_named_or_has_the_messages(
+    pvc, named_volume, recorded_volume, is_lost, expected
 ):
-    assert choose_rebind(pvc, named, recorded, is_lost) == expected
+    assert choose_rebind(pvc, named_volume, recorded_volume, is_lost) == expected
 
 
 def test_the_volume_queries_include_the_brokers_pvc():

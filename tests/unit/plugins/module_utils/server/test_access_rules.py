@@ -25,16 +25,16 @@ USERS = [User("default", "admin", "x"), User("default", "door", "x", is_superuse
         {"permission": "Allow"},
     ],
 )
-def test_a_rule_without_effect_is_named(change):
+def test_access_rule_without_effect_is_reported_by_name(change):
     assert RULE.name in describe_ineffective_rules([RULE._replace(**change)], USERS)
 
 
-def test_rules_that_can_work_are_not_named():
+def test_effective_access_rules_are_not_reported():
     rules = [RULE, RULE._replace(topic="own", permission="Allow"), RULE._replace(topic="*")]
     assert not describe_ineffective_rules(rules, USERS)
 
 
 @pytest.mark.parametrize("record", [b"", b"\xff", b"[]", b'{"name": 1}'])
-def test_a_damaged_rule_is_a_malformed_reply(record):
+def test_damaged_access_rule_raises_malformed_reply(record):
     with pytest.raises(MalformedReply):
         decode_rule(record)

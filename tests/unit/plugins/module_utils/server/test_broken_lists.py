@@ -11,8 +11,8 @@ from ..k8s.test_transport import REFUSED, answering, cuts, hangs
 RECORD = protocol.encode_frame(protocol.encode_message_field(1, b"record"))
 
 
-def send_records(count, is_complete):
-    def answer(request):
+def build_records_handler(count, is_complete):
+    def handle_request(request):
         request.send_response(200)
         request.send_header("Transfer-Encoding", "chunked")
         request.send_header("grpc-status", "0")
@@ -22,25 +22,27 @@ def send_records(count, is_complete):
             request.wfile.write(b"0\r\n\r\n")
         request.close_connection = not is_complete
 
-    return answer
+    return handle_request
 
 
-COMPLETE, PARTIAL = send_records(3, is_complete=True), send_records(2, is_complete=False)
+COMPLETE, PARTIAL = build_records_handler(3, is_complete=True), build_records_handler(2, is_complete=False)
 
 
 @pytest.mark.parametrize("name", ["k", "agents"], ids=["key prefix", "record kind"])
-@pytest.mark.parametrize("broken", [PARTIAL, cuts], ids=["in the body", "before the headers"])
-def test_a_broken_list_is_read_again_and_no_record_counts_twice(name, broken):
-    with answering(broken, COMPLETE) as kube:
+@pytest.mark.parametrize("broken_handler", [PARTIAL, cuts], ids=["in the body", "before the headers"])
+def test_interrupted_record_list_is_read_again_and_no_record_counts_twice(name, broken_handler):
+    with answering(broken_handler, COMPLETE) as kube:
         lists = calls.read_member_records(kube, "n", "p", PROFILES["v0_4"], [name])
     assert not isinstance(lists, str) and len(lists[name]) == 3, lists
 
 
 @pytest.mark.parametrize(
-    "answer, timeout_seconds, request_count", [(PARTIAL, 60, 3), (REFUSED, 60, 1), (hangs, 0.5, 1)]
+    "handler, timeout_seconds, request_count", [(PARTIAL, 60, 3), (REFUSED, 60, 1), (hangs, 0.5, 1)]
 )
-def test_a_lasting_failure_is_reported(monkeypatch, answer, timeout_seconds, request_count):
+def test_persistent_failure_to_read_a_record_list_returns_an_error_after_limited_retries(
+    monkeypatch, handler, timeout_seconds, request_count
+):
     monkeypatch.setattr(calls, "LONG_LIST_TIMEOUT_SECONDS", timeout_seconds)
-    with answering(answer) as kube:
+    with answering(handler) as kube:
         assert isinstance(calls.read_member_records(kube, "n", "p", PROFILES["v0_4"], ["k"]), str)
         assert kube.request_count == request_count

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lists of records: decoded whatever pieces they arrive in, and compared."""
+"""Decoding record lists that arrive in chunks of any size, and comparing the lists of members."""
 
 from __future__ import annotations
 
@@ -29,59 +29,65 @@ from hypothesis import strategies as st
 from tests.messages import are_distinct, mentions
 
 VALUES = st.lists(st.text(max_size=300), max_size=40)
-GOOD = b"grpc-status:0\r\n"
+OK_STATUS = b"grpc-status:0\r\n"
 
 
-def trailers(words: bytes = GOOD) -> bytes:
-    return b"\x80" + len(words).to_bytes(4, "big") + words
+def encode_trailers(text: bytes = OK_STATUS) -> bytes:
+    return b"\x80" + len(text).to_bytes(4, "big") + text
 
 
 def listed(values: t.Iterable[str]) -> bytes:
-    return encode_frame(b"".join(encode_string_field(1, value) for value in values)) + trailers()
+    return encode_frame(b"".join(encode_string_field(1, value) for value in values)) + encode_trailers()
 
 
-def streamed(values: t.Iterable[str]) -> bytes:
-    """As a list that is streamed arrives: a frame for each record."""
-    return b"".join(encode_frame(encode_string_field(1, value)) for value in values) + trailers()
+def encode_streamed_reply(values: t.Iterable[str]) -> bytes:
+    """Return a streamed list reply, which has one frame for each record."""
+    return b"".join(encode_frame(encode_string_field(1, value)) for value in values) + encode_trailers()
 
 
 def decode(reply: bytes, size: int = 1 << 16) -> RecordHashes:
     decoder = RecordStreamDecoder()
-    for at in range(0, len(reply), size):
-        decoder.feed(reply[at : at + size])
+    for offset in range(0, len(reply), size):
+        decoder.feed(reply[offset : offset + size])
     return decoder.finish({})
 
 
 @given(VALUES, st.integers(1, 50))
-def test_a_list_is_the_same_in_any_pieces(values: list[str], size: int) -> None:
-    whole = decode(listed(values))
-    assert len(whole) == len(values) and len(set(whole)) == len(set(values))
-    assert decode(listed(values), size) == whole == decode(streamed(values), size)
+def test_record_list_decodes_the_same_for_any_chunk_size(values: list[str], size: int) -> None:
+    hashes = decode(listed(values))
+    assert len(hashes) == len(values) and len(set(hashes)) == len(set(values))
+    assert decode(listed(values), size) == hashes == decode(encode_streamed_reply(values), size)
 
 
 @given(st.binary(max_size=200), st.integers(1, 50))
-def test_no_bytes_end_in_anything_but_a_list_or_its_error(reply: bytes, size: int) -> None:
+def test_decoding_arbitrary_bytes_as_a_record_list_raises_only_malformed_reply(
+    reply: bytes, size: int
+) -> None:
     try:
         decode(reply, size)
     except MalformedReply:
         pass
 
 
-WRONG = [
+MALFORMED_REPLIES = [
     ("cut in a record", listed(["a", "b"])[:9], ()),
     ("cut in a header", listed(["a"])[:3], ()),
-    ("a record longer than its frame", encode_frame(b"\x0a\x09abc") + trailers(), ()),
-    ("another message", encode_frame(b"\x12\x01a") + trailers(), ()),
+    ("a record longer than its frame", encode_frame(b"\x0a\x09abc") + encode_trailers(), ()),
+    ("another message type", encode_frame(b"\x12\x01a") + encode_trailers(), ()),
     ("compressed", b"\x01\0\0\0\x01a", ()),
     ("a length that never ends", encode_frame(b"\x0a" + b"\xff" * 9), ()),
     ("a record of a gigabyte", encode_frame(b"\x0a\x80\x80\x80\x80\x04" + b"x" * 20), (1 << 30,)),
-    ("the member fails", trailers(b"grpc-status:13\r\ngrpc-message:no%20store\r\n"), (13, "no store")),
+    (
+        "the member returns an error",
+        encode_trailers(b"grpc-status:13\r\ngrpc-message:no%20store\r\n"),
+        (13, "no store"),
+    ),
 ]
 
 
-def test_what_is_no_list_is_told() -> None:
+def test_malformed_record_list_raises_an_error_that_describes_the_defect() -> None:
     messages = []
-    for case, reply, facts in WRONG:
+    for case, reply, facts in MALFORMED_REPLIES:
         with pytest.raises(MalformedReply) as caught:
             decode(reply)
         assert mentions(caught.value, *facts), case
@@ -90,18 +96,20 @@ def test_what_is_no_list_is_told() -> None:
     assert cut_in_a_record == cut_in_a_header and are_distinct(cut_in_a_record, *others)
 
 
-@pytest.mark.parametrize("reply", [listed(["a", "b"]), streamed(["a", "b", "c"]), streamed([])])
-def test_a_reply_that_is_cut_at_any_byte_is_not_a_complete_list(reply: bytes) -> None:
+@pytest.mark.parametrize(
+    "reply", [listed(["a", "b"]), encode_streamed_reply(["a", "b", "c"]), encode_streamed_reply([])]
+)
+def test_record_list_truncated_at_any_byte_raises_malformed_reply(reply: bytes) -> None:
     for length in range(len(reply)):
         with pytest.raises(MalformedReply):
             decode(reply[:length])
 
 
-def test_an_empty_list_may_have_its_status_in_the_headers() -> None:
+def test_empty_record_list_may_have_its_grpc_status_in_the_headers() -> None:
     assert not RecordStreamDecoder().finish({"Grpc-Status": "0"})
 
 
-def test_a_call_that_fails_says_so_among_the_headers() -> None:
+def test_grpc_error_in_the_headers_of_a_record_list_raises_malformed_reply() -> None:
     with pytest.raises(MalformedReply, match="12: unknown"):
         RecordStreamDecoder().finish({"Grpc-Status": "12", "Grpc-Message": "unknown"})
 
@@ -110,90 +118,111 @@ NUMBERS = st.lists(st.integers(0, 60), max_size=60)
 
 
 @given(NUMBERS, NUMBERS)
-def test_what_is_missing_and_what_is_surplus_makes_one_list_of_the_other(
+def test_applying_the_missing_and_surplus_hashes_to_a_list_yields_the_other_list(
     one: list[int], other: list[int]
 ) -> None:
-    found = diff_hashes(array("Q", one), array("Q", other))
-    made = sorted([*(Counter(one) - found.missing + found.surplus).elements()])
-    assert made == sorted(other) and bool(found) == (sorted(one) != sorted(other))
+    difference = diff_hashes(array("Q", one), array("Q", other))
+    rebuilt = sorted([*(Counter(one) - difference.missing + difference.surplus).elements()])
+    assert rebuilt == sorted(other) and bool(difference) == (sorted(one) != sorted(other))
 
 
-def differs(missing: str = "", surplus: str = "") -> RecordDifference:
+def build_difference(missing: str = "", surplus: str = "") -> RecordDifference:
     return diff_hashes(array("Q", map(ord, missing)), array("Q", map(ord, surplus)))
 
 
-def test_only_what_lasts_counts() -> None:
-    assert intersect_record_differences(differs("abc", "xy"), differs("bcd", "yz")) == differs("bc", "y")
+def test_intersecting_record_differences_keeps_only_records_that_differ_in_both() -> None:
+    assert intersect_record_differences(
+        build_difference("abc", "xy"), build_difference("bcd", "yz")
+    ) == build_difference("bc", "y")
 
 
-# how the others differ from the leader, which has ten records -> what is said of each; the leader is 1
-TOLD = [
-    ("all are the same", {2: differs(), 3: differs()}, {1: (10, 0, 0), 2: (10, 0, 0), 3: (10, 0, 0)}),
-    ("one lacks two", {2: differs(), 3: differs("ab")}, {1: (10, 0, 0), 2: (10, 0, 0), 3: (10, 2, 0)}),
+# Case id, each follower's difference from the leader, and the expected result for each member.
+# The leader is member 1 and has ten records.
+COMPARISON_CASES = [
     (
-        "the leader lacks what both others hold",
-        {2: differs("", "xy"), 3: differs("", "xyz")},
+        "all members match",
+        {2: build_difference(), 3: build_difference()},
+        {1: (10, 0, 0), 2: (10, 0, 0), 3: (10, 0, 0)},
+    ),
+    (
+        "a follower is missing two records",
+        {2: build_difference(), 3: build_difference("ab")},
+        {1: (10, 0, 0), 2: (10, 0, 0), 3: (10, 2, 0)},
+    ),
+    (
+        "the leader is missing records that both followers have",
+        {2: build_difference("", "xy"), 3: build_difference("", "xyz")},
         {1: (12, 2, 0), 2: (12, 0, 0), 3: (12, 0, 1)},
     ),
     (
-        "the leader has the old value of what both others have changed",
-        {2: differs("o", "n"), 3: differs("ol", "n")},
+        "the leader has the old value of a record that both followers changed",
+        {2: build_difference("o", "n"), 3: build_difference("ol", "n")},
         {1: (10, 1, 1), 2: (10, 0, 0), 3: (10, 1, 0)},
     ),
     (
-        "both others lack what only the leader has",
-        {2: differs("abc"), 3: differs("abd")},
+        "both followers are missing records that only the leader has",
+        {2: build_difference("abc"), 3: build_difference("abd")},
         {1: (10, 0, 0), 2: (10, 3, 0), 3: (10, 3, 0)},
     ),
-    ("of two nobody is the odd one", {2: differs("", "x")}, {1: (10, 0, 0), 2: (10, 0, 1)}),
+    (
+        "a single follower cannot outvote the leader",
+        {2: build_difference("", "x")},
+        {1: (10, 0, 0), 2: (10, 0, 1)},
+    ),
 ]
 
 
-@pytest.mark.parametrize("others, wanted", [c[1:] for c in TOLD], ids=[c[0] for c in TOLD])
-def test_no_side_is_right_by_its_rank(
-    others: dict[int, RecordDifference], wanted: dict[int, tuple[int, int, int]]
+@pytest.mark.parametrize(
+    "followers, expected", [c[1:] for c in COMPARISON_CASES], ids=[c[0] for c in COMPARISON_CASES]
+)
+def test_record_comparison_does_not_assume_that_the_leader_is_correct(
+    followers: dict[int, RecordDifference], expected: dict[int, tuple[int, int, int]]
 ) -> None:
-    assert build_comparison_result_per_member(10, 1, others) == {
-        member: RecordComparison(*told) for member, told in wanted.items()
+    assert build_comparison_result_per_member(10, 1, followers) == {
+        member: RecordComparison(*counts) for member, counts in expected.items()
     }
 
 
-def test_what_the_leader_alone_holds_was_deleted_where_snapshots_keep_that() -> None:
-    two = {2: differs("abc"), 3: differs("abd")}
-    told = build_comparison_result_per_member(10, 1, two, keeps_deleted=True)
-    assert told == {1: RecordComparison(8, 0, 2), 2: RecordComparison(8, 1), 3: RecordComparison(8, 1)}
-    alone = build_comparison_result_per_member(10, 1, {2: differs("ab"), 3: "HTTP 500"}, keeps_deleted=True)
-    assert (alone[1], alone[2]) == (RecordComparison(10), RecordComparison(10, 2)), (
-        "of two nobody is the odd one"
+def test_records_only_on_the_leader_are_surplus_if_snapshots_keep_deleted_records() -> None:
+    followers = {2: build_difference("abc"), 3: build_difference("abd")}
+    results = build_comparison_result_per_member(10, 1, followers, keeps_deleted=True)
+    assert results == {1: RecordComparison(8, 0, 2), 2: RecordComparison(8, 1), 3: RecordComparison(8, 1)}
+    with_one_follower = build_comparison_result_per_member(
+        10, 1, {2: build_difference("ab"), 3: "HTTP 500"}, keeps_deleted=True
+    )
+    assert (with_one_follower[1], with_one_follower[2]) == (RecordComparison(10), RecordComparison(10, 2)), (
+        "a single follower cannot outvote the leader"
     )
 
 
-def test_another_version_of_a_record_is_neither_missing_nor_surplus() -> None:
-    changed = differs("n", "o")._replace(stale=True)
-    assert build_comparison_result_per_member(10, 1, {2: differs(), 3: changed})[3] == RecordComparison(
-        10, stale=1
+def test_another_version_of_a_record_counts_as_stale_and_not_as_missing_or_surplus() -> None:
+    changed = build_difference("n", "o")._replace(stale=True)
+    assert build_comparison_result_per_member(10, 1, {2: build_difference(), 3: changed})[
+        3
+    ] == RecordComparison(10, stale=1)
+    results = build_comparison_result_per_member(10, 1, {2: changed, 3: changed})
+    assert results == {1: RecordComparison(10, stale=1), 2: RecordComparison(10), 3: RecordComparison(10)}, (
+        "the leader is lagging"
     )
-    odd = build_comparison_result_per_member(10, 1, {2: changed, 3: changed})
-    assert odd == {1: RecordComparison(10, stale=1), 2: RecordComparison(10), 3: RecordComparison(10)}, (
-        "the leader is behind"
-    )
-    assert not intersect_record_differences(changed, differs("n", "o")).stale
+    assert not intersect_record_differences(changed, build_difference("n", "o")).stale
 
 
-def test_who_could_not_be_read_is_told_beside_the_others() -> None:
-    assert build_comparison_result_per_member(10, 1, {2: "HTTP 500", 3: differs()})[2] == RecordComparison(
-        error="HTTP 500"
-    )
+def test_record_comparison_reports_the_error_of_an_unreadable_member() -> None:
+    assert build_comparison_result_per_member(10, 1, {2: "HTTP 500", 3: build_difference()})[
+        2
+    ] == RecordComparison(error="HTTP 500")
 
 
-FEW = st.lists(st.integers(0, 9), max_size=12)
+SHORT_LISTS = st.lists(st.integers(0, 9), max_size=12)
 
 
-@given(FEW, FEW, st.integers(0, 600), st.integers(0, 600))
-def test_what_two_lists_begin_and_end_with_alike_hides_no_difference(
+@given(SHORT_LISTS, SHORT_LISTS, st.integers(0, 600), st.integers(0, 600))
+def test_common_prefix_and_suffix_of_two_hash_lists_hide_no_difference(
     one: list[int], other: list[int], before: int, after: int
 ) -> None:
-    head, own = (array("Q", [*range(before), *each, *range(after)]) for each in (one, other))
-    assert diff_hashes(head, own) == RecordDifference(
+    leader_hashes, member_hashes = (
+        array("Q", [*range(before), *each, *range(after)]) for each in (one, other)
+    )
+    assert diff_hashes(leader_hashes, member_hashes) == RecordDifference(
         Counter(one) - Counter(other), Counter(other) - Counter(one)
     )

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member's bytes: the real ones are read, and no garbage is ever read as health or ends in a traceback."""
+"""Parsing a member's replies. Invalid bytes never count as healthy and never cause a traceback."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from hypothesis import given
 from hypothesis import strategies as st
 
-CONTRACT, OLD = PROFILES["contract"], PROFILES["v0_1"]
+CONTRACT, V0_1 = PROFILES["contract"], PROFILES["v0_1"]
 METRICS = {
     "id": 1,
     "state": "Leader",
@@ -49,36 +49,40 @@ def frame(text: str) -> bytes:
     )
 
 
-READY = [
+READINESS_CASES = [
     ("ready", 200, b'{"status":"ready","checks":["raft_ok","cluster_ok","storage_ok"]}', True, ""),
-    ("raft is not", 503, b'{"status":"not_ready","reason":"raft_not_ready"}', False, "raft_not_ready"),
+    ("raft is not ready", 503, b'{"status":"not_ready","reason":"raft_not_ready"}', False, "raft_not_ready"),
     (
-        "peers are not",
+        "peers are disconnected",
         503,
         b'{"status":"not_ready","reason":"cluster_disconnected"}',
         False,
         "cluster_disconnected",
     ),
-    ("storage is not", 503, b'{"status":"not_ready","reason":"storage_error"}', False, "storage_error"),
-    ("a reason that is none", 503, b'{"status":"not_ready","reason":"bored"}', False, "garbled"),
+    ("storage error", 503, b'{"status":"not_ready","reason":"storage_error"}', False, "storage_error"),
+    ("an unknown reason", 503, b'{"status":"not_ready","reason":"bored"}', False, "garbled"),
     ("a reason of another type", 503, b'{"status":"not_ready","reason":["storage_error"]}', False, "garbled"),
-    ("503 that says ready", 503, b'{"status":"ready"}', False, "garbled"),
-    ("200 that says not ready", 200, b'{"status":"not_ready","reason":"storage_error"}', False, "garbled"),
+    ("503 with status ready", 503, b'{"status":"ready"}', False, "garbled"),
+    ("200 with status not_ready", 200, b'{"status":"not_ready","reason":"storage_error"}', False, "garbled"),
     ("200 with a list", 200, b'["ready"]', False, "garbled"),
-    ("200 with nothing", 200, b"", False, "garbled"),
+    ("200 with an empty body", 200, b"", False, "garbled"),
     ("200 with HTML", 200, b"<html>ready</html>", False, "garbled"),
     ("a redirect", 302, b"", False, "garbled"),
 ]
 
 
-@pytest.mark.parametrize("status, body, ok, reason", [c[1:] for c in READY], ids=[c[0] for c in READY])
-def test_ready(status: int, body: bytes, ok: bool, reason: str) -> None:
-    answer = metrics.parse_readiness_reply(status, body)
-    assert (answer.ok, answer.reason) == (ok, reason)
+@pytest.mark.parametrize(
+    "status, body, ok, reason", [c[1:] for c in READINESS_CASES], ids=[c[0] for c in READINESS_CASES]
+)
+def test_readiness_reply_is_parsed_into_a_ready_flag_and_a_reason(
+    status: int, body: bytes, ok: bool, reason: str
+) -> None:
+    result = metrics.parse_readiness_reply(status, body)
+    assert (result.ok, result.reason) == (ok, reason)
 
 
 @pytest.mark.parametrize("reason", sorted(metrics.NOT_ALIVE_REASONS))
-def test_alive_names_what_died(reason: str) -> None:
+def test_liveness_reply_of_a_dead_member_gives_the_reason(reason: str) -> None:
     assert (
         metrics.parse_liveness_reply(500, json.dumps({"status": "dead", "reason": reason}).encode()).reason
         == reason
@@ -86,22 +90,22 @@ def test_alive_names_what_died(reason: str) -> None:
     assert metrics.parse_liveness_reply(200, b'{"status":"alive","uptime":3}').ok
 
 
-def test_metrics_of_both_eras_become_the_same_view() -> None:
+def test_raft_metrics_of_the_contract_and_v0_1_profiles_parse_to_the_same_view() -> None:
     new = metrics.parse_raft_status_reply(CONTRACT, 200, {}, frame(json.dumps({"metadata_0": METRICS})))
-    old = metrics.parse_raft_status_reply(OLD, 200, {}, frame(json.dumps(METRICS)))
+    old = metrics.parse_raft_status_reply(V0_1, 200, {}, frame(json.dumps(METRICS)))
     assert new["metadata_0"] == old["placement_center"]
     assert new["metadata_0"].voters == (frozenset({1, 2, 3}),) and new["metadata_0"].applied == 8
 
 
-REFUSED: list[tuple[str, int, dict[str, str], bytes]] = [
+MALFORMED_REPLIES: list[tuple[str, int, dict[str, str], bytes]] = [
     ("an HTTP error", 500, {}, frame("{}")),
     (
-        "a refusal in the headers",
+        "a gRPC error in the headers",
         200,
         {"Grpc-Status": "13", "grpc-message": "has to forward request to"},
         b"",
     ),
-    ("nothing", 200, {}, b""),
+    ("an empty body", 200, {}, b""),
     ("only a trailer", 200, {}, b"\x80\0\0\0\0"),
     ("a frame cut short", 200, {}, frame(json.dumps({"g": METRICS}))[:40]),
     ("no group", 200, {}, frame("{}")),
@@ -110,14 +114,18 @@ REFUSED: list[tuple[str, int, dict[str, str], bytes]] = [
 ]
 
 
-@pytest.mark.parametrize("status, headers, body", [c[1:] for c in REFUSED], ids=[c[0] for c in REFUSED])
-def test_a_reply_without_metrics_is_garbled(status: int, headers: dict[str, str], body: bytes) -> None:
+@pytest.mark.parametrize(
+    "status, headers, body", [c[1:] for c in MALFORMED_REPLIES], ids=[c[0] for c in MALFORMED_REPLIES]
+)
+def test_raft_status_reply_without_metrics_raises_malformed_reply(
+    status: int, headers: dict[str, str], body: bytes
+) -> None:
     with pytest.raises(protocol.MalformedReply):
         metrics.parse_raft_status_reply(CONTRACT, status, headers, body)
 
 
 @given(st.integers(100, 599), st.binary(max_size=300))
-def test_garbage_never_reads_as_health(status: int, body: bytes) -> None:
+def test_arbitrary_bytes_are_never_parsed_as_a_healthy_reply(status: int, body: bytes) -> None:
     assert not metrics.parse_readiness_reply(status, body).ok
     assert not metrics.parse_liveness_reply(status, body).ok
     try:
@@ -127,7 +135,7 @@ def test_garbage_never_reads_as_health(status: int, body: bytes) -> None:
     raise AssertionError(f"{body!r} was read as raft metrics")
 
 
-ANYTHING: st.SearchStrategy[t.Any] = st.recursive(
+JSON_VALUES: st.SearchStrategy[t.Any] = st.recursive(
     st.none() | st.booleans() | st.integers(-5, 5) | st.floats() | st.text(max_size=5),
     lambda inner: (
         st.lists(inner, max_size=3)
@@ -137,8 +145,8 @@ ANYTHING: st.SearchStrategy[t.Any] = st.recursive(
 )
 
 
-@given(ANYTHING)
-def test_metrics_of_any_shape_are_a_view_or_garbled(said: t.Any) -> None:
+@given(JSON_VALUES)
+def test_parsing_raft_metrics_of_any_json_shape_raises_only_malformed_reply(said: t.Any) -> None:
     try:
         metrics.parse_raft_status_reply(CONTRACT, 200, {}, frame(json.dumps({"g": said})))
     except protocol.MalformedReply:

@@ -26,7 +26,7 @@ def test_a_broker_is_decoded_with_any_number_of_listeners(listeners):
             shards.decode_broker(record[:length])
 
 
-def test_the_published_password_is_recognised_behind_a_salt():
+def test_user_with_a_salted_hash_accepts_the_default_password_and_hides_the_hash():
     digest = hashlib.sha256(b"saltrobustmq").hexdigest()
     user = mqtt_records.decode_user(encode_bincode("default", "admin", digest, YES, "salt", NO, 0))
     assert user.accepts("robustmq") and not user.accepts(digest) and digest not in repr(user)
@@ -41,7 +41,7 @@ def test_the_published_password_is_recognised_behind_a_salt():
         ("other", 60, 90, False),
     ],
 )
-def test_only_the_subscriptions_of_the_current_persistent_session_count(tenant, expiry, created_at, is_sent):
+def test_subscription_belongs_only_to_the_current_persistent_session(tenant, expiry, created_at, is_sent):
     session = mqtt_records.decode_session(encode_bincode(tenant, "client", expiry, YES, YES, 5, created_at))
     subscription = mqtt_records.decode_subscription(encode_bincode("default", "client", "news", 101, 100))
     assert subscription.belongs_to(session) == is_sent

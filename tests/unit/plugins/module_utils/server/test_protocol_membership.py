@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Leaving and joining as bytes, against protobuf written out by hand."""
+"""The requests that add and remove members, compared with literal protobuf bytes."""
 
 from __future__ import annotations
 
@@ -13,29 +13,29 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
     build_remove_member_request,
 )
 
-META = "/meta.service.common.MetaServiceService"
-LEARNER = "/placement.center.openraft.OpenRaftService/AddLearner"
-OLD = "/placement.center.openraft.OpenRaftService/ChangeMembership"
+META_SERVICE = "/meta.service.common.MetaServiceService"
+ADD_LEARNER = "/placement.center.openraft.OpenRaftService/AddLearner"
+CHANGE_MEMBERSHIP = "/placement.center.openraft.OpenRaftService/ChangeMembership"
 
 
 @pytest.mark.parametrize("profile", ["contract", "v0_4"])
-def test_the_newer_servers_are_told_who_leaves_or_joins(profile: str) -> None:
+def test_membership_requests_for_newer_servers_name_the_leaving_or_joining_member(profile: str) -> None:
     assert build_remove_member_request(PROFILES[profile], 2, {1, 2, 3}) == GrpcCall(
-        f"{META}/LeaveCluster", b"\0\0\0\0\x02\x08\x02"
+        f"{META_SERVICE}/LeaveCluster", b"\0\0\0\0\x02\x08\x02"
     )
     assert build_remove_member_request(PROFILES[profile], 300, {1, 2, 3}).body == b"\0\0\0\0\x03\x08\xac\x02"
     assert build_join_cluster_request(PROFILES[profile], 2, "a:1", {1, 3}) == GrpcCall(
-        f"{META}/JoinCluster", b"\0\0\0\0\x07\x08\x02\x12\x03a:1"
+        f"{META_SERVICE}/JoinCluster", b"\0\0\0\0\x07\x08\x02\x12\x03a:1"
     )
 
 
-def test_the_older_server_is_told_who_votes() -> None:
+def test_membership_requests_for_v0_1_list_the_resulting_voters() -> None:
     assert build_remove_member_request(PROFILES["v0_1"], 2, {1, 2, 3}) == GrpcCall(
-        OLD, b"\0\0\0\0\x04\x0a\x02\x01\x03"
+        CHANGE_MEMBERSHIP, b"\0\0\0\0\x04\x0a\x02\x01\x03"
     )
     assert build_add_learner_request(PROFILES["v0_1"], 2, "a:1") == GrpcCall(
-        LEARNER, b"\0\0\0\0\x0d\x08\x02\x12\x07\x0a\x03a:1\x10\x02\x18\x00"
+        ADD_LEARNER, b"\0\0\0\0\x0d\x08\x02\x12\x07\x0a\x03a:1\x10\x02\x18\x00"
     )
     assert build_join_cluster_request(PROFILES["v0_1"], 2, "a:1", {1, 3}) == GrpcCall(
-        OLD, b"\0\0\0\0\x07\x0a\x03\x01\x02\x03\x10\x01"
+        CHANGE_MEMBERSHIP, b"\0\0\0\0\x07\x0a\x03\x01\x02\x03\x10\x01"
     )

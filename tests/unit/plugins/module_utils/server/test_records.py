@@ -35,37 +35,40 @@ def encode(*fields: str | int | bytes) -> bytes:
     return b"".join(parts)
 
 
-def topic(name: str, shards: t.Iterable[str] = "a", is_deleted: bool = False) -> bytes:
+def encode_topic(name: str, shards: t.Iterable[str] = "a", is_deleted: bool = False) -> bytes:
     return encode(f"id-{name}", "default", name, *shards, bytes([is_deleted]), 1)
 
 
-def session(client: str, is_persistent: bool = True, will_delay: bytes = b"\0") -> bytes:
+def encode_session(client: str, is_persistent: bool = True, will_delay: bytes = b"\0") -> bytes:
     return encode("default", client, 60, b"\1", will_delay, 1, bytes([is_persistent]), b"\0\0\0\0")
 
 
-def subscription(client: str, topic_filter: str, created: int = 1) -> bytes:
+def encode_subscription(client: str, topic_filter: str, created: int = 1) -> bytes:
     return encode("default", client, topic_filter, 7, created)
 
 
-def offset(value: int) -> bytes:
+def encode_offset(value: int) -> bytes:
     return protocol.encode_string_field(2, "shard") + protocol.encode_uint_field(3, value)
 
 
-class Member:
-    """Answers each method with the records of that name; ``GetPrefix`` only for a slash."""
+class FakeMember:
+    """A fake member that returns the records given for each gRPC method.
+
+    ``GetPrefix`` returns records only for a prefix that ends with a slash.
+    """
 
     def __init__(self, **lists: Records) -> None:
         self.lists = lists
         self.offset_requests = 0
 
-    def answer(self, _port: int, path: str, body: bytes, *_headers: t.Any, **how: t.Any) -> HttpResponse:
+    def answer(self, _port: int, path: str, body: bytes, *_headers: t.Any, **options: t.Any) -> HttpResponse:
         method = path.rpartition("/")[2]
         self.offset_requests += method == "GetOffsetData"
         if method not in self.lists and method not in ("GetPrefix", "GetOffsetData"):
             return HttpResponse(200, {"grpc-status": "12"}, b"")
-        found = self.lists.get(method, []) if method != "GetPrefix" or body.endswith(b"/") else []
-        for record in found() if callable(found) else found:
-            how["sink"](protocol.encode_frame(protocol.encode_message_field(1, record)))
+        source = self.lists.get(method, []) if method != "GetPrefix" or body.endswith(b"/") else []
+        for record in source() if callable(source) else source:
+            options["sink"](protocol.encode_frame(protocol.encode_message_field(1, record)))
         return HttpResponse(200, {"grpc-status": "0"}, b"")
 
 
@@ -74,84 +77,100 @@ def no_lag(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(calls.RecordComparer, "_read_applied_indexes", lambda *_arguments: {})
 
 
-def kube_of(members: t.Sequence[Member]) -> t.Any:
-    return SimpleNamespace(proxy=lambda _namespace, pod, *rest, **how: members[int(pod)].answer(*rest, **how))
+def build_kube(members: t.Sequence[FakeMember]) -> t.Any:
+    return SimpleNamespace(
+        proxy=lambda _namespace, pod, *rest, **options: members[int(pod)].answer(*rest, **options)
+    )
 
 
-def compare(*members: Member, same_release: bool = True) -> dict[int, tuple[t.Any, ...]]:
+def compare(*members: FakeMember, same_release: bool = True) -> dict[int, tuple[t.Any, ...]]:
     """Return missing, surplus, stale and the kinds, for each member that differs. Member 0 leads."""
     with ThreadPoolExecutor(max_workers=8) as pool:
         comparer = calls.RecordComparer(
-            kube_of(members), "n", V0_4, pool, members_run_same_release=same_release
+            build_kube(members), "n", V0_4, pool, members_run_same_release=same_release
         )
-        found = comparer.compare({index: str(index) for index in range(len(members))}, 0)
-    assert not any(each.error for each in found.values()), found
+        results = comparer.compare({index: str(index) for index in range(len(members))}, 0)
+    assert not any(each.error for each in results.values()), results
     rows = {
         index: (each.missing, each.surplus, each.stale, *each.differing_record_kinds)
-        for index, each in found.items()
+        for index, each in results.items()
     }
-    for index, each in found.items():
+    for index, each in results.items():
         rows[index] += (f"{each.differing_offsets} offsets",) if each.differing_offsets else ()
     return {index: row for index, row in rows.items() if any(row)}
 
 
-def read(member: Member, names: t.Iterable[str] = "") -> content.RecordLists:
-    found = calls.read_member_records(kube_of([member]), "n", "0", V0_4, names)
-    assert not isinstance(found, str), found
-    return found
+def read_records(member: FakeMember, names: t.Iterable[str] = "") -> content.RecordLists:
+    lists = calls.read_member_records(build_kube([member]), "n", "0", V0_4, names)
+    assert not isinstance(lists, str), lists
+    return lists
 
 
-@pytest.mark.parametrize("odd", [0, 2], ids=["the leader", "a follower"])
+@pytest.mark.parametrize("differing_member", [0, 2], ids=["the leader", "a follower"])
 @pytest.mark.parametrize("same_release", [True, False])
-def test_a_missing_session_is_found(odd: int, same_release: bool) -> None:
-    both = [session("a"), session("b", will_delay=encode(b"\1", 30))]
-    members = [Member(ListSession=both[:1] if index == odd else both) for index in range(3)]
-    assert compare(*members, same_release=same_release) == {odd: (1, 0, 0, "sessions")}
+def test_record_comparison_finds_a_missing_session(differing_member: int, same_release: bool) -> None:
+    sessions = [encode_session("a"), encode_session("b", will_delay=encode(b"\1", 30))]
+    members = [
+        FakeMember(ListSession=sessions[:1] if index == differing_member else sessions) for index in range(3)
+    ]
+    assert compare(*members, same_release=same_release) == {differing_member: (1, 0, 0, "sessions")}
 
 
-@pytest.mark.parametrize("odd", [0, 2], ids=["the leader", "a follower"])
+@pytest.mark.parametrize("differing_member", [0, 2], ids=["the leader", "a follower"])
 @pytest.mark.parametrize("same_release", [True, False])
-def test_an_old_password_is_found_on_one_release_even_while_keys_change(odd: int, same_release: bool) -> None:
+def test_stale_password_is_found_while_keys_change_only_if_members_run_the_same_release(
+    differing_member: int, same_release: bool
+) -> None:
     counter = itertools.count()
     members = [
-        Member(
-            ListUser=[encode("default", "admin", "old" if index == odd else "new")],
+        FakeMember(
+            ListUser=[encode("default", "admin", "old" if index == differing_member else "new")],
             GetPrefix=lambda: [b"%d" % next(counter)],
         )
         for index in range(3)
     ]
-    assert compare(*members, same_release=same_release) == ({odd: (0, 0, 1, "users")} if same_release else {})
+    assert compare(*members, same_release=same_release) == (
+        {differing_member: (0, 0, 1, "users")} if same_release else {}
+    )
 
 
-def test_missing_and_outdated_offsets_are_counted_apart_from_damage() -> None:
-    def member(*offsets: bytes) -> Member:
-        return Member(ListSubscribe=[subscription("c", "a/b")], GetOffsetData=list(offsets))
+def test_missing_and_outdated_offsets_are_counted_separately_from_missing_records() -> None:
+    def build_member(*offsets: bytes) -> FakeMember:
+        return FakeMember(ListSubscribe=[encode_subscription("c", "a/b")], GetOffsetData=list(offsets))
 
-    assert compare(member(offset(9)), member(offset(3)), member(), member(offset(9))) == {
+    assert compare(
+        build_member(encode_offset(9)),
+        build_member(encode_offset(3)),
+        build_member(),
+        build_member(encode_offset(9)),
+    ) == {
         1: (0, 0, 0, "1 offsets"),
         2: (0, 0, 0, "1 offsets"),
     }
 
 
-def test_healthy_members_under_live_brokers_are_the_same() -> None:
+def test_healthy_members_compare_equal_while_brokers_are_writing() -> None:
     commits = itertools.count()
     orders = itertools.cycle(itertools.permutations("abc"))
 
-    def member(index: int) -> Member:
-        return Member(
-            ListTopic=lambda: [topic("t", next(orders)), *[topic("gone", is_deleted=True)] * index],
-            ListSession=[session("kept"), session(f"transient-{index}", is_persistent=False)],
-            ListSubscribe=[subscription("c", "t")],
-            GetOffsetData=lambda: [offset(next(commits))],
+    def build_member(index: int) -> FakeMember:
+        return FakeMember(
+            ListTopic=lambda: [
+                encode_topic("t", next(orders)),
+                *[encode_topic("gone", is_deleted=True)] * index,
+            ],
+            ListSession=[encode_session("kept"), encode_session(f"transient-{index}", is_persistent=False)],
+            ListSubscribe=[encode_subscription("c", "t")],
+            GetOffsetData=lambda: [encode_offset(next(commits))],
             GetPrefix=[b"default"] * (5 - index),
         )
 
-    assert compare(*map(member, range(3))) == {}
+    assert compare(*map(build_member, range(3))) == {}
 
 
-def test_a_record_of_an_unknown_layout_makes_the_content_unknown() -> None:
+def test_reading_a_record_with_an_unknown_layout_returns_an_error() -> None:
     assert isinstance(
-        calls.read_member_records(kube_of([Member(ListTopic=[b"\xff" * 20])]), "n", "0", V0_4), str
+        calls.read_member_records(build_kube([FakeMember(ListTopic=[b"\xff" * 20])]), "n", "0", V0_4), str
     )
 
 
@@ -165,45 +184,51 @@ def test_a_record_of_an_unknown_layout_makes_the_content_unknown() -> None:
         ("$share/g/flat", []),
     ],
 )
-def test_consumer_groups_follow_from_subscriptions(topic_filter: str, prefixes: list[str]) -> None:
+def test_consumer_groups_are_derived_from_subscriptions(topic_filter: str, prefixes: list[str]) -> None:
     groups = records.ConsumerGroupCollector()
-    groups.add_record(records.SUBSCRIPTIONS, subscription("c", topic_filter))
+    groups.add_record(records.SUBSCRIPTIONS, encode_subscription("c", topic_filter))
     groups.add_record(records.SHARE_GROUPS, encode("id", "default", "g/flat"))
     for name in ("a/b/c", "a/x/c", "flat"):
-        groups.add_record(records.TOPICS, topic(name))
+        groups.add_record(records.TOPICS, encode_topic(name))
     assert [group.name_prefix.decode() for group in groups] == ["g/flat", *prefixes]
 
 
 def test_a_health_check_reads_a_limited_number_of_groups_and_a_backup_reads_all() -> None:
-    many = [subscription(f"c{number}", "t") for number in range(calls.MAX_CONSUMER_GROUPS + 50)]
-    members = [Member(ListSubscribe=many, GetOffsetData=[offset(1)]) for _index in range(2)]
+    subscriptions = [
+        encode_subscription(f"c{number}", "t") for number in range(calls.MAX_CONSUMER_GROUPS + 50)
+    ]
+    members = [
+        FakeMember(ListSubscribe=subscriptions, GetOffsetData=[encode_offset(1)]) for _index in range(2)
+    ]
     assert compare(*members) == {}
     assert [each.offset_requests for each in members] == [calls.MAX_CONSUMER_GROUPS] * 2
-    assert len(read(members[0])[records.OFFSETS]) == len(many)
+    assert len(read_records(members[0])[records.OFFSETS]) == len(subscriptions)
 
 
 def test_a_copy_need_not_have_the_records_of_a_client_that_reconnected_meanwhile() -> None:
-    def connected(since: int) -> Member:
-        return Member(
-            ListSubscribe=[subscription("idle", "t"), subscription("c", "t", since)],
-            GetOffsetData=[offset(1)],
+    def build_member(since: int) -> FakeMember:
+        return FakeMember(
+            ListSubscribe=[encode_subscription("idle", "t"), encode_subscription("c", "t", since)],
+            GetOffsetData=[encode_offset(1)],
             GetPrefix=[b"default"] * 2,
         )
 
-    before = read(connected(since=1), V0_4.compared_key_prefixes)
-    expected = content.intersect_record_lists(before, read(connected(since=5), before))
-    copy = Member(
-        ListSubscribe=[subscription("idle", "t")], GetOffsetData=[offset(1)], GetPrefix=[b"default"]
+    before = read_records(build_member(since=1), V0_4.compared_key_prefixes)
+    expected = content.intersect_record_lists(before, read_records(build_member(since=5), before))
+    copy = FakeMember(
+        ListSubscribe=[encode_subscription("idle", "t")],
+        GetOffsetData=[encode_offset(1)],
+        GetPrefix=[b"default"],
     )
-    assert content.count_missing_records(expected, read(copy)) == 0
+    assert content.count_missing_records(expected, read_records(copy)) == 0
     copy.lists["GetOffsetData"] = []  # a healthy member can lack offsets
-    assert content.count_missing_records(expected, read(copy)) == 0
+    assert content.count_missing_records(expected, read_records(copy)) == 0
     copy.lists["ListSubscribe"] = []
-    assert content.count_missing_records(expected, read(copy)) == 1
+    assert content.count_missing_records(expected, read_records(copy)) == 1
 
 
 @pytest.mark.parametrize(
-    "kind, own, peer, entries, lost",
+    "kind, restored_count, peer_count, new_entries, lost_count",
     [
         ("sessions", 10, 10, 0, 0),
         ("sessions", 12, 14, 0, 0),
@@ -217,21 +242,23 @@ def test_a_copy_need_not_have_the_records_of_a_client_that_reconnected_meanwhile
     ],
 )
 def test_a_restored_member_may_only_be_missing_what_can_have_expired(
-    kind: str, own: int, peer: int, entries: int, lost: int
+    kind: str, restored_count: int, peer_count: int, new_entries: int, lost_count: int
 ) -> None:
-    def digest(number: int, applied: int) -> content.RecordDigest:
+    def build_digest(number: int, applied: int) -> content.RecordDigest:
         return content.build_record_digest(
             {kind: array("Q", range(number)), content.APPLIED_ENTRIES_KEY: array("Q", [applied])}
         )
 
-    backup, restored = digest(10, 500), digest(own, 500 + entries)
-    assert content.count_lost_broker_records(backup, restored, [digest(peer, 500)]) == (
-        {kind: lost} if lost else {}
+    backup, restored = build_digest(10, 500), build_digest(restored_count, 500 + new_entries)
+    assert content.count_lost_broker_records(backup, restored, [build_digest(peer_count, 500)]) == (
+        {kind: lost_count} if lost_count else {}
     )
     assert content.count_missing_keys(backup, restored, no_writes_since=True) == 0
 
 
-def test_a_digest_without_the_records_of_brokers_asks_for_none() -> None:
-    older = {"k": [0, f"{0:016x}"]}
-    found = content.build_record_digest(read(Member(ListTopic=[topic("t")]), older))
-    assert (found, content.count_lost_broker_records(older, found, [found])) == ({}, {})
+def test_backup_digest_without_broker_records_requires_no_broker_records() -> None:
+    older_digest = {"k": [0, f"{0:016x}"]}
+    digest = content.build_record_digest(
+        read_records(FakeMember(ListTopic=[encode_topic("t")]), older_digest)
+    )
+    assert (digest, content.count_lost_broker_records(older_digest, digest, [digest])) == ({}, {})

@@ -27,12 +27,12 @@ PREFIX = records.PLACEHOLDER_GROUP_PREFIX
 COUNTS = st.dictionaries(st.sampled_from([4, *sorted(NODES)]), st.integers(0, 300))
 
 
-def plan(leaders, nodes=NODES):
-    (only,) = plan_groups([ShareGroup(TENANT, *each) for each in leaders.items()], [], nodes, BROKER)
-    return only
+def build_plan(leaders, nodes=NODES):
+    (tenant_plan,) = plan_groups([ShareGroup(TENANT, *each) for each in leaders.items()], [], nodes, BROKER)
+    return tenant_plan
 
 
-def create(leaders, names):
+def create_groups(leaders, names):
     counts = collections.Counter(leaders.values())
     for name in names:
         leaders[name] = min(sorted(NODES), key=counts.__getitem__)
@@ -41,38 +41,40 @@ def create(leaders, names):
 
 @settings(deadline=None, max_examples=50)
 @given(COUNTS, COUNTS)
-def test_after_a_repair_the_broker_leads_all_groups_and_the_next_200(placeholders, used):
+def test_after_a_repair_the_broker_leads_all_share_groups_and_the_next_200(placeholders, used):
     leaders = {
         f"{prefix}{node}-{number}": node
         for prefix, counts in ((PREFIX, placeholders), ("workers/", used))
         for node, count in counts.items()
         for number in range(count)
     }
-    create(leaders, [f"{PREFIX}{number}" for number in range(plan(leaders).placeholders_to_create)])
-    second = plan(leaders)
+    create_groups(
+        leaders, [f"{PREFIX}{number}" for number in range(build_plan(leaders).placeholders_to_create)]
+    )
+    second = build_plan(leaders)
     for name in second.to_delete:
         del leaders[name]
-    create(leaders, second.unserved)
-    assert not plan(leaders).describe()
+    create_groups(leaders, second.unserved)
+    assert not build_plan(leaders).describe()
 
-    capacity = plan(leaders).capacity
-    create(leaders, [f"new/{number}" for number in range(capacity + 1)])
-    assert capacity >= 200 and plan(leaders).unserved == [f"new/{capacity}"]
+    capacity = build_plan(leaders).capacity
+    create_groups(leaders, [f"new/{number}" for number in range(capacity + 1)])
+    assert capacity >= 200 and build_plan(leaders).unserved == [f"new/{capacity}"]
     assert sum(name.startswith("workers/") for name in leaders) == sum(used.values())
 
 
-def test_a_broker_that_is_not_registered_costs_no_placeholders():
-    assert plan({}, {1, 2, 3}).placeholders_to_create * 4 == plan({}).placeholders_to_create * 3
+def test_unregistered_broker_needs_no_placeholder_share_groups():
+    assert build_plan({}, {1, 2, 3}).placeholders_to_create * 4 == build_plan({}).placeholders_to_create * 3
 
 
-def test_a_missing_group_is_created_in_its_tenant_and_other_protocols_are_ignored():
+def test_missing_share_group_is_created_in_its_tenant_and_other_protocols_are_ignored():
     subscriptions = [Subscription("acme", "id", text, 0, b"") for text in ("$share/a/b", "$share/a", "c/d")]
     plans = plan_groups([ShareGroup(TENANT, "nats/queue", 1, False)], subscriptions, NODES, BROKER)
     assert [(each.unserved, each.to_delete) for each in plans] == [(["a/b"], []), ([], [])]
     assert "$share/a/b of tenant acme" in plans[0].describe()[-1]
 
 
-def test_the_record_comparison_reads_no_offsets_of_a_placeholder():
+def test_record_comparison_reads_no_offsets_of_a_placeholder_share_group():
     collector = records.ConsumerGroupCollector()
     for name in (f"{PREFIX}1", f"{PREFIX}1/jobs"):
         collector.add_record(records.SHARE_GROUPS, encode_bincode("id", TENANT, name))

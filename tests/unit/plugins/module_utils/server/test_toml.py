@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is rendered is read back the same."""
+"""Rendering TOML and parsing it back."""
 
 from __future__ import annotations
 
@@ -24,14 +24,14 @@ TABLES = st.recursive(
 
 
 @given(TABLES)
-def test_any_table_survives(table: dict[str, t.Any]) -> None:
+def test_any_rendered_toml_table_parses_to_the_same_table(table: dict[str, t.Any]) -> None:
     assert toml.parse(toml.render(table)) == table
 
 
-def test_a_table_of_peers_stays_on_its_line() -> None:
+def test_toml_table_of_peers_is_rendered_inline() -> None:
     assert toml.render({"node": {"nodes": {"1": "a:1"}}}) == '[node]\nnodes = { 1 = "a:1" }\n'
 
 
-def test_nothing_is_no_value() -> None:
+def test_rendering_none_as_toml_raises_type_error() -> None:
     with pytest.raises(TypeError):
         toml.render({"a": None})

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which version may follow which, by profile."""
+"""Which version changes each profile allows."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import versions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-RULES: list[tuple[str, list[str], str, list[str]]] = [
+VERSION_CHANGES: list[tuple[str, list[str], str, list[str]]] = [
     ("contract", ["pc:0.3.0"], "pc:0.3.0", []),
     ("contract", ["pc:0.3.0"], "pc:0.4.0", []),
     ("contract", ["pc:0.4.0"], "pc:0.4.1", []),
@@ -33,13 +33,15 @@ RULES: list[tuple[str, list[str], str, list[str]]] = [
 ]
 
 
-@pytest.mark.parametrize("profile, running, wanted, refused", RULES)
-def test_what_may_follow(profile: str, running: list[str], wanted: str, refused: list[str]) -> None:
-    found = versions.check_version_change(PROFILES[profile], running, wanted, False, False)
-    assert [r.reason for r in found] == refused
+@pytest.mark.parametrize("profile, running, target, expected_reasons", VERSION_CHANGES)
+def test_version_change_is_allowed_or_rejected_according_to_the_profile(
+    profile: str, running: list[str], target: str, expected_reasons: list[str]
+) -> None:
+    errors = versions.check_version_change(PROFILES[profile], running, target, False, False)
+    assert [r.reason for r in errors] == expected_reasons
 
 
-def test_what_is_meant_is_allowed_but_never_a_move_of_the_format() -> None:
+def test_allow_flags_permit_a_downgrade_or_unknown_version_but_no_storage_format_change() -> None:
     old, new = "mq:v0.4.11", "mq:v0.4.0"
     assert [r.reason for r in versions.check_version_change(PROFILES["v0_4"], [old], new, True, True)] == [
         "storage_format_moved"
@@ -49,13 +51,13 @@ def test_what_is_meant_is_allowed_but_never_a_move_of_the_format() -> None:
 
 
 @pytest.mark.parametrize("server_image, code", [("pc:0.2.0", "downgrade"), ("pc:latest", "version_unknown")])
-def test_the_hint_for_stored_data_names_its_image_and_no_variable_of_upgrade(server_image, code):
+def test_hint_for_unreadable_data_names_the_image_that_wrote_it_and_no_upgrade_variable(server_image, code):
     (refusal,) = ImageFacts(PROFILES["contract"]).check_image_can_read_data("pc:0.3.0", server_image)
     assert refusal.reason == code and "pc:0.3.0" in refusal.hint and "pc_allow" not in refusal.hint
 
 
 @pytest.mark.parametrize("same_format", [[0], [1], [2, 3], [4], [5], [6], [7], [8], [9, 10, 11, 12]], ids=str)
-def test_only_a_change_of_the_storage_format_is_rejected(same_format: list[int]) -> None:
+def test_with_both_allow_flags_only_a_storage_format_change_is_rejected(same_format: list[int]) -> None:
     for current in same_format:
         running = [f"mq:v0.4.{current}", "mq@sha256:00"]  # an unknown version must not hide the known one
         allowed = [

@@ -34,7 +34,7 @@ def build_health(problem: str = "", warning: str = "", **other: object) -> Objec
     }
 
 
-def test_the_table_lists_the_worst_cluster_first() -> None:
+def test_fleet_table_lists_the_worst_cluster_first() -> None:
     results = {
         "a": build_health(protection={"backup_time": NOW - 5 * 3600}),
         "b": build_health("asleep", members=[], writes_possible=False),
@@ -58,7 +58,7 @@ def test_the_table_lists_the_worst_cluster_first() -> None:
     ]
 
 
-def test_waiting_checks_do_not_keep_others_from_starting() -> None:
+def test_waiting_fleet_checks_do_not_block_other_checks_from_starting() -> None:
     clusters = [{"host": str(number)} for number in range(10 * fleet.MAX_BUSY_CHECKS)]
     all_started = threading.Barrier(len(clusters), timeout=60)
 
@@ -69,7 +69,7 @@ def test_waiting_checks_do_not_keep_others_from_starting() -> None:
     assert fleet.map_while_idle(check, clusters) == clusters
 
 
-def test_fleet_passes_the_options_that_status_passes() -> None:
+def test_fleet_passes_the_same_health_options_as_status() -> None:
     names = yaml.safe_load((ROOT / "playbooks/vars/names.yml").read_text())
     task = yaml.safe_load((ROOT / "roles/status/tasks/main.yml").read_text())[-1]["block"][0]
     handled_elsewhere = {"namespace", "name", "must_pass", "show", "metrics_dest"}

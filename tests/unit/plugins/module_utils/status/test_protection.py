@@ -25,7 +25,7 @@ from ..cluster.test_evaluation import LIMITS, three
 OBSERVATION = three()
 HEALTH = evaluation.evaluate_health(OBSERVATION, LIMITS)
 OLDER_ID = "20261124-070501-4f3a"
-OLDER = stored({"created": "2026-11-24T07:05:01Z"}, backup=OLDER_ID)
+OLDER_BACKUP = stored({"created": "2026-11-24T07:05:01Z"}, backup=OLDER_ID)
 
 
 def summarize(backups, keys=KEY):
@@ -45,8 +45,8 @@ def summarize(backups, keys=KEY):
         (altered(), None, OLDER_ID),
     ],
 )
-def test_only_a_usable_backup_is_reported(newer, keys, expected):
-    assert summarize([newer, OLDER], keys)["backup_id"] == expected
+def test_status_reports_the_newest_usable_backup(newer, keys, expected):
+    assert summarize([newer, OLDER_BACKUP], keys)["backup_id"] == expected
 
 
 @pytest.mark.parametrize(("profile", "is_complete"), [("contract", True), ("v0_4", False)])
@@ -56,7 +56,7 @@ def test_a_backup_of_one_volume_is_incomplete_if_members_store_messages(profile,
     assert ("INCOMPLETE" in protection.format_protection_lines(summary, [], NOW)[0]) != is_complete
 
 
-def test_entries_in_no_backup_are_unknown_if_the_log_is_shorter_than_the_backup():
+def test_unprotected_entry_count_is_unknown_if_the_raft_log_is_shorter_than_the_backup():
     group = HEALTH.groups[0].name
     applied = summarize([])["unprotected_entries"][group]
     for saved, expected in ((applied - 2, 2), (applied, 0), (applied + 1, None), ("7", None)):
@@ -67,8 +67,8 @@ def test_entries_in_no_backup_are_unknown_if_the_log_is_shorter_than_the_backup(
 @pytest.mark.parametrize(
     ("backups", "hours", "text"),
     [
-        ([OLDER], 26, None),
-        ([OLDER], 25, "The last backup was 25h ago. The limit is 25h."),
+        ([OLDER_BACKUP], 26, None),
+        ([OLDER_BACKUP], 25, "The last backup was 25h ago. The limit is 25h."),
         ([], 0, None),
         ([], 1, "The cluster has no backup. The limit for its age is 1h."),
         (Reason("forbidden", "no"), 1, "Cannot tell whether a backup from the last 1h exists."),
@@ -119,14 +119,14 @@ def test_an_operation_is_unfinished_only_if_no_run_continues_it(annotations, lea
     assert summarize_operations(annotations, leases)["unfinished"] is unfinished
 
 
-def test_a_killed_backup_replaces_the_earlier_success():
+def test_killed_backup_is_reported_as_the_last_run_instead_of_the_earlier_success():
     record = json.dumps({"ended": int(NOW) - 2 * HOUR, "reason": ""})
     for holder, reason in (("", ""), ("host backup", "abandoned")):
         (run,) = summarize_operations({}, build_leases(holder, HOUR, record))["last"]
         assert (run["operation"], run["reason"], run["succeeded"]) == ("backup", reason, not reason)
 
 
-def test_edited_records_yield_only_plain_words():
+def test_last_run_summary_ignores_malformed_records_and_reports_an_invalid_reason_as_unknown():
     receipts = [
         {
             "operation": "update-b07d42",

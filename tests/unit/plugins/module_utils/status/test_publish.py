@@ -22,17 +22,17 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.status.p
         *("http://gateway?token=sesame", "http://me:sesame#@gateway", "ftp://gateway", "http://"),
     ],
 )
-def test_a_malformed_url_is_rejected_without_showing_it(dest: str) -> None:
+def test_malformed_pushgateway_url_is_rejected_without_showing_its_credentials(dest: str) -> None:
     with pytest.raises(BadInput) as error:
         parse_pushgateway_url(dest)
     assert "sesame" not in error.value.full_message
 
 
 @pytest.mark.parametrize("dest", ["", "/srv/http/a.prom", "/runs/10:30/a.prom", "/runs/10:30/metrics/a.prom"])
-def test_a_path_is_not_taken_for_a_url(dest: str) -> None:
+def test_metrics_file_path_is_not_parsed_as_a_pushgateway_url(dest: str) -> None:
     assert parse_pushgateway_url(dest) is None
 
 
-def test_a_final_slash_creates_a_folder(tmp_path: pathlib.Path) -> None:
+def test_metrics_dest_with_a_trailing_slash_creates_a_directory(tmp_path: pathlib.Path) -> None:
     publish_metrics(f"{tmp_path}/new/", "text", {"instance": "fleet"})
     assert (tmp_path / "new/placement-center_fleet.prom").read_text() == "text"

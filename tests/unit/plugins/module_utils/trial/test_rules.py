@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What follows from the result of a trial."""
+"""How the result of an image trial decides whether the image may be used."""
 
 from __future__ import annotations
 
@@ -29,12 +29,12 @@ ALL_FAILED = ImageFacts(
         (pod_scripts.LOAD_SUBSCRIPTIONS, "pc_allow_unknown_version"),
     ],
 )
-def test_a_failed_protection_is_given_up_only_with_the_variable_in_its_hint(script, variable):
+def test_protection_that_failed_the_image_trial_is_waived_only_by_the_variable_in_its_hint(script, variable):
     (error,) = rules.check_protections(ALL_FAILED, IMAGE, [script], allow_unknown_version=False)
     assert variable in error.hint and "it broke" in str(error)
     is_allowed = not rules.check_protections(ALL_FAILED, IMAGE, [script], allow_unknown_version=True)
     assert is_allowed == (variable == "pc_allow_unknown_version")
 
 
-def test_a_cluster_without_protections_loses_none():
+def test_failed_image_trial_does_not_block_a_cluster_that_uses_no_protections():
     assert not rules.check_protections(ALL_FAILED, IMAGE, [], allow_unknown_version=False)
