@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Let tests import the collection by the name that Ansible gives it, and let `make test-all` resume them."""
+"""Make the collection importable by its Ansible name, and let `make test-all` resume an interrupted run."""
 
 import os
 import sys

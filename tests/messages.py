@@ -4,8 +4,8 @@
 
 A test asserts on the reason code and on structured fields first. Of the text, it checks the facts that the
 reader needs: names, numbers, variables, commands, and what another program reported. Only tests named
-``test_screen_layout_*`` may repeat the collection's own sentences. Where a cluster test has nothing but words
-to go by, it takes them from ``phrases.py``.
+``test_screen_layout_*`` may repeat the collection's own sentences. A cluster test that can only check the
+wording of a message takes that wording from ``phrases.py``.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ def _build_pattern(fact: str) -> str:
 def are_distinct(*messages: object) -> bool:
     """Return whether no message is empty and no two are equal.
 
-    Use this where only the wording tells several causes apart.
+    Use this where only the wording distinguishes several causes.
     """
     texts = {str(message) for message in messages if message}
     return len(texts) == len(messages) > 1

@@ -3,7 +3,7 @@
 """The parts of the collection's messages that cluster tests wait for or look for.
 
 After you reword one of these messages, change it here. `tests/unit/test_phrases.py` fails until you do, so a
-cluster test neither waits for a line that never comes nor passes because a line has other words.
+cluster test neither waits for a line that never comes nor passes because a line was reworded.
 """
 
 import enum

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Loopback stand-ins for an API server and an HTTP proxy, which record who asks them."""
+"""Loopback stand-ins for an API server and an HTTP proxy, which record the credentials of each request."""
 
 from __future__ import annotations
 
@@ -86,7 +86,7 @@ class Authority:
 class Request(t.NamedTuple):
     """One request for pods, as a server received it."""
 
-    identity: tuple[str, ...]  # the client certificate's name and the headers that say who asks
+    identity: tuple[str, ...]  # the client certificate's name, and the headers that identify the caller
     query: dict[str, str]
     accepts_gzip: bool
     received_at: float

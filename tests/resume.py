@@ -13,7 +13,7 @@ class Resume:
         self.passed_before = record.read_passes()
         self.not_passed = set()
 
-    @pytest.hookimpl(tryfirst=True)  # before -k and -m, so that what they leave out counts as not run
+    @pytest.hookimpl(tryfirst=True)  # before -k and -m, so that deselected tests count as not run
     def pytest_collection_modifyitems(self, items):
         self.record.write_tests([item.nodeid for item in items])
         items[:] = [item for item in items if item.nodeid not in self.passed_before]

@@ -65,11 +65,11 @@ def running(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
         )
 
 
-def save_diagnostics_if_failed(request: pytest.FixtureRequest, tested: Cluster) -> bool:
+def save_diagnostics_if_failed(request: pytest.FixtureRequest, tested_cluster: Cluster) -> bool:
     """Save the cluster's logs and objects if the test has failed, and return whether it has."""
     has_failed = request.node.stash.get(FAILED, False)
     if has_failed:
-        tested.save_diagnostics(ROOT / "tests/output" / tested.namespace)
+        tested_cluster.save_diagnostics(ROOT / "tests/output" / tested_cluster.namespace)
     return has_failed
 
 

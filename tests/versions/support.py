@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Starting and upgrading the testbed, and the checks that the version tests share."""
+"""Start and upgrade the testbed, and provide the checks that the version tests share."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ from tools.environment import ROOT
 
 
 def run_testbed(*arguments):
-    done = subprocess.run(
+    process = subprocess.run(
         [sys.executable, "-m", "testbed", *arguments], cwd=ROOT, capture_output=True, text=True, check=False
     )
-    assert done.returncode == 0, done.stdout + done.stderr
+    assert process.returncode == 0, process.stdout + process.stderr
 
 
 def start_kubernetes(version):

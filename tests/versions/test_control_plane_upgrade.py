@@ -20,19 +20,21 @@ from tests.integration.support.playbooks.upgrade_runs import (
 from .support import assert_success, read_container_ids, read_server_version, run_testbed, start_kubernetes
 
 HALF_UPGRADED = ["0.3.0", "0.3.0", "0.4.0"]
-# Its template hashes include the field that Kubernetes 1.34 omits.
+# The template hashes of this release include the field that Kubernetes 1.34 omits.
 EARLIER_RELEASE = "eb03803c"
 
 
 @pytest.fixture
-def earlier(cluster, tmp_path):
-    """A second deployment, whose playbooks come from the earlier release until its ``env`` is cleared."""
+def earlier_release_cluster(cluster, tmp_path):
+    """Yield a second cluster, whose playbooks come from the earlier release until its ``env`` is cleared."""
     second = Cluster(f"{cluster.namespace}-earlier", releases.install_release(EARLIER_RELEASE, tmp_path))
     yield second
     second.remove()
 
 
-def test_control_plane_upgrade(cluster, earlier, step):
+def test_paused_upgrade_rollback_and_restore_work_after_a_kubernetes_control_plane_upgrade(
+    cluster, earlier_release_cluster, step
+):
     with step("start"):
         start_kubernetes("1.33")
 
@@ -41,22 +43,22 @@ def test_control_plane_upgrade(cluster, earlier, step):
         with Writer(cluster) as writer:
             wait_for_writes(writer)
         backup = backup_runs.create_backup(cluster)
-        assert_success(earlier.play("deploy"))
-        for each in (cluster, earlier):
+        assert_success(earlier_release_cluster.play("deploy"))
+        for each in (cluster, earlier_release_cluster):
             assert_success(run_upgrade(each, "0.4.0", pc_canary=True))
             assert_success(each.play("pause"))
             assert read_member_versions(each) == HALF_UPGRADED
-        earlier.env.clear()
+        earlier_release_cluster.env.clear()
 
     with step("control plane"):
-        before = read_container_ids(cluster), read_container_ids(earlier)
-        assert "creationTimestamp" in template_metadata(cluster)
+        before = read_container_ids(cluster), read_container_ids(earlier_release_cluster)
+        assert "creationTimestamp" in read_template_metadata(cluster)
         run_testbed("upgrade", "1.34")
         assert read_server_version().startswith("v1.34.")
-        assert "creationTimestamp" not in template_metadata(cluster)
-        for each in (cluster, earlier):
+        assert "creationTimestamp" not in read_template_metadata(cluster)
+        for each in (cluster, earlier_release_cluster):
             assert assert_success(run_upgrade(each)).last_result("pc_partition_step")["state"] == "paused"
-        assert (read_container_ids(cluster), read_container_ids(earlier)) == before
+        assert (read_container_ids(cluster), read_container_ids(earlier_release_cluster)) == before
 
     with step("resume"):
         canary = read_container_ids(cluster)[f"{NAME}-2"]
@@ -68,10 +70,13 @@ def test_control_plane_upgrade(cluster, earlier, step):
         assert writer.find_lost_writes() == []
 
     with step("rollback"):
-        assert_success(earlier.play("pause", pc_paused=False))
-        assert_success(run_rollback(earlier))
-        assert (read_member_versions(earlier), read_annotation(earlier, "state")) == (["0.3.0"] * 3, "done")
-        assert assert_success(earlier.play("upgrade", "--check", quick=False)).changed == 0
+        assert_success(earlier_release_cluster.play("pause", pc_paused=False))
+        assert_success(run_rollback(earlier_release_cluster))
+        assert (
+            read_member_versions(earlier_release_cluster),
+            read_annotation(earlier_release_cluster, "state"),
+        ) == (["0.3.0"] * 3, "done")
+        assert assert_success(earlier_release_cluster.play("upgrade", "--check", quick=False)).changed == 0
 
     with step("restore"):
         restore_runs.destroy_members_and_data(cluster)
@@ -80,5 +85,5 @@ def test_control_plane_upgrade(cluster, earlier, step):
         assert restore_runs.list_surviving_writes(cluster, writer) == writer.acknowledged
 
 
-def template_metadata(cluster):
+def read_template_metadata(cluster):
     return cluster.get("statefulset", NAME)["spec"]["template"]["metadata"]

@@ -31,7 +31,7 @@ def test_operations(cluster, step, version):
         start_kubernetes(version)
 
     with step("deploy"):
-        deploy(cluster, can_protect=minor >= ADMISSION_POLICY_SINCE)
+        check_deploy(cluster, can_protect=minor >= ADMISSION_POLICY_SINCE)
 
     with step("upgrade"):
         with Writer(cluster) as writer:
@@ -63,11 +63,11 @@ def test_operations(cluster, step, version):
         assert writer.find_lost_writes() == []
 
     with step("resize"):
-        resize(cluster, in_place=minor >= IN_PLACE_RESIZE_SINCE)
+        check_resize(cluster, in_place=minor >= IN_PLACE_RESIZE_SINCE)
 
 
-def deploy(cluster, can_protect):
-    """Deploy with pc_protect if the server can; otherwise that request must fail before any write."""
+def check_deploy(cluster, can_protect):
+    """Deploy with pc_protect if the API server supports that, or else check that it fails before a write."""
     if not can_protect:
         classes = kubectl("get", "storageclass", "-o", "name")
         for flags in ((), ("--check",)):
@@ -83,7 +83,7 @@ def deploy(cluster, can_protect):
     assert cluster.run_module("pc_protect", state="absent")["changed"] is can_protect
 
 
-def resize(cluster, in_place):
+def check_resize(cluster, in_place):
     """Change the CPU request. Members must restart for that only if the server cannot resize a pod."""
     before = read_container_ids(cluster)
     resources = {**QUICK_VARIABLES["pc_resources"], "requests": {"cpu": "30m", "memory": "32Mi"}}

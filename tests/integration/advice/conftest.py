@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Fixtures of the tests of hints. Each test creates a problem, follows the advice and checks that it ends."""
+"""Fixtures of the hint tests. Each test creates a problem, follows the hint and checks that this fixes it."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def idle_users():
 def user(request, idle_users, tmp_path_factory):
     """Yield a user with a healthy cluster, which the next test reuses if this one passes.
 
-    A test that changes the cluster for good must make the same change in ``user.variables``.
+    A test that changes the cluster permanently must make the same change in ``user.variables``.
     """
     if not idle_users:
         idle_users.append(User(Cluster(f"advice-{uuid.uuid4().hex[:6]}"), tmp_path_factory.mktemp("user")))

@@ -17,7 +17,7 @@ BACKUP_ID = re.compile(r"\d{8}-\d{6}-[0-9a-f]{4}")
 
 
 @pytest.mark.long
-def test_backup_too_old_proof_too_old_backup_missing_and_signature_unknown(new_user):
+def test_backup_too_old_proof_too_old_backup_missing_and_signature_unknown_hints_fix_the_problem(new_user):
     new_user.succeed("deploy")
     backup_id = check_backup_too_old_and_proof_too_old(new_user)
     check_backup_missing(new_user)
@@ -53,7 +53,7 @@ def check_signature_unknown(user, backup_id):
 
 
 @pytest.mark.long
-def test_no_snapshot_class_and_a_missing_or_wrong_repository_password(new_user):
+def test_no_snapshot_class_and_repository_password_hints_lead_to_a_successful_backup(new_user):
     new_user.variables |= NO_SNAPSHOTS
     new_user.succeed("deploy")
     advice = new_user.fail("no_snapshot_class", "backup")

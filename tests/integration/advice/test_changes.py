@@ -33,17 +33,19 @@ def assert_rolled_out(user):
         assert user.variables["pc_env"]["CHANGE"] in json.dumps(pod["spec"])
 
 
-def test_downgrade(user):
+def test_downgrade_hint_offers_a_command_that_allows_the_downgrade(user):
     advice = user.fail("downgrade", "upgrade", "--check", pc_image=f"{IMAGE_PREFIX}0.3.0")
     assert user.paste(advice, "pc_allow_downgrade=true").changed
 
 
-def test_version_unknown(user):
+def test_version_unknown_hint_offers_a_command_that_allows_the_unknown_version(user):
     advice = user.fail("version_unknown", "upgrade", "--check", pc_image=f"{IMAGE_PREFIX}nightly")
     assert user.paste(advice, "pc_allow_unknown_version=true").changed
 
 
-def test_image_unavailable_revisions_differ_and_paused_in_one_upgrade(user, tmp_path):
+def test_upgrade_completes_by_following_the_image_unavailable_revisions_differ_and_paused_hints(
+    user, tmp_path
+):
     advice = user.fail("image_unavailable", "upgrade", pc_image=f"{IMAGE_PREFIX}0.4.10")
     assert "0.4.10" in advice.message and "image name" in advice.hint
     user.variables["pc_image"] = f"{IMAGE_PREFIX}0.4.1"
@@ -69,7 +71,7 @@ def test_image_unavailable_revisions_differ_and_paused_in_one_upgrade(user, tmp_
     assert read_member_versions(user.cluster) == ["0.4.1"] * 3
 
 
-def test_pod_crashing_after_an_upgrade_to_a_broken_image(user):
+def test_pod_crashing_hint_after_an_upgrade_to_a_broken_image_offers_a_working_rollback(user):
     versions = read_member_versions(user.cluster)
     broken = {"pc_image": f"{IMAGE_PREFIX}0.4.2-exit-at-start", "pc_allow_unknown_version": True}
     user.paste(user.fail("pod_crashing", "upgrade", **broken), "rollback")
@@ -77,20 +79,20 @@ def test_pod_crashing_after_an_upgrade_to_a_broken_image(user):
     assert read_member_versions(user.cluster) == versions
 
 
-def test_foreign_change_operation_running_and_budget_closed_in_one_upgrade(user):
+def test_upgrade_completes_by_following_the_foreign_change_operation_running_and_budget_closed_hints(user):
     change_environment(user)
     check_foreign_change(user)
     check_operation_running_and_budget_closed(user)
 
 
 def check_operation_running_and_budget_closed(user):
-    other = start_upgrade(user.cluster, pc_env=user.variables["pc_env"], pc_stable_seconds=60)
+    background_upgrade = start_upgrade(user.cluster, pc_env=user.variables["pc_env"], pc_stable_seconds=60)
     try:
-        wait_for_pod_deletion(user.cluster, other, 2)
+        wait_for_pod_deletion(user.cluster, background_upgrade, 2)
         user.assert_no_problem()
         assert "15 seconds" in user.fail("operation_running", "upgrade").hint
     finally:
-        other.kill()
+        background_upgrade.kill()
     assert "run it again" in user.diagnose("budget_closed").hint
     user.succeed("upgrade")
     assert_rolled_out(user)
@@ -106,13 +108,13 @@ def check_foreign_change(user):
     user.diagnose("revisions_differ")
     user.assert_no_problem()
     assert read_pod_uid(user.cluster, 2) != before
-    changed = read_pod_uid(user.cluster, 2)
+    changed_uid = read_pod_uid(user.cluster, 2)
     user.paste(user.fail("foreign_change", "upgrade"), "rollout undo")
-    wait_for_condition(lambda: read_pod_uid(user.cluster, 2) not in ("", changed), "member 2 is reverted")
+    wait_for_condition(lambda: read_pod_uid(user.cluster, 2) not in ("", changed_uid), "member 2 is reverted")
     user.assert_no_problem()
 
 
-def test_ordinal_unknown(user):
+def test_ordinal_unknown_message_names_an_ordinal_that_restart_accepts(user):
     advice = user.fail("ordinal_unknown", "restart", pc_ordinal=3)
     highest = max(int(number) for number in re.findall(r"\b[0-2]\b", advice.message))
     before = read_pod_uid(user.cluster, highest)
@@ -120,7 +122,7 @@ def test_ordinal_unknown(user):
     assert read_pod_uid(user.cluster, highest) != before
 
 
-def test_nothing_to_replace(user):
+def test_nothing_to_replace_hint_names_pc_discard_which_replaces_the_healthy_volume(user):
     before = read_bound_pv_names(user.cluster)[1]
     advice = user.fail("nothing_to_replace", "replace_member", pc_ordinal=1)
     assert "pc_discard" in advice.hint
@@ -128,6 +130,6 @@ def test_nothing_to_replace(user):
     assert read_bound_pv_names(user.cluster)[1] != before
 
 
-def test_replicas_too_few(user):
+def test_replicas_too_few_hint_offers_a_scale_command_that_keeps_three_members(user):
     advice = user.fail("replicas_too_few", "scale", pc_replicas=1)
     assert user.paste(advice, "pc_replicas=3").changed == 0

@@ -10,22 +10,22 @@ from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 
 
-def test_class_differs(user):
+def test_class_differs_hint_offers_a_deploy_command_that_leaves_the_storage_class_unmanaged(user):
     advice = user.fail("class_differs", "deploy", "--check", pc_storage_parameters={"type": "gp2"})
     user.paste(advice, "pc_storage_class_managed=false")
 
 
-def test_claim_template_changed(user):
+def test_claim_template_changed_hint_offers_a_deploy_command_with_the_current_pvc_size(user):
     advice = user.fail("claim_template_changed", "deploy", pc_storage_size="5Gi")
     assert user.paste(advice, "pc_storage_size=1Gi").changed == 0
 
 
-def test_replicas_changed(user):
+def test_replicas_changed_hint_offers_a_deploy_command_with_the_current_replica_count(user):
     advice = user.fail("replicas_changed", "deploy", pc_replicas=5)
     assert user.paste(advice, "pc_replicas=3").changed == 0
 
 
-def test_field_conflict(user):
+def test_field_conflict_names_the_field_manager_and_the_offered_pc_force_resets_the_field(user):
     selector = user.cluster.get("pdb", NAME)["spec"]["selector"]
     pdb = {
         "apiVersion": "policy/v1",
@@ -41,7 +41,7 @@ def test_field_conflict(user):
     assert user.cluster.get("pdb", NAME)["spec"]["maxUnavailable"] == 1
 
 
-def test_members_orphaned(user):
+def test_members_orphaned_hint_offers_a_deploy_command_that_adopts_the_running_pods(user):
     pod_uids = [pod["metadata"]["uid"] for pod in list_member_pods(user)]
     kubectl("delete", "statefulset", NAME, "-n", user.cluster.namespace, "--cascade=orphan")
     advice = user.fail("members_orphaned", "deploy", pc_image="")
@@ -50,7 +50,7 @@ def test_members_orphaned(user):
     assert [pod["metadata"]["uid"] for pod in list_member_pods(user)] == pod_uids
 
 
-def test_template_changed_while_scaled_to_zero(user):
+def test_template_changed_hint_at_zero_replicas_offers_a_kubectl_command_that_unblocks_deploy(user):
     user.cluster.scale(0)
     wait_until(lambda: not list_member_pods(user))
     user.variables["pc_env"] = {"CHANGED_AT": "zero"}
@@ -60,7 +60,7 @@ def test_template_changed_while_scaled_to_zero(user):
     assert all("CHANGED_AT" in json.dumps(pod["spec"]) for pod in list_member_pods(user))
 
 
-def test_image_unnamed(user):
+def test_image_unnamed_hint_after_destroy_offers_a_deploy_command_with_the_previous_image(user):
     user.succeed("destroy", pc_confirm=NAME)
     user.paste(user.fail("image_unnamed", "deploy", pc_image=""), f"pc_image={user.variables['pc_image']}")
     user.assert_no_problem()

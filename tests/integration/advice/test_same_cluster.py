@@ -23,10 +23,10 @@ from tests.integration.support.playbooks import playbook_runs
 from tests.integration.support.playbooks.user import SHORT_WAITS
 
 SECRET = "never-print-this-value"
-COMMAND = re.compile(r"^ +((?:env )?(?:\w+=\S+ )*(?:ansible-playbook|kubectl) .*)$", re.MULTILINE)
-PLAY = f"ansible-playbook {COLLECTION}"
+COMMAND_PATTERN = re.compile(r"^ +((?:env )?(?:\w+=\S+ )*(?:ansible-playbook|kubectl) .*)$", re.MULTILINE)
+PLAYBOOK_COMMAND = f"ansible-playbook {COLLECTION}"
 # This run fails without a change, and offers the status playbook.
-FAILING = f"{PLAY}.restart -e pc_ordinal=9 -e @settings.yml"
+FAILING_COMMAND = f"{PLAYBOOK_COMMAND}.restart -e pc_ordinal=9 -e @settings.yml"
 VAULT = "--vault-password-file password"
 
 
@@ -59,7 +59,7 @@ class Shell:
 
     def paste(self, output: str, text: str) -> str:
         """Run the command in a run's output that contains ``text``, and return its output."""
-        (command,) = (line for line in COMMAND.findall(output) if text in line)
+        (command,) = (line for line in COMMAND_PATTERN.findall(output) if text in line)
         return self.run(command)
 
 
@@ -86,55 +86,61 @@ def shell(request, tmp_path):
         yield Shell(tmp_path, right_counts, wrong_counts)
 
 
-RUNS = {
-    "two_files": f"KUBECONFIG=right.yml:wrong.yml {FAILING}",
-    "K8S_AUTH_HOST": f"K8S_AUTH_HOST=$(cat url) K8S_AUTH_PASSWORD={SECRET} {FAILING}",
-    "own_variable": f"{FAILING} -e pc_kubeconfig=right.yml -e ticket={SECRET}",
-    "host": f"{FAILING} -i hosts.yml -e pc_hosts=all --limit prod",
-    "all_vars": f"{FAILING} -i all.yml",
-    "vault_file": f"ansible-vault encrypt {VAULT} inline.yml && {FAILING} -e @inline.yml {VAULT}",
+COMMAND_LINES = {
+    "two_files": f"KUBECONFIG=right.yml:wrong.yml {FAILING_COMMAND}",
+    "K8S_AUTH_HOST": f"K8S_AUTH_HOST=$(cat url) K8S_AUTH_PASSWORD={SECRET} {FAILING_COMMAND}",
+    "own_variable": f"{FAILING_COMMAND} -e pc_kubeconfig=right.yml -e ticket={SECRET}",
+    "host": f"{FAILING_COMMAND} -i hosts.yml -e pc_hosts=all --limit prod",
+    "all_vars": f"{FAILING_COMMAND} -i all.yml",
+    "vault_file": f"ansible-vault encrypt {VAULT} inline.yml && {FAILING_COMMAND} -e @inline.yml {VAULT}",
     "vault_id": f"ansible-vault encrypt {VAULT} right.yml"
-    f" && KUBECONFIG=right.yml {FAILING} --vault-id a@password",
+    f" && KUBECONFIG=right.yml {FAILING_COMMAND} --vault-id a@password",
     "vault_environment": "export ANSIBLE_VAULT_PASSWORD_FILE=password; ansible-vault encrypt inline.yml"
-    f" && {FAILING} -e @inline.yml",
+    f" && {FAILING_COMMAND} -e @inline.yml",
 }
 
 
-@pytest.mark.parametrize("line", RUNS.values(), ids=RUNS)
-def test_the_offered_playbook_reaches_the_same_server(shell, line):
+@pytest.mark.parametrize("line", COMMAND_LINES.values(), ids=COMMAND_LINES)
+def test_the_offered_playbook_command_reaches_the_same_api_server_as_the_failed_run(shell, line):
     failure = shell.run(line)
-    (command,) = (each for each in COMMAND.findall(failure) if "/settings.yml" in each)
+    (command,) = (each for each in COMMAND_PATTERN.findall(failure) if "/settings.yml" in each)
     assert ("pc_namespace=" in command) == ("ticket" in line), command  # settings.yml has the namespace
     output = shell.paste(failure, "/settings.yml")
     assert "healthy: 3 members" in output and "extra variable" not in output
 
 
-def test_a_playbook_that_is_started_by_path_offers_a_path(shell):
+def test_a_playbook_that_is_started_by_path_offers_the_next_playbook_by_path(shell):
     folder = playbook_runs.ROOT / "playbooks"
-    by_path = FAILING.replace(f"{COLLECTION}.restart", f"{folder}/restart.yml")
+    by_path = FAILING_COMMAND.replace(f"{COLLECTION}.restart", f"{folder}/restart.yml")
     output = shell.paste(shell.run(f"KUBECONFIG=$PWD/right.yml {by_path}"), f"{folder}/status.yml")
     assert "healthy: 3 members" in output and "extra variable" not in output
 
 
-def test_fleet_offers_the_status_of_its_worst_host(shell):
+def test_fleet_playbook_offers_a_status_command_for_its_least_healthy_host(shell):
     output = shell.run(
-        f"KUBECONFIG=right.yml {PLAY}.fleet -i eu, -e pc_hosts=all -e @settings.yml -e pc_name=x"
+        f"KUBECONFIG=right.yml {PLAYBOOK_COMMAND}.fleet -i eu, -e pc_hosts=all -e @settings.yml -e pc_name=x"
     )
     assert "set_missing" in shell.paste(output, "pc_hosts=eu")
 
 
 def test_a_run_with_an_ambiguous_target_offers_no_command(shell):
     """An offered deploy command would name the default cluster, and so would not be refused."""
-    summary = shell.run(f"KUBECONFIG=right.yml {PLAY}.status -i hosts.yml").rpartition("Summary of")[2]
-    assert "pc_hosts=staging" in summary and "deploy playbook" in summary and not COMMAND.findall(summary)
+    summary = shell.run(f"KUBECONFIG=right.yml {PLAYBOOK_COMMAND}.status -i hosts.yml").rpartition(
+        "Summary of"
+    )[2]
+    assert (
+        "pc_hosts=staging" in summary
+        and "deploy playbook" in summary
+        and not COMMAND_PATTERN.findall(summary)
+    )
 
 
-def test_the_offered_kubectl_command_reaches_the_same_server(shell, user):
+def test_the_offered_kubectl_command_reaches_the_same_api_server_as_the_failed_run(shell, user):
     (shell.folder / "deploy-vars.yml").write_text(json.dumps({**user.variables, "pc_env": {"A": "b"}}))
     user.cluster.scale(0)
     wait_until(lambda: not user.cluster.find("pod", f"{NAME}-0"))
     outputs = [
-        shell.run(f"KUBECONFIG={paths} {PLAY}.deploy -e @deploy-vars.yml -e @settings.yml")
+        shell.run(f"KUBECONFIG={paths} {PLAYBOOK_COMMAND}.deploy -e @deploy-vars.yml -e @settings.yml")
         for paths in ("$PWD/right.yml", "right.yml:wrong.yml")
     ]
     for output in outputs:
@@ -148,10 +154,12 @@ def test_the_offered_backup_drill_and_restore_use_the_same_backup_and_key(shell,
     arguments = "-i all.yml -e @settings.yml"
     # With this stored choice, the offered backup would only list the backups.
     (shell.folder / "listing.yml").write_text(json.dumps({"pc_list_kept": True, "pc_env": {"C": "d"}}))
-    refusal = shell.run(f"{PLAY}.upgrade {arguments} -e @listing.yml -e pc_backup_max_age=24 --check")
+    refusal = shell.run(
+        f"{PLAYBOOK_COMMAND}.upgrade {arguments} -e @listing.yml -e pc_backup_max_age=24 --check"
+    )
     output = shell.paste(refusal, ".backup")
     backup_id = re.search(r"Created backup ([\w-]+)", output)[1]
     assert "failed=0" in shell.paste(output, f"pc_backup_id={backup_id}")
 
-    plan = shell.run(f"{PLAY}.restore {arguments} -e pc_backup_id=latest")
+    plan = shell.run(f"{PLAYBOOK_COMMAND}.restore {arguments} -e pc_backup_id=latest")
     assert "done, changed" in shell.paste(plan, f"pc_confirm_backup={backup_id}")

@@ -12,20 +12,20 @@ from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.playbooks.restore_runs import read_bound_pv_names
 
 
-def test_service_missing(user):
+def test_service_missing_hint_offers_a_deploy_command_that_makes_the_cluster_healthy(user):
     kubectl("delete", "service", NAME, "-n", user.cluster.namespace)
     user.paste(user.diagnose("service_missing"), "deploy")
     user.assert_no_problem()
 
 
-def test_budget_missing(user):
+def test_budget_missing_hint_names_deploy_which_recreates_the_pod_disruption_budget(user):
     kubectl("delete", "pdb", NAME, "-n", user.cluster.namespace)
     assert "deploy playbook" in user.diagnose("budget_missing").hint
     user.succeed("deploy")
     user.assert_no_problem("budget_missing")
 
 
-def test_named_missing(user):
+def test_named_missing_hint_names_deploy_which_recreates_the_config_map(user):
     volumes = user.cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"]
     (config_map,) = [volume["configMap"]["name"] for volume in volumes if "configMap" in volume]
     kubectl("delete", "configmap", config_map, "-n", user.cluster.namespace)
@@ -34,19 +34,19 @@ def test_named_missing(user):
     user.assert_no_problem("named_missing")
 
 
-def test_no_members(user):
+def test_no_members_hint_offers_a_deploy_command_that_starts_the_members(user):
     user.cluster.scale(0)
     user.paste(user.diagnose("no_members"), "deploy")
     user.assert_no_problem()
 
 
-def test_asleep(user):
+def test_asleep_hint_offers_a_wake_command_that_starts_the_hibernated_cluster(user):
     user.succeed("hibernate", pc_backup_first=False)
     user.paste(user.diagnose("asleep"), "wake")
     user.assert_no_problem()
 
 
-def test_member_fenced(user):
+def test_member_fenced_hint_offers_a_command_that_unfences_the_member(user):
     user.succeed("fence", pc_ordinal=2)
     advice = user.diagnose("member_fenced")
     assert "2" in advice.message
@@ -54,7 +54,7 @@ def test_member_fenced(user):
     user.assert_no_problem()
 
 
-def test_pod_crashing_on_a_damaged_volume(user):
+def test_pod_crashing_hint_for_a_damaged_volume_names_replace_member_which_repairs_the_member(user):
     damaged = read_bound_pv_names(user.cluster)[2]
     corrupt_member(user.cluster, 2)
     advice = user.diagnose("pod_crashing")
@@ -64,7 +64,7 @@ def test_pod_crashing_on_a_damaged_volume(user):
     assert read_bound_pv_names(user.cluster)[2] != damaged
 
 
-def test_claim_lost(user):
+def test_claim_lost_hint_names_replace_member_with_pc_discard_which_repairs_the_member(user):
     volume = read_bound_pv_names(user.cluster)[2]
     kubectl("delete", "pv", volume, "--wait=false")
     kubectl("patch", "pv", volume, "--type=merge", "-p", json.dumps({"metadata": {"finalizers": None}}))
@@ -74,7 +74,7 @@ def test_claim_lost(user):
     user.assert_no_problem()
 
 
-def test_claim_terminating(user):
+def test_claim_terminating_hint_names_the_runbook_section_that_repairs_a_deleted_pvc(user):
     kubectl("delete", "pvc", f"data-{NAME}-2", "-n", user.cluster.namespace, "--wait=false")
     assert "A PVC was deleted by mistake" in user.diagnose("claim_terminating").hint
     # This is that section's route without an outage. test_disaster.py follows its numbered steps.
@@ -82,7 +82,7 @@ def test_claim_terminating(user):
     user.assert_no_problem()
 
 
-def test_not_expandable_and_volume_full(new_user):
+def test_not_expandable_and_volume_full_hints_offer_commands_that_expand_the_pvcs(new_user):
     name = new_user.cluster.namespace
     storage_class = {
         "apiVersion": "storage.k8s.io/v1",

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The archive of a real cluster whose member crashed, made with the documented rights alone: every part is in
-it, and no secret.
+"""The support bundle of a real cluster with a crashed member contains every part and no secret.
+
+The bundle is collected with only the documented permissions.
 """
 
 from __future__ import annotations
@@ -32,8 +33,13 @@ from tests.integration.support.members.member_processes import wait_for_server_p
 from tests.integration.support.playbooks.evidence_archive import read_archive
 from tests.permissions import EVIDENCE_PERMISSIONS
 
-PASSWORD, LINE, NOTE, WORDS = "planted-swordfish-1", "planted-herring-2", "planted-pike-3", "planted-carp-4"
-PLANTED = (PASSWORD, LINE, NOTE, WORDS)
+PASSWORD, CONFIG_SECRET, ANNOTATION_SECRET, EVENT_SECRET = (
+    "planted-swordfish-1",
+    "planted-herring-2",
+    "planted-pike-3",
+    "planted-carp-4",
+)
+TEST_SECRETS = (PASSWORD, CONFIG_SECRET, ANNOTATION_SECRET, EVENT_SECRET)
 KINDS = (
     *(
         "configmaps",
@@ -46,16 +52,16 @@ KINDS = (
     ),
     *("persistentvolumes", "poddisruptionbudgets", "pods", "services", "statefulsets", "storageclasses"),
 )
-PARTS = {
+BUNDLE_PARTS = {
     *(f"objects/{kind}.json" for kind in KINDS),
     *("events.json", "health.json", "history.json", "manifest.json", "receipts.json", "versions.json"),
-    *(f"logs/{NAME}-{o}/{NAME}.log" for o in range(3)),
+    *(f"logs/{NAME}-{ordinal}/{NAME}.log" for ordinal in range(3)),
     f"logs/{NAME}-2/{NAME}.previous.log",
 }
 
 
-def collect(cluster: Cluster, dest: pathlib.Path, **options: t.Any) -> Object:
-    """The module called here: without the seconds that Ansible takes to start."""
+def collect_bundle(cluster: Cluster, dest: pathlib.Path, **options: t.Any) -> Object:
+    """Call the code of ``pc_evidence`` in this process, to save Ansible's startup time. Return its result."""
     defaults = {
         name: option.get("default")
         for spec in (AUTH_SPEC, CLUSTER_SPEC, pc_evidence.SPEC)
@@ -66,15 +72,19 @@ def collect(cluster: Cluster, dest: pathlib.Path, **options: t.Any) -> Object:
     )
 
 
-def plant(cluster: Cluster) -> None:
-    """Secrets in ConfigMaps, in an annotation, in an event and in the log, and a Lease and receipts for the
-    archive to have them.
+def create_objects_with_secrets(cluster: Cluster) -> None:
+    """Create objects that contain test secrets, and a Lease and receipts for the bundle to include.
+
+    The secrets are in a ConfigMap's data, in an annotation and in an Event's message.
     """
     objects: list[Object] = [
         {
             "kind": "ConfigMap",
             "apiVersion": "v1",
-            "metadata": {"name": f"{NAME}-extra", "annotations": {"example.com/api-token": NOTE}},
+            "metadata": {
+                "name": f"{NAME}-extra",
+                "annotations": {"example.com/api-token": ANNOTATION_SECRET},
+            },
         },
         {
             "kind": "ConfigMap",
@@ -93,55 +103,55 @@ def plant(cluster: Cluster) -> None:
             "apiVersion": "v1",
             "metadata": {"name": "said"},
             "involvedObject": {"kind": "StatefulSet", "name": NAME, "namespace": cluster.namespace},
-            "message": f"joined with {PASSWORD}, Authorization: Bearer {WORDS}",
+            "message": f"joined with {PASSWORD}, Authorization: Bearer {EVENT_SECRET}",
             "type": "Warning",
         },
     ]
-    objects[0]["data"] = {"client.toml": f'[db]\nuser = "mq"\npassword = "{LINE}"\n'}
+    objects[0]["data"] = {"client.toml": f'[db]\nuser = "mq"\npassword = "{CONFIG_SECRET}"\n'}
     kubectl("apply", "-n", cluster.namespace, "-f", "-", text="\n---\n".join(map(json.dumps, objects)))
 
 
-def crash(cluster: Cluster, ordinal: int) -> None:
+def kill_member_and_wait_for_restart(cluster: Cluster, ordinal: int) -> None:
     pid = wait_for_server_pid(cluster, ordinal)
     os.kill(pid, signal.SIGKILL)
     wait_for_server_pid(cluster, ordinal, other_than=pid)
 
 
 @pytest.mark.core
-def test_everything_is_in_the_archive_but_secrets(
+def test_support_bundle_contains_every_part_and_no_secret(
     cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     account = operator("observe", "evidence")
     assert cluster.play("deploy", pc_env={"MQ_PASSWORD": PASSWORD, "PLAIN": "plain-trout-5"}).exit_code == 0
-    plant(cluster)
-    crash(cluster, 2)
+    create_objects_with_secrets(cluster)
+    kill_member_and_wait_for_restart(cluster, 2)
     cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
     cluster.env.pop("KUBECONFIG", None)
     run = cluster.play("evidence", pc_evidence_dest=str(tmp_path / "made"))
     assert run.exit_code == 0, run.output
-    said = run.last_result("pc_evidence")
-    assert said["failed_items"] == [] and said["path"] in run.output
-    path = pathlib.Path(said["path"])
-    assert stat.S_IMODE(path.stat().st_mode) == 0o600 and path.stat().st_size == said["size"]
-    files = read_archive(said["path"])
-    assert set(files) == set(said["entries"]) == PARTS
-    whole = gzip.decompress(path.read_bytes())
-    assert not [secret for secret in (*PLANTED, token(account)) if secret.encode() in whole]
-    assert b"plain-trout-5" in whole and b"<redacted>" in files["objects/statefulsets.json"]
-    tells_what_happened(files)
-    each_missing_right_is_one_missing_part(cluster, account, tmp_path)
+    result = run.last_result("pc_evidence")
+    assert result["failed_items"] == [] and result["path"] in run.output
+    path = pathlib.Path(result["path"])
+    assert stat.S_IMODE(path.stat().st_mode) == 0o600 and path.stat().st_size == result["size"]
+    files = read_archive(result["path"])
+    assert set(files) == set(result["entries"]) == BUNDLE_PARTS
+    archive_bytes = gzip.decompress(path.read_bytes())
+    assert not [secret for secret in (*TEST_SECRETS, read_token(account)) if secret.encode() in archive_bytes]
+    assert b"plain-trout-5" in archive_bytes and b"<redacted>" in files["objects/statefulsets.json"]
+    check_bundle_describes_the_crash(files)
+    check_each_missing_permission_fails_only_its_parts(cluster, account, tmp_path)
 
 
-def token(account: Operator) -> str:
+def read_token(account: Operator) -> str:
     return str(json.loads(pathlib.Path(account.kubeconfig).read_text())["users"][0]["user"]["token"])
 
 
-def tells_what_happened(files: dict[str, bytes]) -> None:
+def check_bundle_describes_the_crash(files: dict[str, bytes]) -> None:
     health, manifest = json.loads(files["health.json"]), json.loads(files["manifest.json"])
     assert health["members"][2]["restarts"] == 1 and health["members"][2]["last_exit"].startswith(
         "exit code 137"
     )
-    assert {e["name"] for e in manifest["entries"]} | {"manifest.json"} == set(files) and manifest[
+    assert {entry["name"] for entry in manifest["entries"]} | {"manifest.json"} == set(files) and manifest[
         "failed"
     ] == []
     assert json.loads(files["history.json"])["revisions"][0]["members"] == [0, 1, 2]
@@ -150,30 +160,39 @@ def tells_what_happened(files: dict[str, bytes]) -> None:
     assert len(json.loads(files["objects/persistentvolumes.json"])) == 3 and json.loads(
         files["objects/leases.json"]
     )
-    before, after = (files[f"logs/{NAME}-2/{NAME}{x}.log"].decode().splitlines() for x in (".previous", ""))
-    assert before and after and before[-1][:20] <= after[0][:20], "the one log ends before the other begins"
+    previous_log, current_log = (
+        files[f"logs/{NAME}-2/{NAME}{suffix}.log"].decode().splitlines() for suffix in (".previous", "")
+    )
+    assert previous_log and current_log and previous_log[-1][:20] <= current_log[0][:20], (
+        "the previous log must end before the current one"
+    )
 
 
-def each_missing_right_is_one_missing_part(cluster: Cluster, account: Operator, folder: pathlib.Path) -> None:
+def check_each_missing_permission_fails_only_its_parts(
+    cluster: Cluster, account: Operator, folder: pathlib.Path
+) -> None:
     name = f"placement-center-evidence-{cluster.namespace}"
     role = json.loads(kubectl("get", "role", name, "-n", cluster.namespace, "-o", "json"))
-    for right in EVIDENCE_PERMISSIONS:
-        grant(cluster, name, remove_permission(role["rules"], right))
-        found = collect(cluster, folder, kubeconfig=account.kubeconfig, tail=10)
-        hurt = {item["item"] for item in found["failed_items"]}
-        assert hurt == missing(right), (right, found["failed_items"])
-        assert all("forbidden" in item["reason"] for item in found["failed_items"])
-        assert {e["item"] for e in json.loads(read_archive(found["path"])["manifest.json"])["failed"]} == hurt
-    grant(cluster, name, role["rules"])
+    for permission in EVIDENCE_PERMISSIONS:
+        apply_role(cluster, name, remove_permission(role["rules"], permission))
+        result = collect_bundle(cluster, folder, kubeconfig=account.kubeconfig, tail=10)
+        failed_items = {item["item"] for item in result["failed_items"]}
+        assert failed_items == list_parts_that_need(permission), (permission, result["failed_items"])
+        assert all("forbidden" in item["reason"] for item in result["failed_items"])
+        assert {
+            entry["item"] for entry in json.loads(read_archive(result["path"])["manifest.json"])["failed"]
+        } == failed_items
+    apply_role(cluster, name, role["rules"])
 
 
-def missing(right: Permission) -> set[str]:
-    if right.resource.startswith("pods"):
-        return {part for part in PARTS if part.startswith("logs/")}
-    return {f"objects/{right.resource}.json"}
+def list_parts_that_need(permission: Permission) -> set[str]:
+    """Return the parts of the bundle that cannot be collected without this permission."""
+    if permission.resource.startswith("pods"):
+        return {part for part in BUNDLE_PARTS if part.startswith("logs/")}
+    return {f"objects/{permission.resource}.json"}
 
 
-def grant(cluster: Cluster, name: str, rules: list[Object]) -> None:
+def apply_role(cluster: Cluster, name: str, rules: list[Object]) -> None:
     role = {
         "apiVersion": "rbac.authorization.k8s.io/v1",
         "kind": "Role",
@@ -183,15 +202,19 @@ def grant(cluster: Cluster, name: str, rules: list[Object]) -> None:
     kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(role))
 
 
-def test_where_nothing_answers_the_archive_says_that(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    found = collect(cluster, tmp_path, host="https://127.0.0.1:1", api_key="planted-token-of-mine")
-    assert found["entries"] == ["manifest.json"]
+def test_support_bundle_lists_the_failed_items_when_the_api_server_is_unreachable(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
+    result = collect_bundle(cluster, tmp_path, host="https://127.0.0.1:1", api_key="planted-token-of-mine")
+    assert result["entries"] == ["manifest.json"]
     assert {"health.json", "events.json", "objects/statefulsets.json"} <= {
-        item["item"] for item in found["failed_items"]
+        item["item"] for item in result["failed_items"]
     }
-    assert b"planted-token-of-mine" not in gzip.decompress(pathlib.Path(found["path"]).read_bytes())
+    assert b"planted-token-of-mine" not in gzip.decompress(pathlib.Path(result["path"]).read_bytes())
 
 
-def test_check_mode_names_the_archive_and_writes_none(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_pc_evidence_in_check_mode_reports_a_change_and_writes_no_archive(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
     planned = cluster.run_module("pc_evidence", "--check", dest=str(tmp_path / "none"))
     assert planned["changed"] and planned["entries"] == [] and not (tmp_path / "none").exists()

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A report of what really happened: an update and a backup, drawn from the cluster's own receipts under the
-documented Role.
-"""
+"""The report of a real upgrade and backup, rendered from the cluster's receipts with the documented Role."""
 
 from __future__ import annotations
 
@@ -22,23 +20,23 @@ from tests.phrases import Phrase
 OUTPUT = pathlib.Path(__file__).parents[3] / "tests/output/report"
 
 
-def report(cluster: Cluster, folder: pathlib.Path, *flags: str, **variables: t.Any) -> Object:
-    """The playbook's own result."""
+def run_report(cluster: Cluster, folder: pathlib.Path, *flags: str, **variables: t.Any) -> Object:
+    """Run the ``report`` playbook, which must succeed, and return the result of ``pc_report``."""
     run = cluster.play("report", *flags, quick=False, pc_report_dest=str(folder), **variables)
     assert run.exit_code == 0, run.output
     return run.last_result("pc_report")
 
 
 @pytest.mark.long
-def test_an_update_can_be_looked_at(
+def test_report_renders_a_real_upgrade_and_backup_and_writes_nothing_to_the_cluster(
     cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     list_backups = Permission("list", "volumesnapshotcontents", "snapshot.storage.k8s.io", True)
     account = operator("report", without=list_backups)
     deploy_cluster(cluster)
-    empty = report(cluster, tmp_path / "empty")
+    empty = run_report(cluster, tmp_path / "empty")
     assert empty["operations"] == [] and Phrase.NO_RECEIPTS in pathlib.Path(empty["path"]).read_text()
-    done = run_upgrade(cluster, "0.4.0").last_result("pc_partition_step")["receipt"]
+    receipt = run_upgrade(cluster, "0.4.0").last_result("pc_partition_step")["receipt"]
     restricted = Cluster(cluster.namespace, {"K8S_AUTH_KUBECONFIG": account.kubeconfig})
     check_report_without_permission_to_list_backups(restricted, tmp_path / "incomplete")
 
@@ -48,17 +46,17 @@ def test_an_update_can_be_looked_at(
     backup = create_backup(cluster)["id"]
     before = cluster.read_resource_versions()
     cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
-    planned = report(cluster, tmp_path / "out", "--check")
+    planned = run_report(cluster, tmp_path / "out", "--check")
     assert (
         planned["changed"]
         and not pathlib.Path(planned["path"]).exists()
         and Phrase.REPORT_NOT_WRITTEN in planned["summary"][-1]
     )
-    told = report(cluster, tmp_path / "out")
-    page, picture = pathlib.Path(told["path"]), pathlib.Path(told["picture"])
+    result = run_report(cluster, tmp_path / "out")
+    page, picture = pathlib.Path(result["path"]), pathlib.Path(result["picture"])
     assert (
-        told["changed"]
-        and told["operations"] == [done["operation"]]
+        result["changed"]
+        and result["operations"] == [receipt["operation"]]
         and page.name == f"{cluster.namespace}-{NAME}.html"
     )
     assert (
@@ -66,10 +64,10 @@ def test_an_update_can_be_looked_at(
         and "0.3.0\u00a0→\u00a00.4.0" in page.read_text()
         and picture.read_text().startswith("<svg")
     )
-    again = report(cluster, tmp_path / "out", pc_receipts=done["operation"])
-    assert not again["changed"] and again["summary"][-1].endswith(Phrase.REPORT_UNCHANGED)
+    repeated = run_report(cluster, tmp_path / "out", pc_receipts=receipt["operation"])
+    assert not repeated["changed"] and repeated["summary"][-1].endswith(Phrase.REPORT_UNCHANGED)
     assert cluster.read_resource_versions() == before, "a report writes nothing into the cluster"
-    check_receipt(done)
+    check_receipt(receipt)
     with Browser(tmp_path) as browser:
         for width in (1280, 390):
             tab = Tab(browser, page.as_uri(), width, dark=False)
@@ -82,7 +80,7 @@ def test_an_update_can_be_looked_at(
 
 
 def check_receipt(receipt: Object) -> None:
-    """What is drawn was measured: lag and leaders over time, how long writes took, totals."""
+    """Assert that the receipt has the figures that the report draws: lag, leaders, write latency, totals."""
     assert (
         receipt["members"] == [0, 1, 2]
         and receipt["totals"]["members"] == 3
@@ -93,10 +91,10 @@ def check_receipt(receipt: Object) -> None:
         and 0 < receipt["writer"]["latency_ms"]["median"] <= receipt["writer"]["latency_ms"]["max"]
     )
     for step in receipt["steps"]:
-        assert 2 <= len(step["lag"]) <= 60 and [at for at, _n in step["lag"]] == sorted(
-            at for at, _n in step["lag"]
+        assert 2 <= len(step["lag"]) <= 60 and [at for at, _lag in step["lag"]] == sorted(
+            at for at, _lag in step["lag"]
         )
-        assert any(n is None for _at, n in step["lag"]), "it was silent while it was away"
+        assert any(lag is None for _at, lag in step["lag"]), "a member reports no lag while it is down"
         assert step["leaders"][0]["at"] == 0 and step["reached"]["stable"] == max(step["reached"].values())
         assert (
             step["write_latency_ms"]["median"]
@@ -106,7 +104,7 @@ def check_receipt(receipt: Object) -> None:
 
 
 def check_report_without_permission_to_list_backups(cluster: Cluster, folder: pathlib.Path) -> None:
-    result = report(cluster, folder)
+    result = run_report(cluster, folder)
     assert len(result["operations"]) == 1
     assert Phrase.REPORT_INCOMPLETE in pathlib.Path(result["path"]).read_text()
     run = cluster.play("report", quick=False, pc_report_dest=str(folder), pc_receipts="update-none")

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The page of a report in a real browser, on a desk's screen and on a phone's, light and dark. No cluster is
-needed; pictures stay in tests/output.
+"""The report page in a real browser, at desktop, tablet and phone widths, in light and dark mode.
+
+These tests need no cluster. They save screenshots in tests/output.
 """
 
 from __future__ import annotations
@@ -22,13 +23,13 @@ from tests.reports import ALL, content, contrast, drawn, poisoned, said
 
 OUTPUT = pathlib.Path(__file__).parents[3] / "tests/output/report"
 SCREENS = [(1280, False), (1280, True), (390, False), (390, True), (890, False)]
-NAMES = ["desk-light", "desk-dark", "phone-light", "phone-dark", "tablet"]
-LEAST = 10.0  # pixels of a letter's height that can be read
+SCREEN_NAMES = ["desk-light", "desk-dark", "phone-light", "phone-dark", "tablet"]
+MIN_FONT_PIXELS = 10.0  # the smallest readable font size
 
-OPEN = "document.querySelectorAll('details').forEach(d => d.open = true)"
-# Every piece of text that is seen: its words, its box, its colour, what is behind it, the height of its
-# letters.
-TEXTS = """
+OPEN_DETAILS_SCRIPT = "document.querySelectorAll('details').forEach(d => d.open = true)"
+# Returns every visible piece of text, with its content, bounding box, colour, background colour and font
+# size.
+VISIBLE_TEXTS_SCRIPT = """
 (() => {
   const found = [];
   const behind = element => {
@@ -59,58 +60,66 @@ TEXTS = """
 """
 
 
-def rgb(colour: str) -> list[float]:
+def parse_rgb(colour: str) -> list[float]:
     return [float(part) for part in re.findall(r"[\d.]+", colour)[:3]]
 
 
 @pytest.fixture(scope="module")
 def browser(tmp_path_factory: pytest.TempPathFactory) -> t.Iterator[Browser]:
-    with Browser(tmp_path_factory.mktemp("browser")) as found:
-        yield found
+    with Browser(tmp_path_factory.mktemp("browser")) as chromium:
+        yield chromium
 
 
 @pytest.fixture(scope="module")
 def files(tmp_path_factory: pytest.TempPathFactory) -> dict[str, pathlib.Path]:
-    """A page of each kind, and the picture of an update that holds."""
+    """Write each kind of page and its SVG picture, and return the paths. "held" shows a stopped update."""
     folder = tmp_path_factory.mktemp("pages")
-    bad = [op for op in (parse_receipt(poisoned(said(name))) for name in ALL) if op]
-    kinds = {
+    hostile_operations = [
+        operation for operation in (parse_receipt(poisoned(said(name))) for name in ALL) if operation
+    ]
+    contents_by_name = {
         "all": content(*ALL),
         "held": content("hold", "update"),
         "hostile": (
             content()._replace(
-                operations=bad, backups=[parse_backup(poisoned(b)) for b in said("backups")], title="x" * 300
+                operations=hostile_operations,
+                backups=[parse_backup(poisoned(backup)) for backup in said("backups")],
+                title="x" * 300,
             )
         ),
         "empty": content()._replace(backups=None, backups_error="forbidden: may not list configmaps"),
     }
-    made = {}
-    for name, told in kinds.items():
-        page, picture = report_files.render_report(told)
-        made[name], made[f"{name} picture"] = folder / f"{name}.html", folder / f"{name}.svg"
-        made[name].write_text(page)
-        made[f"{name} picture"].write_text(picture)
-    return made
+    paths = {}
+    for name, report_content in contents_by_name.items():
+        page, picture = report_files.render_report(report_content)
+        paths[name], paths[f"{name} picture"] = folder / f"{name}.html", folder / f"{name}.svg"
+        paths[name].write_text(page)
+        paths[f"{name} picture"].write_text(picture)
+    return paths
 
 
-def overlapping(texts: list[dict[str, t.Any]]) -> list[tuple[str, str]]:
-    """Words of one drawing that lie on each other."""
-    found = []
-    drawn_texts = [x for x in texts if x["svg"] >= 0]
-    for n, one in enumerate(drawn_texts):
-        for other in drawn_texts[n + 1 :]:
-            a, b = one["box"], other["box"]
-            wide, high = min(a[2], b[2]) - max(a[0], b[0]), min(a[3], b[3]) - max(a[1], b[1])
-            if one["svg"] == other["svg"] and wide > 1 and high > 4:
-                found.append((one["words"], other["words"]))
-    return found
+def find_overlapping_texts(texts: list[dict[str, t.Any]]) -> list[tuple[str, str]]:
+    """Return the pairs of texts that overlap within one SVG drawing."""
+    pairs = []
+    svg_texts = [text for text in texts if text["svg"] >= 0]
+    for index, first in enumerate(svg_texts):
+        for second in svg_texts[index + 1 :]:
+            a, b = first["box"], second["box"]
+            overlap_width, overlap_height = (
+                min(a[2], b[2]) - max(a[0], b[0]),
+                min(a[3], b[3]) - max(a[1], b[1]),
+            )
+            if first["svg"] == second["svg"] and overlap_width > 1 and overlap_height > 4:
+                pairs.append((first["words"], second["words"]))
+    return pairs
 
 
-def check(tab: Tab, url: str, width: int) -> list[dict[str, t.Any]]:
-    """What holds for every page: nothing to scroll for sideways, nothing asked, nothing to complain of, all
-    words to be read.
+def assert_page_is_readable(tab: Tab, url: str, width: int) -> list[dict[str, t.Any]]:
+    """Assert the rules for every page, and return the page's visible texts.
+
+    The page must not scroll sideways, request another URL or log to the console. All text must be readable.
     """
-    texts: list[dict[str, t.Any]] = tab.evaluate(TEXTS)
+    texts: list[dict[str, t.Any]] = tab.evaluate(VISIBLE_TEXTS_SCRIPT)
     assert (
         tab.evaluate("document.documentElement.scrollWidth") <= width
         and tab.requested_urls == [url]
@@ -119,50 +128,52 @@ def check(tab: Tab, url: str, width: int) -> list[dict[str, t.Any]]:
     assert texts
     for each in texts:
         assert each["box"][0] >= -1 and each["box"][2] <= width + 1, each
-        assert contrast(rgb(each["colour"]), rgb(each["behind"])) >= 4.5, each
-        assert each["size"] >= LEAST, each
-    assert overlapping(texts) == []
+        assert contrast(parse_rgb(each["colour"]), parse_rgb(each["behind"])) >= 4.5, each
+        assert each["size"] >= MIN_FONT_PIXELS, each
+    assert find_overlapping_texts(texts) == []
     return texts
 
 
-@pytest.mark.parametrize("width, dark", SCREENS, ids=NAMES)
+@pytest.mark.parametrize("width, dark", SCREENS, ids=SCREEN_NAMES)
 @pytest.mark.parametrize("name", ["all", "held", pytest.param("hostile", marks=pytest.mark.core), "empty"])
-def test_a_page_can_be_read(
+def test_report_page_is_readable_at_each_screen_width_in_light_and_dark_mode(
     browser: Browser, files: dict[str, pathlib.Path], name: str, width: int, dark: bool
 ) -> None:
     tab = Tab(browser, files[name].as_uri(), width, dark)
-    check(tab, files[name].as_uri(), width)
-    tab.save_screenshot(OUTPUT / f"{name}-{NAMES[SCREENS.index((width, dark))]}.png")
-    tab.evaluate(OPEN)
-    check(tab, files[name].as_uri(), width)
+    assert_page_is_readable(tab, files[name].as_uri(), width)
+    tab.save_screenshot(OUTPUT / f"{name}-{SCREEN_NAMES[SCREENS.index((width, dark))]}.png")
+    tab.evaluate(OPEN_DETAILS_SCRIPT)
+    assert_page_is_readable(tab, files[name].as_uri(), width)
 
 
-@pytest.mark.parametrize("width, dark", SCREENS, ids=NAMES)
-def test_every_lane_is_seen(browser: Browser, files: dict[str, pathlib.Path], width: int, dark: bool) -> None:
+@pytest.mark.parametrize("width, dark", SCREENS, ids=SCREEN_NAMES)
+def test_report_timelines_show_every_member_lane_and_phase_at_each_screen_width(
+    browser: Browser, files: dict[str, pathlib.Path], width: int, dark: bool
+) -> None:
     tab = Tab(browser, files["all"].as_uri(), width, dark)
-    texts = [x for x in tab.evaluate(TEXTS) if x["svg"] >= 0]
+    texts = [text for text in tab.evaluate(VISIBLE_TEXTS_SCRIPT) if text["svg"] >= 0]
     for name in ("rollback", "hold", "update"):
         for ordinal in drawn(name).member_ordinals:
-            lanes = [x for x in texts if x["words"] == f"placement-center-{ordinal}"]
-            assert len(lanes) == 3, "one for each operation, and the other drawing is hidden"
-    assert len([x for x in texts if x["words"] == "Write probe"]) == 3
-    shown = (
+            lanes = [text for text in texts if text["words"] == f"placement-center-{ordinal}"]
+            assert len(lanes) == 3, "one lane per operation, and the alternative drawing is hidden"
+    assert len([text for text in texts if text["words"] == "Write probe"]) == 3
+    count_visible_phases_script = (
         "[...document.querySelectorAll('svg .phase')].map(e => e.getBoundingClientRect()).filter(b => b.width"
         " && b.height).length"
     )
-    assert tab.evaluate(shown) >= sum(
+    assert tab.evaluate(count_visible_phases_script) >= sum(
         len(step.phases) for name in ("rollback", "hold", "update") for step in drawn(name).steps
     )
-    background = rgb(tab.evaluate("getComputedStyle(document.body).backgroundColor"))
+    background = parse_rgb(tab.evaluate("getComputedStyle(document.body).backgroundColor"))
     assert (sum(background) < 300) is dark
 
 
 @pytest.mark.parametrize("dark", [False, True], ids=["light", "dark"])
 @pytest.mark.parametrize("name", ["all", "held", "hostile", "empty"])
-def test_the_picture_stands_alone(
+def test_report_svg_picture_is_readable_without_the_html_page(
     browser: Browser, files: dict[str, pathlib.Path], name: str, dark: bool
 ) -> None:
     url = files[f"{name} picture"].as_uri()
     tab = Tab(browser, url, 1200, dark)
-    check(tab, url, 1200)
+    assert_page_is_readable(tab, url, 1200)
     tab.save_screenshot(OUTPUT / f"{name}-picture-{'dark' if dark else 'light'}.png")

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The claims grow on a real cluster, under a writer that knows nothing of it: no pod is touched, no
-acknowledged write lost.
+"""The ``expand`` playbook grows the PVCs of a real cluster while an independent client writes.
+
+No pod is restarted, and no acknowledged write is lost.
 """
 
 from __future__ import annotations
@@ -23,36 +24,39 @@ from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.playbooks.expand_runs import run_expand, start_expand
 from tests.messages import mentions
 
-CLAIMS = [f"data-{NAME}-{o}" for o in range(3)]
+PVC_NAMES = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
 GIB = 1 << 30
 FINALIZER = "placement-center.test/hold"
 
 
-def deployed(cluster: Cluster, **variables: t.Any) -> None:
-    """Three members with claims of 1Gi."""
+def deploy_on_xfs(cluster: Cluster, **variables: t.Any) -> None:
+    """Deploy three members with PVCs of 1Gi on XFS, and wait until the cluster is healthy."""
     run = cluster.play("deploy", **{**XFS, **variables})
     assert run.exit_code == 0, run.output
     wait_healthy(cluster)
 
 
-def pods(cluster: Cluster) -> dict[str, tuple[str, int]]:
-    """Name -> UID and restarts: what a growth must not move."""
+def read_pod_states(cluster: Cluster) -> dict[str, tuple[str, int]]:
+    """Return each pod's UID and restart count, by name. An expansion must change neither."""
     return {
-        p["metadata"]["name"]: (p["metadata"]["uid"], p["status"]["containerStatuses"][0]["restartCount"])
-        for p in cluster.get("pods")["items"]
+        pod["metadata"]["name"]: (
+            pod["metadata"]["uid"],
+            pod["status"]["containerStatuses"][0]["restartCount"],
+        )
+        for pod in cluster.get("pods")["items"]
     }
 
 
-def sizes(cluster: Cluster) -> dict[str, tuple[str, str]]:
-    """Claim -> size asked for, and size that it has."""
-    found = {c["metadata"]["name"]: c for c in cluster.get("pvc")["items"]}
+def read_pvc_sizes(cluster: Cluster) -> dict[str, tuple[str, str]]:
+    """Return the requested size and the actual capacity of each PVC, by name."""
+    pvcs = {pvc["metadata"]["name"]: pvc for pvc in cluster.get("pvc")["items"]}
     return {
-        n: (c["spec"]["resources"]["requests"]["storage"], c["status"]["capacity"]["storage"])
-        for n, c in found.items()
+        name: (pvc["spec"]["resources"]["requests"]["storage"], pvc["status"]["capacity"]["storage"])
+        for name, pvc in pvcs.items()
     }
 
 
-def template(cluster: Cluster) -> str:
+def read_pvc_template_size(cluster: Cluster) -> str:
     return str(
         cluster.get("statefulset", NAME)["spec"]["volumeClaimTemplates"][0]["spec"]["resources"]["requests"][
             "storage"
@@ -60,54 +64,68 @@ def template(cluster: Cluster) -> str:
     )
 
 
-def managers(cluster: Cluster) -> list[tuple[str, str, str]]:
-    """Who has set which fields of the set, but for its status."""
-    found = json.loads(
+def read_field_managers(cluster: Cluster) -> list[tuple[str, str, str]]:
+    """Return the StatefulSet's field managers with the fields that each owns, except for the status."""
+    entries = json.loads(
         kubectl("get", "statefulset", NAME, "-n", cluster.namespace, "-o", "json", "--show-managed-fields")
     )["metadata"]["managedFields"]
     return sorted(
-        (m["manager"], m["operation"], json.dumps(m["fieldsV1"], sort_keys=True))
-        for m in found
-        if not m.get("subresource")
+        (entry["manager"], entry["operation"], json.dumps(entry["fieldsV1"], sort_keys=True))
+        for entry in entries
+        if not entry.get("subresource")
     )
 
 
-def revisions(cluster: Cluster) -> list[str]:
-    return sorted(r["metadata"]["name"] for r in cluster.get("controllerrevision")["items"])
+def list_revisions(cluster: Cluster) -> list[str]:
+    return sorted(revision["metadata"]["name"] for revision in cluster.get("controllerrevision")["items"])
 
 
-def left(cluster: Cluster) -> dict[str, str]:
-    return {k: v for k, v in cluster.read_resource_versions().items() if not k.startswith("Lease")}
+def read_object_versions(cluster: Cluster) -> dict[str, str]:
+    """Return the resourceVersion of each of the cluster's objects, except for Leases."""
+    return {
+        key: version
+        for key, version in cluster.read_resource_versions().items()
+        if not key.startswith("Lease")
+    }
 
 
-def ends_right(cluster: Cluster, before: dict[str, tuple[str, int]]) -> None:
-    """Every claim, file system and the template have 2Gi, the pods are those of before, and nothing is left
-    behind.
+def assert_expansion_is_complete(cluster: Cluster, before: dict[str, tuple[str, int]]) -> None:
+    """Assert that every PVC, its file system and the PVC template have 2Gi, and the cluster is healthy.
+
+    The pods must be the same as in ``before``, and no temporary object may remain.
     """
-    assert sizes(cluster) == dict.fromkeys(CLAIMS, ("2Gi", "2Gi")) and template(cluster) == "2Gi"
+    assert (
+        read_pvc_sizes(cluster) == dict.fromkeys(PVC_NAMES, ("2Gi", "2Gi"))
+        and read_pvc_template_size(cluster) == "2Gi"
+    )
     for ordinal in range(3):
-        seen = os.statvfs(find_data_dir(cluster, ordinal))
-        assert seen.f_blocks * seen.f_frsize > 1.8 * GIB
-    assert pods(cluster) == before
+        stats = os.statvfs(find_data_dir(cluster, ordinal))
+        assert stats.f_blocks * stats.f_frsize > 1.8 * GIB
+    assert read_pod_states(cluster) == before
     assert not [name for name in cluster.read_resource_versions() if name.endswith("-recreate")]
     wait_healthy(cluster)
 
 
-def test_claims_grow_while_members_serve_and_no_pod_is_touched(cluster: Cluster) -> None:
-    deployed(cluster)
-    before, written, known, history = pods(cluster), left(cluster), managers(cluster), revisions(cluster)
+def test_expand_grows_the_pvcs_during_writes_without_restarting_a_pod(cluster: Cluster) -> None:
+    deploy_on_xfs(cluster)
+    before, versions, field_managers, revision_names = (
+        read_pod_states(cluster),
+        read_object_versions(cluster),
+        read_field_managers(cluster),
+        list_revisions(cluster),
+    )
     plan = run_expand(cluster, "2Gi", "--check")
     assert (
         plan.exit_code == 0
-        and [row["claim"] for row in plan.last_result("pc_pvc_grow")["plan"]] == CLAIMS[::-1]
+        and [row["claim"] for row in plan.last_result("pc_pvc_grow")["plan"]] == PVC_NAMES[::-1]
     ), plan.output
-    assert left(cluster) == written, "a plan changes nothing"
+    assert read_object_versions(cluster) == versions, "a plan changes nothing"
     refused = cluster.play("deploy", **{**XFS, "pc_storage_size": "2Gi"}).failure()
     assert refused["reason"] == "claim_template_changed" and mentions(refused["hint"], "expand")
     with Writer(cluster) as writer:
         run = run_expand(cluster, "2Gi")
         assert run.exit_code == 0, run.output
-    ends_right(cluster, before)
+    assert_expansion_is_complete(cluster, before)
     result = run.last_result("pc_pvc_grow")
     assert result["state"] == "done" and all(
         row["seconds"] > 0 and row["filesystem_bytes"] > 1.8 * GIB for row in result["claims"]
@@ -118,28 +136,28 @@ def test_claims_grow_while_members_serve_and_no_pod_is_touched(cluster: Cluster)
         "done",
         "2Gi",
     )
-    assert f"{CLAIMS[2]}  1Gi -> 2Gi  " in run.output, "each change of a claim is told as it comes"
-    assert managers(cluster) == known, "every field is whose it was"
-    assert revisions(cluster) == history, "no rollout was begun"
-    written = left(cluster)
-    again = run_expand(cluster, "2Gi")
-    assert again.exit_code == 0 and again.changed == 0 and left(cluster) == written, (
-        "a second run writes nothing"
-    )
+    assert f"{PVC_NAMES[2]}  1Gi -> 2Gi  " in run.output, "each PVC change is printed as it happens"
+    assert read_field_managers(cluster) == field_managers, "every field keeps its field manager"
+    assert list_revisions(cluster) == revision_names, "no rollout was started"
+    versions = read_object_versions(cluster)
+    second_run = run_expand(cluster, "2Gi")
+    assert (
+        second_run.exit_code == 0 and second_run.changed == 0 and read_object_versions(cluster) == versions
+    ), "a second run writes nothing"
     assert cluster.play("deploy", **{**XFS, "pc_storage_size": "2Gi"}).changed == 0
     assert writer.acknowledged and writer.find_lost_writes() == []
     kubectl("delete", "pod", f"{NAME}-1", "-n", cluster.namespace)
     wait_healthy(cluster)
-    assert pods(cluster)[f"{NAME}-1"] != before[f"{NAME}-1"], (
-        "the set that was made again looks after its pods"
+    assert read_pod_states(cluster)[f"{NAME}-1"] != before[f"{NAME}-1"], (
+        "the recreated StatefulSet must replace a deleted pod"
     )
 
 
-def test_what_cannot_work_is_refused_and_nothing_changes(cluster: Cluster) -> None:
-    rigid = f"rigid-{cluster.namespace}"
-    deployed(cluster, pc_storage_class=rigid, storage_expandable=False)
+def test_expand_refuses_an_impossible_expansion_and_changes_nothing(cluster: Cluster) -> None:
+    storage_class = f"rigid-{cluster.namespace}"
+    deploy_on_xfs(cluster, pc_storage_class=storage_class, storage_expandable=False)
     try:
-        written = left(cluster)
+        versions = read_object_versions(cluster)
         for size, reason in (
             ("", "size_invalid"),
             ("much", "size_invalid"),
@@ -148,16 +166,16 @@ def test_what_cannot_work_is_refused_and_nothing_changes(cluster: Cluster) -> No
         ):
             failure = run_expand(cluster, size).failure()
             assert failure["reason"] == reason, failure
-        kubectl("patch", "storageclass", rigid, "-p", '{"allowVolumeExpansion":true}')
+        kubectl("patch", "storageclass", storage_class, "-p", '{"allowVolumeExpansion":true}')
         kubectl("create", "quota", "small", "--hard=requests.storage=5Gi", "-n", cluster.namespace)
         wait_until(lambda: cluster.get("resourcequota", "small").get("status", {}).get("used"))
         failure = run_expand(cluster, "2Gi").failure()
         assert failure["reason"] == "quota_exceeded" and mentions(failure["msg"], "small"), failure
         kubectl("delete", "quota", "small", "-n", cluster.namespace)
-        assert left(cluster) == written
+        assert read_object_versions(cluster) == versions
         check_expansion_is_rejected_during_an_update(cluster)
     finally:
-        kubectl("delete", "storageclass", rigid)
+        kubectl("delete", "storageclass", storage_class)
 
 
 def check_expansion_is_rejected_during_an_update(cluster: Cluster) -> None:
@@ -169,43 +187,53 @@ def check_expansion_is_rejected_during_an_update(cluster: Cluster) -> None:
         pc_stable_seconds=1,
     )
     assert canary.exit_code == 0, canary.output
-    written = left(cluster)
+    versions = read_object_versions(cluster)
     failure = run_expand(cluster, "2Gi").failure()
-    assert failure["reason"] == "revisions_differ" and left(cluster) == written, failure
+    assert failure["reason"] == "revisions_differ" and read_object_versions(cluster) == versions, failure
 
 
 @pytest.mark.long
-def test_a_growth_that_the_driver_fails_is_told_in_its_words_and_gone_on_with(cluster: Cluster) -> None:
-    deployed(cluster)
-    before = pods(cluster)
+def test_expand_reports_the_csi_driver_error_and_completes_after_the_driver_recovers(
+    cluster: Cluster,
+) -> None:
+    deploy_on_xfs(cluster)
+    before = read_pod_states(cluster)
 
-    def held(words: str) -> None:
+    def assert_expansion_stops_with(error_text: str) -> None:
         failure = run_expand(cluster, "2Gi", pc_wait_patience=5).failure()
         assert (
-            failure["reason"] == "resize_failed" and words in failure["msg"] and failure["state"] == "held"
+            failure["reason"] == "resize_failed"
+            and error_text in failure["msg"]
+            and failure["state"] == "held"
         ), failure
-        assert [asked for asked, _has in sizes(cluster).values()] == ["1Gi", "1Gi", "2Gi"]
-        assert template(cluster) == "1Gi" and pods(cluster) == before
+        assert [requested for requested, _capacity in read_pvc_sizes(cluster).values()] == [
+            "1Gi",
+            "1Gi",
+            "2Gi",
+        ]
+        assert read_pvc_template_size(cluster) == "1Gi" and read_pod_states(cluster) == before
 
     with fail_volume_expansion(cluster, 2, "node", "INTERNAL the file system is too old"):
         with fail_volume_expansion(cluster, 2, "controller", "RESOURCE_EXHAUSTED the pool is full"):
-            held("the pool is full")
+            assert_expansion_stops_with("the pool is full")
             update = cluster.play(
                 "upgrade", quick=False, pc_image="robustmq/placement-center:0.4.0", pc_stable_seconds=1
             ).failure()
-            assert "claim_resizing" in {r["reason"] for r in update["refusals"]}, update
-        held("the file system is too old")
+            assert "claim_resizing" in {refusal["reason"] for refusal in update["refusals"]}, update
+        assert_expansion_stops_with("the file system is too old")
     # The kubelet tries again after up to two minutes.
     run = run_expand(cluster, "2Gi", pc_wait_patience=240, pc_step_timeout=300)
     assert run.exit_code == 0, run.output
-    ends_right(cluster, before)
+    assert_expansion_is_complete(cluster, before)
 
 
 @pytest.mark.core
-def test_killed_between_delete_and_recreate_it_is_finished_by_the_next_run(cluster: Cluster) -> None:
-    deployed(cluster)
-    before, known = pods(cluster), managers(cluster)
-    # What is being deleted stays until its last finalizer is gone, which leaves time to aim.
+def test_expand_killed_between_deleting_and_recreating_the_statefulset_completes_on_rerun(
+    cluster: Cluster,
+) -> None:
+    deploy_on_xfs(cluster)
+    before, field_managers = read_pod_states(cluster), read_field_managers(cluster)
+    # A finalizer keeps the deleted StatefulSet in Terminating, which gives the test time to kill the run.
     kubectl(
         "patch",
         "statefulset",
@@ -220,7 +248,7 @@ def test_killed_between_delete_and_recreate_it_is_finished_by_the_next_run(clust
         run = start_expand(cluster, "2Gi")
         run.wait_until(
             lambda: "deletionTimestamp" in cluster.get("statefulset", NAME)["metadata"],
-            "the set deleted",
+            "the deletion of the StatefulSet",
             180,
         )
         run.kill()
@@ -235,12 +263,12 @@ def test_killed_between_delete_and_recreate_it_is_finished_by_the_next_run(clust
             '{"metadata":{"finalizers":null}}',
             check=False,
         )
-        gone(cluster)
-        assert pods(cluster) == before, "pods run on without their set"
+        wait_for_statefulset_deletion(cluster)
+        assert read_pod_states(cluster) == before, "the pods keep running without their StatefulSet"
         refused = cluster.play("deploy", **{**XFS, "pc_storage_size": "2Gi"}).failure()
         assert refused["reason"] == "recreate_pending", refused
-        last = run_expand(cluster, "2Gi")
-        assert last.exit_code == 0 and last.last_result("pc_pvc_grow")["repaired"], last.output
+        final_run = run_expand(cluster, "2Gi")
+        assert final_run.exit_code == 0 and final_run.last_result("pc_pvc_grow")["repaired"], final_run.output
         kubectl(
             "patch",
             "statefulset",
@@ -251,29 +279,30 @@ def test_killed_between_delete_and_recreate_it_is_finished_by_the_next_run(clust
             "-p",
             '{"metadata":{"finalizers":null}}',
         )
-        ends_right(cluster, before)
-    assert [m for m in managers(cluster) if m[0] != "kubectl-patch"] == known
+        assert_expansion_is_complete(cluster, before)
+    assert [entry for entry in read_field_managers(cluster) if entry[0] != "kubectl-patch"] == field_managers
     assert writer.find_lost_writes() == []
 
 
-def gone(cluster: Cluster) -> None:
-    """Wait until there is no set; with a finalizer removed early, the garbage collector's own may still be on
-    it.
+def wait_for_statefulset_deletion(cluster: Cluster) -> None:
+    """Wait until the StatefulSet no longer exists.
+
+    If the test's finalizer was removed early, the garbage collector's own finalizer may still be present.
     """
     wait_until(lambda: not kubectl("get", "statefulset", NAME, "-n", cluster.namespace, "--ignore-not-found"))
 
 
 @pytest.mark.long
-def test_killed_at_any_moment_it_is_run_again_and_ends_right(cluster: Cluster) -> None:
-    deployed(cluster)
-    before = pods(cluster)
+def test_expand_killed_at_random_times_completes_on_rerun_and_loses_no_write(cluster: Cluster) -> None:
+    deploy_on_xfs(cluster)
+    before = read_pod_states(cluster)
     with Writer(cluster) as writer:
         for _kill in range(int(os.environ.get("KILLS", "2"))):
             run = start_expand(cluster, "2Gi")
             time.sleep(random.uniform(3, 15))
             run.kill()
-            assert pods(cluster) == before
-        last = run_expand(cluster, "2Gi")
-        assert last.exit_code == 0, last.output
-        ends_right(cluster, before)
+            assert read_pod_states(cluster) == before
+        final_run = run_expand(cluster, "2Gi")
+        assert final_run.exit_code == 0, final_run.output
+        assert_expansion_is_complete(cluster, before)
     assert writer.find_lost_writes() == []

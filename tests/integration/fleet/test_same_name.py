@@ -26,17 +26,17 @@ Play = t.Callable[..., PlaybookResult]
 
 
 @pytest.fixture
-def asia() -> t.Iterator[Object]:
+def asia_connection() -> t.Iterator[Object]:
     """Yield connection options with another address of the API server."""
     with faulty_api_proxy() as (connection, _faults):
         yield connection
 
 
 @pytest.fixture
-def play(cluster: Cluster, stateful_set: Object, asia: Object, tmp_path: pathlib.Path) -> Play:
+def play(cluster: Cluster, stateful_set: Object, asia_connection: Object, tmp_path: pathlib.Path) -> Play:
     """Return a function that runs a playbook with the inventory."""
     groups = {
-        "sites": {"europe": {}, "asia": {"pc_kubeconfig": asia["kubeconfig"]}},
+        "sites": {"europe": {}, "asia": {"pc_kubeconfig": asia_connection["kubeconfig"]}},
         "others": {
             "down/1": {"pc_context": "missing"},
             "unique": {"pc_name": "unique"},
@@ -52,7 +52,9 @@ def play(cluster: Cluster, stateful_set: Object, asia: Object, tmp_path: pathlib
     return run
 
 
-def test_a_pushgateway_keeps_the_metrics_of_every_site(play: Play, tmp_path: pathlib.Path) -> None:
+def test_pushgateway_keeps_separate_metrics_for_clusters_with_the_same_name(
+    play: Play, tmp_path: pathlib.Path
+) -> None:
     with run_server("pushgateway", [str(build_pushgateway())], tmp_path) as address:
         play("status", "down/1,europe,unique", pc_metrics_dest=f"http://{address}")
         play("status", "localhost", pc_metrics_dest=f"http://{address}#scheduled")
@@ -63,7 +65,9 @@ def test_a_pushgateway_keeps_the_metrics_of_every_site(play: Play, tmp_path: pat
     } == {"down/1": "0", "europe": "1", "scheduled": "1", None: "1"}
 
 
-def test_separate_runs_write_separate_metrics_files(play: Play, space: str, tmp_path: pathlib.Path) -> None:
+def test_status_runs_for_clusters_with_the_same_name_write_separate_metrics_files(
+    play: Play, space: str, tmp_path: pathlib.Path
+) -> None:
     for host in ("europe", "asia"):
         run = play("status", host, pc_metrics_dest=f"{tmp_path}/new/")
         assert run.exit_code == 0, run.output
@@ -71,7 +75,7 @@ def test_separate_runs_write_separate_metrics_files(play: Play, space: str, tmp_
         assert set(re.findall(r'inventory_host="(\w+)"', text)) == {host}
 
 
-def test_a_schedule_names_its_site(play: Play, cluster: Cluster) -> None:
+def test_status_cronjob_has_the_inventory_host_in_its_metrics_url(play: Play, cluster: Cluster) -> None:
     url = f"http://gateway.{cluster.namespace}.svc"
     run = play(
         "schedule",
@@ -87,7 +91,7 @@ def test_a_schedule_names_its_site(play: Play, cluster: Cluster) -> None:
 @pytest.mark.parametrize(
     ("playbook", "variable"), [("status", "pc_metrics_dest"), ("monitoring", "pc_monitoring_dest")]
 )
-def test_one_path_for_two_clusters_is_refused(
+def test_same_output_path_for_two_clusters_is_refused_and_a_path_per_host_works(
     play: Play, playbook: str, variable: str, tmp_path: pathlib.Path
 ) -> None:
     refused = play(playbook, **{variable: f"{tmp_path}/out"})
@@ -103,7 +107,7 @@ def test_one_path_for_two_clusters_is_refused(
 
 
 @pytest.mark.parametrize(("playbook", "suffix"), [("report", ".html"), ("evidence", "-*.tar.gz")])
-def test_each_site_gets_its_own_file(
+def test_clusters_with_the_same_name_get_separate_report_and_support_bundle_files(
     play: Play, space: str, playbook: str, suffix: str, tmp_path: pathlib.Path
 ) -> None:
     run = play(playbook, **{f"pc_{playbook}_dest": str(tmp_path)})
@@ -111,9 +115,12 @@ def test_each_site_gets_its_own_file(
     assert [len(list(tmp_path.glob(f"{space}-{NAME}{site}{suffix}"))) for site in ("", "_*")] == [1, 1]
 
 
-def test_each_site_gets_its_own_receipt_folder(space: str, asia: Object, tmp_path: pathlib.Path) -> None:
+def test_clusters_with_the_same_name_get_separate_receipt_folders(
+    space: str, asia_connection: Object, tmp_path: pathlib.Path
+) -> None:
     receipt = Receipt("upgrade", NAME, space, 1_800_000_000.0, None, "done")
-    first, second, again = (
-        pathlib.Path(save_receipt(Kube(each), receipt, str(tmp_path))[0]) for each in ({}, asia, {})
+    first, second, repeated = (
+        pathlib.Path(save_receipt(Kube(each), receipt, str(tmp_path))[0])
+        for each in ({}, asia_connection, {})
     )
-    assert first == again and first.parent == tmp_path / space / NAME != second.parent and second.is_file()
+    assert first == repeated and first.parent == tmp_path / space / NAME != second.parent and second.is_file()

@@ -37,7 +37,7 @@ def build_kubeconfig(server: socket.socket) -> Object:
 
 
 @pytest.fixture
-def play(running: Cluster, tmp_path: pathlib.Path) -> t.Iterator[t.Callable[..., PlaybookResult]]:
+def run_fleet(running: Cluster, tmp_path: pathlib.Path) -> t.Iterator[t.Callable[..., PlaybookResult]]:
     """Yield a function that runs the playbook on an inventory of working and failing hosts."""
     password, vaulted, inventory = (tmp_path / name for name in ("password", "vaulted", "hosts.json"))
     password.write_text("vault password")
@@ -79,36 +79,36 @@ def play(running: Cluster, tmp_path: pathlib.Path) -> t.Iterator[t.Callable[...,
 
 
 @pytest.mark.core
-def test_each_host_gets_a_row_in_all_three_formats(
-    play: t.Callable[..., PlaybookResult], running: Cluster, tmp_path: pathlib.Path
+def test_fleet_reports_each_host_as_a_table_row_as_json_and_as_openmetrics(
+    run_fleet: t.Callable[..., PlaybookResult], running: Cluster, tmp_path: pathlib.Path
 ) -> None:
-    screen = play("-vvv")
-    assert screen.exit_code == 0 and screen.changed == 0, screen.output
-    assert TOKEN not in screen.output + json.dumps(screen.tasks)
-    assert sum(task["action"].endswith("pc_fleet") for task in screen.tasks) == 1
-    rows = [line.split() for line in screen.output.partition("\nHOST ")[2].splitlines()[1:10]]
+    table_run = run_fleet("-vvv")
+    assert table_run.exit_code == 0 and table_run.changed == 0, table_run.output
+    assert TOKEN not in table_run.output + json.dumps(table_run.tasks)
+    assert sum(task["action"].endswith("pc_fleet") for task in table_run.tasks) == 1
+    rows = [line.split() for line in table_run.output.partition("\nHOST ")[2].splitlines()[1:10]]
     assert [(row[0], row[2], row[5].rstrip(":")) for row in rows[:7]] == EXPECTED_ROWS
     assert [rows[0][1], rows[3][1]] == [f"{running.namespace}/{name}" for name in ("missing", "misspelled")]
     assert [(row[0], row[3]) for row in rows[7:]] == [("relative", "3/3"), ("vaulted", "3/3")]
     assert "?" not in {row[4] for row in rows[7:]}, "the backups were read"
 
-    limited = play("--limit", "vaulted,missing", pc_status_format="JSON", pc_must_pass=True)
-    assert limited.failure()["reason"] == "set_missing" and "no effect" not in limited.output
-    document, _end = json.JSONDecoder().raw_decode(limited.output, limited.output.index('{\n  "healthy"'))
+    json_run = run_fleet("--limit", "vaulted,missing", pc_status_format="JSON", pc_must_pass=True)
+    assert json_run.failure()["reason"] == "set_missing" and "no effect" not in json_run.output
+    document, _end = json.JSONDecoder().raw_decode(json_run.output, json_run.output.index('{\n  "healthy"'))
     health = {entry["host"]: entry["health"]["healthy"] for entry in document["clusters"]}
     assert health == {"missing": False, "vaulted": True}
-    artifact = limited.last_result("pc_summary")["ansible_stats"]["data"]["placement_center_clusters"]
+    artifact = json_run.last_result("pc_summary")["ansible_stats"]["data"]["placement_center_clusters"]
     assert {host: outcomes["fleet"]["healthy"] for host, outcomes in artifact.items()} == health
 
     dest = tmp_path / "fleet.prom"
-    run = play("--limit", "relative,refusing", pc_status_format="openmetrics", pc_metrics_dest=str(dest))
+    run = run_fleet("--limit", "relative,refusing", pc_status_format="openmetrics", pc_metrics_dest=str(dest))
     assert run.exit_code == 0 and "\nHOST " not in run.output, run.output
     for host, value in (("relative", 1), ("refusing", 0)):
         labels = f'inventory_host="{host}",namespace="{running.namespace}",statefulset="{NAME}"'
         assert f"placement_center_status_success{{{labels}}} {value}\n" in dest.read_text()
 
 
-def test_an_impossible_name_is_not_reported_as_a_cluster_that_is_down(cluster: Cluster) -> None:
+def test_fleet_reports_an_invalid_cluster_name_as_bad_input_instead_of_down(cluster: Cluster) -> None:
     names = ("mq,", "MQ", "\u201cmq\u201d", "mq # production")
     hosts = [
         {"host": f"{key} {name}", "options": {key: name}} for key in ("namespace", "name") for name in names
@@ -117,6 +117,8 @@ def test_an_impossible_name_is_not_reported_as_a_cluster_that_is_down(cluster: C
     assert [(row["state"], row["reason"]) for row in rows] == [("unknown", "bad_input")] * len(hosts)
 
 
-def test_an_error_in_every_host_fails_the_playbook(play: t.Callable[..., PlaybookResult]) -> None:
-    failure = play(pc_must_pas=True).failure()
+def test_fleet_playbook_fails_when_every_host_has_an_unknown_variable(
+    run_fleet: t.Callable[..., PlaybookResult],
+) -> None:
+    failure = run_fleet(pc_must_pas=True).failure()
     assert failure["reason"] == "variable_unknown" and "clusters" not in failure

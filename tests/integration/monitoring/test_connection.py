@@ -15,7 +15,7 @@ from tests.integration.support.access.operator_account import Operator, write_ku
 from tests.integration.support.cluster import NAME, Cluster, Object, PlaybookResult, kubectl
 from tests.integration.support.eventually import wait_until
 
-NOTE = "on call \N{PAGER}"
+EMOJI_ANNOTATION = "on call \N{PAGER}"
 
 
 def read_user(kubeconfig: str) -> Object:
@@ -51,12 +51,12 @@ def run_monitoring(account: Operator, folder: pathlib.Path, **variables: t.Any) 
         "impersonation in UTF-16 with an empty last document",
     ],
 )
-def test_the_writes_use_the_connection_of_the_plan(
+def test_monitoring_playbook_writes_with_the_same_credentials_that_it_planned_with(
     case: str, cluster: Cluster, account: Operator, tmp_path: pathlib.Path
 ) -> None:
     config = json.loads(pathlib.Path(account.kubeconfig).read_text())
     user, token = config["users"][0]["user"], read_user(account.kubeconfig)["token"]
-    without_rights = read_user(write_kubeconfig(cluster.namespace, "other", tmp_path))
+    unprivileged_user = read_user(write_kubeconfig(cluster.namespace, "other", tmp_path))
     if case == "line break after the token":
         user["token"] += "\n"
     elif case == "carriage return after the variable":
@@ -67,10 +67,10 @@ def test_the_writes_use_the_connection_of_the_plan(
             "K8S_AUTH_VERIFY_SSL": "no",
         }
     elif "variable and kubeconfig" in case:
-        user |= without_rights
+        user |= unprivileged_user
         cluster.env["K8S_AUTH_API_KEY"] = token
     elif "impersonation" in case:
-        user |= {**without_rights, "as": f"system:serviceaccount:{cluster.namespace}:operator"}
+        user |= {**unprivileged_user, "as": f"system:serviceaccount:{cluster.namespace}:operator"}
         create = ("create", "-n", cluster.namespace)
         kubectl(*create, "role", "as", "--verb=impersonate", "--resource=serviceaccounts")
         kubectl(*create, "rolebinding", "as", "--role=as", f"--serviceaccount={cluster.namespace}:other")
@@ -85,19 +85,19 @@ def test_the_writes_use_the_connection_of_the_plan(
     assert run.exit_code == 0 and not cluster.get("lease")["items"], run.output
 
 
-def test_an_existing_object_gets_an_annotation_with_an_emoji(
+def test_monitoring_playbook_sets_an_annotation_with_an_emoji_on_an_existing_object(
     cluster: Cluster, account: Operator, tmp_path: pathlib.Path
 ) -> None:
     assert cluster.run_module("pc_monitoring", dest=str(tmp_path))["to_apply"]
     assert not cluster.get("lease")["items"], "by default, the module only plans"
     assert run_monitoring(account, tmp_path).exit_code == 0
     kubectl("annotate", "lease", "--all", "-n", cluster.namespace, "note=from another field manager")
-    run = run_monitoring(account, tmp_path, pc_annotations={"note": NOTE})
+    run = run_monitoring(account, tmp_path, pc_annotations={"note": EMOJI_ANNOTATION})
     assert run.exit_code == 0, run.output
-    assert cluster.get("lease", f"{NAME}-last-backup")["metadata"]["annotations"]["note"] == NOTE
+    assert cluster.get("lease", f"{NAME}-last-backup")["metadata"]["annotations"]["note"] == EMOJI_ANNOTATION
 
 
-def test_a_write_that_fails_after_its_dry_run_has_a_reason_code(
+def test_monitoring_write_that_fails_after_its_dry_run_has_a_reason_code(
     cluster: Cluster, account: Operator, tmp_path: pathlib.Path
 ) -> None:
     """The quota allows each of the two Leases in a dry run, but only one real Lease."""

@@ -17,7 +17,9 @@ from tests.integration.support.services.monitoring import Monitoring
 
 
 @pytest.mark.long
-def test_every_panel_shows_data(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_every_grafana_dashboard_panel_shows_data_for_a_cluster_under_load(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     deploy_cluster(cluster, pc_profile=cluster.profile, pc_image=image)

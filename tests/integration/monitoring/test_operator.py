@@ -32,10 +32,10 @@ NAMESPACE_LABEL = "kubernetes.io/metadata.name"
 
 
 @pytest.fixture
-def stack(cluster: Cluster) -> t.Iterator[Cluster]:
+def prometheus_stack(cluster: Cluster) -> t.Iterator[Cluster]:
     """Yield another namespace, with a Prometheus object that has no pods."""
     install_operator_crds()
-    home = Cluster(f"{cluster.namespace}-stack")
+    prometheus_cluster = Cluster(f"{cluster.namespace}-stack")
     spec: Object = {"replicas": 0}
     for kind in ("rule", "podMonitor"):
         spec[f"{kind}Selector"] = {"matchLabels": {"release": "stack"}}
@@ -47,17 +47,17 @@ def stack(cluster: Cluster) -> t.Iterator[Cluster]:
         "metadata": {"name": "main"},
         "spec": spec,
     }
-    kubectl("create", "namespace", home.namespace)
-    kubectl("create", "-n", home.namespace, "-f", "-", text=json.dumps(prometheus))
-    yield home
-    home.remove()
+    kubectl("create", "namespace", prometheus_cluster.namespace)
+    kubectl("create", "-n", prometheus_cluster.namespace, "-f", "-", text=json.dumps(prometheus))
+    yield prometheus_cluster
+    prometheus_cluster.remove()
 
 
-def read_generated_config(stack: Cluster) -> tuple[list[str], list[str]]:
+def read_generated_config(prometheus_stack: Cluster) -> tuple[list[str], list[str]]:
     """Return the rule files that the Operator has written, and the PodMonitors that became scrape jobs."""
-    secret = wait_until(lambda: stack.find("secret", "prometheus-main"))
+    secret = wait_until(lambda: prometheus_stack.find("secret", "prometheus-main"))
     config = yaml.safe_load(gzip.decompress(base64.b64decode(secret["data"]["prometheus.yaml.gz"])))
-    files = stack.find("configmap", "prometheus-main-rulefiles-0").get("data", {})
+    files = prometheus_stack.find("configmap", "prometheus-main-rulefiles-0").get("data", {})
     return list(files.values()), sorted(job["job_name"].split("/")[2] for job in config["scrape_configs"])
 
 
@@ -76,48 +76,49 @@ def has_warning(run: PlaybookResult, text: str) -> bool:
     return text in output and "No action is needed" not in output
 
 
-def test_the_operator_loads_the_rule_and_later_runs_keep_it_and_admit_the_scraper(
-    cluster: Cluster, stack: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
+def test_prometheus_operator_loads_the_alert_rules_and_later_runs_keep_them_and_admit_the_scraper(
+    cluster: Cluster, prometheus_stack: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     account, (role, cluster_role) = operator(), load_documented_roles("monitoring")
     account.grant(role)
     cluster.play_successfully("deploy", **V0_4)
     generation = cluster.get("statefulset", NAME)["metadata"]["generation"]
 
-    def monitor(**variables: t.Any) -> PlaybookResult:
+    def run_monitoring(**variables: t.Any) -> PlaybookResult:
         return cluster.play_successfully(
             "monitoring", quick=False, pc_kubeconfig=account.kubeconfig, **variables
         )
 
-    assert has_warning(monitor(), "Grant the ClusterRole")
-    with run_prometheus_operator(tmp_path, cluster.namespace, stack.namespace):
-        assert read_generated_config(stack) == ([], [])
+    assert has_warning(run_monitoring(), "Grant the ClusterRole")
+    with run_prometheus_operator(tmp_path, cluster.namespace, prometheus_stack.namespace):
+        assert read_generated_config(prometheus_stack) == ([], [])
 
         account.grant(cluster_role)
-        assert not has_warning(monitor(), "pc_monitoring_labels")
+        assert not has_warning(run_monitoring(), "pc_monitoring_labels")
         monitors = [f"{NAME}-members", f"{NAME}-status"]
         loaded = wait_until(
-            lambda: read_generated_config(stack), lambda found: found[0] and found[1] == monitors
+            lambda: read_generated_config(prometheus_stack),
+            lambda config: config[0] and config[1] == monitors,
         )
         (group,) = cluster.get("prometheusrule", f"{NAME}-alerts")["spec"]["groups"]
         assert list_alerts_in_prometheus(loaded[0][0], tmp_path) == {rule["alert"] for rule in group["rules"]}
 
-        assert has_warning(monitor(pc_monitoring_labels={"release": "wrong"}), "No Prometheus loads")
-        wait_until(lambda: read_generated_config(stack) == ([], []))
-        monitor(pc_monitoring_labels={})
-        wait_until(lambda: read_generated_config(stack) == loaded)
+        assert has_warning(run_monitoring(pc_monitoring_labels={"release": "wrong"}), "No Prometheus loads")
+        wait_until(lambda: read_generated_config(prometheus_stack) == ([], []))
+        run_monitoring(pc_monitoring_labels={})
+        wait_until(lambda: read_generated_config(prometheus_stack) == loaded)
 
     account.grant({**cluster_role, "rules": []})
-    later = monitor()
+    later = run_monitoring()
     assert not later.changed and not has_warning(later, "pc_monitoring_labels")
     cluster.play_successfully("deploy", pc_monitoring_labels={"release": "stack"}, **V0_4)
     assert cluster.get("statefulset", NAME)["metadata"]["generation"] == generation
 
-    check_one_run_admits_the_scraper_to_the_members_and_the_pushgateway(cluster, stack)
+    check_one_run_admits_the_scraper_to_the_members_and_the_pushgateway(cluster, prometheus_stack)
 
 
 def check_one_run_admits_the_scraper_to_the_members_and_the_pushgateway(
-    cluster: Cluster, stack: Cluster
+    cluster: Cluster, prometheus_stack: Cluster
 ) -> None:
     cluster.play_successfully(
         "schedule", pc_schedules={"status": "0 0 29 2 *"}, pc_schedule_image=load_schedule_images()
@@ -125,7 +126,7 @@ def check_one_run_admits_the_scraper_to_the_members_and_the_pushgateway(
     blocked = cluster.play_successfully("monitoring", quick=False)
     assert all(has_warning(blocked, f"{NAME}-{name} does not admit") for name in ("monitoring", "metrics"))
 
-    peers = [{"namespaceSelector": {"matchLabels": {NAMESPACE_LABEL: stack.namespace}}}]
+    peers = [{"namespaceSelector": {"matchLabels": {NAMESPACE_LABEL: prometheus_stack.namespace}}}]
     assert (
         "No action is needed"
         in cluster.play_successfully("monitoring", quick=False, pc_http_clients=peers).output

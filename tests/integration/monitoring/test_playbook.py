@@ -27,7 +27,7 @@ ALL_KINDS = f"{BUILT_IN_KINDS},podmonitors,prometheusrules"
 V0_4: Object = {"pc_profile": "v0_4", "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"}
 
 
-def monitor(cluster: Cluster, *flags: str, **variables: t.Any) -> PlaybookResult:
+def run_monitoring(cluster: Cluster, *flags: str, **variables: t.Any) -> PlaybookResult:
     run = cluster.play("monitoring", *flags, quick=False, **variables)
     assert run.exit_code == 0, run.output
     return run
@@ -40,14 +40,16 @@ def read_objects(cluster: Cluster, kinds: str = BUILT_IN_KINDS) -> dict[str, Obj
 
 
 @pytest.mark.core
-def test_plain_files_are_written_once_and_removed(running: Cluster, tmp_path: pathlib.Path) -> None:
+def test_monitoring_playbook_writes_plain_files_idempotently_and_removes_them(
+    running: Cluster, tmp_path: pathlib.Path
+) -> None:
     dest = tmp_path / "files"
     settings = {"pc_monitoring_dest": str(dest), "pc_backup_max_age": "2d", "pc_request_timeout": 20}
     settings["pc_runbook_url"] = "https://docs.example.com/alerts.html"
-    assert monitor(running, "--check", **settings).changed
+    assert run_monitoring(running, "--check", **settings).changed
     assert not dest.exists() and not read_objects(running)
     try:
-        assert monitor(running, **settings).changed
+        assert run_monitoring(running, **settings).changed
         subprocess.run(
             [ensure_program("promtool"), "check", "rules", dest / "rules.yml"],
             check=True,
@@ -60,13 +62,15 @@ def test_plain_files_are_written_once_and_removed(running: Cluster, tmp_path: pa
         )
         created = read_objects(running)
         assert created.keys() == {"last-backup", "last-drill"}
-        assert not monitor(running, **settings).changed and read_objects(running) == created
+        assert not run_monitoring(running, **settings).changed and read_objects(running) == created
     finally:
-        removal = monitor(running, pc_monitoring=False, **settings)
+        removal = run_monitoring(running, pc_monitoring=False, **settings)
     assert removal.changed and not read_objects(running) and not list(dest.iterdir())
 
 
-def test_a_new_lease_starts_at_the_newest_backup(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_new_last_backup_lease_starts_at_the_time_of_the_newest_backup(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
     assert cluster.play("deploy").exit_code == 0
     create_backup(cluster)
     created = cluster.run_module("pc_backup_info")["newest"]["created"]
@@ -74,15 +78,17 @@ def test_a_new_lease_starts_at_the_newest_backup(cluster: Cluster, tmp_path: pat
     failure = cluster.play("monitoring", quick=False, pc_monitoring_dest=str(tmp_path / "file")).failure()
     assert failure["reason"] == "bad_input" and not read_objects(cluster)
 
-    monitor(cluster, pc_monitoring_dest=str(tmp_path))
+    run_monitoring(cluster, pc_monitoring_dest=str(tmp_path))
     leases = read_objects(cluster)
     assert leases["last-backup"]["spec"]["renewTime"][:19] == created[:19]
     assert "renewTime" not in leases["last-drill"]["spec"]
-    monitor(cluster, pc_monitoring_dest=str(tmp_path), pc_labels={"team": "mq"})
+    run_monitoring(cluster, pc_monitoring_dest=str(tmp_path), pc_labels={"team": "mq"})
     assert read_objects(cluster)["last-backup"]["spec"] == leases["last-backup"]["spec"]
 
 
-def test_missing_crds_stop_the_run_before_anything_is_created(running: Cluster) -> None:
+def test_missing_prometheus_crds_stop_the_monitoring_playbook_before_it_creates_anything(
+    running: Cluster,
+) -> None:
     def hide_pod_monitors(path: str, reply: Object) -> None:  # another test may have installed the CRDs
         if path.startswith("/apis/monitoring.coreos.com/v1") and "resources" in reply:
             reply["resources"] = [each for each in reply["resources"] if each["name"] != "podmonitors"]
@@ -94,7 +100,7 @@ def test_missing_crds_stop_the_run_before_anything_is_created(running: Cluster) 
 
 
 @pytest.mark.long
-def test_operator_objects_under_the_documented_role(
+def test_monitoring_playbook_manages_prometheus_operator_objects_with_the_documented_role(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     install_operator_crds()
@@ -115,7 +121,7 @@ def test_operator_objects_under_the_documented_role(
     kubectl("delete", "configmap", f"{NAME}-dashboard", "-n", cluster.namespace)
     assert not read_objects(cluster, ALL_KINDS)
 
-    run = monitor(cluster, "-vvv", **settings)
+    run = run_monitoring(cluster, "-vvv", **settings)
     assert kubeconfig["users"][0]["user"]["token"] not in run.output
     created = read_objects(cluster, ALL_KINDS)
     assert created.keys() == {
@@ -131,17 +137,17 @@ def test_operator_objects_under_the_documented_role(
     assert "{{ $labels.pod }}" in json.dumps(created["alerts"]["spec"])
     (rule,) = created["monitoring"]["spec"]["ingress"]
     assert rule["ports"] == [{"port": 58080, "protocol": "TCP"}] and len(rule["from"]) == 1
-    assert not monitor(cluster, **settings).changed
+    assert not run_monitoring(cluster, **settings).changed
     assert cluster.play("deploy", pc_replicas=1, **V0_4).exit_code == 0
     assert read_objects(cluster, ALL_KINDS) == created
 
     # Alone, the scraper's policy would block the members' other traffic.
     assert cluster.play("deploy", pc_replicas=1, pc_network_policy=False, **V0_4).exit_code == 0
     wait_until(lambda: "monitoring" not in read_objects(cluster))
-    assert monitor(cluster, pc_proof_max_age=0, **settings).changed
+    assert run_monitoring(cluster, pc_proof_max_age=0, **settings).changed
     updated = read_objects(cluster, ALL_KINDS)
     assert "monitoring" not in updated and "RestoreTestTooOld" not in json.dumps(updated["alerts"]["spec"])
 
     assert cluster.play("destroy", pc_confirm=NAME).exit_code == 0
-    assert monitor(cluster, pc_monitoring=False, **settings).changed
+    assert run_monitoring(cluster, pc_monitoring=False, **settings).changed
     assert not read_objects(cluster, ALL_KINDS)

@@ -37,7 +37,9 @@ def list_fired_alerts(monitoring: Monitoring) -> set[str]:
     return {notification.name for notification in monitoring.notifications}
 
 
-def test_a_broken_repository_alerts_until_it_is_fixed(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_backup_alerts_fire_while_the_repository_rejects_the_credentials_and_then_resolve(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
     deploy_cluster(cluster)
     s3 = S3(cluster)
     monitoring = set_up_monitoring(cluster, tmp_path, pc_backup_max_age=1)
@@ -61,7 +63,9 @@ def test_a_broken_repository_alerts_until_it_is_fixed(cluster: Cluster, tmp_path
         assert list_fired_alerts(monitoring) == {"BackupFailed", "BackupTooOld"}
 
 
-def test_a_lost_member_alerts_until_it_is_replaced(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_member_alerts_fire_for_a_corrupted_member_and_resolve_after_its_replacement(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
     deploy_cluster(cluster)
     schedule_every_minute(cluster, "status")
     with set_up_monitoring(cluster, tmp_path) as monitoring:

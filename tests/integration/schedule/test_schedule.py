@@ -11,8 +11,8 @@ import pytest
 from tests.integration.support.cluster import NAME, kubectl
 
 NEVER = "0 0 29 2 *"
-ALL = dict.fromkeys(("backup", "drill", "status"), NEVER)
-STATUS = {"status": NEVER}
+ALL_SCHEDULES = dict.fromkeys(("backup", "drill", "status"), NEVER)
+STATUS_SCHEDULE = {"status": NEVER}
 IMAGE = "registry.invalid/ee:1"
 KINDS = "cronjob,deployment,service,networkpolicy,sa,role,rolebinding,clusterrole,clusterrolebinding"
 
@@ -30,12 +30,12 @@ def read_objects(cluster):
 
 
 @pytest.mark.core
-def test_schedules_are_created_and_removed(cluster, stateful_set, scratch):
+def test_schedule_playbook_creates_its_objects_idempotently_and_removes_them(cluster, stateful_set, scratch):
     def play(*flags, **variables):
-        settings = {"pc_schedules": ALL, "pc_schedule_image": IMAGE, "pc_drill_namespace": scratch}
+        settings = {"pc_schedules": ALL_SCHEDULES, "pc_schedule_image": IMAGE, "pc_drill_namespace": scratch}
         return cluster.play("schedule", *flags, **settings | variables)
 
-    assert play(pc_schedules={**ALL, "backup": "61 * * * *"}).failure()["reason"] == "bad_input"
+    assert play(pc_schedules={**ALL_SCHEDULES, "backup": "61 * * * *"}).failure()["reason"] == "bad_input"
     planned = play("--check").last_result("pc_schedule")
     assert planned["changed"] and not read_objects(cluster), planned
 
@@ -62,14 +62,18 @@ BAD_INPUTS = [
     ({"variables": {"pc_backup_method": "restic"}}, "repository_missing", "repository"),
     ({"variables": {"pc_backup_ca": "/missing.pem"}}, "bad_input", "missing.pem"),
     ({"variables": {"pc_profile": "v9"}}, "bad_input", "pc_profile"),
-    ({"schedules": STATUS, "variables": {"pc_checks": ["healthy"]}}, "bad_input", "pc_checks"),
+    ({"schedules": STATUS_SCHEDULE, "variables": {"pc_checks": ["healthy"]}}, "bad_input", "pc_checks"),
     (
-        {"schedules": STATUS, "variables": {"pc_checks": [{"that": "a ==", "says": "b"}]}},
+        {"schedules": STATUS_SCHEDULE, "variables": {"pc_checks": [{"that": "a ==", "says": "b"}]}},
         "bad_input",
         "JMESPath",
     ),
     ({"variables": {"pc_backup_repository": "rest:https://me:hunter2@h/x"}}, "bad_input", "credentials"),
-    ({"schedules": ALL, "variables": {"pc_drill_namespace": "missing"}}, "bad_input", "does not exist"),
+    (
+        {"schedules": ALL_SCHEDULES, "variables": {"pc_drill_namespace": "missing"}},
+        "bad_input",
+        "does not exist",
+    ),
 ]
 
 
@@ -84,7 +88,9 @@ def check_bad_input_creates_nothing(cluster):
 
 
 def check_dry_run_shows_the_differences_and_an_unused_repository(cluster):
-    assert cluster.run_module("pc_schedule", schedules={"backup": NEVER, **STATUS}, image=IMAGE)["changed"]
+    assert cluster.run_module("pc_schedule", schedules={"backup": NEVER, **STATUS_SCHEDULE}, image=IMAGE)[
+        "changed"
+    ]
     variables = {"pc_schedules": {"backup": "5 0 29 2 *"}, "pc_backup_repository": "pvc:offsite/pc"}
     run = cluster.play_successfully("schedule", "--check", "--diff", pc_schedule_image=IMAGE, **variables)
     for text in ("+  schedule: 5 0 29 2 *", f"-  name: {NAME}-status", "repository_unused"):
@@ -103,16 +109,16 @@ def check_cronjob_of_the_user_is_left_alone(cluster):
     kubectl("delete", "cronjob", f"{NAME}-backup", "-n", cluster.namespace)
 
 
-def test_bad_input_a_name_conflict_and_check_mode_are_reported(cluster, stateful_set):
+def test_schedule_rejects_bad_input_and_a_user_cronjob_and_shows_a_diff_in_check_mode(cluster, stateful_set):
     check_bad_input_creates_nothing(cluster)
     check_cronjob_of_the_user_is_left_alone(cluster)
     check_dry_run_shows_the_differences_and_an_unused_repository(cluster)
 
 
-def test_the_documented_roles_are_needed_and_suffice(cluster, operator, scratch):
+def test_schedule_needs_exactly_the_documented_roles(cluster, operator, scratch):
     account = operator("observe", "backup", "schedule")
     assert cluster.play("deploy").exit_code == 0
-    options = {"schedules": ALL, "image": IMAGE, "variables": {"pc_drill_namespace": scratch}}
+    options = {"schedules": ALL_SCHEDULES, "image": IMAGE, "variables": {"pc_drill_namespace": scratch}}
     options["kubeconfig"] = account.kubeconfig
     account.grant_in_namespace(scratch, "schedule")
     result = cluster.run_module("pc_schedule", **options)
@@ -122,5 +128,5 @@ def test_the_documented_roles_are_needed_and_suffice(cluster, operator, scratch)
     account.grant_in_namespace(scratch, "drill")
     result = cluster.run_module("pc_schedule", **options)
     assert result["changed"] and not result.get("failed"), result
-    assert cluster.run_module("pc_schedule", **{**options, "schedules": STATUS})["deleted"]
+    assert cluster.run_module("pc_schedule", **{**options, "schedules": STATUS_SCHEDULE})["deleted"]
     assert not [key for key in read_objects(cluster) if key.endswith(("drill", "backup"))]

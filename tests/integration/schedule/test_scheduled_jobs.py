@@ -28,7 +28,7 @@ from tests.integration.support.services.s3 import S3, SECRET_KEY
 NEVER = "0 0 29 2 *"
 
 
-def schedule(cluster, image, *playbooks, **variables):
+def create_schedules(cluster, image, *playbooks, **variables):
     run = cluster.play(
         "schedule", pc_schedules=dict.fromkeys(playbooks, NEVER), pc_schedule_image=image, **variables
     )
@@ -71,17 +71,19 @@ def list_warnings(cluster):
 
 
 def wait_for_warning(cluster, text):
-    wait_until(lambda: list_warnings(cluster), lambda found: any(text in each for each in found), 180, 3)
+    wait_until(
+        lambda: list_warnings(cluster), lambda warnings: any(text in each for each in warnings), 180, 3
+    )
 
 
 @pytest.mark.long
-def test_the_jobs_back_up_test_the_backup_and_publish_metrics(cluster, scratch):
+def test_scheduled_jobs_create_a_backup_run_a_restore_test_and_publish_metrics(cluster, scratch):
     image = load_schedule_images()
     assert cluster.play("deploy").exit_code == 0
     kubectl("label", "namespace", cluster.namespace, "pod-security.kubernetes.io/enforce=restricted")
     text = "{{ 6 * 7 }} $(HOME) $$ `id` '"
     annotations = {"note": {"__ansible_unsafe": text}}
-    schedule(
+    create_schedules(
         cluster, image, "backup", "drill", "status", pc_drill_namespace=scratch, pc_annotations=annotations
     )
 
@@ -117,19 +119,21 @@ def check_backup_needs_no_permission_to_delete_snapshots(cluster, image, s3):
     kubectl("create", "-n", cluster.namespace, "-f", "-", text=json.dumps(leftover))
 
     for source in ("live", "cold"):
-        schedule(cluster, image, "backup", **s3.backup_variables, pc_backup_source=source, pc_grade_c=True)
+        create_schedules(
+            cluster, image, "backup", **s3.backup_variables, pc_backup_source=source, pc_grade_c=True
+        )
         log = wait_for_success(cluster, start_job(cluster, "backup"))
         assert "a test server opened the copy" in log and "can be evicted" not in log, (source, log)
         assert len(cluster.get("volumesnapshot")["items"]) == 1, source
 
 
 @pytest.mark.long
-def test_the_jobs_back_up_to_a_restic_repository_from_every_source(cluster, scratch):
+def test_scheduled_jobs_back_up_to_a_restic_repository_from_every_source(cluster, scratch):
     """restic needs the repository's Secret, in the backup and in the restore test."""
     image = load_schedule_images()
     deploy_cluster(cluster)
     s3 = S3(cluster)
-    schedule(cluster, image, "backup", "drill", pc_drill_namespace=scratch, **s3.backup_variables)
+    create_schedules(cluster, image, "backup", "drill", pc_drill_namespace=scratch, **s3.backup_variables)
     log = wait_for_success(cluster, start_job(cluster, "backup"))
     log += wait_for_success(cluster, start_job(cluster, "drill"))
     assert "passed the restore test" in log
@@ -139,12 +143,16 @@ def test_the_jobs_back_up_to_a_restic_repository_from_every_source(cluster, scra
 
 
 @pytest.mark.long
-def test_the_jobs_work_in_a_mesh_and_under_the_admission_policy(cluster, scratch, operator, tmp_path):
+def test_scheduled_jobs_work_in_a_service_mesh_and_under_the_admission_policy(
+    cluster, scratch, operator, tmp_path
+):
     operator().apply_admission_policy(cluster.namespace, scratch)
     deploy_cluster(cluster, pc_replicas=1)
     expired = cluster.play_successfully("backup", pc_backup_verify=False).last_result("pc_backup")["id"]
     cluster.play_successfully("monitoring", pc_monitoring_dest=str(tmp_path))
-    schedule(cluster, load_schedule_images(), "backup", "drill", pc_drill_namespace=scratch, pc_keep_last=1)
+    create_schedules(
+        cluster, load_schedule_images(), "backup", "drill", pc_drill_namespace=scratch, pc_keep_last=1
+    )
     volume = cluster.get("pvc")["items"][0]["spec"]["volumeName"]
     move = ("patch", "pv", volume, "--dry-run=server", "-p", '{"spec": {"claimRef": {"namespace": "other"}}}')
 
@@ -179,13 +187,13 @@ def check_backup_waits_for_an_operation_and_skips_a_hibernated_cluster(cluster):
 
 
 @pytest.mark.long
-def test_status_says_why_a_job_failed(cluster, stateful_set):
-    schedule(cluster, "registry.invalid/ee:1", "backup")
+def test_status_reports_why_a_scheduled_job_failed(cluster, stateful_set):
+    create_schedules(cluster, "registry.invalid/ee:1", "backup")
     blocked = start_job(cluster, "backup")
     wait_for_warning(cluster, "the image cannot be pulled")
     assert (
         f"Job/{cluster.namespace}/{blocked}"
-        in schedule(cluster, "registry.invalid/ee:2", "backup")["deleted"]
+        in create_schedules(cluster, "registry.invalid/ee:2", "backup")["deleted"]
     )
 
     job = start_job(cluster, "backup")
@@ -196,34 +204,34 @@ def test_status_says_why_a_job_failed(cluster, stateful_set):
         (load_shell_image(), "does not contain ansible-playbook"),
         (load_image_without_collection(), "does not contain the collection"),
     ):
-        schedule(cluster, image, "backup")
+        create_schedules(cluster, image, "backup")
         start_job(cluster, "backup")
         wait_for_warning(cluster, cause)
 
-    schedule(cluster, load_schedule_images(), "backup")
+    create_schedules(cluster, load_schedule_images(), "backup")
     kubectl("delete", "rolebinding", f"{NAME}-schedule-backup", "-n", cluster.namespace)
     start_job(cluster, "backup")
     wait_for_warning(cluster, "reason code forbidden")
 
 
 @pytest.mark.long
-def test_the_jobs_back_up_and_test_a_v0_4_cluster_without_a_broker(cluster, scratch):
+def test_scheduled_jobs_back_up_and_restore_test_a_v0_4_cluster_without_a_broker(cluster, scratch):
     """The restore test of a v0_4 member needs the administrator Secret."""
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
     deploy_cluster(cluster, pc_profile="v0_4", pc_image="ghcr.io/robustmq/robustmq:v0.4.11")
-    schedule(cluster, load_schedule_images(), "backup", "drill", pc_drill_namespace=scratch)
+    create_schedules(cluster, load_schedule_images(), "backup", "drill", pc_drill_namespace=scratch)
     log = wait_for_success(cluster, start_job(cluster, "backup"))
     log += wait_for_success(cluster, start_job(cluster, "drill"))
     assert "passed the restore test" in log and read_secret(cluster)["password"] not in log
 
 
 @pytest.mark.long
-def test_the_jobs_test_mqtt_and_include_the_broker(cluster, scratch):
+def test_scheduled_jobs_probe_mqtt_and_include_the_broker_in_the_backup(cluster, scratch):
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
     deploy_cluster(cluster, pc_image="ghcr.io/robustmq/robustmq:v0.4.11")
     cluster.play_successfully("broker")
     variables = {"pc_status_probe": True, "pc_drill_namespace": scratch}
-    schedule(cluster, load_schedule_images(), "backup", "drill", "status", **variables)
+    create_schedules(cluster, load_schedule_images(), "backup", "drill", "status", **variables)
     assert can_read_secret(cluster, "status", "broker-tls"), "the check compares the served certificate"
     assert not can_read_secret(cluster, "status", f"{NAME}-mqtt")
     backup_log = wait_for_success(cluster, start_job(cluster, "backup"))

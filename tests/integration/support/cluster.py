@@ -80,7 +80,7 @@ API_PATHS = {
 }
 
 # Version 0 starts from the API server's cache. Without a version, the watch fails unless that cache reaches
-# etcd's newest revision in 3 s, and an old etcd does not tell it of revisions that changed other kinds.
+# etcd's newest revision in 3 s. An old etcd does not report revisions that changed other kinds to the cache.
 WATCH_QUERY = "watch=true&resourceVersion=0&timeoutSeconds=7200"
 
 
@@ -99,7 +99,7 @@ def connect_to_api_server() -> tuple[str, urllib3.PoolManager]:
 
 
 def _request(method: str, path: str, patch: Object | None = None) -> Object:
-    """Return what kubectl would print; empty if the object does not exist."""
+    """Send an API request, and return the object as kubectl would print it; empty if it does not exist."""
     address, pool = connect_to_api_server()
     headers = {"Content-Type": "application/merge-patch+json"} if patch else {}
     reply = pool.request(method, address + path, body=patch and json.dumps(patch), headers=headers)

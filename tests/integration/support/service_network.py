@@ -22,7 +22,7 @@ with socket.create_server(("", {_PORT})), socket.socket() as client:
 
 
 def assert_hairpin_and_refusal(cluster: Cluster) -> None:
-    """Assert that a pod reaches itself through a ClusterIP, which refuses once it has no endpoints."""
+    """Assert that a pod reaches itself through a ClusterIP, and that the IP refuses without endpoints."""
     pod = ("pod", "lone", "-n", cluster.namespace)
     kubectl("create", "namespace", cluster.namespace)
     wait_until(lambda: cluster.find("serviceaccount", "default"))

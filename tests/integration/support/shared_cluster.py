@@ -58,10 +58,10 @@ def _take_idle() -> Cluster | None:
 def _try_to_keep_idle(cluster: Cluster) -> bool:
     with lock_folder(IDLE_FOLDER):
         IDLE_FOLDER.mkdir(exist_ok=True)
-        has_room = len(list(IDLE_FOLDER.iterdir())) < MAX_IDLE_CLUSTERS
-        if has_room:
+        is_below_limit = len(list(IDLE_FOLDER.iterdir())) < MAX_IDLE_CLUSTERS
+        if is_below_limit:
             (IDLE_FOLDER / cluster.namespace).touch()
-        return has_room
+        return is_below_limit
 
 
 def _read_statefulset(cluster: Cluster) -> Object:

@@ -23,14 +23,14 @@ def name_faulty_image(fault: str) -> str:
 
 
 def tag_in_mirror(members: RealCluster, image: str) -> str:
-    """Point this test's own tag, which names no version, at an image. Return that name."""
+    """Point this test's own mirror tag, which contains no version, at an image. Return the new image name."""
     name = f"mirror.testbed/robustmq:{members.namespace}"
     images.run_ctr("images", "tag", "--force", image, name)
     return name
 
 
 def name_by_digest(image: str) -> str:
-    """Return a name that has only the image's digest."""
+    """Give the image a name that has a digest and no tag, and return that name."""
     name = f"{image.rpartition(':')[0]}@{images.parse_image_digests(images.run_ctr('images', 'ls'))[image]}"
     images.run_ctr("images", "tag", "--force", image, name)
     return name

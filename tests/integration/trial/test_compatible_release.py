@@ -36,7 +36,7 @@ from .support import (
 pytestmark = pytest.mark.long
 
 
-def test_a_mirrors_tag_keeps_all_protections_through_an_upgrade_and_restores(members, tmp_path):
+def test_image_under_a_mirror_tag_keeps_all_protections_through_an_upgrade_and_restores(members, tmp_path):
     broker, key = deploy_with_messages(members), create_key_file(tmp_path)
     image, earlier_backup = tag_in_mirror(members, members.server.next), create_backup(members, **key)["id"]
     assert "in a trial" in members.play_successfully("upgrade", "--check", pc_image=image).output
@@ -62,7 +62,7 @@ def test_a_mirrors_tag_keeps_all_protections_through_an_upgrade_and_restores(mem
     assert_messages_kept(broker)
 
 
-def test_a_cluster_that_release_0_4_0_left_unprotected_is_offered_its_protections(members, tmp_path):
+def test_status_offers_the_protections_that_release_0_4_0_omitted_and_deploy_enables_them(members, tmp_path):
     image = {"pc_image": members.server.next}
     members.env = releases.install_release(releases.FIFTH, tmp_path)
     broker = deploy_with_messages(members, **image)
@@ -75,7 +75,7 @@ def test_a_cluster_that_release_0_4_0_left_unprotected_is_offered_its_protection
     assert_new_topics_go_to_the_broker(members, broker)
 
 
-def test_the_trial_is_skipped_with_a_warning_until_the_account_has_its_role(members, operator):
+def test_image_trial_is_skipped_with_a_warning_until_the_account_has_the_image_trial_role(members, operator):
     account = operator("observe", "upgrade")
     kubectl("label", "namespace", members.namespace, "pod-security.kubernetes.io/enforce=restricted")
     members.play_successfully("deploy")

@@ -41,7 +41,7 @@ def test_an_image_that_misreads_stored_messages_is_refused_and_not_tried_again(m
 
 
 @pytest.mark.long
-def test_an_image_that_breaks_the_log_hold_is_refused_until_the_hold_is_given_up(members):
+def test_an_image_that_breaks_the_log_hold_is_refused_until_the_log_hold_is_disabled(members):
     members.play_successfully("deploy")
     image = name_faulty_image("no-hold")
     assert "pc_log_hold" in assert_upgrade_refused(
@@ -53,7 +53,7 @@ def test_an_image_that_breaks_the_log_hold_is_refused_until_the_hold_is_given_up
 
 
 @pytest.mark.long
-def test_an_image_without_a_way_back_needs_a_backup_and_only_its_canary_is_rolled_back(members):
+def test_an_irreversible_image_upgrade_needs_a_backup_and_only_its_canary_can_be_rolled_back(members):
     members.play_successfully("deploy")
     image = name_faulty_image("one-way")
     assert "Only a restore" in assert_upgrade_refused(members, image, "backup_too_old")
@@ -65,7 +65,7 @@ def test_an_image_without_a_way_back_needs_a_backup_and_only_its_canary_is_rolle
 
 
 @pytest.mark.long
-def test_images_that_are_missing_exit_hang_or_lack_bash_are_refused(members):
+def test_upgrade_refuses_an_image_that_is_missing_exits_hangs_or_has_no_bash(members):
     members.play_successfully("deploy")
     assert_upgrade_refused(members, "127.0.0.1:1/robustmq:v0.4.13", "image_unavailable")
     assert "exited with code 1" in assert_upgrade_refused(members, name_faulty_image("exits"), "pod_crashing")
@@ -75,7 +75,7 @@ def test_images_that_are_missing_exit_hang_or_lack_bash_are_refused(members):
 
 
 @pytest.mark.long
-def test_a_killed_trial_is_cleaned_up_and_a_quota_needs_the_users_consent(members):
+def test_killed_image_trial_is_cleaned_up_and_a_trial_blocked_by_a_quota_needs_an_override(members):
     members.play_successfully("deploy")
     image = members.server.next
     killed = members.start_playbook("upgrade", pc_image=image)
@@ -92,7 +92,7 @@ def test_a_killed_trial_is_cleaned_up_and_a_quota_needs_the_users_consent(member
 
 
 @pytest.mark.long
-def test_a_moved_tag_and_an_edited_record_are_tried_again(members):
+def test_image_trial_runs_again_after_the_tag_moves_or_the_trial_annotation_is_edited(members):
     image = tag_in_mirror(members, members.server.next)
     assert "in a trial" in members.play_successfully("deploy", "--check", pc_image=image).output
     members.play_successfully("deploy", pc_image=image)

@@ -80,11 +80,11 @@ class _Handler(BaseHTTPRequestHandler):
         elif fault == "down" or (fault == "cut" and faults.disrupted_requests % 2):
             self.close_connection = True
         else:
-            self._forward(body, cut=fault == "cut")
+            self._forward(body, should_truncate=fault == "cut")
 
     do_GET = do_POST = do_PATCH = do_DELETE = _handle
 
-    def _forward(self, body: bytes, cut: bool) -> None:
+    def _forward(self, body: bytes, should_truncate: bool) -> None:
         upstream = self.server.connect()
         headers = {k: v for k, v in self.headers.items() if k.lower() not in DROPPED_HEADERS}
         upstream.request(self.command, self.path, body or None, headers)
@@ -97,8 +97,8 @@ class _Handler(BaseHTTPRequestHandler):
                 self.send_header(name, value)
         self.send_header("Content-Length", str(len(data)))
         self.end_headers()
-        self.wfile.write(data[: len(data) // 2] if cut else data)
-        self.close_connection = self.close_connection or cut
+        self.wfile.write(data[: len(data) // 2] if should_truncate else data)
+        self.close_connection = self.close_connection or should_truncate
 
     def date_time_string(self, timestamp: float | None = None) -> str:
         """Return the value of the ``Date`` header, shifted by the configured clock skew."""

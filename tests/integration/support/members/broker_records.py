@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Stores records as a broker of RobustMQ 0.4 does, in its wire format and without the collection's code.
+"""Store records as a broker of RobustMQ 0.4 does, in its wire format and without the collection's code.
 
 Every function needs the address of the member that leads all raft groups.
 """

@@ -14,7 +14,7 @@ from tests.integration.support.members.raw_grpc import MemberConnection, list_va
 WRITE_TIMEOUT_SECONDS = 0.5  # short, because a connection to a deleted pod's IP can hang
 STALL_THRESHOLD_SECONDS = 0.25
 WRITES_PER_SECOND = 50
-MAX_WRITES = 10**6  # of one writer
+MAX_WRITES = 10**6  # per writer
 MAX_CATCH_UP_SECONDS = 0.5  # a longer delay is not made up for, because that would be a burst of writes
 BACK_OFF_FRACTION, MAX_BACK_OFF_SECONDS = 0.02, 0.2  # retries slow down as a gap in the writes grows
 

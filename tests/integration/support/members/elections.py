@@ -17,7 +17,7 @@ from tests.integration.support.playbooks.health_cases import (
     read_member_ip,
 )
 
-ATTEMPTS = 20  # each succeeds more often than not
+ATTEMPTS = 20  # each attempt succeeds more often than not
 HEALTH_OPTIONS: Object = {"request_timeout": 2, "min_free_percent": 0}
 # For ``pc_env``. A real server ignores these variables.
 QUICK_ELECTIONS = {
@@ -28,10 +28,11 @@ QUICK_ELECTIONS = {
 
 
 def make_leader(cluster: Cluster, winner: int) -> None:
-    """Make one of three members the leader of the group with the clients' keys. It need not be healthy.
+    """Make one of three members the leader of the group with the clients' keys.
 
-    Each process draws its election timeout once, so chance alone may never elect a member. The longer log
-    does. The old leader is cut off, because a stopped one's kernel would deliver the entry to both followers.
+    The cluster need not be healthy. Each process draws its election timeout once, so chance alone may never
+    elect ``winner``. A longer log than the other follower's does. The old leader is isolated, not stopped,
+    because the kernel of a stopped leader would deliver the extra log entry to both followers.
     """
 
     def wait_for_leader(*candidates: int) -> int:

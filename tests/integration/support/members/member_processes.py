@@ -16,9 +16,9 @@ from tests.integration.support.eventually import wait_until
 
 def list_pod_pids(cluster: Cluster, pod: str) -> list[int]:
     """Return the PIDs of a pod's processes by age, so the sandbox is first. A missing pod has none."""
-    if not (found := cluster.find("pod", pod)):
+    if not (pod_object := cluster.find("pod", pod)):
         return []
-    uid = found["metadata"]["uid"]
+    uid = pod_object["metadata"]["uid"]
     pids = []
     for folder in pathlib.Path("/proc").glob("[0-9]*"):
         with contextlib.suppress(OSError):

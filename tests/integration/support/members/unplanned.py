@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Events that no playbook controls, and what Kubernetes reports about a pod's probes."""
+"""Cause disruptions that no playbook controls, and read what Kubernetes reports about a pod's probes."""
 
 from __future__ import annotations
 
@@ -33,20 +33,20 @@ def expect_restart(cluster: Cluster, *pods: str, seconds: float = 400) -> t.Iter
     )
 
 
-def send_signal(cluster: Cluster, pod: str, number: int) -> None:
+def send_signal(cluster: Cluster, pod: str, signal_number: int) -> None:
     pid = find_server_pid_in_pod(cluster, pod)
     assert pid, f"pod {pod} has no server process"
-    os.kill(pid, number)
+    os.kill(pid, signal_number)
 
 
 def evict(cluster: Cluster, pod: str) -> None:
-    """Evict a pod as soon as its PodDisruptionBudget allows that, and wait for the next pod."""
+    """Evict a pod as soon as its PodDisruptionBudget allows that, and wait until its replacement is Ready."""
     with expect_restart(cluster, pod):
         wait_until(lambda: faults.try_to_evict(cluster, pod), lambda refusal: not refusal, 60, pause=1)
 
 
 def delete_pods(cluster: Cluster, *pods: str) -> None:
-    """Delete pods at the same time, and wait for the next ones."""
+    """Delete pods at the same time, and wait until their replacements are Ready."""
     with expect_restart(cluster, *pods):
         kubectl("delete", "pod", *pods, "-n", cluster.namespace, "--wait=false")
 

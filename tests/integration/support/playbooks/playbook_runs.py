@@ -23,7 +23,7 @@ from unittest import mock
 
 HERE = pathlib.Path(__file__).parent
 ROOT = HERE.parents[3]
-TIMEOUT_SECONDS = 900  # seconds
+TIMEOUT_SECONDS = 900
 
 
 def make_environment(env: dict[str, str], *callbacks: str) -> dict[str, str]:

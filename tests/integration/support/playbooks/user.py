@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A user who knows only the screen, has one variables file, and pastes the offered commands."""
+"""A simulated user who reads only the console output, has one variables file, and pastes offered commands."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ SHORT_WAITS = {"pc_stable_seconds": 1, "pc_wait_patience": 5, "pc_evidence": Fal
 
 @dataclasses.dataclass(frozen=True)
 class Advice:
-    """What a playbook printed about one problem."""
+    """The message, hint and commands that a playbook printed about one problem."""
 
     message: str
     hint: str

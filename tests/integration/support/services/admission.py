@@ -23,7 +23,7 @@ def build_json_patch(patches: str) -> Object:
 def mutate_new_pods(
     namespace: str, mutation: Object, condition: str = "true", label_rules: t.Sequence[Object] = ()
 ) -> t.Iterator[None]:
-    """Apply the mutation during the block. It takes effect late, so wait until a dry run shows it."""
+    """Apply the mutation during the block. Its effect is delayed, so wait until a dry run shows it."""
     name = f"{namespace}-{uuid.uuid4().hex[:6]}"
     pods = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}
     policy = {

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs a server program on the host's loopback address for the length of a test."""
+"""Run a server program on the host's loopback address for the length of a test."""
 
 from __future__ import annotations
 
