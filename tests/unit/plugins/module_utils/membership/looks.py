@@ -119,11 +119,11 @@ def look(
 
     :param leaders: one digit for each raft group: the ID of its leader.
     :param voters: the number of raft voters; 0 means that all members are voters.
-    :param instead: members that replace the healthy members with the same ordinals.
-    :param noted: the StatefulSet's annotations.
-    :param gone: the names of Kubernetes objects to leave out.
-    :param more: additional Kubernetes objects.
-    :param waited: the seconds since the operation last made progress.
+    :param member_overrides: members that replace the healthy members with the same ordinals.
+    :param sts_annotations: the StatefulSet's annotations.
+    :param missing_objects: the names of Kubernetes objects to leave out.
+    :param extra_objects: additional Kubernetes objects.
+    :param stalled_seconds: the seconds since the operation last made progress.
     :param rate: the write rate, in raft entries per second.
     """
     healthy_members = {

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One member is on its way at a time, and nobody votes with data that is not known."""
+"""Scaling adds or removes one member at a time, and no member with unverified data becomes a voter."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ from tests.messages import are_distinct
 from ..membership.looks import PROFILE, describe, look, objects, silent, well
 
 
-def noted(**fields: t.Any) -> dict[str, str]:
+def build_scaling_annotation(**fields: t.Any) -> dict[str, str]:
     return {
         names.SCALING_ANNOTATION: state_annotations.serialize_record_for_annotation(
             state_annotations.ScalingRecord(0, peers.hash_template_ignoring_config(look()), **fields)
@@ -42,126 +42,155 @@ def noted(**fields: t.Any) -> dict[str, str]:
     }
 
 
-def marked(i: int) -> list[Object]:
-    pod, claim, volume = objects(i)
+def marked(ordinal: int) -> list[Object]:
+    pod, pvc, volume = objects(ordinal)
     volume["metadata"]["annotations"] = {
-        names.LEFT_RAFT_ANNOTATION: f"pc-{i}",
-        names.RETIRED_VOLUME_ANNOTATION: f"claim-{i}",
+        names.LEFT_RAFT_ANNOTATION: f"pc-{ordinal}",
+        names.RETIRED_VOLUME_ANNOTATION: f"claim-{ordinal}",
     }
-    return [pod, claim, volume]
+    return [pod, pvc, volume]
 
 
-SEEDED, LEAVES = noted(joining=4, seed="pv-4"), noted(leaving=5)
+JOINING_ANNOTATION, LEAVES = (
+    build_scaling_annotation(joining=4, seed="pv-4"),
+    build_scaling_annotation(leaving=5),
+)
 JOIN_UNDONE = "Patch StatefulSet joining=-1 leaving=4 seed="
 UNREGISTERED = UnregisterStorageNode("", 1, build_unregister_node_request(5), 5, stopped=True)
-NEXT: dict[str, tuple[StepState, int, str]] = {
-    "it begins with a note": (look(), 5, "Patch StatefulSet joining=-1 leaving=-1 partition=5"),
-    "not while one is ill": (look(instead=[silent(2)]), 5, "Wait pod_not_ready"),
-    "but for one that is to leave": (
+CASES: dict[str, tuple[StepState, int, str]] = {
+    "scaling starts by writing the annotation": (
+        look(),
+        5,
+        "Patch StatefulSet joining=-1 leaving=-1 partition=5",
+    ),
+    "scaling waits for an unhealthy member": (look(instead=[silent(2)]), 5, "Wait pod_not_ready"),
+    "an unhealthy member that is to leave does not block": (
         look(5, instead=[silent(5)]),
         3,
         "Patch StatefulSet joining=-1 leaving=-1 partition=5",
     ),
-    "the configuration comes before a member": (
-        look(noted=noted()),
+    "the configuration is applied before a member is added": (
+        look(noted=build_scaling_annotation()),
         5,
         "ApplyPeerConfig StatefulSet partition=5",
     ),
-    "a copy before its claim": (look(noted=noted(joining=4)), 5, "CloneVolumeForNewMember"),
-    "nobody starts without a leader": (
-        look(noted=SEEDED, more=objects(4), instead=[silent(1)]),
+    "the volume is cloned before the PVC is created": (
+        look(noted=build_scaling_annotation(joining=4)),
+        5,
+        "CloneVolumeForNewMember",
+    ),
+    "no member starts without a leader": (
+        look(noted=JOINING_ANNOTATION, more=objects(4), instead=[silent(1)]),
         5,
         "Wait no_leader",
     ),
-    "one on our copy is made a voter": (
-        look(4, voters=3, noted=SEEDED),
+    "a member on the cloned volume becomes a voter": (
+        look(4, voters=3, noted=JOINING_ANNOTATION),
         5,
         f"ChangeVoters leader=1 {PROFILE.join_cluster_path}",
     ),
-    "unless the log has passed it": (
-        look(4, voters=3, noted=SEEDED, instead=[well(4, end=3000)]),
+    "a join is undone if the member lags beyond the log": (
+        look(4, voters=3, noted=JOINING_ANNOTATION, instead=[well(4, end=3000)]),
         5,
         JOIN_UNDONE,
     ),
-    "or leaders are apart": (look(4, voters=3, leaders="112", noted=SEEDED), 5, "Wait join_blocked"),
-    "one with other data never is": (
-        look(4, voters=3, noted=noted(joining=4), waited=99),
+    "a join waits while leaders are on different members": (
+        look(4, voters=3, leaders="112", noted=JOINING_ANNOTATION),
+        5,
+        "Wait join_blocked",
+    ),
+    "a member with other data never becomes a voter": (
+        look(4, voters=3, noted=build_scaling_annotation(joining=4), waited=99),
         5,
         "Hold volume_left",
     ),
-    "nor one on a marked volume": (look(4, voters=3, noted=SEEDED, more=marked(4)), 5, JOIN_UNDONE),
-    "a voter that lacks records does not count": (
-        look(4, noted=SEEDED, content_comparisons={4: RecordComparison(9, missing=1)}, waited=99),
+    "a join is undone on a retired volume": (
+        look(4, voters=3, noted=JOINING_ANNOTATION, more=marked(4)),
+        5,
+        JOIN_UNDONE,
+    ),
+    "a voter with missing records stops the run": (
+        look(4, noted=JOINING_ANNOTATION, content_comparisons={4: RecordComparison(9, missing=1)}, waited=99),
         5,
         "Hold content_missing",
     ),
-    "who is not wanted leaves again": (look(4, noted=SEEDED), 3, JOIN_UNDONE),
-    "raft is left before the set": (
+    "a joining member above the replica count leaves again": (
+        look(4, noted=JOINING_ANNOTATION),
+        3,
+        JOIN_UNDONE,
+    ),
+    "a member leaves raft before the StatefulSet shrinks": (
         look(5, noted=LEAVES),
         3,
         f"ChangeVoters leader=1 {PROFILE.leave_cluster_path}",
     ),
-    "not by its leader": (look(5, leaders="555", noted=LEAVES), 3, "Wait member_leads"),
-    "nor by one that is needed": (
+    "a leader does not leave": (look(5, leaders="555", noted=LEAVES), 3, "Wait member_leads"),
+    "a member that quorum needs does not leave": (
         look(5, noted=LEAVES, instead=[silent(2), silent(3)]),
         3,
         "Wait would_break_quorum",
     ),
-    "nor by one that alone has something": (
+    "a member with surplus records does not leave": (
         look(5, noted=LEAVES, content_comparisons={5: RecordComparison(9, surplus=1)}),
         3,
         "Wait content_surplus",
     ),
-    "the volume is marked before the set shrinks": (
+    "the volume is marked before the StatefulSet shrinks": (
         look(5, voters=4, noted=LEAVES),
         3,
         "Patch pv-5 left=pc-5 given-up=claim-5 persistentVolumeReclaimPolicy=Retain",
     ),
-    "the claim goes last": (
+    "the PVC is deleted last": (
         replace(look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), completed_writes=(UNREGISTERED,)),
         3,
         "Delete PersistentVolumeClaim data-pc-5",
     ),
     "the second of two voters stays": (
-        look(2, noted=noted(leaving=2)),
+        look(2, noted=build_scaling_annotation(leaving=2)),
         3,
         "Patch StatefulSet joining=2 leaving=-1",
     ),
-    "a voter that was scaled away comes back": (
-        look(voters=4, noted=noted(), more=objects(4)),
+    "a voter that was scaled in externally is restored": (
+        look(voters=4, noted=build_scaling_annotation(), more=objects(4)),
         5,
         "Patch StatefulSet replicas=4",
     ),
-    "a note takes nobody from the middle": (look(5, noted=noted(leaving=2)), 3, "Hold scaled_back"),
+    "an annotation cannot remove a member from the middle": (
+        look(5, noted=build_scaling_annotation(leaving=2)),
+        3,
+        "Hold scaled_back",
+    ),
 }
 
 
-@pytest.mark.parametrize("case", NEXT)
-def test_the_next_action(case: str) -> None:
-    seen, replicas, facts = NEXT[case]
+@pytest.mark.parametrize("case", CASES)
+def test_scaling_chooses_the_expected_next_action(case: str) -> None:
+    state, replicas, expected = CASES[case]
     assert describe(
-        scale.decide_next_scaling_action(seen, joins.ScaleOptions(replicas, use_seed=True))
-    ) >= set(facts.split())
+        scale.decide_next_scaling_action(state, joins.ScaleOptions(replicas, use_seed=True))
+    ) >= set(expected.split())
 
 
 def test_each_cause_of_an_undone_join_has_its_own_progress_line() -> None:
-    cases = [(seen, replicas) for seen, replicas, facts in NEXT.values() if facts == JOIN_UNDONE]
+    cases = [(state, replicas) for state, replicas, expected in CASES.values() if expected == JOIN_UNDONE]
     assert are_distinct(
         *(
-            scale.decide_next_scaling_action(seen, joins.ScaleOptions(size, use_seed=True)).description
-            for seen, size in cases
+            scale.decide_next_scaling_action(state, joins.ScaleOptions(size, use_seed=True)).description
+            for state, size in cases
         )
     )
 
 
-def test_the_new_configuration_lists_every_future_member() -> None:
-    action = scale.decide_next_scaling_action(look(noted=noted()), joins.ScaleOptions(5, use_seed=True))
+def test_scale_out_configuration_lists_every_future_member() -> None:
+    action = scale.decide_next_scaling_action(
+        look(noted=build_scaling_annotation()), joins.ScaleOptions(5, use_seed=True)
+    )
     config = action.config_maps[-1]["data"][PROFILE.config_file]
     assert [f"pc-{ordinal}." in config for ordinal in range(1, 7)] == [True] * 5 + [False]
 
 
 @pytest.mark.parametrize(
-    "seen, replicas, code",
+    "state, replicas, code",
     [
         (look(), 1, "replicas_too_few"),
         (look(more=objects(5)), 5, "volume_left"),
@@ -172,9 +201,12 @@ def test_the_new_configuration_lists_every_future_member() -> None:
         (look(voters=5), 3, "voter_unexpected"),
     ],
 )
-def test_what_is_refused(seen: StepState, replicas: int, code: str) -> None:
+def test_scaling_preconditions_report_the_expected_reason_code(
+    state: StepState, replicas: int, code: str
+) -> None:
     assert {
-        reason.code for reason in scale.check_preconditions(seen, joins.ScaleOptions(replicas, use_seed=True))
+        reason.code
+        for reason in scale.check_preconditions(state, joins.ScaleOptions(replicas, use_seed=True))
     } == {code}
 
 
@@ -182,7 +214,7 @@ def test_what_is_refused(seen: StepState, replicas: int, code: str) -> None:
     st.sampled_from(state_annotations.ScalingRecord._fields),
     st.none() | st.booleans() | st.lists(st.integers()) | st.just(10**9),
 )
-def test_a_note_with_a_value_of_another_kind_is_not_followed(field: str, value: object) -> None:
+def test_scaling_rejects_an_annotation_with_a_value_of_the_wrong_type(field: str, value: object) -> None:
     text = json.dumps({**json.loads(LEAVES[names.SCALING_ANNOTATION]), field: value})
     with pytest.raises(
         Refused, check=lambda error: error.reason == "note_damaged", match=names.SCALING_ANNOTATION
@@ -201,6 +233,6 @@ def test_a_frozen_acknowledgement_time_is_ignored_only_while_one_of_many_voters_
 
 
 @pytest.mark.parametrize(("replay_seconds", "codes"), [(0, []), (150, ["log_window"])])
-def test_the_replay_of_an_aged_clone_lowers_the_write_rate_limit(replay_seconds, codes):
+def test_slow_log_replay_of_a_clone_lowers_the_write_rate_limit_for_scaling_out(replay_seconds, codes):
     options = joins.ScaleOptions(5, use_seed=True, replay_seconds=replay_seconds)
     assert [reason.code for reason in scale.check_preconditions(look(rate=10), options)] == codes

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member leaves raft only after its shards have moved, or the user has given them up."""
+"""A member leaves raft only after its shards have moved, or after the user has accepted their loss."""
 
 from __future__ import annotations
 
@@ -49,10 +49,12 @@ CASES: dict[str, tuple[Shard | None, bool, bool, float, type]] = {
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_the_action_before_a_member_leaves(case: str) -> None:
-    one, confirmed, called, waited, expected = CASES[case]
-    state = ShardState(ShardPlacement([one]) if one else None, frozenset([5] * confirmed))
-    observed = replace(look(5, noted=LEAVES, waited=waited), completed_writes=CALLED if called else ())
+def test_member_leaves_raft_only_after_its_shards_have_moved_or_their_loss_is_confirmed(case: str) -> None:
+    listed_shard, confirmed, called, stalled_seconds, expected = CASES[case]
+    state = ShardState(ShardPlacement([listed_shard]) if listed_shard else None, frozenset([5] * confirmed))
+    observed = replace(
+        look(5, noted=LEAVES, waited=stalled_seconds), completed_writes=CALLED if called else ()
+    )
     action = scale.decide_next_scaling_action(observed, joins.ScaleOptions(3), state)
     assert action.__class__ is expected
     if isinstance(action, (Wait, Hold)):
@@ -60,21 +62,21 @@ def test_the_action_before_a_member_leaves(case: str) -> None:
 
 
 def decide_after_stop(
-    written: tuple[UnregisterStorageNode, ...], *shards: Shard, confirmed: bool = False
+    completed_writes: tuple[UnregisterStorageNode, ...], *shards: Shard, confirmed: bool = False
 ) -> Action:
-    stopped = replace(look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), completed_writes=written)
+    stopped = replace(look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), completed_writes=completed_writes)
     return scale.decide_next_scaling_action(
         stopped, joins.ScaleOptions(3), ShardState(ShardPlacement(shards), frozenset([5] * confirmed))
     )
 
 
-@pytest.mark.parametrize("written", [CALLED, ()], ids=["the same run", "a later run, or no shards"])
-def test_a_stopped_member_is_unregistered_once(written: tuple[UnregisterStorageNode, ...]) -> None:
-    call = decide_after_stop(written)
+@pytest.mark.parametrize("completed_writes", [CALLED, ()], ids=["the same run", "a later run, or no shards"])
+def test_a_stopped_member_is_unregistered_once(completed_writes: tuple[UnregisterStorageNode, ...]) -> None:
+    call = decide_after_stop(completed_writes)
     assert (
         isinstance(call, UnregisterStorageNode) and call.stopped and call.call.body == b"\0\0\0\0\x02\x18\x05"
     )
-    assert not isinstance(decide_after_stop((*written, call)), UnregisterStorageNode)
+    assert not isinstance(decide_after_stop((*completed_writes, call)), UnregisterStorageNode)
 
 
 def test_a_stopped_member_with_an_only_copy_is_unregistered_only_if_the_loss_was_confirmed() -> None:

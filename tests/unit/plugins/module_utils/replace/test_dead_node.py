@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A node is taken out of service on a person's word, and only where nothing speaks against that."""
+"""A node is taken out of service only when the user confirms that it is dead and all checks agree."""
 
 from __future__ import annotations
 
@@ -35,75 +35,80 @@ GOAL = dead_node.DeadNodeOptions(3, "n2", stable_seconds=5)
 def look(
     ready: str = "Unknown",
     tainted: bool = False,
-    answer: str = "no_answer",
-    on: str = "n2",
-    going: bool = False,
+    probe_error: str = "no_answer",
+    member_node: str = "n2",
+    terminating: bool = False,
     local: bool = False,
-    watched: float = dead_node.REQUIRED_SILENCE_SECONDS,
-    trouble: str = "",
-    steady: float | None = None,
+    silent_seconds: float = dead_node.REQUIRED_SILENCE_SECONDS,
+    problem_code: str = "",
+    healthy_seconds: float | None = None,
 ) -> dead_node.DeadNodeState:
-    """Of node n2 and member 3. :param answer: why that gives none; empty where it does."""
-    places = around("abc", "012")._replace(
+    """Return the state of node n2 and member 3.
+
+    :param probe_error: why the member does not answer; empty if the member answers.
+    """
+    layout = around("abc", "012")._replace(
         volumes={3: volume(HOSTNAME_LABEL, "n2") if local else {"spec": {}}}
     )
-    node = places.nodes["n2"]
+    node = layout.nodes["n2"]
     node["status"]["conditions"][0]["status"] = ready
     node["spec"]["taints"] = [{"key": OUT_OF_SERVICE_TAINT, "effect": "NoExecute"}] if tainted else []
 
-    seen = recorded("whole")
-    *others, m = seen.members
+    observed = recorded("whole")
+    *others, m = observed.members
     assert m.pod
-    m = replace(m, pod=replace(m.pod, node=on, terminating=going, problem_code=trouble))
-    if answer:
-        m = replace(m, raft=None, raft_error=ProbeResult(False, answer))
-    seen = replace(seen, members=(*others, m))
-    roll = Stability(
-        stall=StallTracker(stalled_seconds=watched),
-        healthy_seconds_by_ordinal={} if steady is None else {3: steady},
+    m = replace(m, pod=replace(m.pod, node=member_node, terminating=terminating, problem_code=problem_code))
+    if probe_error:
+        m = replace(m, raft=None, raft_error=ProbeResult(False, probe_error))
+    observed = replace(observed, members=(*others, m))
+    stability = Stability(
+        stall=StallTracker(stalled_seconds=silent_seconds),
+        healthy_seconds_by_ordinal={} if healthy_seconds is None else {3: healthy_seconds},
     )
-    return dead_node.DeadNodeState(seen, evaluate_health(seen, HealthLimits()), places, pod(), roll, watched)
+    return dead_node.DeadNodeState(
+        observed, evaluate_health(observed, HealthLimits()), layout, pod(), stability, silent_seconds
+    )
 
 
-MOVED: Object = {"tainted": True, "on": "n0", "answer": ""}
-STRANDED: Object = {"tainted": True, "on": "", "local": True, "trouble": "pod_unschedulable"}
+MOVED: Object = {"tainted": True, "member_node": "n0", "probe_error": ""}
+STRANDED: Object = {"tainted": True, "member_node": "", "local": True, "problem_code": "pod_unschedulable"}
 CASES: dict[str, tuple[Object, t.Any]] = {
-    "it is Ready": ({"ready": "True"}, "node_alive"),
-    "it says itself that it is not": ({"ready": "False"}, "node_alive"),
-    "the API server fails": ({"answer": "unreachable"}, "unreachable"),
-    "only its kubelet has stopped": ({"answer": ""}, "node_alive"),
-    "its kernel refuses a connection": ({"answer": "port_closed"}, "node_alive"),
-    "it is back after the taint": ({"tainted": True, "answer": ""}, "node_alive"),
-    "nobody may ask the member": ({"answer": "forbidden"}, "forbidden"),
-    "the member is elsewhere": ({"on": "n0"}, "not_its_node"),
-    "one look proves nothing": ({"watched": 0}, Wait),
-    "it stays silent": ({}, dead_node.TaintNode),
+    "the node is Ready": ({"ready": "True"}, "node_alive"),
+    "the node reports NotReady itself": ({"ready": "False"}, "node_alive"),
+    "the API server fails": ({"probe_error": "unreachable"}, "unreachable"),
+    "only the kubelet has stopped": ({"probe_error": ""}, "node_alive"),
+    "the node's kernel refuses a connection": ({"probe_error": "port_closed"}, "node_alive"),
+    "the member answers after the taint": ({"tainted": True, "probe_error": ""}, "node_alive"),
+    "querying the member is forbidden": ({"probe_error": "forbidden"}, "forbidden"),
+    "the member is on another node": ({"member_node": "n0"}, "not_its_node"),
+    "one observation is not enough": ({"silent_seconds": 0}, Wait),
+    "the node stays silent": ({}, dead_node.TaintNode),
     "the pod tolerates the taint": ({"tainted": True}, dead_node.EvictPod),
-    "the pod is not yet removed": ({"tainted": True, "going": True}, Wait),
-    "its volume stays behind": (STRANDED, dead_node.Done(kept_volume=False)),
-    "an autoscaler has had no time": (STRANDED | {"watched": 1}, Wait),
-    "an autoscaler brings a node": (STRANDED | {"trouble": ""}, Wait),
-    "its volume is on its way": ({"tainted": True, "on": "n0"}, Wait),
-    "it is not yet proven": (MOVED | {"steady": 1}, Wait),
-    "it is proven": (MOVED | {"steady": 5}, dead_node.Done(kept_volume=True)),
+    "the pod is not yet removed": ({"tainted": True, "terminating": True}, Wait),
+    "a local volume stays on the node": (STRANDED, dead_node.Done(kept_volume=False)),
+    "an autoscaler has had no time yet": (STRANDED | {"silent_seconds": 1}, Wait),
+    "an autoscaler adds a node": (STRANDED | {"problem_code": ""}, Wait),
+    "the volume is moving": ({"tainted": True, "member_node": "n0"}, Wait),
+    "the member is not yet stable": (MOVED | {"healthy_seconds": 1}, Wait),
+    "the member is stable": (MOVED | {"healthy_seconds": 5}, dead_node.Done(kept_volume=True)),
 }
 
 
-@pytest.mark.parametrize("facts, expected", CASES.values(), ids=CASES)
-def test_what_is_done_next(facts: Object, expected: t.Any) -> None:
-    action = dead_node.decide_next_evacuation_action(look(**facts), GOAL)
+@pytest.mark.parametrize("overrides, expected", CASES.values(), ids=CASES)
+def test_dead_node_evacuation_chooses_the_expected_next_action(overrides: Object, expected: t.Any) -> None:
+    action = dead_node.decide_next_evacuation_action(look(**overrides), GOAL)
     assert expected in ((action.reasons[0].code,) if isinstance(action, Hold) else (action, type(action)))
 
 
-def test_no_volume_is_given_up_for_a_cordon() -> None:
+def test_cordoned_nodes_fail_the_evacuation_checks_instead_of_discarding_the_volume() -> None:
     state = look()
     for node in state.topology.nodes.values():
         node["spec"]["unschedulable"] = True
     assert dead_node.can_keep_volume(state, GOAL) and dead_node.check_preconditions(state, GOAL)
 
 
-def test_it_goes_on_where_the_cloud_deletes_the_node_and_does_not_begin_without_one() -> None:
-    state, goal = look(**MOVED, steady=5), replace(GOAL, node="deleted")
-    assert dead_node.decide_next_evacuation_action(state, goal) == dead_node.Done(
+def test_evacuation_continues_if_the_node_is_deleted_but_does_not_start_without_the_node() -> None:
+    state, options = look(**MOVED, healthy_seconds=5), replace(GOAL, node="deleted")
+    assert dead_node.decide_next_evacuation_action(state, options) == dead_node.Done(
         kept_volume=True
-    ) and dead_node.check_preconditions(state, goal)
+    ) and dead_node.check_preconditions(state, options)

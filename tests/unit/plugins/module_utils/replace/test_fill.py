@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a new volume begins empty or as a copy, and for which members that needs no further word."""
+"""Whether a new volume starts empty or as a copy, and which members are replaced without confirmation."""
 
 from __future__ import annotations
 
@@ -56,112 +56,134 @@ from .test_seed import EMPTY_SNAPSHOTS, SEEDS, EmptySnapshotWorld, build_world
 from .test_simulation import LIMITS, TARGET, Group
 
 
-def said(seen: Observation, ordinal: int | None = None, **facts: t.Any) -> Observation:
-    """The same, where each member, or one, says something else of every group."""
+def override_raft_views(observed: Observation, ordinal: int | None = None, **fields: t.Any) -> Observation:
+    """Return the observation with fields changed in every raft group of one member, or of all members."""
 
-    def other(m: Member) -> Member:
+    def override(m: Member) -> Member:
         if m.raft is None or ordinal not in (None, m.ordinal):
             return m
-        return replace(m, raft={name: replace(view, **facts) for name, view in m.raft.items()})
+        return replace(m, raft={name: replace(view, **fields) for name, view in m.raft.items()})
 
-    return replace(seen, members=tuple(map(other, seen.members)))
+    return replace(observed, members=tuple(map(override, observed.members)))
 
 
-def judged(seen: Observation) -> ReplaceState:
+def judged(observed: Observation) -> ReplaceState:
     return ReplaceState(
-        seen, ignore_unfinished_operation_problems(evaluation.evaluate_health(seen, LIMITS)), None
+        observed, ignore_unfinished_operation_problems(evaluation.evaluate_health(observed, LIMITS)), None
     )
 
 
-KEEPS = RaftSnapshotBehavior(SNAPSHOT_KEEPS_DELETED, 1000)
-# who leads; whether a copy is made: None is where one can be
-CHOSEN: list[tuple[str, RaftSnapshotBehavior, int | None, tuple[int, ...], bool | None]] = [
+KEEPS_DELETED = RaftSnapshotBehavior(SNAPSHOT_KEEPS_DELETED, 1000)
+# fill, snapshot behavior, purged index, leaders -> whether to copy (None: if a copy is possible)
+FILL_CASES: list[tuple[str, RaftSnapshotBehavior, int | None, tuple[int, ...], bool | None]] = [
     ("auto", EMPTY_SNAPSHOTS, 4000, (1, 1, 1), True),
     ("auto", EMPTY_SNAPSHOTS, 4000, (1, 3, 1), True),
     ("auto", EMPTY_SNAPSHOTS, None, (1, 1, 1), False),
     ("auto", EMPTY_SNAPSHOTS, None, (1, 3, 1), None),
     ("auto", EMPTY_SNAPSHOTS, None, (TARGET, TARGET, TARGET), None),
-    ("auto", KEEPS, 4000, (1,), None),
-    ("auto", KEEPS, None, (1,), False),
+    ("auto", KEEPS_DELETED, 4000, (1,), None),
+    ("auto", KEEPS_DELETED, None, (1,), False),
     ("auto", DEFAULT_SNAPSHOT_BEHAVIOR, 4000, (1,), False),
     ("seed", DEFAULT_SNAPSHOT_BEHAVIOR, None, (1,), True),
     ("join", EMPTY_SNAPSHOTS, 4000, (1,), False),
 ]
 
 
-@pytest.mark.parametrize("fill, snapshots, purged, leaders, given", CHOSEN)
-def test_a_copy_is_made_where_the_others_might_not_fill_an_empty_member(
+@pytest.mark.parametrize("fill, snapshots, purged, leaders, expected", FILL_CASES)
+def test_volume_is_cloned_if_the_other_members_might_not_fill_an_empty_member(
     fill: str,
     snapshots: RaftSnapshotBehavior,
     purged: int | None,
     leaders: tuple[int, ...],
-    given: bool | None,
+    expected: bool | None,
 ) -> None:
-    seen = said(EmptySnapshotWorld([Group(leader) for leader in leaders]).look(), purged=purged)
-    state = judged(replace(seen, snapshot_behavior=snapshots))
+    observed = override_raft_views(
+        EmptySnapshotWorld([Group(leader) for leader in leaders]).look(), purged=purged
+    )
+    state = judged(replace(observed, snapshot_behavior=snapshots))
     case = t.cast(MemberToReplace, find_member_to_replace(state, SEEDS))
-    assert seed.should_clone_volume(fill, case.membership, state.observation, state.health) is given
+    assert seed.should_clone_volume(fill, case.membership, state.observation, state.health) is expected
 
 
-MUCH = seed.LARGE_DATA_BYTES
-# the profile, what the rehearsal says, how much the others hold, whether a copy is made
-MADE: list[tuple[str, str, list[Refused], int | None, bool]] = [
-    ("there is much, and all that a copy needs", "v0_1", [], MUCH, True),
-    ("nobody says how much there is", "v0_1", [], None, True),
-    ("there is little: a new member is back sooner", "v0_1", [], MUCH - 1, False),
-    ("something is refused", "v0_1", [Refused("forbidden", "no")], MUCH, False),
-    ("it starts on its own data alone", "contract", [], MUCH, False),
+LARGE_BYTES = seed.LARGE_DATA_BYTES
+# the profile, the dry run's errors, the other members' data size in bytes, whether a copy is made
+COPY_CASES: list[tuple[str, str, list[Refused], int | None, bool]] = [
+    ("much data, and a copy is possible", "v0_1", [], LARGE_BYTES, True),
+    ("unknown data size", "v0_1", [], None, True),
+    ("little data, so an empty member recovers sooner", "v0_1", [], LARGE_BYTES - 1, False),
+    ("the dry run is rejected", "v0_1", [Refused("forbidden", "no")], LARGE_BYTES, False),
+    ("the server starts only on its own data", "contract", [], LARGE_BYTES, False),
 ]
 
 
-@pytest.mark.parametrize("profile, refusals, much, copied", [c[1:] for c in MADE], ids=[c[0] for c in MADE])
-def test_where_no_copy_can_be_made_or_is_not_worth_it_a_member_joins(
-    monkeypatch: pytest.MonkeyPatch, profile: str, refusals: list[Refused], much: int | None, copied: bool
+@pytest.mark.parametrize(
+    "profile, refusals, data_bytes, copied", [c[1:] for c in COPY_CASES], ids=[c[0] for c in COPY_CASES]
+)
+def test_member_joins_with_an_empty_volume_if_a_copy_is_impossible_or_not_worthwhile(
+    monkeypatch: pytest.MonkeyPatch,
+    profile: str,
+    refusals: list[Refused],
+    data_bytes: int | None,
+    copied: bool,
 ) -> None:
-    monkeypatch.setattr(act.calls, "measure_record_bytes", lambda *_who: much)
-    state = judged(replace(said(build_world().look(), purged=4000), snapshot_behavior=KEEPS))
-    asked: list[int] = []
+    monkeypatch.setattr(act.calls, "measure_record_bytes", lambda *_args: data_bytes)
+    state = judged(
+        replace(override_raft_views(build_world().look(), purged=4000), snapshot_behavior=KEEPS_DELETED)
+    )
+    dry_run_ordinals: list[int] = []
 
-    def rehearse(_look: ReplaceState, m: Member) -> list[Refused]:
-        asked.append(m.ordinal)
+    def dry_run(_state: ReplaceState, m: Member) -> list[Refused]:
+        dry_run_ordinals.append(m.ordinal)
         return refusals
 
     observer = SimpleNamespace(profile=PROFILES[profile], namespace="n")
-    parts = (None, observer, SimpleNamespace(dry_run=rehearse), SEEDS)
-    made = VolumeReplacement(*t.cast(t.Any, parts))
-    assert [made._should_clone_volume(state), made._should_clone_volume(state)] == [copied, copied]
-    assert len(asked) <= 1, "it is asked for once"
+    parts = (None, observer, SimpleNamespace(dry_run=dry_run), SEEDS)
+    replacement = VolumeReplacement(*t.cast(t.Any, parts))
+    assert [replacement._should_clone_volume(state), replacement._should_clone_volume(state)] == [
+        copied,
+        copied,
+    ]
+    assert len(dry_run_ordinals) <= 1, "the dry run happens at most once"
 
 
-def test_a_member_whose_snapshot_never_ends_is_replaced_without_a_further_word() -> None:
-    seen = replace(build_world(missing=0).look(), snapshot_behavior=KEEPS, content_comparisons=None)
-    assert [r.reason for r in check_preconditions(judged(seen), SEEDS, LIVE)] == ["nothing_to_replace"]
-    stands = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
-    state = judged(said(seen, TARGET - 1, **stands))
+def test_member_stuck_installing_a_snapshot_is_replaced_without_confirmation() -> None:
+    observed = replace(
+        build_world(missing=0).look(), snapshot_behavior=KEEPS_DELETED, content_comparisons=None
+    )
+    assert [r.reason for r in check_preconditions(judged(observed), SEEDS, LIVE)] == ["nothing_to_replace"]
+    stuck_indexes = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
+    state = judged(override_raft_views(observed, TARGET - 1, **stuck_indexes))
     assert check_preconditions(state, SEEDS, LIVE) == []
     assert not seed.does_cloning_depend_on_data_size(
         state.observation.members[TARGET - 1], state.observation, state.health
-    ), "that is proof enough"
+    ), "a stuck snapshot is reason enough for a copy"
 
 
-def test_writers_are_too_fast_sooner_where_a_returned_member_is_cut_off() -> None:
-    paced = RunHistory(Stability(write_rate=WriteRate(entries_per_second=(20.0,))))
-    state = replace(judged(replace(build_world().look(), snapshot_behavior=KEEPS)), history=paced)
-    assert list(seed.list_reasons_cloning_is_impossible(state, SEEDS)) == []
-    found = seed.list_reasons_cloning_is_impossible(state, replace(SEEDS, reconnect_seconds=140))
-    assert [reason.code for reason in found] == ["log_window"]
-
-
-def test_one_that_comes_back_to_such_a_snapshot_is_given_another_copy() -> None:
-    note = names.ReplacementRecord(1, "old", ("before",), PHASE_RELEASED, by_copy=True, seed="v0", seeds=1)
-    made = build_world(
-        missing=0, annotations=names.build_replacement_annotation_patch("1", note)["metadata"]["annotations"]
+def test_reconnect_time_lowers_the_write_rate_at_which_cloning_is_possible() -> None:
+    history_with_writes = RunHistory(Stability(write_rate=WriteRate(entries_per_second=(20.0,))))
+    state = replace(
+        judged(replace(build_world().look(), snapshot_behavior=KEEPS_DELETED)), history=history_with_writes
     )
-    stands = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
-    state = judged(said(replace(made.look(), snapshot_behavior=KEEPS), TARGET - 1, **stands))
-    assert isinstance(decide_next_replacement_action(state, SEEDS), Wait), "a small one ends in a moment"
-    late = RunHistory(Stability(stall=StallTracker(stalled_seconds=SEEDS.stuck_timeout)))
-    action = decide_next_replacement_action(replace(state, history=late), SEEDS)
+    assert list(seed.list_reasons_cloning_is_impossible(state, SEEDS)) == []
+    reasons = seed.list_reasons_cloning_is_impossible(state, replace(SEEDS, reconnect_seconds=140))
+    assert [reason.code for reason in reasons] == ["log_window"]
+
+
+def test_member_that_gets_stuck_in_a_snapshot_after_a_copy_gets_another_copy() -> None:
+    record = names.ReplacementRecord(1, "old", ("before",), PHASE_RELEASED, by_copy=True, seed="v0", seeds=1)
+    world = build_world(
+        missing=0,
+        annotations=names.build_replacement_annotation_patch("1", record)["metadata"]["annotations"],
+    )
+    stuck_indexes = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
+    state = judged(
+        override_raft_views(
+            replace(world.look(), snapshot_behavior=KEEPS_DELETED), TARGET - 1, **stuck_indexes
+        )
+    )
+    assert isinstance(decide_next_replacement_action(state, SEEDS), Wait), "a small snapshot finishes quickly"
+    stalled = RunHistory(Stability(stall=StallTracker(stalled_seconds=SEEDS.stuck_timeout)))
+    action = decide_next_replacement_action(replace(state, history=stalled), SEEDS)
     assert (
         isinstance(action, SaveReplacementRecord)
         and action.record
@@ -169,13 +191,13 @@ def test_one_that_comes_back_to_such_a_snapshot_is_given_another_copy() -> None:
     )
 
 
-def test_whoever_goes_on_waits_for_an_election() -> None:
-    """The member that was stopped may have led; a run that is killed then is run again at once."""
-    note = names.ReplacementRecord(1, "c0", (), PHASE_HELD, by_copy=True)
-    made = build_world(
-        pod=None, annotations=names.build_replacement_annotation_patch("1", note)["metadata"]["annotations"]
+def test_resumed_replacement_waits_for_a_leader_election() -> None:
+    """The stopped member may have been the leader, and a run killed at that point is rerun immediately."""
+    record = names.ReplacementRecord(1, "c0", (), PHASE_HELD, by_copy=True)
+    world = build_world(
+        pod=None, annotations=names.build_replacement_annotation_patch("1", record)["metadata"]["annotations"]
     )
-    state = judged(said(made.look(), state="Candidate", leader=None))
+    state = judged(override_raft_views(world.look(), state="Candidate", leader=None))
     assert check_preconditions(state, SEEDS, LIVE) == []
     assert [step["step"] for step in build_replacement_plan(state, SEEDS)] == [
         "hold",

@@ -1,9 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Seeds in a world with logs, votes and content, as the real server has them.
+"""Replacements by a cloned volume in a simulation with raft logs, votes and records like the real server's.
 
-Whatever happens: an acknowledged value is on some member, and in the logs of a majority; one log id never
-stands for two values; and a cluster that is called healthy lacks nothing anywhere.
+These invariants always hold:
+
+- An acknowledged value is stored on some member, and is in the logs of a majority.
+- One log ID never refers to two values.
+- In a cluster that is reported healthy, no member is missing a value.
 """
 
 from __future__ import annotations
@@ -42,58 +45,64 @@ from .test_fill import judged
 from .test_seed import EMPTY_SNAPSHOTS, EmptySnapshotWorld, Seeding
 from .test_simulation import IDS, TARGET, Group, World
 
-BATCH = 20  # entries a second, for which one value stands
-WINDOW = EMPTY_SNAPSHOTS.lag_threshold_entries // BATCH
-ELECTION = 30  # seconds; a leader that is back sooner leads on
+BATCH = 20  # entries per second, represented by one value
+LOG_WINDOW_SECONDS = EMPTY_SNAPSHOTS.lag_threshold_entries // BATCH
+ELECTION_SECONDS = 30  # seconds; a leader that returns sooner stays leader
 
 
 @dataclass
 class Disk:
-    """What a member keeps."""
+    """The data that a member stores."""
 
     vote: tuple[int, int]  # term, leader
     log: list[tuple[int, int]] = field(default_factory=list)  # term, value
-    holes: set[int] = field(default_factory=set)  # values that came by a snapshot, and so never did
+    skipped_values: set[int] = field(default_factory=set)  # values lost in an empty snapshot
 
     @property
     def values(self) -> set[int]:
-        return {value for _term, value in self.log} - self.holes
+        return {value for _term, value in self.log} - self.skipped_values
 
     def follow(self, leader: Disk) -> None:
-        """Entries of the same index and term are taken for the same."""
+        """Replicate the leader's log. Entries with the same index and term are treated as equal."""
         same = sum(own[0] == other[0] for own, other in zip(self.log, leader.log))
-        if len(leader.log) - same > WINDOW:
-            self.holes |= {value for _term, value in leader.log[same:]}
+        if len(leader.log) - same > LOG_WINDOW_SECONDS:
+            self.skipped_values |= {value for _term, value in leader.log[same:]}
         self.vote, self.log = leader.vote, self.log[:same] + leader.log[same:]
 
 
 @dataclass
-class Raft(EmptySnapshotWorld):
-    """One group; the target lacks the first value."""
+class RaftWorld(EmptySnapshotWorld):
+    """A cluster with one raft group. The target member is missing the first value."""
 
     disks: dict[int, Disk] = field(default_factory=dict)
-    copied: Disk | None = None
-    cut_off: bool = False  # nobody reaches the target's node, where its process outlives its pod
-    outlives: bool = False
-    leaderless: int = 0
+    copied_disk: Disk | None = None
+    cut_off: bool = False  # the target's node is unreachable, and its process outlives its pod
+    process_outlives_pod: bool = False
+    leaderless_seconds: int = 0
     acknowledged: set[int] = field(default_factory=lambda: {0})
     written: dict[tuple[int, int], int] = field(default_factory=dict)  # index, term -> value
 
     def __post_init__(self) -> None:
         self.disks = {i: Disk((1, self.groups[0].leader), [(1, 0)]) for i in IDS}
-        self.disks[TARGET].holes.add(0)
+        self.disks[TARGET].skipped_values.add(0)
 
     def tick(self) -> None:
         World.tick(self)
         logs = [{value for _term, value in disk.log} for disk in self.disks.values()]
-        assert self.acknowledged <= set().union(*(disk.values for disk in self.disks.values())), "lost"
+        assert self.acknowledged <= set().union(*(disk.values for disk in self.disks.values())), (
+            "an acknowledged value is lost"
+        )
         assert all(sum(value in log for log in logs) > 1 for value in self.acknowledged), "no majority has it"
 
-        running = {i: disk for i, disk in self.disks.items() if self.up(i) or (i == TARGET and self.outlives)}
+        running = {
+            i: disk
+            for i, disk in self.disks.items()
+            if self.is_up(i) or (i == TARGET and self.process_outlives_pod)
+        }
         term, leader = max((disk.vote for disk in running.values()), default=(0, 0))
 
-        self.leaderless = 0 if leader in running else self.leaderless + 1
-        if self.leaderless >= ELECTION and len(running) > 1:
+        self.leaderless_seconds = 0 if leader in running else self.leaderless_seconds + 1
+        if self.leaderless_seconds >= ELECTION_SECONDS and len(running) > 1:
             leader = max(running, key=lambda i: (running[i].log[-1][0], len(running[i].log)))
             running[leader].vote = (term + 1, leader)
         if leader in running and len(running) > 1:
@@ -107,107 +116,111 @@ class Raft(EmptySnapshotWorld):
         for disk in running:
             disk.follow(leader)
         self.acknowledged.add(self.now)
-        self.log = _end(leader)
+        self.log = _compute_last_index(leader)
 
-    def _make(self) -> None:
-        self.made += 1
-        if self.claim is None:
-            assert self.copied and self.copy and not self.copy.pvc_uid, "an empty volume"
-            self.claim = replace(bound(1), uid=f"c{self.made}", volume="seed")
-            self.disks[TARGET], self.copied = self.copied, None
-        self.pod, self.starts_at = f"p{self.made}", self.now + 2 + self.late
-        self.late = 0
+    def _create_pod(self) -> None:
+        self.pods_created += 1
+        if self.pvc is None:
+            assert self.copied_disk and self.copy and not self.copy.pvc_uid, "an empty volume"
+            self.pvc = replace(bound(1), uid=f"c{self.pods_created}", volume="seed")
+            self.disks[TARGET], self.copied_disk = self.copied_disk, None
+        self.pod, self.starts_at = f"p{self.pods_created}", self.now + 2 + self.startup_delay
+        self.startup_delay = 0
 
-    def _view(self, i: int, n: int, g: Group) -> RaftGroupView:
-        end = _end(self.disks[i])
-        ends = {
+    def _build_view(self, i: int, n: int, g: Group) -> RaftGroupView:
+        end = _compute_last_index(self.disks[i])
+        indexes = {
             "last_log": end,
             "applied": end,
             "snapshot": end,
             "purged": end - EMPTY_SNAPSHOTS.lag_threshold_entries,
         }
-        return replace(World._view(self, i, n, g), term=self.disks[i].vote[0], **ends)
+        return replace(World._build_view(self, i, n, g), term=self.disks[i].vote[0], **indexes)
 
     def look(self) -> Observation:
-        lists = {i: array("Q", disk.values) for i, disk in self.disks.items() if self.up(i)}
+        hashes = {i: array("Q", disk.values) for i, disk in self.disks.items() if self.is_up(i)}
         leader = self.groups[0].leader
-        head = lists.pop(leader, None)
-        found = {}
-        if head is not None:
-            found = build_comparison_result_per_member(
-                len(head), leader, {i: diff_hashes(head, own) for i, own in lists.items()}
+        leader_hashes = hashes.pop(leader, None)
+        comparisons = {}
+        if leader_hashes is not None:
+            comparisons = build_comparison_result_per_member(
+                len(leader_hashes), leader, {i: diff_hashes(leader_hashes, own) for i, own in hashes.items()}
             )
 
-        seen = replace(super().look(), content_comparisons={i - 1: each for i, each in found.items()})
-        if judged(seen).health.healthy:
-            assert all(self.acknowledged <= disk.values for disk in self.disks.values()), "a false green"
-        return seen
+        observed = replace(
+            super().look(), content_comparisons={i - 1: each for i, each in comparisons.items()}
+        )
+        if judged(observed).health.healthy:
+            assert all(self.acknowledged <= disk.values for disk in self.disks.values()), (
+                "reported healthy, but a value is missing"
+            )
+        return observed
 
     def act(self, action: Action) -> None:
         if isinstance(action, StopMember):
-            self.outlives = self.cut_off
+            self.process_outlives_pod = self.cut_off
         if isinstance(action, CopyVolume):
             if self.cut_off:
-                kube, copier, _look = copying()
+                kube, copier, _state = copying()
                 kube.live["Node", "far"] = {"status": {"conditions": AWAY}, "spec": {}}
                 copier.require_node_ready_or_off("far")
-            self.copied = deepcopy(self.disks[action.source.id])
+            self.copied_disk = deepcopy(self.disks[action.source.id])
         super().act(action)
 
 
-def _end(disk: Disk) -> int:
+def _compute_last_index(disk: Disk) -> int:
     return 5000 + BATCH * len(disk.log)
 
 
-def history(made: Raft, events: t.Iterable[str]) -> str:
-    """How the last run ends, after these events and then none."""
-    run = Seeding(made)
-    for what in [*events, "reached", *["nothing"] * 400]:
-        if what in ("1", "3") and made.up(1) and made.up(3):
-            made.down[int(what)] = made.now + 4
-        elif what == "late" and made.made == 0:
-            made.late = WINDOW
-        elif what == "reached":
-            made.cut_off = made.outlives = False
+def run_history(world: RaftWorld, events: t.Iterable[str]) -> str:
+    """Apply the events, continue without events, and return the outcome of the last run."""
+    run = Seeding(world)
+    for event in [*events, "reached", *["nothing"] * 400]:
+        if event in ("1", "3") and world.is_up(1) and world.is_up(3):
+            world.down[int(event)] = world.now + 4
+        elif event == "late" and world.pods_created == 0:
+            world.startup_delay = LOG_WINDOW_SECONDS
+        elif event == "reached":
+            world.cut_off = world.process_outlives_pod = False
 
-        for _second in range(WINDOW if what == "forgotten" else 1):
-            made.tick()
-        if run.ended == "done":
+        for _second in range(LOG_WINDOW_SECONDS if event == "forgotten" else 1):
+            world.tick()
+        if run.outcome == "done":
             break
-        if run.ended or what in ("killed", "forgotten"):
-            run = Seeding(made)
+        if run.outcome or event in ("killed", "forgotten"):
+            run = Seeding(world)
         with contextlib.suppress(Refused):
             run.step()
-    return run.ended
+    return run.outcome
 
 
 EVENTS = st.lists(st.sampled_from([*["nothing"] * 6, "killed", "forgotten", "late", "1", "3"]), max_size=50)
 
 
 @settings(max_examples=count_examples(gate=10, thorough=40))
-@example(TARGET, False, ["nothing", "nothing", "nothing", "1"])  # it leads, and seems whole for a moment
+@example(TARGET, False, ["nothing", "nothing", "nothing", "1"])  # the target leads and briefly looks intact
 @given(st.sampled_from(IDS), st.booleans(), EVENTS)
-def test_nothing_is_lost_or_written_twice_and_it_ends_whole(
+def test_replacement_by_copy_loses_no_acknowledged_value_and_ends_with_all_records(
     leader: int, cut_off: bool, events: list[str]
 ) -> None:
-    made = Raft([Group(leader)], cut_off=cut_off)
-    assert history(made, events) == "done"
-    assert made.acknowledged <= made.disks[TARGET].values
+    world = RaftWorld([Group(leader)], cut_off=cut_off)
+    assert run_history(world, events) == "done"
+    assert world.acknowledged <= world.disks[TARGET].values
 
 
-def test_this_world_shows_what_a_copy_beside_a_process_that_runs_on_would_do(
+def test_simulation_detects_data_loss_if_a_copy_is_made_while_the_old_process_still_runs(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    class Unlucky(Raft):
+    class UnsafeWorld(RaftWorld):
         def act(self, action: Action) -> None:
             if isinstance(action, CopyVolume):  # so that the old process is needed for each write
                 self.down[3] = self.now + 100
             super().act(action)
 
-        def interlocked(self) -> bool:
+        def is_safe_to_replace(self) -> bool:
             return True
 
     monkeypatch.setattr(VolumeCopier, "require_node_ready_or_off", lambda *_node: None)
-    monkeypatch.setattr(seed.raft_membership, "find_replacement_blockers", lambda *_all, **_how: ())
+    monkeypatch.setattr(seed.raft_membership, "find_replacement_blockers", lambda *_args, **_kwargs: ())
     with pytest.raises(AssertionError, match="no majority has it"):
-        history(Unlucky([Group(1)], cut_off=True), ["nothing"] * 60)
+        run_history(UnsafeWorld([Group(1)], cut_off=True), ["nothing"] * 60)

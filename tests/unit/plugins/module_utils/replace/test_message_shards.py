@@ -34,16 +34,16 @@ from ..cluster.test_shard_loss import shard
 from ..membership import looks
 from .test_decide import GOAL, GOING, GUARDED, OLD, TWO, code, look, member, note, seen, waited
 
-LEADS = ShardPlacement([shard("a", 2, 3)])  # the member with ordinal 1 has node id 2
+MEMBER_LEADS_SHARD = ShardPlacement([shard("a", 2, 3)])  # the member with ordinal 1 has node id 2
 
 
 @pytest.mark.parametrize(
     "placement, seconds, confirmed, expected",
     [
-        (LEADS, 0, False, Wait),
-        (LEADS, 0, True, Wait),
-        (LEADS, 55, False, Hold),
-        (LEADS, 55, True, SaveReplacementRecord),
+        (MEMBER_LEADS_SHARD, 0, False, Wait),
+        (MEMBER_LEADS_SHARD, 0, True, Wait),
+        (MEMBER_LEADS_SHARD, 55, False, Hold),
+        (MEMBER_LEADS_SHARD, 55, True, SaveReplacementRecord),
         (None, 0, True, Wait),
         (None, 55, False, Hold),
         (None, 55, True, SaveReplacementRecord),
@@ -51,54 +51,59 @@ LEADS = ShardPlacement([shard("a", 2, 3)])  # the member with ordinal 1 has node
         (ShardPlacement([shard("a", 2)]), 0, False, SaveReplacementRecord),
     ],
 )
-def test_handover(placement: ShardPlacement | None, seconds: int, confirmed: bool, expected: type) -> None:
-    stopped = seen(pod=None, claim=GOING, note=note(PHASE_HELD), voters=TWO)
-    state = look(stopped, memory=waited(seconds), shard_placement=placement)
+def test_replacement_waits_for_the_shard_handover_and_continues_without_it_only_if_confirmed(
+    placement: ShardPlacement | None, seconds: int, confirmed: bool, expected: type
+) -> None:
+    stopped = seen(pod=None, pvc=GOING, record=note(PHASE_HELD), voters=TWO)
+    state = look(stopped, history=waited(seconds), shard_placement=placement)
     action = decide_next_replacement_action(state, replace(GOAL, discard_messages=confirmed))
     assert action.__class__ is expected
     assert code(action) == ("" if expected is SaveReplacementRecord else "messages_at_risk")
 
 
-def test_a_message_that_arrives_after_the_start_keeps_the_pvc() -> None:
+def test_pvc_is_not_deleted_if_a_message_arrives_after_the_replacement_started() -> None:
     kube = mock.Mock()
     replacement = act.VolumeReplacement(kube, mock.Mock(), mock.Mock(), GOAL)
     with (
         mock.patch.object(act, "find_message_loss", return_value=MessageLoss((1,), ("new",))),
         pytest.raises(Refused) as raised,
     ):
-        replacement.act(DeleteMemberPvc(OLD), look(seen(note=note(PHASE_HELD))))
+        replacement.act(DeleteMemberPvc(OLD), look(seen(record=note(PHASE_HELD))))
     assert raised.value.reason == "messages_at_risk" and not kube.mock_calls
 
 
-def test_no_copy_is_made_before_the_handover() -> None:
-    stopped = seen(pod=None, claim=GOING, note=note(PHASE_HELD)._replace(by_copy=True))
+def test_volume_is_not_copied_before_the_shard_handover() -> None:
+    stopped = seen(pod=None, pvc=GOING, record=note(PHASE_HELD)._replace(by_copy=True))
     assert (
-        code(decide_next_replacement_action(look(stopped, shard_placement=LEADS), GOAL)) == "messages_at_risk"
+        code(decide_next_replacement_action(look(stopped, shard_placement=MEMBER_LEADS_SHARD), GOAL))
+        == "messages_at_risk"
     )
 
 
 @pytest.mark.parametrize(
-    "claim, expected",
+    "pvc, expected",
     [(OLD, True), (GOING, True), (GUARDED, True), (replace(OLD, terminating=True), False), (None, False)],
 )
-def test_only_our_finalizers_keep_a_member_stopped(claim: Pvc | None, expected: bool) -> None:
-    assert message_shards.can_keep_member_stopped(member(1, None, claim=claim)) == expected
+def test_member_can_be_kept_stopped_only_by_a_live_pvc_or_a_finalizer_of_the_collection(
+    pvc: Pvc | None, expected: bool
+) -> None:
+    assert message_shards.can_keep_member_stopped(member(1, None, pvc=pvc)) == expected
 
 
-def test_the_refusal_says_when_an_intact_volume_cannot_be_repaired() -> None:
+def test_message_loss_error_reports_when_an_intact_volume_cannot_be_repaired() -> None:
     observation = looks.look(content_comparisons={1: RecordComparison(9, missing=1)}).observation
     for m in observation.members[:2]:
         (reason,) = message_shards.check_message_loss(MessageLoss((m.ordinal,), ("a",)), m, observation, GOAL)
         assert (message_shards.NO_REPAIR_MESSAGE in reason.message) == (m.ordinal == 1)
 
 
-def test_the_confirmation_is_a_list_of_pod_names() -> None:
-    job = ModuleContext({"name": "pc", "discard_messages": ["pc-4", " pc-5", ""]}, False)
-    assert parse_discard_messages_option(job) == {4, 5}
+def test_discard_messages_option_is_parsed_from_pod_names_to_ordinals() -> None:
+    ctx = ModuleContext({"name": "pc", "discard_messages": ["pc-4", " pc-5", ""]}, False)
+    assert parse_discard_messages_option(ctx) == {4, 5}
 
 
-@pytest.mark.parametrize("typed", ["true", "pc", "1", "other-1", "pc-01", "pc--1"])
-def test_anything_else_confirms_nothing(typed: str) -> None:
+@pytest.mark.parametrize("value", ["true", "pc", "1", "other-1", "pc-01", "pc--1"])
+def test_discard_messages_option_rejects_anything_but_pod_names_of_the_cluster(value: str) -> None:
     with pytest.raises(BadInput) as raised:
-        parse_discard_messages_option(ModuleContext({"name": "pc", "discard_messages": [typed]}, False))
+        parse_discard_messages_option(ModuleContext({"name": "pc", "discard_messages": [value]}, False))
     assert raised.value.reason == "not_confirmed"

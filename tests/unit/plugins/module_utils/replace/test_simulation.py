@@ -1,11 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Replacements in a small world, killed and disturbed at any moment: nobody starts empty with a vote, nobody
-else is touched, all end right.
+"""Simulated replacements that are killed and disturbed at any point.
 
-The world has a StatefulSet's controller (no pod while its claim is being deleted), claims with finalizers,
-and raft groups whose joins and leaves go group by group on one member and stay half done at the first
-group that it does not lead.
+No voter starts on an empty volume, no other member is touched, and every replacement ends correctly.
+
+The simulation has a StatefulSet controller (which creates no pod while the pod's PVC is Terminating), PVCs
+with finalizers, and raft groups. One member handles a join or leave group by group, and stops halfway at the
+first group that it does not lead.
 """
 
 from __future__ import annotations
@@ -69,7 +70,7 @@ from .test_decide import LIMITS, LIVE, OK, SILENT, observation
 
 IDS = (1, 2, 3)
 TARGET, GOAL = 2, ReplaceOptions(1, stable_seconds=2, step_timeout=40, stuck_timeout=3, health_limits=LIMITS)
-TAKEN_IN = replace(GOAL, needs_explicit_join=True)
+EXPLICIT_JOIN_OPTIONS = replace(GOAL, needs_explicit_join=True)
 
 
 @dataclass
@@ -83,29 +84,31 @@ class Group:
 
 @dataclass
 class World:
-    """The cluster; one ``tick`` is a second."""
+    """The simulated cluster. One ``tick`` is one second."""
 
     groups: list[Group]
-    broken: bool = True  # the target's volume: its process ends at every start
-    data: set[int] = field(default_factory=set)  # groups of which the target's volume has anything
-    claim: Pvc | None = field(default_factory=lambda: replace(bound(1), uid="c0", volume="v0"))
+    broken: bool = True  # the target's volume is damaged, so its process exits at every start
+    groups_with_data: set[int] = field(default_factory=set)  # raft groups with data on the target's volume
+    pvc: Pvc | None = field(default_factory=lambda: replace(bound(1), uid="c0", volume="v0"))
     reclaim: str = "Delete"
     pod: str | None = "p0"
     stops_at: int | None = None
     annotations: dict[str, str] = field(default_factory=dict)
-    down: dict[int, int] = field(default_factory=dict)  # another member -> until when
+    down: dict[int, int] = field(
+        default_factory=dict
+    )  # raft ID -> the second until which that member is down
     now: int = 0
-    made: int = 0
+    pods_created: int = 0
     starts_at: int = 0  # when the process in a new pod begins
-    # a new member waits until it is taken in, and names voters out of its own configuration
-    waits: bool = False
-    refuses: bool = False  # nobody is ever taken in
-    lost: bool = False  # whoever enters gets data, and no group knows it
-    volumes: int = 0  # new ones
+    # a new member waits to be added, and reports the voters from its own configuration
+    waits_for_join: bool = False
+    rejects_joins: bool = False  # no join ever succeeds
+    forgets_joins: bool = False  # a joining member gets data, but no raft group lists that member
+    volumes: int = 0  # the number of new volumes
 
-    # What is true
+    # The true state
 
-    def up(self, i: int) -> bool:
+    def is_up(self, i: int) -> bool:
         if i == TARGET:
             return (
                 self.pod is not None
@@ -115,102 +118,103 @@ class World:
             )
         return self.down.get(i, 0) <= self.now
 
-    def works(self, g: Group) -> bool:
-        return self.up(g.leader) and sum(self.up(i) for i in g.voters) > len(g.voters) // 2
+    def can_commit(self, g: Group) -> bool:
+        return self.is_up(g.leader) and sum(self.is_up(i) for i in g.voters) > len(g.voters) // 2
 
-    def interlocked(self) -> bool:
-        """One live leader of all groups, another than the target, and a majority without it."""
-        others = [i for i in IDS if i != TARGET and self.up(i)]
-        led = {g.leader for g in self.groups}
+    def is_safe_to_replace(self) -> bool:
+        """Return whether one other running member leads all groups, and the others have quorum."""
+        others = [i for i in IDS if i != TARGET and self.is_up(i)]
+        leaders = {g.leader for g in self.groups}
         return (
-            len(led) == 1
-            and led <= set(others)
+            len(leaders) == 1
+            and leaders <= set(others)
             and all(len(g.voters & set(others)) > len(g.voters) // 2 for g in self.groups)
         )
 
-    def votes(self) -> bool:
+    def is_target_voter(self) -> bool:
         return any(TARGET in g.voters for g in self.groups)
 
-    # What happens by itself
+    # What Kubernetes and the server do by themselves
 
     def tick(self) -> None:
         self.now += 1
         if self.stops_at is not None and self.now >= self.stops_at:
             self.pod = self.stops_at = None
         if (
-            self.claim
-            and self.claim.terminating
+            self.pvc
+            and self.pvc.terminating
             and self.pod is None
-            and REPLACING_FINALIZER not in self.claim.finalizers
+            and REPLACING_FINALIZER not in self.pvc.finalizers
         ):
-            self.claim = None
-        if self.pod is None and not (self.claim and self.claim.terminating):
-            self._make()
-        if self.up(TARGET) and not self.data:
-            self._enter()
+            self.pvc = None
+        if self.pod is None and not (self.pvc and self.pvc.terminating):
+            self._create_pod()
+        if self.is_up(TARGET) and not self.groups_with_data:
+            self._start_empty_member()
 
-    def _make(self) -> None:
-        self.made += 1
-        if self.claim is None:
-            self.claim = replace(bound(1), uid=f"c{self.made}", volume=f"v{self.made}")
-            self.broken, self.data = False, set()
+    def _create_pod(self) -> None:
+        self.pods_created += 1
+        if self.pvc is None:
+            self.pvc = replace(bound(1), uid=f"c{self.pods_created}", volume=f"v{self.pods_created}")
+            self.broken, self.groups_with_data = False, set()
             self.volumes += 1
             for g in self.groups:
                 g.learners.discard(TARGET)
-            assert not self.votes(), "an empty volume is there while the member has a vote"
-        self.pod, self.starts_at = f"p{self.made}", self.now + 2
+            assert not self.is_target_voter(), "a voter got an empty volume"
+        self.pod, self.starts_at = f"p{self.pods_created}", self.now + 2
 
-    def _enter(self) -> None:
-        """An empty member asks the leader of the first group to take it in; its process ends where that
-        stops, and goes on half.
+    def _start_empty_member(self) -> None:
+        """Let an empty member ask the leader of the first group to add it.
+
+        If the join stops halfway, the member's process exits and then continues half joined.
         """
-        assert not self.votes(), "it starts on an empty volume while it has a vote"
-        if self.lost:
-            self.data.add(0)
-        elif self.works(self.groups[0]) and not (self.waits or self.refuses):
-            self.take_in(self.groups[0].leader)
+        assert not self.is_target_voter(), "a voter starts on an empty volume"
+        if self.forgets_joins:
+            self.groups_with_data.add(0)
+        elif self.can_commit(self.groups[0]) and not (self.waits_for_join or self.rejects_joins):
+            self.add_voter(self.groups[0].leader)
 
-    def take_in(self, leader: int) -> None:
+    def add_voter(self, leader: int) -> None:
         for n, g in enumerate(self.groups):
-            if g.leader != leader or not self.works(g):
+            if g.leader != leader or not self.can_commit(g):
                 return
             g.voters.add(TARGET)
-            self.data.add(n)
+            self.groups_with_data.add(n)
 
-    def learn(self, leader: int) -> None:
-        """The older server's way in: a learner first, by its leader's hand."""
+    def add_learner(self, leader: int) -> None:
+        """Let the leader add the target as a learner, which the older server requires before a join."""
         for g in self.groups:
-            if g.leader == leader and self.works(g) and not self.refuses:
+            if g.leader == leader and self.can_commit(g) and not self.rejects_joins:
                 g.learners.add(TARGET)
 
-    def admit(self, leader: int) -> None:
-        """Whoever is no learner cannot be made a voter."""
-        if not self.waits or all(g.leader == leader and TARGET in g.learners for g in self.groups):
-            self.take_in(leader)
+    def promote_to_voter(self, leader: int) -> None:
+        """Make the target a voter. If the server needs an explicit join, the target must be a learner."""
+        if not self.waits_for_join or all(g.leader == leader and TARGET in g.learners for g in self.groups):
+            self.add_voter(leader)
 
-    def take_out(self, leader: int) -> None:
+    def remove_voter(self, leader: int) -> None:
         for g in self.groups:
             if TARGET in g.voters:
-                if g.leader != leader or not self.works(g):
+                if g.leader != leader or not self.can_commit(g):
                     return
                 g.voters.discard(TARGET)
 
-    # What is seen and done
+    # Observations and actions
 
     def look(self) -> Observation:
-        members = [self._member(i) for i in IDS]
-        found = observation(members)
+        members = [self._build_member(i) for i in IDS]
+        observed = observation(members)
         sts = replace(
-            t.cast(t.Any, found.sts),
+            t.cast(t.Any, observed.sts),
             annotations=dict(self.annotations),
             first_ordinal=0,
             resource_version="1",
         )
-        return replace(found, timestamp=float(self.now), sts=sts)
+        return replace(observed, timestamp=float(self.now), sts=sts)
 
-    def _member(self, i: int) -> Member:
-        up = self.up(i)
-        raft = {f"g{n}": self._view(i, n, g) for n, g in enumerate(self.groups)} if up else None
+    def _build_member(self, i: int) -> Member:
+        up = self.is_up(i)
+        raft = {f"g{n}": self._build_view(i, n, g) for n, g in enumerate(self.groups)} if up else None
         answer = OK if up else SILENT
         pod: Pod | None = running(i - 1, ready=up)
         if i == TARGET:
@@ -230,17 +234,17 @@ class World:
             i - 1,
             i,
             pod,
-            self.claim if i == TARGET else bound(i - 1),
+            self.pvc if i == TARGET else bound(i - 1),
             answer,
             answer,
             raft,
             ProbeResult(None) if up else SILENT,
         )
 
-    def _view(self, i: int, n: int, g: Group) -> RaftGroupView:
-        learns = i in g.learners and i not in g.voters
-        if i == TARGET and n not in self.data and not learns:
-            if self.waits:
+    def _build_view(self, i: int, n: int, g: Group) -> RaftGroupView:
+        is_learner = i in g.learners and i not in g.voters
+        if i == TARGET and n not in self.groups_with_data and not is_learner:
+            if self.waits_for_join:
                 return RaftGroupView(
                     i,
                     "Candidate",
@@ -256,7 +260,7 @@ class World:
                 )
             return RaftGroupView(i, "Learner", 1, None, None, None, (), {}, None, True)
         nodes = {v: f"pc-{v - 1}:1228" for v in g.voters | g.learners}
-        voters, ack = (frozenset(g.voters),), 1 if self.works(g) else 9999
+        voters, ack = (frozenset(g.voters),), 1 if self.can_commit(g) else 9999
         return RaftGroupView(
             i,
             "Leader" if i == g.leader else "Follower",
@@ -272,12 +276,12 @@ class World:
         )
 
     def act(self, action: Action) -> None:
-        """Carry it out; the truth must have been with it."""
-        claim = t.cast(Pvc, self.claim)
+        """Carry out the action, and assert that it is safe in the cluster's true state."""
+        pvc = t.cast(Pvc, self.pvc)
         if isinstance(action, (AddFinalizer, DeleteMemberPvc, StopMember, LeaveRaftGroups)) or (
-            isinstance(action, RemoveFinalizer) and claim.terminating
+            isinstance(action, RemoveFinalizer) and pvc.terminating
         ):
-            assert self.interlocked(), action
+            assert self.is_safe_to_replace(), action
         if isinstance(action, SaveReplacementRecord):
             self.annotations = {
                 k: v
@@ -289,64 +293,66 @@ class World:
         elif isinstance(action, RetainVolume):
             self.reclaim = "Retain"
         elif isinstance(action, AddFinalizer):
-            self.claim = replace(claim, finalizers=(REPLACING_FINALIZER,))
+            self.pvc = replace(pvc, finalizers=(REPLACING_FINALIZER,))
         elif isinstance(action, DeleteMemberPvc):
-            assert self.reclaim == "Retain" and REPLACING_FINALIZER in claim.finalizers
-            self.claim = replace(claim, terminating=True)
+            assert self.reclaim == "Retain" and REPLACING_FINALIZER in pvc.finalizers
+            self.pvc = replace(pvc, terminating=True)
         elif isinstance(action, StopMember):
             assert action.pod.uid == self.pod and action.pod.name == "pc-1"
             self.stops_at = self.now + 2
         elif isinstance(action, LeaveRaftGroups):
-            self.take_out(action.leader_id)
+            self.remove_voter(action.leader_id)
         elif isinstance(action, RemoveFinalizer):
-            self.claim = replace(claim, finalizers=())
+            self.pvc = replace(pvc, finalizers=())
         elif isinstance(action, JoinRaftGroups):
-            self.learn(action.leader_id) if action.as_learner else self.admit(action.leader_id)
+            self.add_learner(action.leader_id) if action.as_learner else self.promote_to_voter(
+                action.leader_id
+            )
 
 
 class Run:
-    """One run of the module, in the world's time."""
+    """One run of the module, in simulated time."""
 
     def __init__(self, world: World) -> None:
-        self.world, self.memory, self.wrote, self.ended = world, RunHistory(), False, ""
-        self.goal, self.writes = TAKEN_IN if world.waits else GOAL, 0
-        first = self._look(RunHistory(), False)
-        if is_replacement_finished(first, self.goal):
-            self.ended = "done"
-        elif check_preconditions(first, self.goal, LIVE):
-            self.ended = "refused"
+        self.world, self.history, self.did_write, self.outcome = world, RunHistory(), False, ""
+        self.options, self.writes = EXPLICIT_JOIN_OPTIONS if world.waits_for_join else GOAL, 0
+        first = self._read_state(RunHistory(), False)
+        if is_replacement_finished(first, self.options):
+            self.outcome = "done"
+        elif check_preconditions(first, self.options, LIVE):
+            self.outcome = "refused"
 
-    def _look(self, memory: RunHistory, wrote: bool) -> ReplaceState:
-        seen, claim = self.world.look(), self.world.claim
+    def _read_state(self, history: RunHistory, did_write: bool) -> ReplaceState:
+        observed, pvc = self.world.look(), self.world.pvc
         volume = (
-            PersistentVolumeView("Bound", self.world.reclaim, "ebs", claim.uid, resource_version="1")
-            if claim
+            PersistentVolumeView("Bound", self.world.reclaim, "ebs", pvc.uid, resource_version="1")
+            if pvc
             else None
         )
-        found = ReplaceState(
-            seen,
-            ignore_unfinished_operation_problems(evaluation.evaluate_health(seen, LIMITS)),
+        state = ReplaceState(
+            observed,
+            ignore_unfinished_operation_problems(evaluation.evaluate_health(observed, LIMITS)),
             volume,
-            memory,
+            history,
         )
-        return replace(found, history=update_run_history(memory, found, self.goal, wrote))
+        return replace(state, history=update_run_history(history, state, self.options, did_write))
 
     def step(self) -> None:
-        if self.ended:
+        if self.outcome:
             return
-        found = self._look(self.memory, self.wrote)
-        self.memory = found.history
-        action = decide_next_replacement_action(found, self.goal)
-        self.wrote = not isinstance(action, (Hold, Done)) and type(action).__name__ != "Wait"
+        state = self._read_state(self.history, self.did_write)
+        self.history = state.history
+        action = decide_next_replacement_action(state, self.options)
+        self.did_write = not isinstance(action, (Hold, Done)) and type(action).__name__ != "Wait"
         if isinstance(action, (Hold, Done)):
-            self.ended = "done" if isinstance(action, Done) else action.reasons[0].code
+            self.outcome = "done" if isinstance(action, Done) else action.reasons[0].code
             return
-        self.writes += self.wrote
+        self.writes += self.did_write
         self.world.act(action)
 
 
-def world(groups: int, **how: bool) -> World:
-    return World([Group(1) for _group in range(groups)], **how)
+def build_world(groups: int, **flags: bool) -> World:
+    return World([Group(1) for _group in range(groups)], **flags)
 
 
 EVENTS = st.lists(
@@ -356,158 +362,162 @@ EVENTS = st.lists(
 
 @settings(max_examples=count_examples(gate=75, thorough=300))
 @given(st.sampled_from([1, 3]), st.booleans(), EVENTS, st.randoms(use_true_random=False))
-def test_whatever_happens_nobody_starts_empty_with_a_vote_and_it_ends_right(
+def test_replacement_survives_kills_elections_and_outages_without_starting_an_empty_voter(
     groups: int, waits: bool, events: list[str], chance: t.Any
 ) -> None:
-    made = world(groups, waits=waits)
-    run = Run(made)
-    for what in events:
+    world = build_world(groups, waits_for_join=waits)
+    run = Run(world)
+    for event in events:
         others = [i for i in IDS if i != TARGET]
-        if what == "kill" or run.ended:
-            run = Run(made)
-        elif what == "elect" and all(map(made.up, others)):
-            for g in made.groups:
+        if event == "kill" or run.outcome:
+            run = Run(world)
+        elif event == "elect" and all(map(world.is_up, others)):
+            for g in world.groups:
                 g.leader = chance.choice(others)
-        elif what == "gather":
-            for g in made.groups:
+        elif event == "gather":
+            for g in world.groups:
                 g.leader = 1
-        elif what == "down" and all(map(made.up, others)):
-            made.down[chance.choice(others)] = made.now + chance.randint(1, 6)
-        made.tick()
+        elif event == "down" and all(map(world.is_up, others)):
+            world.down[chance.choice(others)] = world.now + chance.randint(1, 6)
+        world.tick()
         run.step()
-    _ends_right(made)
+    _assert_replacement_finishes(world)
 
 
-def _ends_right(made: World) -> None:
-    """Undisturbed, and with its leaders gathered, the next runs bring it to an end."""
-    for g in made.groups:
+def _assert_replacement_finishes(world: World) -> None:
+    """Move all leaders to one member, and assert that an undisturbed run finishes the replacement."""
+    for g in world.groups:
         g.leader = 1
     for _turn in range(8):
-        made.tick()
-    run = Run(made)
+        world.tick()
+    run = Run(world)
     for _turn in range(120):
-        if run.ended:
+        if run.outcome:
             break
-        made.tick()
+        world.tick()
         run.step()
-    assert run.ended == "done", (run.ended, made)
+    assert run.outcome == "done", (run.outcome, world)
     assert (
-        all(g.voters == set(IDS) for g in made.groups)
-        and not made.broken
-        and made.claim
-        and not made.claim.terminating
+        all(g.voters == set(IDS) for g in world.groups)
+        and not world.broken
+        and world.pvc
+        and not world.pvc.terminating
     )
-    assert REPLACING_FINALIZER not in made.claim.finalizers and made.claim.uid != "c0"
-    assert names.read_unfinished_replacement(made.annotations) is None
-    assert Run(made).ended == "done", "there is nothing left to do"
+    assert REPLACING_FINALIZER not in world.pvc.finalizers and world.pvc.uid != "c0"
+    assert names.read_unfinished_replacement(world.annotations) is None
+    assert Run(world).outcome == "done", "there is nothing left to do"
 
 
-def test_a_join_that_stopped_halfway_is_finished() -> None:
-    made = world(3)
-    run = Run(made)
-    while made.claim is None or made.claim.uid == "c0":
-        made.tick()
+def test_replacement_finishes_a_join_that_stopped_halfway() -> None:
+    world = build_world(3)
+    run = Run(world)
+    while world.pvc is None or world.pvc.uid == "c0":
+        world.tick()
         run.step()
-    made.groups[1].leader = 3
-    while not made.data:
-        made.tick()
+    world.groups[1].leader = 3
+    while not world.groups_with_data:
+        world.tick()
         run.step()
-    assert made.data == {0} and TARGET not in made.groups[1].voters
-    _ends_right(made)
+    assert world.groups_with_data == {0} and TARGET not in world.groups[1].voters
+    _assert_replacement_finishes(world)
 
 
-def test_killed_after_every_step_the_next_run_goes_on() -> None:
+def test_replacement_killed_after_any_step_is_finished_by_the_next_run() -> None:
     for steps in range(1, 40):
-        made = world(3)
-        run = Run(made)
+        world = build_world(3)
+        run = Run(world)
         for _step in range(steps):
-            made.tick()
+            world.tick()
             run.step()
-        _ends_right(made)
+        _assert_replacement_finishes(world)
 
 
 @settings(max_examples=count_examples(gate=12, thorough=100))
 @given(
     st.sampled_from([1, 3]),
-    st.sampled_from(["refuses", "lost"]),
+    st.sampled_from(["rejects_joins", "forgets_joins"]),
     st.booleans(),
     EVENTS,
     st.randoms(use_true_random=False),
 )
-def test_one_that_never_joins_ends_in_a_hold_and_costs_two_volumes_at_most(
+def test_member_that_never_joins_stops_the_replacement_after_at_most_two_new_volumes(
     groups: int, how: str, waits: bool, events: list[str], chance: t.Any
 ) -> None:
-    made = world(groups, waits=waits, **{how: True})
-    run = Run(made)
-    for what in events:
-        if what == "kill" or run.ended:
-            run = Run(made)
-        elif what == "down":
-            made.down[chance.choice([1, 3])] = made.now + chance.randint(1, 6)
-        made.tick()
+    world = build_world(groups, waits_for_join=waits, **{how: True})
+    run = Run(world)
+    for event in events:
+        if event == "kill" or run.outcome:
+            run = Run(world)
+        elif event == "down":
+            world.down[chance.choice([1, 3])] = world.now + chance.randint(1, 6)
+        world.tick()
         run.step()
-    for g in made.groups:
+    for g in world.groups:
         g.leader = 1
     for _relaunch in range(4):
         for _turn in range(8):
-            made.tick()
-        run = Run(made)
+            world.tick()
+        run = Run(world)
         for _turn in range(400):
-            if run.ended:
+            if run.outcome:
                 break
-            made.tick()
+            world.tick()
             run.step()
-        assert run.ended in ("begun_anew", "step_timeout", "no_progress"), (run.ended, made)
-    assert made.volumes <= 2
-    note = names.read_unfinished_replacement(made.annotations)
-    assert note is not None and len(note.volumes) <= 2, "all that was set aside is named"
+        assert run.outcome in ("begun_anew", "step_timeout", "no_progress"), (run.outcome, world)
+    assert world.volumes <= 2
+    note = names.read_unfinished_replacement(world.annotations)
+    assert note is not None and len(note.volumes) <= 2, "every retired volume is recorded"
 
 
-def test_one_that_waits_is_taken_in_in_one_round() -> None:
-    made = world(1, waits=True)
-    _ends_right(made)
-    assert made.volumes == 1 and made.now < 60
-    note = names.parse_replacement_annotation(made.annotations)
+def test_member_that_needs_an_explicit_join_is_added_in_one_round() -> None:
+    world = build_world(1, waits_for_join=True)
+    _assert_replacement_finishes(world)
+    assert world.volumes == 1 and world.now < 60
+    note = names.parse_replacement_annotation(world.annotations)
     assert note is not None and note.volumes == ("v0",) and note.rounds == 1
 
 
 @pytest.mark.parametrize(
-    "how, waits, code",
+    "failure, waits, code",
     [
-        ("lost", False, "begun_anew"),
-        ("lost", True, "begun_anew"),
-        ("refuses", True, "step_timeout"),
-        ("refuses", False, "step_timeout"),
+        ("forgets_joins", False, "begun_anew"),
+        ("forgets_joins", True, "begun_anew"),
+        ("rejects_joins", True, "step_timeout"),
+        ("rejects_joins", False, "step_timeout"),
     ],
 )
-def test_each_way_of_never_joining_has_its_code(how: str, waits: bool, code: str) -> None:
-    made = world(1, waits=waits, **{how: True})
-    run = Run(made)
-    while not run.ended and made.now < 1000:
-        made.tick()
+def test_each_kind_of_failed_join_stops_the_replacement_with_its_reason_code(
+    failure: str, waits: bool, code: str
+) -> None:
+    world = build_world(1, waits_for_join=waits, **{failure: True})
+    run = Run(world)
+    while not run.outcome and world.now < 1000:
+        world.tick()
         run.step()
-    assert run.ended == code and made.now < 200
+    assert run.outcome == code and world.now < 200
 
 
-@pytest.mark.parametrize("advice", ["it joins after all", "the note is taken away"])
-def test_what_the_page_advises_after_two_rounds_works(advice: str) -> None:
-    made = world(1, lost=True)
-    _driven(made, Run(made))
-    assert made.volumes == 2
-    made.lost = False
-    if advice == "it joins after all":
-        made.take_in(made.groups[0].leader)
+@pytest.mark.parametrize("advice", ["the member is joined manually", "the annotation is removed"])
+def test_documented_remedies_work_after_two_failed_replacement_rounds(advice: str) -> None:
+    world = build_world(1, forgets_joins=True)
+    _run_to_end(world, Run(world))
+    assert world.volumes == 2
+    world.forgets_joins = False
+    if advice == "the member is joined manually":
+        world.add_voter(world.groups[0].leader)
     else:
-        made.annotations = {}
-    run = Run(made)
-    _driven(made, run)
+        world.annotations = {}
+    run = Run(world)
+    _run_to_end(world, run)
     assert (
-        run.ended == "done" and made.votes() and made.volumes == (2 if advice == "it joins after all" else 3)
+        run.outcome == "done"
+        and world.is_target_voter()
+        and world.volumes == (2 if advice == "the member is joined manually" else 3)
     )
 
 
-def _driven(made: World, run: Run) -> None:
+def _run_to_end(world: World, run: Run) -> None:
     for _turn in range(400):
-        if not run.ended:
-            made.tick()
+        if not run.outcome:
+            world.tick()
             run.step()

@@ -26,7 +26,7 @@ from .test_write_pause import ASKS, HELD, MAY, writing
 
 EBS = CopyTimings(snapshot_seconds=180, clone_seconds=5, attach_seconds=10)
 INSTANT = CopyTimings(0, 0, 0)
-FILES = replace(ASKS, file_copy_bytes=60 << 20, is_file_copy_requested=True)
+FILE_COPY = replace(ASKS, file_copy_bytes=60 << 20, is_file_copy_requested=True)
 
 
 @pytest.mark.parametrize(
@@ -39,7 +39,14 @@ FILES = replace(ASKS, file_copy_bytes=60 << 20, is_file_copy_requested=True)
         (20, CopyTimings(1, 1, 30), ["log_window"]),
         (60, INSTANT, ["log_window"]),
     ],
-    ids=["unmeasured", "fast", "slow snapshot", "few writes", "slow attach", "a false value opens no gate"],
+    ids=[
+        "unmeasured",
+        "fast",
+        "slow snapshot",
+        "few writes",
+        "slow attach",
+        "an implausibly fast timing does not relax the limit",
+    ],
 )
 def test_a_copy_that_would_be_outdated_is_refused(
     rate: float, timings: CopyTimings | None, codes: list[str]
@@ -69,12 +76,12 @@ def test_a_pause_that_is_shorter_than_the_measured_copy_is_not_started() -> None
     assert [reason.code for reason in reasons] == ["log_window"]
 
 
-def test_a_chosen_file_copy_needs_consent_to_its_pause() -> None:
-    assert [reason.code for reason in seed.list_reasons_cloning_is_impossible(writing(0), FILES)] == [
+def test_requested_file_copy_is_refused_unless_a_write_pause_is_allowed() -> None:
+    assert [reason.code for reason in seed.list_reasons_cloning_is_impossible(writing(0), FILE_COPY)] == [
         "pause_required"
     ]
     assert not list(
-        seed.list_reasons_cloning_is_impossible(writing(0), replace(FILES, max_write_pause_seconds=30))
+        seed.list_reasons_cloning_is_impossible(writing(0), replace(FILE_COPY, max_write_pause_seconds=30))
     )
 
 
@@ -85,10 +92,10 @@ MEASUREMENT_CASES = {
     "the member joins with an empty volume": (10, replace(ASKS, use_seed=False), None, False),
     "a pause must be offered": (300, ASKS, None, True),
     "no pause would help": (900, MAY, None, False),
-    "files are copied": (0, FILES, None, True),
+    "files are copied": (0, FILE_COPY, None, True),
     "an allowed pause will be taken": (0, replace(MAY, server_syncs_writes=False), None, True),
     "a resumed run has no copy yet": (10, ASKS, HELD, True),
-    "the source is back after a pause that was too short": (0, FILES, HELD._replace(source=2), True),
+    "the source is back after a pause that was too short": (0, FILE_COPY, HELD._replace(source=2), True),
     "a resumed run must keep its copy": (10, ASKS, HELD._replace(phase=names.PHASE_SEEDED), False),
 }
 
@@ -112,7 +119,7 @@ def test_no_trial_copy_delays_the_end_of_a_write_pause() -> None:
     patch = names.build_replacement_annotation_patch("1", HELD._replace(source=2))
     state = writing(0, build_world(annotations=patch["metadata"]["annotations"]))
     paused = replace(state, blocker_pod=state.observation.members[0].pod)
-    assert not seed.needs_storage_measurement(paused, FILES)
+    assert not seed.needs_storage_measurement(paused, FILE_COPY)
 
 
 @pytest.mark.parametrize("length", [1, 45, 46, 52])

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""While a member is on its way little is asked: what may be told from pods alone, and what must end it at
-once.
-"""
+"""Following a member's restart from the pods alone, and the changes that require a full observation."""
 
 from __future__ import annotations
 
@@ -25,56 +23,64 @@ from .test_decide import DEAD, GONE, LEAVING, UNREADY, look, one
 
 BEFORE = look("aab", 2, m2=LEAVING)
 CASES: list[tuple[str, Observation, bool]] = [
-    ("its pod is gone", look("aab", 2, m2=GONE), True),
-    ("a new one starts", look("aab", 2, m2=UNREADY), True),
-    ("it is back", look("aab", 2), False),
-    ("it is broken", look("aab", 2, m2=DEAD), False),
-    ("another is not Ready", look("aab", 2, m2=GONE, m0=UNREADY), False),
-    ("another was replaced", look("aab", 2, m2=GONE, m0={"pod": {"uid": "new"}}), False),
-    ("another has restarted", look("aab", 2, m2=GONE, m1={"pod": {"restart_count": 1}}), False),
-    ("another is going", look("aab", 2, m2=GONE, m1=LEAVING), False),
-    ("somebody let the partition down", look("aab", 0, m2=GONE), False),
+    ("the pod is deleted", look("aab", 2, m2=GONE), True),
+    ("the new pod starts", look("aab", 2, m2=UNREADY), True),
+    ("the member is Ready again", look("aab", 2), False),
+    ("the member crashes", look("aab", 2, m2=DEAD), False),
+    ("another member is not Ready", look("aab", 2, m2=GONE, m0=UNREADY), False),
+    ("another pod was replaced", look("aab", 2, m2=GONE, m0={"pod": {"uid": "new"}}), False),
+    ("another member has restarted", look("aab", 2, m2=GONE, m1={"pod": {"restart_count": 1}}), False),
+    ("another pod is terminating", look("aab", 2, m2=GONE, m1=LEAVING), False),
+    ("the partition was lowered externally", look("aab", 0, m2=GONE), False),
     (
-        "somebody changed the template",
+        "the template was changed externally",
         look("aab", 2, m2=GONE, spec={"template_hash": "other"}),
         False,
     ),
     (
-        "somebody paused it",
+        "the update was paused",
         look("aab", 2, m2=GONE, spec={"annotations": {PAUSED_ANNOTATION: "true"}}),
         False,
     ),
-    ("the set is gone", dataclasses.replace(look("aab", 2, m2=GONE), sts=None), False),
+    ("the StatefulSet is deleted", dataclasses.replace(look("aab", 2, m2=GONE), sts=None), False),
 ]
 
 
-@pytest.mark.parametrize("seen, quiet", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_what_ends_a_glance(seen: Observation, quiet: bool) -> None:
-    assert can_keep_waiting_for_restart(BEFORE, seen, 2) is quiet
+@pytest.mark.parametrize("observed, keeps_waiting", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
+def test_waiting_for_a_restart_ends_when_the_member_is_ready_or_something_unexpected_changes(
+    observed: Observation, keeps_waiting: bool
+) -> None:
+    assert can_keep_waiting_for_restart(BEFORE, observed, 2) is keeps_waiting
 
 
-def test_a_pod_that_was_broken_all_the_time_is_no_news() -> None:
+def test_waiting_for_a_restart_continues_if_the_pod_was_already_crashing() -> None:
     assert can_keep_waiting_for_restart(look("aab", 2, m2=DEAD), look("aab", 2, m2=DEAD), 2)
 
 
-LEAVES: list[tuple[str, t.Any, int, bool]] = [
-    ("on the old revision, and let go", {"revision": "a"}, 2, True),
-    ("on the old revision, and kept", {"revision": "a"}, 3, False),
-    ("on the new revision", {"revision": "b"}, 0, False),
-    ("on its way out", {"revision": "b", "terminating": True}, 3, True),
+TERMINATION_CASES: list[tuple[str, t.Any, int, bool]] = [
+    ("old revision, at the partition", {"revision": "a"}, 2, True),
+    ("old revision, below the partition", {"revision": "a"}, 3, False),
+    ("new revision", {"revision": "b"}, 0, False),
+    ("already terminating", {"revision": "b", "terminating": True}, 3, True),
 ]
 
 
-@pytest.mark.parametrize("fields, partition, gone", [c[1:] for c in LEAVES], ids=[c[0] for c in LEAVES])
-def test_who_is_not_waited_for(fields: dict[str, t.Any], partition: int, gone: bool) -> None:
+@pytest.mark.parametrize(
+    "fields, partition, expected", [c[1:] for c in TERMINATION_CASES], ids=[c[0] for c in TERMINATION_CASES]
+)
+def test_pod_is_about_to_terminate_if_deleted_or_outdated_and_not_below_the_partition(
+    fields: dict[str, t.Any], partition: int, expected: bool
+) -> None:
     sts = look("aaa", partition).sts
-    assert sts is not None and is_about_to_terminate(2, dataclasses.replace(pod(2), **fields), sts) is gone
+    assert (
+        sts is not None and is_about_to_terminate(2, dataclasses.replace(pod(2), **fields), sts) is expected
+    )
 
 
-def test_what_a_process_said_holds_for_that_process_only() -> None:
-    said = one(2, "a")
-    assert said.pod is not None and said.raft is not None
-    assert _refresh_member(said, said.pod, None).raft == said.raft
-    for other in ({"uid": "new"}, {"restart_count": 1}, {"container_running": False}):
-        assert _refresh_member(said, dataclasses.replace(said.pod, **other), None).raft is None
-    assert _refresh_member(said, None, None).raft is None
+def test_cached_raft_status_is_dropped_when_the_pod_is_replaced_restarted_or_stopped() -> None:
+    member = one(2, "a")
+    assert member.pod is not None and member.raft is not None
+    assert _refresh_member(member, member.pod, None).raft == member.raft
+    for pod_changes in ({"uid": "new"}, {"restart_count": 1}, {"container_running": False}):
+        assert _refresh_member(member, dataclasses.replace(member.pod, **pod_changes), None).raft is None
+    assert _refresh_member(member, None, None).raft is None

@@ -33,7 +33,7 @@ UNREGISTERED = ProbeStatus("no broker", NoBrokerRegistered())
         (ProbeStatus("creating topics"), False, False, 10, "skip"),
     ],
 )
-def test_only_messages_that_once_flowed_are_required(
+def test_update_requires_mqtt_traffic_only_if_messages_flowed_before(
     status: ProbeStatus, has_flowed: bool, flowed_earlier: bool, rollback_seconds: float | None, expected: str
 ) -> None:
     check = client_rules.check_clients(status, has_flowed, flowed_earlier, rollback_seconds)
@@ -43,12 +43,14 @@ def test_only_messages_that_once_flowed_are_required(
     assert bool(check and check.is_required) == (expected == "clients_stalled")
 
 
-def test_the_marker_survives_a_resumed_restart_but_not_another_operation() -> None:
+def test_flow_marker_is_the_same_for_a_resumed_restart_and_differs_for_another_operation() -> None:
     build = client_rules.build_flow_marker
     assert build("t", "all uid-1 uid-2") == build("t", "all uid-2")
     assert len({build("t", "all uid-1"), build("t", "1 uid-1"), build("t", ""), build("other", "")}) == 4
 
 
 @pytest.mark.parametrize("rate, seconds", [(20, 1), (1, 1), (0.25, 4)])
-def test_the_probe_slows_down_for_a_long_downtime(rate: float, seconds: float) -> None:
+def test_client_probe_publishes_less_often_when_the_allowed_write_rate_is_low(
+    rate: float, seconds: float
+) -> None:
     assert client_rules.compute_publish_interval_seconds(2, rate) == seconds

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an update does next, case by case: each look goes through the real verdict and the real memory."""
+"""The next action of a rolling update. Observations pass through the real health and stability code."""
 
 from __future__ import annotations
 
@@ -51,29 +51,31 @@ from ..cluster.test_evaluation import LIMITS, SILENT, claim, observation, pod, v
 GOAL = UpgradeOptions(stable_seconds=10, step_timeout=900, stuck_timeout=15)
 
 
-def one(ordinal: int, revision: str, **change: t.Any) -> Member:
-    """A member of three, ordinals 0 to 2, raft ids 1 to 3; m1 leads. ``pod`` and ``raft`` change fields of
-    theirs, None takes them away.
+def one(ordinal: int, revision: str, **overrides: t.Any) -> Member:
+    """Return one of three members, with ordinals 0 to 2 and raft IDs 1 to 3. Member 0 leads by default.
+
+    The overrides ``pod`` and ``raft`` change fields of the pod and of the raft status. None removes the pod
+    or the raft status.
     """
-    i = ordinal + 1
-    podded, raft = change.get("pod", {}), change.get("raft", {})
-    body = (
+    raft_id = ordinal + 1
+    pod_fields, raft = overrides.get("pod", {}), overrides.get("raft", {})
+    member_pod = (
         None
-        if podded is None
+        if pod_fields is None
         else dataclasses.replace(
             pod(ordinal), revision=revision, created_at=f"2026-01-0{4 - ordinal}T00:00:00Z"
         )
     )
-    body = body and dataclasses.replace(body, **podded)
+    member_pod = member_pod and dataclasses.replace(member_pod, **pod_fields)
     views = (
         None
-        if podded is None or raft is None
-        else {"g": dataclasses.replace(view(i, change.get("leader", 1)), **raft)}
+        if pod_fields is None or raft is None
+        else {"g": dataclasses.replace(view(raft_id, overrides.get("leader", 1)), **raft)}
     )
     return Member(
         ordinal,
-        i,
-        body,
+        raft_id,
+        member_pod,
         claim(ordinal),
         ProbeResult(None),
         ProbeResult(None),
@@ -89,64 +91,72 @@ DEAD: dict[str, t.Any] = {
 UNREADY: dict[str, t.Any] = {"pod": {"ready": False}}
 GONE: dict[str, t.Any] = {"pod": None}
 LEAVING: dict[str, t.Any] = {"pod": {"terminating": True, "ready": False}, "raft": None}
-SILENT_POD: dict[str, t.Any] = {"raft": None}
+NO_RAFT_STATUS: dict[str, t.Any] = {"raft": None}
 
 
-def look(revisions: str, partition: int = 3, at: float = 100.0, **more: t.Any) -> Observation:
-    """``revisions`` has the letter of each member's pod, lowest ordinal first; b is wanted, a is where it
-    began.
+def look(revisions: str, partition: int = 3, at: float = 100.0, **overrides: t.Any) -> Observation:
+    """Return an observation of a cluster that is being updated from revision a to revision b.
+
+    :param revisions: one letter for the revision of each member's pod, lowest ordinal first.
     """
     spec = {
         "update_revision": "b",
         "current_revision": "a",
         "template_hash": "t",
         "resource_version": "7",
-        **more.pop("spec", {}),
+        **overrides.pop("spec", {}),
     }
     members = [
-        one(o, r, **{"leader": more.get("leader", 1), **more.get(f"m{o}", {})})
+        one(o, r, **{"leader": overrides.get("leader", 1), **overrides.get(f"m{o}", {})})
         for o, r in enumerate(revisions)
     ]
     sts = StatefulSetView("pc", "u", 3, 0, True, partition, **{"image": "img:1", **spec})
     return dataclasses.replace(
-        observation(members), sts=sts, timestamp=at, read_errors=more.get("read_errors", ())
+        observation(members), sts=sts, timestamp=at, read_errors=overrides.get("read_errors", ())
     )
 
 
-def missing(seen: Observation) -> Observation:
-    """The same without the ConfigMap that members mount."""
-    return dataclasses.replace(seen, missing_config_maps=("pc-config",))
+def remove_config_map(observed: Observation) -> Observation:
+    """Return the observation without the ConfigMap that the members mount."""
+    return dataclasses.replace(observed, missing_config_maps=("pc-config",))
 
 
 def after(
-    *looks: Observation,
+    *observations: Observation,
     goal: UpgradeOptions = GOAL,
     gap: tuple[Reason, ...] = (),
     every: float = 5.0,
 ) -> Action:
-    """What is decided at the last of these looks; the last one is repeated until the stable window has
-    passed.
-    """
-    memory, at = Stability(), 0.0
-    seen = looks[-1]
-    for seen in [*looks, *[looks[-1]] * 4]:
-        seen, at = dataclasses.replace(seen, timestamp=at), at + every
-        verdict = evaluate_health(seen, LIMITS)
-        memory = update_stability_and_progress(memory, seen, verdict, GOAL)
-    return decide_next_upgrade_action(UpgradeState(seen, evaluate_health(seen, LIMITS), memory, gap), goal)
-
-
-def at_once(seen: Observation, goal: UpgradeOptions = GOAL, **roll: t.Any) -> Action:
-    """What is decided at the first look of a run."""
-    verdict = evaluate_health(seen, LIMITS)
+    """Return the action for the last observation, which is repeated until the stable window has passed."""
+    stability, at = Stability(), 0.0
+    observed = observations[-1]
+    for observed in [*observations, *[observations[-1]] * 4]:
+        observed, at = dataclasses.replace(observed, timestamp=at), at + every
+        health = evaluate_health(observed, LIMITS)
+        stability = update_stability_and_progress(stability, observed, health, GOAL)
     return decide_next_upgrade_action(
-        UpgradeState(seen, verdict, update_stability_and_progress(Stability(), seen, verdict, GOAL), **roll),
+        UpgradeState(observed, evaluate_health(observed, LIMITS), stability, gap), goal
+    )
+
+
+def decide_at_first_observation(
+    observed: Observation, goal: UpgradeOptions = GOAL, **state_fields: t.Any
+) -> Action:
+    """Return the action for the first observation of a run."""
+    health = evaluate_health(observed, LIMITS)
+    return decide_next_upgrade_action(
+        UpgradeState(
+            observed,
+            health,
+            update_stability_and_progress(Stability(), observed, health, GOAL),
+            **state_fields,
+        ),
         goal,
     )
 
 
 def told(action: Action) -> tuple[t.Any, ...]:
-    """An action as a table writes it: its kind, its member or index, its first code."""
+    """Return a tuple of the action kind, the ordinal or partition, and the pod UID or first reason code."""
     if isinstance(action, ReplacePod):
         return ("move", action.ordinal, action.uid)
     if isinstance(action, RaisePartition):
@@ -158,169 +168,185 @@ def told(action: Action) -> tuple[t.Any, ...]:
     return (NEXT_ACTION_NAMES[type(action)],)
 
 
-@pytest.mark.parametrize("revisions, found", [("bbb", ("hold",)), ("aaa", ("park", 3))])
-def test_a_set_that_somebody_has_replaced_is_no_update_that_ended(
-    revisions: str, found: tuple[t.Any, ...]
+@pytest.mark.parametrize("revisions, expected", [("bbb", ("hold",)), ("aaa", ("park", 3))])
+def test_replaced_statefulset_is_a_foreign_change_and_not_a_finished_update(
+    revisions: str, expected: tuple[t.Any, ...]
 ) -> None:
-    """Its template is an older one, and all notes are gone."""
+    """The replacement has an older template and none of the collection's annotations."""
     goal = dataclasses.replace(GOAL, staged_digest="t")
     replaced = look(revisions, partition=0, spec={"template_hash": "old"})
-    assert told(after(replaced, goal=goal)) == (*found, "foreign_change")
+    assert told(after(replaced, goal=goal)) == (*expected, "foreign_change")
 
 
-ANNOTATED = {"annotations": {PAUSED_ANNOTATION: "true", STAGED_ANNOTATION: "t"}}
-FOREIGN = {"annotations": {STAGED_ANNOTATION: "another"}}
+PAUSED_SPEC = {"annotations": {PAUSED_ANNOTATION: "true", STAGED_ANNOTATION: "t"}}
+FOREIGN_SPEC = {"annotations": {STAGED_ANNOTATION: "another"}}
 ON_DELETE = {"strategy": "OnDelete"}
-BACK = {"current_revision": "b"}
+ROLLBACK_SPEC = {"current_revision": "b"}
 
 STEPS: list[tuple[str, Observation, tuple[t.Any, ...]]] = [
-    ("the first to go has the highest ordinal", look("aaa"), ("move", 2, "")),
-    ("then the next below", look("aab", 2), ("move", 1, "")),
-    ("and the last", look("abb", 1), ("move", 0, "")),
-    ("all are there and the partition is not at rest", look("bbb", 3), ("rest", 0)),
-    ("all are there and the partition is at rest", look("bbb", 0), ("done",)),
+    ("the highest ordinal is updated first", look("aaa"), ("move", 2, "")),
+    ("the middle ordinal is updated second", look("aab", 2), ("move", 1, "")),
+    ("the lowest ordinal is updated last", look("abb", 1), ("move", 0, "")),
+    ("all updated, partition not restored", look("bbb", 3), ("rest", 0)),
+    ("all updated, partition restored", look("bbb", 0), ("done",)),
     (
-        "all are there and deleting is still the strategy",
+        "all updated, strategy still OnDelete",
         look("bbb", 0, spec=ON_DELETE),
         ("rest", 0),
     ),
-    ("no set", dataclasses.replace(look("aaa"), sts=None), ("hold", "set_missing")),
+    ("no StatefulSet", dataclasses.replace(look("aaa"), sts=None), ("hold", "set_missing")),
     (
         "the controller lags",
         dataclasses.replace(look("aaa"), sts=dataclasses.replace(look("aaa").sts, generation_observed=False)),
         ("wait", "set_not_observed"),
     ),
     (
-        "no revision is named yet",
+        "no update revision yet",
         look("aaa", spec={"update_revision": ""}),
         ("wait", "set_not_observed"),
     ),
-    ("the template is another's", look("aaa", spec=FOREIGN), ("hold", "foreign_change")),
+    ("foreign template", look("aaa", spec=FOREIGN_SPEC), ("hold", "foreign_change")),
     (
-        "the template is another's and the controller would go on with it",
-        look("aac", 1, spec=FOREIGN),
+        "foreign template that the controller would roll out",
+        look("aac", 1, spec=FOREIGN_SPEC),
         ("park", 3, "foreign_change"),
     ),
     (
-        "another's template, one on its way with it",
-        look("aac", 1, spec=FOREIGN, m2=LEAVING),
+        "foreign template, one pod terminating",
+        look("aac", 1, spec=FOREIGN_SPEC, m2=LEAVING),
         ("park", 2, "foreign_change"),
     ),
-    ("the partition was let down to all", look("aaa", 0), ("park", 3, "foreign_change")),
+    ("partition lowered to 0", look("aaa", 0), ("park", 3, "foreign_change")),
     (
-        "the partition was let down below the one on its way",
+        "partition lowered below the restarting member",
         look("aab", 0, m2=GONE),
         ("park", 2, "foreign_change"),
     ),
-    ("let go, but another left meanwhile", look("aab", 1, m2=GONE), ("park", 2, "would_break_quorum")),
-    ("let go, but another is not well", look("aab", 1, m0=SILENT_POD), ("park", 2, "would_break_quorum")),
-    ("let go, and not yet taken", look("aaa", 2), ("wait", "set_not_observed")),
-    ("taken, and going", look("aaa", 2, m2=LEAVING), ("wait", "pod_terminating")),
-    ("gone", look("aab", 2, m2=GONE), ("wait", "pod_missing")),
-    ("back, and not Ready", look("aab", 2, m2=UNREADY), ("wait", "pod_not_ready")),
-    ("another is not well", look("aab", 2, m0=SILENT_POD), ("wait", "no_leader")),
     (
-        "one far behind",
+        "partition lowered, but another pod is missing",
+        look("aab", 1, m2=GONE),
+        ("park", 2, "would_break_quorum"),
+    ),
+    (
+        "partition lowered, but another member is unhealthy",
+        look("aab", 1, m0=NO_RAFT_STATUS),
+        ("park", 2, "would_break_quorum"),
+    ),
+    ("partition lowered, pod not yet deleted", look("aaa", 2), ("wait", "set_not_observed")),
+    ("pod terminating", look("aaa", 2, m2=LEAVING), ("wait", "pod_terminating")),
+    ("pod deleted", look("aab", 2, m2=GONE), ("wait", "pod_missing")),
+    ("new pod not Ready", look("aab", 2, m2=UNREADY), ("wait", "pod_not_ready")),
+    ("another member is unhealthy", look("aab", 2, m0=NO_RAFT_STATUS), ("wait", "no_leader")),
+    (
+        "one member lags far behind",
         look("aab", 2, leader=2, m1={"raft": {"last_log": 900, "applied": 900}}),
         ("wait", "lagging"),
     ),
     (
-        "Kubernetes could not be asked everything",
+        "an API read failed",
         look("aaa", read_errors=(Reason("unknown_fact", "budgets"),)),
         ("wait", "unknown_fact"),
     ),
-    ("paused", look("aab", 2, spec=ANNOTATED), ("hold", "paused")),
-    ("what members mount is gone", missing(look("aab", 2)), ("hold", "named_missing")),
-    ("what members mount is gone, nobody is left to go", missing(look("bbb", 3)), ("rest", 0)),
+    ("paused", look("aab", 2, spec=PAUSED_SPEC), ("hold", "paused")),
+    ("ConfigMap missing", remove_config_map(look("aab", 2)), ("hold", "named_missing")),
+    ("ConfigMap missing, all updated", remove_config_map(look("bbb", 3)), ("rest", 0)),
     (
-        "paused inside a step",
-        look("aab", 2, spec=ANNOTATED, m2=UNREADY),
+        "paused during a restart",
+        look("aab", 2, spec=PAUSED_SPEC, m2=UNREADY),
         ("wait", "pod_not_ready"),
     ),
-    ("paused where nobody is left to go", look("bbb", 3, spec=ANNOTATED), ("rest", 0)),
-    ("the next in line is broken", look("aaa", m2=UNREADY), ("move", 2, "")),
+    ("paused, all updated", look("bbb", 3, spec=PAUSED_SPEC), ("rest", 0)),
+    ("next member not Ready", look("aaa", m2=UNREADY), ("move", 2, "")),
     (
-        "the next in line is broken, and paused",
-        look("aaa", m2=UNREADY, spec=ANNOTATED),
+        "next member not Ready, and paused",
+        look("aaa", m2=UNREADY, spec=PAUSED_SPEC),
         ("hold", "paused"),
     ),
-    ("a broken one has been let go", look("aaa", 2, m2=UNREADY), ("move", 2, "uid-2")),
-    ("the broken one is not next in line", look("aaa", m0=UNREADY), ("wait", "pod_not_ready")),
-    ("two are broken", look("aaa", m2=UNREADY, m1=UNREADY), ("wait", "pod_not_ready")),
-    ("two are broken and one is let go", look("aaa", 2, m2=UNREADY, m1=UNREADY), ("wait", "pod_not_ready")),
+    ("partition lowered to a member that is not Ready", look("aaa", 2, m2=UNREADY), ("move", 2, "uid-2")),
+    ("a later member is not Ready", look("aaa", m0=UNREADY), ("wait", "pod_not_ready")),
+    ("two members not Ready", look("aaa", m2=UNREADY, m1=UNREADY), ("wait", "pod_not_ready")),
     (
-        "by hand, any broken one first",
+        "two members not Ready, partition lowered to one of them",
+        look("aaa", 2, m2=UNREADY, m1=UNREADY),
+        ("wait", "pod_not_ready"),
+    ),
+    (
+        "OnDelete, any unhealthy member first",
         look("aaa", 0, spec=ON_DELETE, m0=UNREADY, leader=2),
         ("move", 0, "uid-0"),
     ),
     (
-        "by hand, a broken one whose identity is in doubt",
+        "OnDelete, unhealthy member with a wrong raft ID",
         look("aaa", 0, spec=ON_DELETE, m1={**UNREADY, "raft": {"id": 9}}),
         ("wait", "wrong_id"),
     ),
     (
-        "on the way back the newest goes first, by hand",
-        look("abb", 3, spec={**BACK, "update_revision": "a", "current_revision": "a"}),
+        "rollback deletes the newest pod first",
+        look("abb", 3, spec={**ROLLBACK_SPEC, "update_revision": "a", "current_revision": "a"}),
         ("move", 1, "uid-1"),
     ),
     (
-        "on the way back the broken one goes first",
+        "rollback deletes the crashing pod first",
         look("abb", 3, spec={"update_revision": "a"}, m2=DEAD),
         ("move", 2, "uid-2"),
     ),
     (
-        "on the way back the partition is of no use",
+        "rollback does not use the partition",
         look("aab", 3, spec={"update_revision": "a"}),
         ("move", 2, "uid-2"),
     ),
-    ("on the way back, all there", look("aaa", 3, spec={"update_revision": "a"}), ("rest", 0)),
+    ("rollback, all members reverted", look("aaa", 3, spec={"update_revision": "a"}), ("rest", 0)),
 ]
 
 
-@pytest.mark.parametrize("seen, wanted", [c[1:] for c in STEPS], ids=[c[0] for c in STEPS])
-def test_the_next_action_of_a_run_that_has_watched_for_a_while(
-    seen: Observation, wanted: tuple[t.Any, ...]
+@pytest.mark.parametrize("observed, expected", [c[1:] for c in STEPS], ids=[c[0] for c in STEPS])
+def test_upgrade_chooses_the_expected_action_after_the_stable_window(
+    observed: Observation, expected: tuple[t.Any, ...]
 ) -> None:
-    assert told(after(seen, goal=dataclasses.replace(GOAL, stuck_timeout=1000))) == wanted
+    assert told(after(observed, goal=dataclasses.replace(GOAL, stuck_timeout=1000))) == expected
 
 
-WRITES = [c for c in STEPS if c[2][0] in ("move", "rest", "done")]
+WRITING_STEPS = [c for c in STEPS if c[2][0] in ("move", "rest", "done")]
 
 
-@pytest.mark.parametrize("seen", [c[1] for c in WRITES], ids=[c[0] for c in WRITES])
-def test_no_member_is_moved_and_no_end_declared_at_the_first_look(seen: Observation) -> None:
-    assert told(at_once(seen)) in {("wait", "not_stable"), ("hold", "paused")}
+@pytest.mark.parametrize("observed", [c[1] for c in WRITING_STEPS], ids=[c[0] for c in WRITING_STEPS])
+def test_upgrade_neither_replaces_a_pod_nor_finishes_at_the_first_observation(observed: Observation) -> None:
+    assert told(decide_at_first_observation(observed)) in {("wait", "not_stable"), ("hold", "paused")}
 
 
-@pytest.mark.parametrize("seen", [c[1] for c in STEPS if c[1].sts], ids=[c[0] for c in STEPS if c[1].sts])
-def test_what_is_not_known_moves_nobody(seen: Observation) -> None:
-    blind = dataclasses.replace(seen, read_errors=(Reason("unknown_fact", "claims could not be read"),))
-    for back in (False, True):
+@pytest.mark.parametrize("observed", [c[1] for c in STEPS if c[1].sts], ids=[c[0] for c in STEPS if c[1].sts])
+def test_upgrade_neither_replaces_a_pod_nor_finishes_while_an_api_read_fails(observed: Observation) -> None:
+    incomplete = dataclasses.replace(
+        observed, read_errors=(Reason("unknown_fact", "claims could not be read"),)
+    )
+    for is_rollback in (False, True):
         assert not isinstance(
-            after(blind, goal=dataclasses.replace(GOAL, is_rollback=back)),
+            after(incomplete, goal=dataclasses.replace(GOAL, is_rollback=is_rollback)),
             ReplacePod | RestoreStrategy | Done | ReachedTarget,
         )
 
 
 ORDERS = [
-    ("leaders last", "aaa", 3, 1),
-    ("leaders last, the next", "aba", 3, 0),
+    ("first follower", "aaa", 3, 1),
+    ("second follower", "aba", 3, 0),
     ("only the leader is left", "bba", 3, 2),
-    ("a follower leads the lowest", "aaa", 1, 2),
+    ("the leader has the lowest ordinal", "aaa", 1, 2),
 ]
 
 
-@pytest.mark.parametrize("revisions, leader, wanted", [c[1:] for c in ORDERS], ids=[c[0] for c in ORDERS])
-def test_leaders_go_last_where_deleting_is_the_strategy(revisions: str, leader: int, wanted: int) -> None:
+@pytest.mark.parametrize("revisions, leader, expected", [c[1:] for c in ORDERS], ids=[c[0] for c in ORDERS])
+def test_upgrade_restarts_the_leader_last_with_the_ondelete_strategy(
+    revisions: str, leader: int, expected: int
+) -> None:
     goal = dataclasses.replace(GOAL, leader_last=True)
     assert told(after(look(revisions, 0, leader=leader, spec=ON_DELETE), goal=goal)) == (
         "move",
-        wanted,
-        f"uid-{wanted}",
+        expected,
+        f"uid-{expected}",
     )
 
 
-def test_leaders_last_is_nothing_that_a_partition_could_do() -> None:
+def test_leader_last_has_no_effect_with_the_rolling_update_strategy() -> None:
     assert told(after(look("aaa", leader=3), goal=dataclasses.replace(GOAL, leader_last=True))) == (
         "move",
         2,
@@ -328,78 +354,80 @@ def test_leaders_last_is_nothing_that_a_partition_could_do() -> None:
     )
 
 
-def test_the_most_is_enough_once_it_is_proven() -> None:
+def test_upgrade_stops_at_max_updated_members_once_the_cluster_is_stable() -> None:
     goal = dataclasses.replace(GOAL, max_updated_members=1)
     assert told(after(look("aaa"), goal=goal)) == ("move", 2, "")
-    assert told(at_once(look("aab", 2), goal)) == ("wait", "not_stable")
+    assert told(decide_at_first_observation(look("aab", 2), goal)) == ("wait", "not_stable")
     assert told(after(look("aab", 2), goal=goal)) == ("enough",)
     assert told(after(look("aab", 2, m1=UNREADY), goal=goal)) == ("wait", "pod_not_ready")
 
 
-def test_the_gap_that_was_measured_holds_the_next_step() -> None:
+def test_measured_write_gap_stops_the_next_restart_but_not_a_finished_upgrade() -> None:
     gap = (Reason("write_gap", "4,000 ms"),)
     assert told(after(look("aab", 2), gap=gap)) == ("hold", "write_gap")
     assert told(after(look("bbb", 0), gap=gap)) == ("done",)
 
 
-def test_a_stuck_state_ends_the_wait_early_and_any_other_at_the_timeout() -> None:
+def test_upgrade_stops_at_the_stuck_timeout_for_a_crash_and_at_the_step_timeout_otherwise() -> None:
     assert told(after(look("aab", 2, m2=DEAD), every=1)) == ("wait", "pod_crashing")
     assert told(after(look("aab", 2, m2=DEAD), every=5)) == ("hold", "pod_crashing")
     assert told(after(look("aab", 2, m2=UNREADY), every=224)) == ("wait", "pod_not_ready")
-    held = after(look("aab", 2, m2=UNREADY), every=226)
-    assert told(held) == ("hold", "step_timeout")
+    stopped = after(look("aab", 2, m2=UNREADY), every=226)
+    assert told(stopped) == ("hold", "step_timeout")
     assert (
-        isinstance(held, Hold) and "pod_not_ready" in held.reasons[0].message and held.reasons[0].member == 2
+        isinstance(stopped, Hold)
+        and "pod_not_ready" in stopped.reasons[0].message
+        and stopped.reasons[0].member == 2
     )
 
 
-def test_another_stuck_state_has_patience_of_its_own() -> None:
+def test_stuck_timeout_restarts_when_the_pod_gets_a_different_problem() -> None:
     image = {**DEAD, "pod": {**DEAD["pod"], "problem_code": "pod_image"}}
     assert told(after(look("aab", 2, m2=DEAD), look("aab", 2, m2=image), every=3)) == ("wait", "pod_image")
 
 
-def test_a_member_that_comes_and_goes_is_never_stable_and_that_is_no_progress() -> None:
-    looks = [look("aab", 2, m2={"pod": {"restart_count": n}}) for n in range(200)]
-    assert told(after(*looks[:100])) == ("move", 1, "")
-    memory = Stability()
-    for n, seen in enumerate(looks):
-        seen = dataclasses.replace(seen, timestamp=5.0 * n)
-        verdict = evaluate_health(seen, LIMITS)
-        memory = update_stability_and_progress(memory, seen, verdict, GOAL)
-        action = told(decide_next_upgrade_action(UpgradeState(seen, verdict, memory), GOAL))
+def test_member_that_keeps_restarting_is_never_stable_and_reaches_the_step_timeout() -> None:
+    observations = [look("aab", 2, m2={"pod": {"restart_count": n}}) for n in range(200)]
+    assert told(after(*observations[:100])) == ("move", 1, "")
+    stability = Stability()
+    for n, observed in enumerate(observations):
+        observed = dataclasses.replace(observed, timestamp=5.0 * n)
+        health = evaluate_health(observed, LIMITS)
+        stability = update_stability_and_progress(stability, observed, health, GOAL)
+        action = told(decide_next_upgrade_action(UpgradeState(observed, health, stability), GOAL))
         assert action == ("wait", "not_stable") if 5.0 * n < 910 else action == ("hold", "step_timeout")
 
 
-def test_a_majority_that_would_go_holds_the_step() -> None:
-    seen = look("aaa")
-    verdict = dataclasses.replace(evaluate_health(seen, LIMITS), restart_safety=())
-    memory = dataclasses.replace(
-        update_stability_and_progress(Stability(), seen, verdict, GOAL), healthy_seconds=60.0
+def test_upgrade_waits_if_the_next_restart_would_break_quorum() -> None:
+    observed = look("aaa")
+    health = dataclasses.replace(evaluate_health(observed, LIMITS), restart_safety=())
+    stability = dataclasses.replace(
+        update_stability_and_progress(Stability(), observed, health, GOAL), healthy_seconds=60.0
     )
-    assert told(decide_next_upgrade_action(UpgradeState(seen, verdict, memory), GOAL)) == (
+    assert told(decide_next_upgrade_action(UpgradeState(observed, health, stability), GOAL)) == (
         "wait",
         "would_break_quorum",
     )
 
 
-def test_a_claim_in_doubt_is_no_reason_to_replace_its_pod() -> None:
-    seen = look("aaa", m2=UNREADY)
-    members = (*seen.members[:2], dataclasses.replace(seen.members[2], pvc=None))
-    assert told(after(dataclasses.replace(seen, members=members))) == ("wait", "pod_not_ready")
+def test_upgrade_does_not_replace_an_unready_pod_whose_pvc_is_missing() -> None:
+    observed = look("aaa", m2=UNREADY)
+    members = (*observed.members[:2], dataclasses.replace(observed.members[2], pvc=None))
+    assert told(after(dataclasses.replace(observed, members=members))) == ("wait", "pod_not_ready")
 
 
-def test_a_broken_one_waits_until_the_one_before_it_is_proven() -> None:
-    fine, newer = look("aab", 2), look("aab", 2, m2={"pod": {"uid": "new"}}, m1=UNREADY)
-    memory = Stability()
-    for at, seen in enumerate([fine] * 20 + [newer] * 10):
-        seen = dataclasses.replace(seen, timestamp=float(at))
-        verdict = evaluate_health(seen, LIMITS)
-        memory = update_stability_and_progress(memory, seen, verdict, GOAL)
-        action = told(decide_next_upgrade_action(UpgradeState(seen, verdict, memory), GOAL))
+def test_unready_member_is_not_replaced_until_the_previous_member_is_stable() -> None:
+    healthy, newer = look("aab", 2), look("aab", 2, m2={"pod": {"uid": "new"}}, m1=UNREADY)
+    stability = Stability()
+    for at, observed in enumerate([healthy] * 20 + [newer] * 10):
+        observed = dataclasses.replace(observed, timestamp=float(at))
+        health = evaluate_health(observed, LIMITS)
+        stability = update_stability_and_progress(stability, observed, health, GOAL)
+        action = told(decide_next_upgrade_action(UpgradeState(observed, health, stability), GOAL))
     assert action == ("wait", "not_stable")
 
 
-def test_the_way_back_replaces_two_that_are_down_the_lower_first_for_it_holds_up_the_other() -> None:
+def test_rollback_replaces_the_lower_of_two_down_members_first_because_it_blocks_the_other() -> None:
     spec = {"update_revision": "a"}
     goal = dataclasses.replace(GOAL, is_rollback=True, stuck_timeout=1000)
     both = look("abb", 3, spec=spec, m1=DEAD, m2=DEAD)
@@ -420,133 +448,185 @@ def test_the_way_back_replaces_two_that_are_down_the_lower_first_for_it_holds_up
     )
 
 
-def drift(*steps: tuple[float, dict[str, t.Any]]) -> Stability:
-    memory = Stability()
-    for at, more in steps:
-        seen = look("aab", 2, at=at, **more)
-        memory = update_stability_and_progress(memory, seen, evaluate_health(seen, LIMITS), GOAL)
-    return memory
+def track_stability(*steps: tuple[float, dict[str, t.Any]]) -> Stability:
+    stability = Stability()
+    for at, overrides in steps:
+        observed = look("aab", 2, at=at, **overrides)
+        stability = update_stability_and_progress(
+            stability, observed, evaluate_health(observed, LIMITS), GOAL
+        )
+    return stability
 
 
-def logs(head: int, applied: int, leader: int = 1, term: int = 5) -> dict[str, t.Any]:
-    """The leader's log ends at ``head``; member 2 has applied so much of it."""
+def build_log_overrides(last_log: int, applied: int, leader: int = 1, term: int = 5) -> dict[str, t.Any]:
+    """Return overrides in which the log ends at ``last_log`` and member 2 is at index ``applied``."""
 
-    def side(i: int, done: int) -> dict[str, t.Any]:
-        return {"raft": {"last_log": head, "applied": done, "term": term}}
+    def build_raft_overrides(raft_id: int, applied_index: int) -> dict[str, t.Any]:
+        return {"raft": {"last_log": last_log, "applied": applied_index, "term": term}}
 
-    return {"leader": leader, "m0": side(1, head), "m1": side(2, head), "m2": side(3, applied)}
+    return {
+        "leader": leader,
+        "m0": build_raft_overrides(1, last_log),
+        "m1": build_raft_overrides(2, last_log),
+        "m2": build_raft_overrides(3, applied),
+    }
 
 
-ANEW = {**logs(150, 110), "m2": {"pod": {"restart_count": 1}, "raft": {"last_log": 150, "applied": 110}}}
-MEMORIES: list[tuple[str, list[tuple[float, dict[str, t.Any]]], float, set[int]]] = [
-    ("healthy all along", [(0, {}), (5, {}), (9, {})], 9, set()),
+RESTARTED = {
+    **build_log_overrides(150, 110),
+    "m2": {"pod": {"restart_count": 1}, "raft": {"last_log": 150, "applied": 110}},
+}
+STABILITY_CASES: list[tuple[str, list[tuple[float, dict[str, t.Any]]], float, set[int]]] = [
+    ("always healthy", [(0, {}), (5, {}), (9, {})], 9, set()),
     (
-        "a restart in place begins the window anew",
+        "a container restart resets the window",
         [(0, {}), (5, {"m0": {"pod": {"restart_count": 1}}}), (9, {"m0": {"pod": {"restart_count": 1}}})],
         4,
         set(),
     ),
     (
-        "a new pod begins it anew",
+        "a new pod resets the window",
         [(0, {}), (5, {"m1": {"pod": {"uid": "n"}}}), (9, {"m1": {"pod": {"uid": "n"}}})],
         4,
         set(),
     ),
-    ("an election begins it anew", [(0, {}), (5, logs(100, 100, 2, 6)), (9, logs(100, 100, 2, 6))], 4, set()),
-    ("a bad look in between begins it anew", [(0, {}), (5, {"m0": SILENT_POD}), (6, {}), (9, {})], 3, set()),
-    ("nobody watched for an hour", [(0, {}), (3600, {})], 10, set()),
+    (
+        "an election resets the window",
+        [(0, {}), (5, build_log_overrides(100, 100, 2, 6)), (9, build_log_overrides(100, 100, 2, 6))],
+        4,
+        set(),
+    ),
+    (
+        "an unhealthy observation resets the window",
+        [(0, {}), (5, {"m0": NO_RAFT_STATUS}), (6, {}), (9, {})],
+        3,
+        set(),
+    ),
+    ("no observation for an hour", [(0, {}), (3600, {})], 10, set()),
     ("the clock went back", [(50, {}), (10, {}), (12, {})], 2, set()),
-    ("joined, and behind what the leader had", [(0, logs(100, 40)), (5, logs(150, 99))], 0, {2}),
     (
-        "joined, and past what the leader had",
-        [(0, logs(100, 40)), (5, logs(150, 100)), (9, logs(190, 110))],
+        "rejoined, below the catch-up target",
+        [(0, build_log_overrides(100, 40)), (5, build_log_overrides(150, 99))],
+        0,
+        {2},
+    ),
+    (
+        "rejoined, past the catch-up target",
+        [
+            (0, build_log_overrides(100, 40)),
+            (5, build_log_overrides(150, 100)),
+            (9, build_log_overrides(190, 110)),
+        ],
         4,
         set(),
     ),
     (
-        "entries that died with the leader are not waited for",
-        [(0, logs(100, 40)), (5, logs(90, 90, 2, 6)), (9, logs(90, 90, 2, 6))],
+        "entries lost with the old leader are not awaited",
+        [
+            (0, build_log_overrides(100, 40)),
+            (5, build_log_overrides(90, 90, 2, 6)),
+            (9, build_log_overrides(90, 90, 2, 6)),
+        ],
         4,
         set(),
     ),
     (
-        "a look that could not read it keeps its mark",
-        [(0, logs(100, 40)), (3, {**logs(150, 99), "m2": SILENT_POD}), (5, logs(190, 120))],
+        "a failed raft query keeps the catch-up target",
+        [
+            (0, build_log_overrides(100, 40)),
+            (3, {**build_log_overrides(150, 99), "m2": NO_RAFT_STATUS}),
+            (5, build_log_overrides(190, 120)),
+        ],
         0,
         set(),
     ),
-    ("a process that began anew has a mark of its own", [(0, logs(100, 99)), (5, ANEW)], 0, {2}),
+    (
+        "a restarted process gets a new catch-up target",
+        [(0, build_log_overrides(100, 99)), (5, RESTARTED)],
+        0,
+        {2},
+    ),
 ]
 
 
 @pytest.mark.parametrize(
-    "steps, healthy_for, behind", [c[1:] for c in MEMORIES], ids=[c[0] for c in MEMORIES]
+    "steps, healthy_seconds, lagging_ordinals",
+    [c[1:] for c in STABILITY_CASES],
+    ids=[c[0] for c in STABILITY_CASES],
 )
-def test_what_a_look_leaves(
-    steps: list[tuple[float, dict[str, t.Any]]], healthy_for: float, behind: set[int]
+def test_stability_tracks_healthy_seconds_and_lagging_members_across_observations(
+    steps: list[tuple[float, dict[str, t.Any]]], healthy_seconds: float, lagging_ordinals: set[int]
 ) -> None:
-    memory = drift(*steps)
-    assert memory.healthy_seconds == healthy_for
-    assert memory.lagging_ordinals == behind
+    stability = track_stability(*steps)
+    assert stability.healthy_seconds == healthy_seconds
+    assert stability.lagging_ordinals == lagging_ordinals
 
 
-def test_a_member_of_the_old_revision_that_is_behind_holds_the_next_step_though_no_window_was_asked_for() -> (
-    None
-):
-    seen = look("aab", 2, m0={"raft": {"applied": 50}})
-    verdict = evaluate_health(seen, LIMITS)
-    assert verdict.healthy
+def test_lagging_old_member_delays_the_next_restart_even_without_a_stable_window() -> None:
+    observed = look("aab", 2, m0={"raft": {"applied": 50}})
+    health = evaluate_health(observed, LIMITS)
+    assert health.healthy
     action = decide_next_upgrade_action(
-        UpgradeState(seen, verdict, update_stability_and_progress(Stability(), seen, verdict, GOAL)),
+        UpgradeState(observed, health, update_stability_and_progress(Stability(), observed, health, GOAL)),
         dataclasses.replace(GOAL, stable_seconds=0),
     )
     assert told(action) == ("wait", "not_caught_up")
 
 
-def test_waiting_begins_anew_with_what_is_gained_and_not_with_what_is_written() -> None:
-    seen = look("aaa")
-    memory = update_stability_and_progress(Stability(), seen, evaluate_health(seen, LIMITS), GOAL)
-    assert memory.stall.stalled_seconds == 0.0
+def test_stall_timer_is_reset_by_progress_and_not_by_api_writes() -> None:
+    observed = look("aaa")
+    stability = update_stability_and_progress(Stability(), observed, evaluate_health(observed, LIMITS), GOAL)
+    assert stability.stall.stalled_seconds == 0.0
     for n in range(1, 15):
-        memory = update_stability_and_progress(
-            memory,
-            dataclasses.replace(seen, timestamp=100.0 + 5 * n),
-            evaluate_health(seen, LIMITS),
+        stability = update_stability_and_progress(
+            stability,
+            dataclasses.replace(observed, timestamp=100.0 + 5 * n),
+            evaluate_health(observed, LIMITS),
             GOAL,
             did_write=True,
         )
-    assert (memory.stall.stalled_seconds, memory.stall.stalled_writes) == (60.0, 12), (
-        "the stable window came to its end after 10 s, and that was a gain"
+    assert (stability.stall.stalled_seconds, stability.stall.stalled_writes) == (60.0, 12), (
+        "the stable window ended after 10 s, which counts as progress"
     )
     newer = look("aab", 2, at=171.0)
     assert (
         update_stability_and_progress(
-            memory, newer, evaluate_health(newer, LIMITS), GOAL
+            stability, newer, evaluate_health(newer, LIMITS), GOAL
         ).stall.stalled_seconds
         == 0.0
     )
 
 
 @pytest.mark.parametrize(
-    "gain, wanted",
+    "stall, expected",
     [
         (StallTracker(stalled_seconds=899.0), ("move", 2, "")),
         (StallTracker(stalled_seconds=910.0), ("hold", "no_progress")),
         (StallTracker(stalled_writes=50), ("hold", "no_progress")),
     ],
 )
-def test_writes_that_gain_nothing_come_to_an_end(gain: StallTracker, wanted: tuple[t.Any, ...]) -> None:
-    seen = look("aaa")
-    verdict = evaluate_health(seen, LIMITS)
-    memory = dataclasses.replace(
-        update_stability_and_progress(Stability(), seen, verdict, GOAL), healthy_seconds=60.0, stall=gain
+def test_upgrade_stops_after_too_many_seconds_or_api_writes_without_progress(
+    stall: StallTracker, expected: tuple[t.Any, ...]
+) -> None:
+    observed = look("aaa")
+    health = evaluate_health(observed, LIMITS)
+    stability = dataclasses.replace(
+        update_stability_and_progress(Stability(), observed, health, GOAL), healthy_seconds=60.0, stall=stall
     )
-    assert told(decide_next_upgrade_action(UpgradeState(seen, verdict, memory), GOAL)) == wanted
+    assert told(decide_next_upgrade_action(UpgradeState(observed, health, stability), GOAL)) == expected
 
 
-@pytest.mark.parametrize("asked, cut_off, given", [(900.0, 140, 900.0), (60.0, 140, 150.0), (60.0, 0, 60.0)])
-def test_a_step_has_time_for_a_member_that_is_cut_off(asked: float, cut_off: int, given: float) -> None:
-    assert compute_effective_step_timeout(asked, cut_off, GOAL.stable_seconds) == given
+@pytest.mark.parametrize(
+    "requested_seconds, reconnect_seconds, expected_seconds",
+    [(900.0, 140, 900.0), (60.0, 140, 150.0), (60.0, 0, 60.0)],
+)
+def test_step_timeout_is_raised_to_cover_the_reconnect_time_of_a_member(
+    requested_seconds: float, reconnect_seconds: int, expected_seconds: float
+) -> None:
+    assert (
+        compute_effective_step_timeout(requested_seconds, reconnect_seconds, GOAL.stable_seconds)
+        == expected_seconds
+    )
 
 
 CLIENTS_STALLED = ClientCheck(Reason("clients_stalled", "No message arrives."), is_required=True)
@@ -564,8 +644,8 @@ CLIENTS_STALLED = ClientCheck(Reason("clients_stalled", "No message arrives."), 
         (look("aaa", m2=DEAD), CLIENTS_STALLED, 900, ReplacePod),
     ],
 )
-def test_stalled_clients_delay_everything_but_a_repair_or_pause(
+def test_stalled_clients_delay_every_upgrade_action_except_a_repair_or_pause(
     observed: Observation, clients: ClientCheck, step_timeout: int, expected: type
 ) -> None:
     options = dataclasses.replace(GOAL, stable_seconds=0, step_timeout=step_timeout)
-    assert isinstance(at_once(observed, options, clients=clients), expected)
+    assert isinstance(decide_at_first_observation(observed, options, clients=clients), expected)

@@ -117,7 +117,7 @@ def drain(world: DrainedWorld, is_measured: bool = True, **overrides: float) -> 
     raise AssertionError("The drain did not end.")
 
 
-def test_a_follower_and_the_leader_move_at_34_writes_per_second_with_moves_of_12_seconds() -> None:
+def test_drain_moves_a_follower_and_the_leader_in_12_seconds_each_at_34_writes_per_second() -> None:
     world = DrainedWorld(34, 12, {0, 1})
     assert drain(world) == Done()
     assert [ordinal for _second, ordinal in world.restarts] == [1, 0] and not world.damaged_ordinals
@@ -129,7 +129,7 @@ def test_pods_that_waited_12_seconds_for_their_volumes_can_restart_at_34_writes_
 
 
 @pytest.mark.parametrize("is_measured", [True, False])
-def test_a_move_that_outlasts_the_log_is_refused_first_and_works_with_the_suggested_pause(
+def test_drain_refuses_a_move_that_outlasts_the_log_and_succeeds_with_the_suggested_pause(
     is_measured: bool,
 ) -> None:
     world = DrainedWorld(34, 55, {0, 1})
@@ -144,7 +144,7 @@ def test_a_move_that_outlasts_the_log_is_refused_first_and_works_with_the_sugges
     assert len(world.restarts) == 2 and not world.damaged_ordinals
 
 
-def test_no_pause_is_offered_if_every_member_must_move() -> None:
+def test_drain_offers_no_write_pause_if_every_member_must_move() -> None:
     refusal = drain(DrainedWorld(34, 55, {0, 1, 2}), max_write_pause_seconds=600)
     assert isinstance(refusal, Hold) and "pc_pause_writes" not in refusal.reasons[0].message
 
@@ -158,7 +158,7 @@ def test_a_drain_waits_for_stability_only_between_members() -> None:
     assert world.now - second_at <= downtime_seconds + 2
 
 
-def test_a_pod_that_has_just_become_ready_gets_its_stable_window() -> None:
+def test_drain_waits_for_the_stable_window_of_a_pod_that_has_just_become_ready() -> None:
     world = DrainedWorld(5, 12, {1})
     pod = world.pods[2]
     assert pod

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Updates of a server whose snapshots bring nothing, under writers of any speed, killed at any moment."""
+"""Simulated updates of a server whose raft snapshots are empty, at any write rate and killed at any time."""
 
 from __future__ import annotations
 
@@ -37,8 +37,8 @@ from tests.unit.examples import count_examples
 from ..cluster.test_evaluation import LIMITS
 from ..simulation import MEMBER_COUNT, World
 
-WINDOW = 300  # entries
-GOAL = UpgradeOptions(
+LOG_ENTRIES = 300  # entries
+OPTIONS = UpgradeOptions(
     stable_seconds=2,
     step_timeout=60,
     stuck_timeout=5,
@@ -46,69 +46,79 @@ GOAL = UpgradeOptions(
 )
 
 
-class Forgetful(World):
-    """Who comes back behind the log has its leader's index at once, and lacks what lies between."""
+class EmptySnapshotWorld(World):
+    """A cluster in which a member that lags beyond the log gets the leader's index but not the records."""
 
-    def __init__(self, rate: int, slow: int) -> None:
+    def __init__(self, rate: int, startup_seconds: int) -> None:
         super().__init__(write_rate=rate)
-        self.startup_seconds = slow
-        self.lacks: dict[int, int] = {}
+        self.startup_seconds = startup_seconds
+        self.missing_records: dict[int, int] = {}
 
     def tick(self) -> None:
         super().tick()
         (group,) = self.groups
         for ordinal, i in self.id_by_ordinal.items():
-            if self.is_running(ordinal) and (missed := group.commit_index - group.applied[i]) > WINDOW:
-                self.lacks[ordinal] = missed
+            if self.is_running(ordinal) and (missed := group.commit_index - group.applied[i]) > LOG_ENTRIES:
+                self.missing_records[ordinal] = missed
                 group.applied[i] = group.commit_index
 
     def observe(self) -> Observation:
         content = {
-            o: RecordComparison(9, missing=self.lacks.get(o, 0))
+            o: RecordComparison(9, missing=self.missing_records.get(o, 0))
             for o in self.id_by_ordinal
             if self.is_running(o)
         }
         return replace(
             super().observe(),
-            snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW),
+            snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, LOG_ENTRIES),
             content_comparisons=content,
         )
 
 
-def updated(world: Forgetful, deaths: frozenset[int]) -> Action:
+def run_update(world: EmptySnapshotWorld, kill_seconds: frozenset[int]) -> Action:
     world.set_spec(template="b", annotations={STAGED_ANNOTATION: "b"}, partition=MEMBER_COUNT)
-    memory = Stability()
+    stability = Stability()
     for second in range(1000):
         world.tick()
-        seen = world.observe()
-        verdict = evaluate_health(seen, LIMITS)
-        memory = update_stability_and_progress(
-            Stability() if second in deaths else memory, seen, verdict, GOAL
+        observed = world.observe()
+        health = evaluate_health(observed, LIMITS)
+        stability = update_stability_and_progress(
+            Stability() if second in kill_seconds else stability, observed, health, OPTIONS
         )
-        action = decide_next_upgrade_action(UpgradeState(seen, verdict, memory), GOAL)
+        action = decide_next_upgrade_action(UpgradeState(observed, health, stability), OPTIONS)
 
-        assert not (world.lacks and (verdict.healthy or isinstance(action, (ReplacePod, Done))))
+        assert not (world.missing_records and (health.healthy or isinstance(action, (ReplacePod, Done))))
         if isinstance(action, (Done, Hold)):
             return action
         if isinstance(action, (ReplacePod, RaisePartition, RestoreStrategy)):
             world.set_spec(partition=action.partition)
-    raise AssertionError("it has no end")
+    raise AssertionError("The update did not end.")
 
 
-DEATHS = st.frozensets(st.integers(0, 60), max_size=5)
+KILL_SECONDS = st.frozensets(st.integers(0, 60), max_size=5)
 
 
 @settings(max_examples=count_examples(gate=20, thorough=40))
-@given(st.integers(0, 300), DEATHS)
-def test_a_member_that_returns_on_time_has_all_records(rate: int, deaths: frozenset[int]) -> None:
-    world = Forgetful(rate, slow=3)
-    end = updated(world, deaths)
-    assert not world.lacks and isinstance(end, Done) == (rate * GOAL.member_downtime.max_seconds < WINDOW)
+@given(st.integers(0, 300), KILL_SECONDS)
+def test_update_loses_no_records_if_each_member_restarts_within_the_expected_downtime(
+    rate: int, deaths: frozenset[int]
+) -> None:
+    world = EmptySnapshotWorld(rate, startup_seconds=3)
+    end = run_update(world, deaths)
+    assert not world.missing_records and isinstance(end, Done) == (
+        rate * OPTIONS.member_downtime.max_seconds < LOG_ENTRIES
+    )
 
 
 @settings(max_examples=count_examples(gate=10, thorough=20))
-@given(st.integers(45, 55), DEATHS)
-def test_one_that_is_back_far_later_is_the_only_one(slow: int, deaths: frozenset[int]) -> None:
-    world = Forgetful(24, slow)
-    end = updated(world, deaths)
-    assert isinstance(end, Hold) and end.reasons[0].code == "content_missing" and list(world.lacks) == [2]
+@given(st.integers(45, 55), KILL_SECONDS)
+def test_update_stops_after_the_first_member_that_returns_too_late_and_loses_records(
+    slow: int, deaths: frozenset[int]
+) -> None:
+    world = EmptySnapshotWorld(24, slow)
+    end = run_update(world, deaths)
+    assert (
+        isinstance(end, Hold)
+        and end.reasons[0].code == "content_missing"
+        and list(world.missing_records) == [2]
+    )

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an update is expected to cost, before it begins, against what was measured on the engine."""
+"""The disruption forecast for an update, compared with values that were measured on the raft engine."""
 
 from __future__ import annotations
 
@@ -25,90 +25,107 @@ from tests.messages import mentions
 
 from ..cluster.test_evaluation import LIMITS, observation
 
-QUICK, REAL, OLDEST = (1000, 2000), (10000, 20000), (299, 300)
+SHORT_TIMEOUTS, REAL_TIMEOUTS, OLDEST_TIMEOUTS = (1000, 2000), (10000, 20000), (299, 300)
 
 
-def test_a_dead_leader_costs_what_was_measured_with_real_election_times() -> None:
-    assert 33000 <= RestartCosts(60000, REAL).estimate_ms_until_election_starts(2) <= 36100
+def test_estimated_time_until_an_election_matches_the_measurement_with_real_timeouts() -> None:
+    assert 33000 <= RestartCosts(60000, REAL_TIMEOUTS).estimate_ms_until_election_starts(2) <= 36100
 
 
 CASES = [
-    ("back in time leads on", (2, 1, 0), {"g": 2}, RestartCosts(2000, QUICK), DisruptionForecast(0, 2000)),
     (
-        "too late, and last: one election",
+        "a leader that returns in time stays leader",
+        (2, 1, 0),
+        {"g": 2},
+        RestartCosts(2000, SHORT_TIMEOUTS),
+        DisruptionForecast(0, 2000),
+    ),
+    (
+        "slow leader restarts last: one election",
         (0, 1, 2),
         {"g": 2},
-        RestartCosts(9000, QUICK),
+        RestartCosts(9000, SHORT_TIMEOUTS),
         DisruptionForecast(1, 3333),
     ),
     (
-        "too late, and first: again for each heir that has yet to go",
+        "slow leader restarts first: one more election for each successor that must still restart",
         (2, 1, 0),
         {"g": 2},
-        RestartCosts(9000, QUICK),
+        RestartCosts(9000, SHORT_TIMEOUTS),
         DisruptionForecast(2.25, 7499),
     ),
     (
-        "real times forgive half a minute",
+        "real election timeouts tolerate 30 seconds",
         (2, 1, 0),
         {"g": 0},
-        RestartCosts(30000, REAL),
+        RestartCosts(30000, REAL_TIMEOUTS),
         DisruptionForecast(0, 30000),
     ),
     (
-        "a leader that does not go costs nothing",
+        "a leader that is not restarted costs nothing",
         (2, 1),
         {"g": 0},
-        RestartCosts(9000, QUICK),
+        RestartCosts(9000, SHORT_TIMEOUTS),
         DisruptionForecast(0, 0),
     ),
     (
-        "elections of all groups, the gap of the worst",
+        "elections of all groups, write gap of the worst group",
         (2, 1, 0),
         {"a": 0, "b": 0, "c": 1},
-        RestartCosts(9000, QUICK),
+        RestartCosts(9000, SHORT_TIMEOUTS),
         DisruptionForecast(3.5, 5000),
     ),
     (
-        "what returns may upset the others",
+        "a returning member can cause extra elections",
         (2, 1, 0),
         {"g": 1},
-        RestartCosts(2200, OLDEST, 400, 0.5),
+        RestartCosts(2200, OLDEST_TIMEOUTS, 400, 0.5),
         DisruptionForecast(3.0, 2997),
     ),
     (
-        "and does so whoever goes last",
+        "extra elections also occur if the leader restarts last",
         (2, 0, 1),
         {"g": 1},
-        RestartCosts(2200, OLDEST, 400, 0.5),
+        RestartCosts(2200, OLDEST_TIMEOUTS, 400, 0.5),
         DisruptionForecast(2.5, 2498),
     ),
-    ("nobody is known to lead", (2, 1, 0), {"g": None}, RestartCosts(9000, QUICK), DisruptionForecast(0, 0)),
+    ("no known leader", (2, 1, 0), {"g": None}, RestartCosts(9000, SHORT_TIMEOUTS), DisruptionForecast(0, 0)),
 ]
 
 
-@pytest.mark.parametrize("order, leads, costs, wanted", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_an_order_costs(
-    order: tuple[int, ...], leads: dict[str, int | None], costs: RestartCosts, wanted: DisruptionForecast
+@pytest.mark.parametrize("order, leaders, costs, expected", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
+def test_forecast_estimates_the_elections_and_write_gap_of_a_restart_order(
+    order: tuple[int, ...], leaders: dict[str, int | None], costs: RestartCosts, expected: DisruptionForecast
 ) -> None:
-    found = estimate_restart_order_disruption(order, 3, leads, costs)
-    assert found.elections == wanted.elections and abs(found.write_gap_ms - wanted.write_gap_ms) <= 1
+    forecast = estimate_restart_order_disruption(order, 3, leaders, costs)
+    assert (
+        forecast.elections == expected.elections and abs(forecast.write_gap_ms - expected.write_gap_ms) <= 1
+    )
 
 
-@given(st.integers(1, 7), st.integers(0, 6), st.integers(100, 60000), st.sampled_from([QUICK, REAL]))
-def test_leaders_last_never_costs_more(members: int, leader: int, away: int, times: tuple[int, int]) -> None:
-    leads = {"g": leader % members}
-    both = list_restart_orders(range(members), leads)
-    last, plain = (
-        estimate_restart_order_disruption(both[name], members, leads, RestartCosts(away, times))
+@given(
+    st.integers(1, 7),
+    st.integers(0, 6),
+    st.integers(100, 60000),
+    st.sampled_from([SHORT_TIMEOUTS, REAL_TIMEOUTS]),
+)
+def test_restarting_the_leader_last_never_causes_more_disruption_than_ordinal_order(
+    members: int, leader: int, away: int, times: tuple[int, int]
+) -> None:
+    leaders = {"g": leader % members}
+    orders = list_restart_orders(range(members), leaders)
+    leader_last, by_ordinal = (
+        estimate_restart_order_disruption(orders[name], members, leaders, RestartCosts(away, times))
         for name in ("leader_last", "ordinal")
     )
     assert (
-        last.elections <= 1 and last.write_gap_ms <= plain.write_gap_ms and last.elections <= plain.elections
+        leader_last.elections <= 1
+        and leader_last.write_gap_ms <= by_ordinal.write_gap_ms
+        and leader_last.elections <= by_ordinal.elections
     )
 
 
-def test_screen_layout_of_the_plan() -> None:
+def test_rollout_plan_is_formatted_as_restart_forecast_and_note_lines() -> None:
     members = [
         {"ordinal": 1, "name": "pc-1", "from": "0.3.0", "to": "0.4.0", "leads": []},
         {"ordinal": 0, "name": "pc-0", "from": None, "to": "0.4.0", "leads": ["g"]},
@@ -130,14 +147,14 @@ def test_screen_layout_of_the_plan() -> None:
     ]
 
 
-def test_a_plan_tells_how_long_a_member_that_is_back_may_be_cut_off() -> None:
-    seen = observation([])
-    for seconds, wanted in ((140, [140]), (0, [])):
-        found = build_rollout_plan(
-            seen,
-            evaluate_health(seen, LIMITS),
+def test_rollout_plan_reports_how_long_a_restarted_member_may_be_cut_off() -> None:
+    observed = observation([])
+    for seconds, expected in ((140, [140]), (0, [])):
+        notes = build_rollout_plan(
+            observed,
+            evaluate_health(observed, LIMITS),
             "img:2",
             "ordinal",
-            RestartCosts(2200, OLDEST, reconnect_seconds=seconds),
+            RestartCosts(2200, OLDEST_TIMEOUTS, reconnect_seconds=seconds),
         )["notes"]
-        assert all(mentions(note, fact) for fact, note in zip(wanted, found, strict=True))
+        assert all(mentions(note, fact) for fact, note in zip(expected, notes, strict=True))

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the options mean for the cluster that is there."""
+"""Adapting the upgrade options to the running cluster."""
 
 from __future__ import annotations
 
@@ -15,14 +15,20 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 
 from .test_decide import look
 
-CONTRACT = t.cast(t.Any, types.SimpleNamespace(profile=PROFILES["contract"]))
+CONTRACT_CONTEXT = t.cast(t.Any, types.SimpleNamespace(profile=PROFILES["contract"]))
 
 
-@pytest.mark.parametrize("asked, left", [(0, 0), (3, 5), (7, 7)])
-def test_a_partition_that_guards_guards_every_member(asked: int, left: int) -> None:
-    seen = look("aaa", 0)
-    five = dataclasses.replace(seen, sts=dataclasses.replace(t.cast(t.Any, seen.sts), replicas=5))
+@pytest.mark.parametrize("requested, expected", [(0, 0), (3, 5), (7, 7)])
+def test_nonzero_rest_partition_is_raised_to_at_least_the_replica_count(
+    requested: int, expected: int
+) -> None:
+    observed = look("aaa", 0)
+    five_replicas = dataclasses.replace(
+        observed, sts=dataclasses.replace(t.cast(t.Any, observed.sts), replicas=5)
+    )
     assert (
-        run.adapt_options_to_cluster(CONTRACT, five, UpgradeOptions(rest_partition=asked)).rest_partition
-        == left
+        run.adapt_options_to_cluster(
+            CONTRACT_CONTEXT, five_replicas, UpgradeOptions(rest_partition=requested)
+        ).rest_partition
+        == expected
     )

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Is the image on the node? By the node's list, and by the state of the pod that brings it."""
+"""Whether an image is on a node, according to the node's image list and the state of the puller pod."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ NODE = {
     }
 }
 
-LISTED = [
+IMAGE_CASES = [
     ("robustmq/placement-center:0.4.0", True),
     ("docker.io/robustmq/placement-center:0.4.0", True),
     ("robustmq/placement-center@sha256:12", True),
@@ -42,63 +42,79 @@ LISTED = [
 ]
 
 
-@pytest.mark.parametrize("image, there", LISTED)
-def test_listed(image: str, there: bool) -> None:
-    assert images.is_image_on_node(NODE, image) is there
+@pytest.mark.parametrize("image, is_on_node", IMAGE_CASES)
+def test_image_is_found_in_the_node_status_by_its_short_or_qualified_name(
+    image: str, is_on_node: bool
+) -> None:
+    assert images.is_image_on_node(NODE, image) is is_on_node
 
 
-SIDECAR = {"name": "mesh-proxy", "state": {"running": {}}}  # put before ours
+SIDECAR = {"name": "mesh-proxy", "state": {"running": {}}}  # listed before the pull container
 
 
-def status(phase: str, **state: t.Any) -> dict[str, t.Any]:
+def build_pod_status(phase: str, **state: t.Any) -> dict[str, t.Any]:
     return {"phase": phase, "containerStatuses": [SIDECAR, {"name": "pull", "state": state}]}
 
 
-def waits(reason: str, message: str = "") -> dict[str, t.Any]:
-    return status("Pending", waiting={"reason": reason, "message": message})
+def build_waiting_status(reason: str, message: str = "") -> dict[str, t.Any]:
+    return build_pod_status("Pending", waiting={"reason": reason, "message": message})
 
 
-def ended(phase: str = "Failed", **how: t.Any) -> dict[str, t.Any]:
-    return status(phase, terminated=how)
+def build_terminated_status(phase: str = "Failed", **terminated_fields: t.Any) -> dict[str, t.Any]:
+    return build_pod_status(phase, terminated=terminated_fields)
 
 
 STATES: list[tuple[str, dict[str, t.Any], str]] = [
-    ("nothing yet", {"phase": "Pending"}, "coming"),
-    ("being made", waits("ContainerCreating"), "coming"),
-    ("runs", status("Running", running={}), "here"),
-    ("said its version, and its sidecar runs on", ended("Running", exitCode=0, reason="Completed"), "here"),
-    ("only its sidecar runs", {"phase": "Pending", "containerStatuses": [SIDECAR]}, "coming"),
-    ("said its version", ended(exitCode=0, reason="Completed"), "here"),
-    ("does not know --version", ended(exitCode=2, reason="Error"), "here"),
-    ("has no such program", ended(exitCode=128, reason="StartError"), "here"),
-    ("may not start as configured", waits("CreateContainerConfigError"), "here"),
-    ("cannot be made", waits("CreateContainerError"), "here"),
-    ("is not in the registry", waits("ErrImagePull", "not found"), "unavailable"),
-    ("is still not in the registry", waits("ImagePullBackOff"), "unavailable"),
-    ("has a bad name", waits("InvalidImageName"), "unavailable"),
-    ("may not be pulled", waits("ErrImageNeverPull"), "unavailable"),
-    ("does not fit", {"phase": "Failed", "reason": "OutOfmemory", "message": "no room"}, "failed"),
+    ("no container status yet", {"phase": "Pending"}, "coming"),
+    ("container is being created", build_waiting_status("ContainerCreating"), "coming"),
+    ("running", build_pod_status("Running", running={}), "here"),
     (
-        "evicted while it came",
+        "printed its version, sidecar still running",
+        build_terminated_status("Running", exitCode=0, reason="Completed"),
+        "here",
+    ),
+    ("only its sidecar runs", {"phase": "Pending", "containerStatuses": [SIDECAR]}, "coming"),
+    ("printed its version", build_terminated_status(exitCode=0, reason="Completed"), "here"),
+    ("does not know --version", build_terminated_status(exitCode=2, reason="Error"), "here"),
+    ("binary is missing", build_terminated_status(exitCode=128, reason="StartError"), "here"),
+    ("invalid container configuration", build_waiting_status("CreateContainerConfigError"), "here"),
+    ("container cannot be created", build_waiting_status("CreateContainerError"), "here"),
+    ("is not in the registry", build_waiting_status("ErrImagePull", "not found"), "unavailable"),
+    ("is still not in the registry", build_waiting_status("ImagePullBackOff"), "unavailable"),
+    ("has a bad name", build_waiting_status("InvalidImageName"), "unavailable"),
+    ("may not be pulled", build_waiting_status("ErrImageNeverPull"), "unavailable"),
+    (
+        "does not fit on the node",
+        {"phase": "Failed", "reason": "OutOfmemory", "message": "no room"},
+        "failed",
+    ),
+    (
+        "evicted during the pull",
         {
             "phase": "Failed",
             "reason": "Evicted",
-            "containerStatuses": waits("ContainerCreating")["containerStatuses"],
+            "containerStatuses": build_waiting_status("ContainerCreating")["containerStatuses"],
         },
         "failed",
     ),
-    ("out of time before it began", ended(exitCode=137, reason="ContainerStatusUnknown"), "failed"),
+    (
+        "deadline exceeded before the start",
+        build_terminated_status(exitCode=137, reason="ContainerStatusUnknown"),
+        "failed",
+    ),
 ]
 
 
-@pytest.mark.parametrize("found, kind", [s[1:] for s in STATES], ids=[s[0] for s in STATES])
-def test_states(found: dict[str, t.Any], kind: str) -> None:
-    assert images.read_image_pull_status({"status": found}).phase == kind
+@pytest.mark.parametrize("pod_status, expected_phase", [s[1:] for s in STATES], ids=[s[0] for s in STATES])
+def test_image_pull_phase_is_derived_from_the_status_of_the_puller_pod(
+    pod_status: dict[str, t.Any], expected_phase: str
+) -> None:
+    assert images.read_image_pull_status({"status": pod_status}).phase == expected_phase
 
 
-def test_words_are_the_kubelets() -> None:
+def test_image_pull_status_has_the_kubelet_message_and_is_failed_without_a_pod() -> None:
     assert (
-        images.read_image_pull_status({"status": waits("ErrImagePull", "not found")}).message
+        images.read_image_pull_status({"status": build_waiting_status("ErrImagePull", "not found")}).message
         == "ErrImagePull: not found"
     )
     assert (
@@ -110,43 +126,45 @@ def test_words_are_the_kubelets() -> None:
     assert images.read_image_pull_status(None).phase == "failed"
 
 
-def test_the_pod_is_no_member_and_runs_as_one() -> None:
+def test_puller_pod_has_the_security_context_of_a_member_but_not_its_labels_or_volumes() -> None:
     template = CONTRACT_SET["spec"]["template"]
-    more = {"securityContext": {"runAsUser": 7}}
-    made = {
+    security_fields = {"securityContext": {"runAsUser": 7}}
+    statefulset = {
         **CONTRACT_SET,
         "metadata": {**CONTRACT_SET["metadata"], "uid": "u"},
         "spec": {**CONTRACT_SET["spec"]},
     }
-    made["spec"]["template"] = {**template, "spec": {**template["spec"], **more}}
-    pod = images.build_image_puller_pod(made, PROFILES["contract"], "i:2", "node-1", 90)
+    statefulset["spec"]["template"] = {**template, "spec": {**template["spec"], **security_fields}}
+    pod = images.build_image_puller_pod(statefulset, PROFILES["contract"], "i:2", "node-1", 90)
     assert not set(LABELS.items()) <= set(pod["metadata"]["labels"].items())
     assert pod["metadata"]["ownerReferences"] == [
         {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "placement-center", "uid": "u"}
     ]
     spec = pod["spec"]
-    assert {key: spec[key] for key in more} == more
+    assert {key: spec[key] for key in security_fields} == security_fields
     assert spec["nodeName"] == "node-1" and spec["restartPolicy"] == "Never" and "volumes" not in spec
     assert spec["containers"][0]["command"] == ["/robustmq/libs/placement-center", "--version"]
 
 
-def test_a_member_of_any_name_is_taken_for_the_pod() -> None:
+def test_puller_pod_copies_the_member_container_regardless_of_its_name_and_position() -> None:
     template = CONTRACT_SET["spec"]["template"]["spec"]
-    secured = {"runAsNonRoot": True}
-    member = {**template["containers"][0], "name": "server", "securityContext": secured}
+    security_context = {"runAsNonRoot": True}
+    member = {**template["containers"][0], "name": "server", "securityContext": security_context}
     spec = {**template, "containers": [{"name": "mesh-proxy", "image": "proxy:1"}, member]}
-    made = {**CONTRACT_SET, "metadata": {**CONTRACT_SET["metadata"], "uid": "u"}}
-    made["spec"] = {**CONTRACT_SET["spec"], "template": {"metadata": {}, "spec": spec}}
-    pod = images.build_image_puller_pod(made, PROFILES["contract"], "i:2", "node-1", 90)
-    assert pod["spec"]["containers"][0]["securityContext"] == secured
+    statefulset = {**CONTRACT_SET, "metadata": {**CONTRACT_SET["metadata"], "uid": "u"}}
+    statefulset["spec"] = {**CONTRACT_SET["spec"], "template": {"metadata": {}, "spec": spec}}
+    pod = images.build_image_puller_pod(statefulset, PROFILES["contract"], "i:2", "node-1", 90)
+    assert pod["spec"]["containers"][0]["securityContext"] == security_context
 
 
-SERVES = Pod("pc-0", "u", "Running", True, False, 0, "i:2", "rev", "n", "", container_running=True)
+READY_POD = Pod("pc-0", "u", "Running", True, False, 0, "i:2", "rev", "n", "", container_running=True)
 
 
 @pytest.mark.parametrize(
     "change, nodes",
     [({}, {"n"}), ({"image": "i:1"}, set()), ({"ready": False}, set()), ({"node": ""}, set())],
 )
-def test_only_who_serves_on_another_image_has_to_find_it(change: dict[str, t.Any], nodes: set[str]) -> None:
-    assert images.list_nodes_needing_image([replace(SERVES, **change)], "i:1") == nodes
+def test_only_nodes_of_ready_members_on_another_image_need_to_pull_the_image(
+    change: dict[str, t.Any], nodes: set[str]
+) -> None:
+    assert images.list_nodes_needing_image([replace(READY_POD, **change)], "i:1") == nodes

@@ -51,7 +51,7 @@ def place_members(node_names: str, member_nodes: str) -> NodeLayout:
         pytest.param(place_members("ab", "aab"), {}, [], {0, 1, 2}, id="a shared node and no free one"),
     ],
 )
-def test_which_members_change_their_node(
+def test_node_change_prediction_finds_members_that_must_move_and_members_that_could_move(
     layout: NodeLayout, template_spec: Object, moving: list[int], movable: set[int]
 ) -> None:
     moves, movable_ordinals = node_changes.predict_node_changes(layout, {"spec": template_spec})
@@ -100,7 +100,7 @@ def test_the_volume_of_a_member_that_moves_is_not_kept_mounted():
         ({"conditions": {"NodeResizeError": "code = FailedPrecondition"}}, False),
     ],
 )
-def test_which_volumes_can_stay_mounted(pvc_fields, is_kept):
+def test_volumes_stay_mounted_unless_a_pvc_is_readwriteoncepod_or_has_a_resize_error(pvc_fields, is_kept):
     observation = look("aaa")
     members = tuple(replace(member, pvc=replace(member.pvc, **pvc_fields)) for member in observation.members)
     assert (
@@ -142,12 +142,12 @@ def test_a_member_whose_node_is_cordoned_during_an_upgrade_is_assumed_to_move_fo
     assert isinstance(decided(observation, 17.0, GOES), Hold)
 
 
-def test_the_write_probe_counts_before_it_starts() -> None:
+def test_write_probe_counts_toward_the_write_rate_before_the_probe_starts() -> None:
     assert isinstance(decided(look("aaa"), 320.0, GOES), ReplacePod)
     assert isinstance(decided(look("aaa"), 320.0, replace(GOES, has_write_probe=True)), Hold)
 
 
-def test_a_completed_move_is_the_wait_of_a_pod_on_a_new_node() -> None:
+def test_completed_move_is_measured_as_the_sandbox_setup_time_of_a_pod_on_a_new_node() -> None:
     before = look("aaa")
     first, *others = before.members
     assert first.pod

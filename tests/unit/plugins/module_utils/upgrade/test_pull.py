@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which nodes have to show that they can have an image, before a member goes for it."""
+"""Which nodes must pull an image before a member is restarted with that image."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ Object = dict[str, t.Any]
 IMAGE = "robustmq/placement-center:0.4.0"
 
 
-class Cluster:
-    """Nodes that list the image, whose registry is away.
+class FakeKube:
+    """A fake API client. Every node lists the image, and the registry is unreachable.
 
-    :param admission: the pull policy that every pod is given.
+    :param admission: the pull policy that an admission plugin sets on every pod.
     """
 
     def __init__(self, admission: str = "", refuses: bool = False) -> None:
@@ -35,42 +35,48 @@ class Cluster:
     def create(self, pod: Object, dry_run: bool = False) -> Object:
         if self.refuses:
             raise InvalidObject("exceeded quota")
-        made = copy.deepcopy(pod)
-        (container,) = made["spec"]["containers"]
+        created = copy.deepcopy(pod)
+        (container,) = created["spec"]["containers"]
         container["imagePullPolicy"] = self.admission or container["imagePullPolicy"]
-        made["metadata"]["uid"] = made["spec"]["nodeName"]
+        created["metadata"]["uid"] = created["spec"]["nodeName"]
         waiting = {"reason": "ErrImagePull", "message": "connection refused"}
-        made["status"] = {"containerStatuses": [{"name": container["name"], "state": {"waiting": waiting}}]}
+        created["status"] = {
+            "containerStatuses": [{"name": container["name"], "state": {"waiting": waiting}}]
+        }
         if not dry_run:
-            self.pods.append(made)
-        return made
+            self.pods.append(created)
+        return created
 
-    def list_objects(self, *_what: str) -> ObjectList:
+    def list_objects(self, *_args: str) -> ObjectList:
         return ObjectList(self.pods, "1")
 
     def delete(self, _pod: Object) -> None:
         self.pods = []
 
 
-def bring(cluster: Cluster, policy: str = "IfNotPresent", there: t.Container[str] = ()) -> object:
-    made = copy.deepcopy(CONTRACT_SET)
-    made["metadata"]["uid"] = "u"
-    made["spec"]["template"]["spec"]["containers"][0]["imagePullPolicy"] = policy
+def pre_pull(
+    cluster: FakeKube, policy: str = "IfNotPresent", nodes_running_image: t.Container[str] = ()
+) -> object:
+    statefulset = copy.deepcopy(CONTRACT_SET)
+    statefulset["metadata"]["uid"] = "u"
+    statefulset["spec"]["template"]["spec"]["containers"][0]["imagePullPolicy"] = policy
     kube = t.cast(t.Any, cluster)
-    return pre_pull_image(kube, PROFILES["contract"], made, IMAGE, {"a", "b"}, 5, lambda line: None, there)
+    return pre_pull_image(
+        kube, PROFILES["contract"], statefulset, IMAGE, {"a", "b"}, 5, lambda line: None, nodes_running_image
+    )
 
 
-@pytest.mark.parametrize("cluster", [Cluster(), Cluster(refuses=True)])
-def test_a_node_that_has_the_image_is_not_asked(cluster: Cluster) -> None:
-    assert bring(cluster) == {} and not cluster.pods
+@pytest.mark.parametrize("cluster", [FakeKube(), FakeKube(refuses=True)])
+def test_pre_pull_skips_a_node_that_already_has_the_image(cluster: FakeKube) -> None:
+    assert pre_pull(cluster) == {} and not cluster.pods
 
 
 @pytest.mark.parametrize("policy, admission", [("Always", ""), ("IfNotPresent", "Always")])
-@pytest.mark.parametrize("there", [(), ("a", "b")])
-def test_unless_it_asks_the_registry_for_each_pod(
-    policy: str, admission: str, there: t.Container[str]
+@pytest.mark.parametrize("nodes_running_image", [(), ("a", "b")])
+def test_pre_pull_fails_on_an_unreachable_registry_if_the_pull_policy_is_always(
+    policy: str, admission: str, nodes_running_image: t.Container[str]
 ) -> None:
-    """As with the admission plugin AlwaysPullImages: a member that goes now does not come back."""
+    """With the admission plugin AlwaysPullImages, for example, a restarted member could not start again."""
     with pytest.raises(Refused, match="connection refused") as refused:
-        bring(Cluster(admission), policy, there)
+        pre_pull(FakeKube(admission), policy, nodes_running_image)
     assert refused.value.reason == "image_unavailable"

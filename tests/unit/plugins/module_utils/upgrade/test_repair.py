@@ -17,73 +17,111 @@ from ..cluster.test_evaluation import claim, pod
 from ..membership.looks import describe, look, silent, well
 
 
-def crashed(ordinal: int, **pod_fields: t.Any) -> Member:
+def build_crashed_member(ordinal: int, **pod_fields: t.Any) -> Member:
     fields = {"container_running": False, "problem_code": "pod_crashing", "restart_count": 3, **pod_fields}
     return replace(silent(ordinal), pod=replace(pod(ordinal, ready=False), **fields))
 
 
-def missing(ordinal: int) -> Member:
+def build_member_without_pod(ordinal: int) -> Member:
     return replace(silent(ordinal), pod=None)
 
 
-def updated(member: Member) -> Member:
+def set_new_revision(member: Member) -> Member:
     return replace(member, pod=member.pod and replace(member.pod, revision="new"))
 
 
-def staged(*members: Member, strategy: str = "OnDelete", count: int = 3, **overrides: t.Any) -> StepState:
+def build_staged_state(
+    *members: Member, strategy: str = "OnDelete", count: int = 3, **overrides: t.Any
+) -> StepState:
     """Return the state after a new template was staged. Members that are not given are healthy."""
-    gone = [f"pc-{member.ordinal}" for member in members if member.pod is None]
-    state = look(count, instead=members, gone=gone, **overrides)
+    missing_pods = [f"pc-{member.ordinal}" for member in members if member.pod is None]
+    state = look(count, instead=members, gone=missing_pods, **overrides)
     sts = replace(state.sts, update_revision="new", strategy=strategy, partition=count, image="img:1")
     return replace(state, observation=replace(state.observation, sts=sts))
 
 
-STOPPING = crashed(2, terminating=True)
-DOOMED_PVC = replace(crashed(2), pvc=replace(claim(2), terminating=True))
+STOPPING = build_crashed_member(2, terminating=True)
+MEMBER_WITH_DELETED_PVC = replace(build_crashed_member(2), pvc=replace(claim(2), terminating=True))
 OTHER_VOLUME = pvc_findings.build_pvc_bindings_annotation(
     {}, {"data-pc-3": pvc_findings.PvcBinding("a", "b")}
 )
 # state -> whether a repair starts, and its next action
 CASES = {
-    "all have crashed": (staged(crashed(1), crashed(2), crashed(3)), True, "Delete pc-1"),
-    "the running member is left alone": (staged(crashed(2), crashed(3)), True, "Delete pc-2"),
-    "two of five have crashed": (staged(crashed(2), crashed(4), count=5), True, "Delete pc-2"),
-    "a partition is in the way": (staged(crashed(2), strategy="RollingUpdate"), True, "Patch type=OnDelete"),
-    "the controller would not create the pod": (
-        staged(silent(1), missing(2), missing(3)),
+    "all have crashed": (
+        build_staged_state(build_crashed_member(1), build_crashed_member(2), build_crashed_member(3)),
         True,
-        "CreateMemberPod ordinal=2",
+        "Delete pc-1",
     ),
-    "a run was killed while a pod stops": (staged(silent(1), STOPPING), True, "Wait pod_terminating"),
-    "a member that still crashes blocks no other": (
-        staged(updated(crashed(1)), crashed(2)),
+    "the running member is left alone": (
+        build_staged_state(build_crashed_member(2), build_crashed_member(3)),
         True,
         "Delete pc-2",
     ),
-    "a pod that holds a deleted PVC stays": (staged(DOOMED_PVC, crashed(3)), True, "Delete pc-3"),
+    "two of five have crashed": (
+        build_staged_state(build_crashed_member(2), build_crashed_member(4), count=5),
+        True,
+        "Delete pc-2",
+    ),
+    "a partition is in the way": (
+        build_staged_state(build_crashed_member(2), strategy="RollingUpdate"),
+        True,
+        "Patch type=OnDelete",
+    ),
+    "the controller would not create the pod": (
+        build_staged_state(silent(1), build_member_without_pod(2), build_member_without_pod(3)),
+        True,
+        "CreateMemberPod ordinal=2",
+    ),
+    "a run was killed while a pod stops": (
+        build_staged_state(silent(1), STOPPING),
+        True,
+        "Wait pod_terminating",
+    ),
+    "a member that still crashes blocks no other": (
+        build_staged_state(set_new_revision(build_crashed_member(1)), build_crashed_member(2)),
+        True,
+        "Delete pc-2",
+    ),
+    "a pod that keeps a deleted PVC in Terminating stays": (
+        build_staged_state(MEMBER_WITH_DELETED_PVC, build_crashed_member(3)),
+        True,
+        "Delete pc-3",
+    ),
     "the new template does not help": (
-        staged(updated(crashed(2)), updated(crashed(3)), waited=99),
+        build_staged_state(
+            set_new_revision(build_crashed_member(2)), set_new_revision(build_crashed_member(3)), waited=99
+        ),
         False,
         "Hold pod_crashing",
     ),
-    "members that hang may still vote": (staged(silent(2), silent(3)), False, "Wait"),
-    "the rolling update handles one member": (staged(crashed(2)), False, "Delete pc-2"),
+    "members that hang may still vote": (build_staged_state(silent(2), silent(3)), False, "Wait"),
+    "the rolling update handles one member": (
+        build_staged_state(build_crashed_member(2)),
+        False,
+        "Delete pc-2",
+    ),
     "a volume is not the recorded one": (
-        staged(crashed(2), crashed(3), noted=OTHER_VOLUME),
+        build_staged_state(build_crashed_member(2), build_crashed_member(3), noted=OTHER_VOLUME),
         False,
         "Wait claim_unknown",
     ),
     "a missing pod has no PVC": (
-        staged(crashed(2), replace(missing(3), pvc=None)),
+        build_staged_state(build_crashed_member(2), replace(build_member_without_pod(3), pvc=None)),
         False,
         "Wait claim_missing",
     ),
     "updates are paused": (
-        staged(crashed(2), crashed(3), noted={names.PAUSED_ANNOTATION: "true"}),
+        build_staged_state(
+            build_crashed_member(2), build_crashed_member(3), noted={names.PAUSED_ANNOTATION: "true"}
+        ),
         True,
         "Wait paused",
     ),
-    "the quorum is back": (staged(updated(well(2)), updated(well(3))), False, "Done"),
+    "the quorum is back": (
+        build_staged_state(set_new_revision(well(2)), set_new_revision(well(3))),
+        False,
+        "Done",
+    ),
 }
 
 
@@ -95,38 +133,52 @@ def test_a_repair_replaces_only_crashed_members(case: str) -> None:
 
 
 def test_a_repair_stops_if_another_tool_changes_the_template() -> None:
-    action = repair.decide_next_repair_action(staged(crashed(2), crashed(3)), "another")
+    action = repair.decide_next_repair_action(
+        build_staged_state(build_crashed_member(2), build_crashed_member(3)), "another"
+    )
     assert describe(action) == {"Hold", "foreign_change"}
 
 
 @pytest.mark.parametrize(
-    ("member", "has_crashed"),
+    ("member", "expected"),
     [
-        (crashed(1, problem_code=""), True),
-        (crashed(1, problem_code="", container_running=True), True),
-        (crashed(1, problem_code="", container_running=True, restart_count=1), False),
-        (crashed(1, problem_code="", restart_count=0), False),
-        (replace(crashed(1, container_running=True), raft=well(1).raft), False),
+        (build_crashed_member(1, problem_code=""), True),
+        (build_crashed_member(1, problem_code="", container_running=True), True),
+        (build_crashed_member(1, problem_code="", container_running=True, restart_count=1), False),
+        (build_crashed_member(1, problem_code="", restart_count=0), False),
+        (replace(build_crashed_member(1, container_running=True), raft=well(1).raft), False),
     ],
     ids=["just exited", "between crashes", "restarted once", "first start", "only its sidecar crashes"],
 )
 def test_a_member_has_crashed_only_if_it_keeps_failing_and_cannot_vote(
-    member: Member, has_crashed: bool
+    member: Member, expected: bool
 ) -> None:
-    assert repair.has_crashed(member) == has_crashed
+    assert repair.has_crashed(member) == expected
 
 
 @pytest.mark.parametrize(
     ("members", "image", "codes"),
     [
-        ([crashed(1), crashed(2), crashed(3)], "img:1", []),
-        ([crashed(2)], "img:1", []),
-        ([crashed(1), missing(2), missing(3)], "mirror/img:1", []),
-        ([crashed(2), crashed(3, revision="theirs")], "img:1", []),
-        ([crashed(2), crashed(3)], "img:2", ["pod_crashing"]),
-        ([crashed(1), crashed(2), crashed(3, image="img:2")], "img:2", ["pod_crashing"]),
+        ([build_crashed_member(1), build_crashed_member(2), build_crashed_member(3)], "img:1", []),
+        ([build_crashed_member(2)], "img:1", []),
+        (
+            [build_crashed_member(1), build_member_without_pod(2), build_member_without_pod(3)],
+            "mirror/img:1",
+            [],
+        ),
+        ([build_crashed_member(2), build_crashed_member(3, revision="theirs")], "img:1", []),
+        ([build_crashed_member(2), build_crashed_member(3)], "img:2", ["pod_crashing"]),
+        (
+            [build_crashed_member(1), build_crashed_member(2), build_crashed_member(3, image="img:2")],
+            "img:2",
+            ["pod_crashing"],
+        ),
         ([silent(2), silent(3)], "img:1", ["pod_not_ready"]),
-        ([crashed(2), replace(missing(3), pvc=None)], "img:1", ["claim_missing"]),
+        (
+            [build_crashed_member(2), replace(build_member_without_pod(3), pvc=None)],
+            "img:1",
+            ["claim_missing"],
+        ),
     ],
 )
 def test_a_template_is_accepted_for_crashed_members_unless_it_has_a_new_version(

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which changes need no restart, and which order costs less."""
+"""Which resource changes need no restart, and which restart order is less disruptive."""
 
 from __future__ import annotations
 
@@ -20,45 +20,55 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 from tests.messages import are_distinct, mentions
 
 
-def template(limits: Object, **more: t.Any) -> Object:
+def build_template(limits: Object, **container_fields: t.Any) -> Object:
     return {
-        "spec": {"containers": [{"name": names.MEMBER_CONTAINER, "resources": {"limits": limits}, **more}]}
+        "spec": {
+            "containers": [
+                {"name": names.MEMBER_CONTAINER, "resources": {"limits": limits}, **container_fields}
+            ]
+        }
     }
 
 
-OLD, MORE = {"cpu": "1", "memory": "1Gi"}, {"cpu": "2", "memory": "1024Mi"}
+OLD_LIMITS, HIGHER_LIMITS = {"cpu": "1", "memory": "1Gi"}, {"cpu": "2", "memory": "1024Mi"}
 
 
-def explain_restart(limits: Object, **more: t.Any) -> str:
-    old, new = template(OLD, **more), template(limits, **more)
+def explain_restart(limits: Object, **container_fields: t.Any) -> str:
+    old, new = build_template(OLD_LIMITS, **container_fields), build_template(limits, **container_fields)
     assert resize_rules.is_resource_only_change(old, new)
     return resize_rules.explain_why_resize_needs_restart(old, new)
 
 
 def test_more_memory_or_another_cpu_limit_needs_no_restart() -> None:
-    assert explain_restart(MORE) == explain_restart({"cpu": "500m", "memory": "2Gi"}) == ""
+    assert explain_restart(HIGHER_LIMITS) == explain_restart({"cpu": "500m", "memory": "2Gi"}) == ""
 
 
 def test_each_cause_of_a_restart_has_its_own_explanation() -> None:
     less_memory = explain_restart({"cpu": "1", "memory": "1G"})
     limit_removed = explain_restart({"memory": "1Gi"})
-    by_policy = explain_restart(MORE, resizePolicy=[{"restartPolicy": "RestartContainer"}])
+    by_policy = explain_restart(HIGHER_LIMITS, resizePolicy=[{"restartPolicy": "RestartContainer"}])
     read_at_start = explain_restart(
-        MORE, env=[{"valueFrom": {"resourceFieldRef": {"resource": "limits.cpu"}}}]
+        HIGHER_LIMITS, env=[{"valueFrom": {"resourceFieldRef": {"resource": "limits.cpu"}}}]
     )
     assert are_distinct(less_memory, limit_removed, by_policy, read_at_start)
     assert mentions(less_memory, "memory") and mentions(by_policy, "resizePolicy")
 
 
-def test_no_pod_counts_as_of_a_revision_with_another_image() -> None:
-    assert not resize_rules.is_resource_only_change(template(OLD, image="a"), template(MORE, image="b"))
+def test_change_that_includes_the_image_is_not_a_resource_only_change() -> None:
+    assert not resize_rules.is_resource_only_change(
+        build_template(OLD_LIMITS, image="a"), build_template(HIGHER_LIMITS, image="b")
+    )
 
 
 @pytest.mark.parametrize(
-    "last, cut_off, order", [(3, 0, "leader_last"), (5, 0, "ordinal"), (3, 140, "ordinal")]
+    "leader_last_gap_ms, reconnect_seconds, order",
+    [(3, 0, "leader_last"), (5, 0, "ordinal"), (3, 140, "ordinal")],
 )
-def test_leaders_go_last_only_where_that_saves_something(last: int, cut_off: int, order: str) -> None:
-    forecasts = {"ordinal": {"write_gap_ms": 5}, "leader_last": {"write_gap_ms": last}}
+def test_leader_last_order_is_chosen_only_if_it_is_less_disruptive(
+    leader_last_gap_ms: int, reconnect_seconds: int, order: str
+) -> None:
+    forecasts = {"ordinal": {"write_gap_ms": 5}, "leader_last": {"write_gap_ms": leader_last_gap_ms}}
     assert (
-        choose_least_disruptive_order(forecasts, RestartCosts(1, (1, 2), reconnect_seconds=cut_off)) == order
+        choose_least_disruptive_order(forecasts, RestartCosts(1, (1, 2), reconnect_seconds=reconnect_seconds))
+        == order
     )

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A restart makes every pod anew once, wherever it is killed, and never lets the majority go."""
+"""A restart recreates every pod once and never loses quorum, even if the run is killed at any point."""
 
 from __future__ import annotations
 
@@ -51,23 +51,23 @@ from ..simulation import MEMBER_COUNT, Conflict, World
 from .test_decide import DEAD, after, look, told
 from .test_write_pause import FAST, GOES, MAY, decided
 
-AT_REST = {"current_revision": "b"}
-ALL = frozenset({"uid-0", "uid-1", "uid-2"})
-BOUND = 1000  # simulated seconds after which there must be an end
+NO_UPDATE = {"current_revision": "b"}
+ALL_POD_UIDS = frozenset({"uid-0", "uid-1", "uid-2"})
+MAX_SECONDS = 1000  # simulated seconds within which the restart must end
 
 
 class Killed(Exception):
-    """The run ends here, and another begins."""
+    """Raised to simulate that the run is killed. Another run then starts."""
 
 
-class Restarting:
-    """One restart as the module does it: each pass and each write is a moment at which it may be killed."""
+class RestartSimulation:
+    """Simulates the module's restart loop. The run can be killed at each iteration and at each write."""
 
-    def __init__(self, world: World, ordinal: int | None = None, deaths: t.Container[int] = ()) -> None:
-        self.world, self.ordinal, self.deaths = world, ordinal, deaths
-        self.moments = 0
-        self.gone: list[int] = []
-        self.goal = UpgradeOptions(
+    def __init__(self, world: World, ordinal: int | None = None, kill_points: t.Container[int] = ()) -> None:
+        self.world, self.ordinal, self.kill_points = world, ordinal, kill_points
+        self.points_passed = 0
+        self.restarted_ordinals: list[int] = []
+        self.options = UpgradeOptions(
             leader_last=True,
             stable_seconds=6,
             step_timeout=60,
@@ -75,33 +75,33 @@ class Restarting:
             required_template_digest="a",
         )
 
-    def live(self) -> None:
-        self.moments += 1
-        if self.moments in self.deaths:
+    def pass_kill_point(self) -> None:
+        self.points_passed += 1
+        if self.points_passed in self.kill_points:
             raise Killed
 
     def run(self) -> Action:
-        """Run it again until nobody kills it."""
+        """Repeat the run until a run is not killed, and return its last action."""
         while True:
             try:
-                return self.once()
+                return self.run_once()
             except Killed:
                 self.world.tick()
 
-    def once(self) -> Action:
-        seen = self.world.observe()
-        what = str(self.ordinal)
-        done = list_already_restarted_ordinals(seen, what)
+    def run_once(self) -> Action:
+        observed = self.world.observe()
+        scope = str(self.ordinal)
+        done = list_already_restarted_ordinals(observed, scope)
         restart = plan_restart(
-            seen, what, [o for o in select_ordinals_to_restart(seen, self.ordinal) if o not in done]
+            observed, scope, [o for o in select_ordinals_to_restart(observed, self.ordinal) if o not in done]
         )
-        memory, wrote = Stability(), False
-        while self.world.now < BOUND:
-            self.live()
-            seen = marked(self.world.observe(), restart)
-            verdict = evaluate_health(seen, LIMITS)
-            memory = update_stability_and_progress(memory, seen, verdict, self.goal, wrote)
-            action = decide_next_upgrade_action(UpgradeState(seen, verdict, memory), self.goal)
+        stability, did_write = Stability(), False
+        while self.world.now < MAX_SECONDS:
+            self.pass_kill_point()
+            observed = add_restart_plan(self.world.observe(), restart)
+            health = evaluate_health(observed, LIMITS)
+            stability = update_stability_and_progress(stability, observed, health, self.options, did_write)
+            action = decide_next_upgrade_action(UpgradeState(observed, health, stability), self.options)
             if isinstance(action, (Done, Hold)):
                 self.world.set_spec(
                     annotations={
@@ -109,142 +109,173 @@ class Restarting:
                     }
                 )
                 return action
-            wrote = isinstance(action, ReplacePod) and self.replaced(action, seen, restart)
+            did_write = isinstance(action, ReplacePod) and self.try_to_replace_pod(action, observed, restart)
             self.world.tick()
-        raise AssertionError("there is no end")
+        raise AssertionError("The restart did not end.")
 
-    def replaced(self, action: ReplacePod, seen: Observation, restart: RestartPlan) -> bool:
+    def try_to_replace_pod(self, action: ReplacePod, observed: Observation, restart: RestartPlan) -> bool:
         world = self.world
-        assert seen.sts and action.uid and world.has_quorum_without(action.ordinal)
+        assert observed.sts and action.uid and world.has_quorum_without(action.ordinal)
         assert all(world.is_serving(other) for other in world.id_by_ordinal if other != action.ordinal)
         try:
-            world.patch(seen.sts.resource_version, annotations={RESTARTING_ANNOTATION: restart.annotation})
-            self.live()
+            world.patch(
+                observed.sts.resource_version, annotations={RESTARTING_ANNOTATION: restart.annotation}
+            )
+            self.pass_kill_point()
             world.delete_pod(action.ordinal, action.uid)
         except Conflict:
             return False
-        self.gone.append(action.ordinal)
-        self.live()
+        self.restarted_ordinals.append(action.ordinal)
+        self.pass_kill_point()
         return True
 
 
-def marked(seen: Observation, restart: RestartPlan) -> Observation:
-    assert seen.sts
-    return dataclasses.replace(seen, sts=dataclasses.replace(seen.sts, restart_pod_uids=restart.pod_uids))
+def add_restart_plan(observed: Observation, restart: RestartPlan) -> Observation:
+    assert observed.sts
+    return dataclasses.replace(
+        observed, sts=dataclasses.replace(observed.sts, restart_pod_uids=restart.pod_uids)
+    )
 
 
 @pytest.mark.parametrize("leaders, order", [((1, 1, 1), [2, 1, 0]), ((3, 3, 2), [0, 1, 2])])
 @pytest.mark.parametrize("partition", [0, MEMBER_COUNT])
-def test_every_member_goes_once_and_who_leads_most_goes_last(
+def test_restart_replaces_each_pod_once_and_the_leader_of_the_most_groups_last(
     leaders: tuple[int, ...], order: list[int], partition: int
 ) -> None:
     world = World(groups=3, leaders=leaders)
     world.set_spec(partition=partition)
-    restarting = Restarting(world)
-    assert isinstance(restarting.run(), Done) and restarting.gone == order
+    simulation = RestartSimulation(world)
+    assert isinstance(simulation.run(), Done) and simulation.restarted_ordinals == order
     assert (world.strategy, world.partition, world.update_revision, world.replaced_by_controller) == (
         "RollingUpdate",
         partition,
         "a",
         [],
     )
-    assert isinstance(restarting.run(), Done) and len(restarting.gone) == 2 * MEMBER_COUNT, (
-        "another one, another time"
+    assert isinstance(simulation.run(), Done) and len(simulation.restarted_ordinals) == 2 * MEMBER_COUNT, (
+        "a second restart replaces every pod again"
     )
 
 
-@pytest.mark.parametrize("ordinal, gone", [(None, [2, 1, 0]), (1, [1])])
-def test_killed_at_any_moment_and_run_again_nobody_goes_twice(ordinal: int | None, gone: list[int]) -> None:
-    plain = Restarting(World(), ordinal)
-    assert isinstance(plain.run(), Done) and plain.gone == gone
-    for moment in range(1, plain.moments + 1):
-        for deaths in ({moment}, {moment, moment + 7}):
-            restarting = Restarting(World(), ordinal, deaths)
-            assert isinstance(restarting.run(), Done)
-            assert restarting.gone == gone, (deaths, "a pod that is another by now stays")
+@pytest.mark.parametrize("ordinal, expected_order", [(None, [2, 1, 0]), (1, [1])])
+def test_restart_that_is_killed_at_any_point_and_resumed_replaces_no_pod_twice(
+    ordinal: int | None, expected_order: list[int]
+) -> None:
+    uninterrupted = RestartSimulation(World(), ordinal)
+    assert isinstance(uninterrupted.run(), Done) and uninterrupted.restarted_ordinals == expected_order
+    for point in range(1, uninterrupted.points_passed + 1):
+        for kill_points in ({point}, {point, point + 7}):
+            simulation = RestartSimulation(World(), ordinal, kill_points)
+            assert isinstance(simulation.run(), Done)
+            assert simulation.restarted_ordinals == expected_order, (
+                kill_points,
+                "a pod that was already replaced stays",
+            )
 
 
-def test_a_pause_holds_it_and_it_goes_on_afterwards() -> None:
+def test_restart_stops_while_paused_and_continues_when_unpaused() -> None:
     world = World()
     world.set_spec(annotations={PAUSED_ANNOTATION: "true"})
-    restarting = Restarting(world)
-    held = restarting.run()
-    assert isinstance(held, Hold) and held.reasons[0].code == "paused" and not restarting.gone
+    simulation = RestartSimulation(world)
+    stopped = simulation.run()
+    assert (
+        isinstance(stopped, Hold)
+        and stopped.reasons[0].code == "paused"
+        and not simulation.restarted_ordinals
+    )
     world.set_spec(annotations={PAUSED_ANNOTATION: ""})
-    assert isinstance(restarting.run(), Done) and restarting.gone == [2, 1, 0]
+    assert isinstance(simulation.run(), Done) and simulation.restarted_ordinals == [2, 1, 0]
 
 
-def test_a_member_that_does_not_come_back_is_the_only_one_that_goes() -> None:
+def test_restart_stops_after_the_first_member_that_does_not_return() -> None:
     world = World()
-    restarting = Restarting(world)
-    world.startup_seconds = BOUND
-    held = restarting.run()
-    assert isinstance(held, Hold) and restarting.gone == [2]
+    simulation = RestartSimulation(world)
+    world.startup_seconds = MAX_SECONDS
+    stopped = simulation.run()
+    assert isinstance(stopped, Hold) and simulation.restarted_ordinals == [2]
 
 
-def test_what_another_restart_has_left_is_not_gone_on_with() -> None:
-    seen = look("bbb", spec={**AT_REST, "annotations": {RESTARTING_ANNOTATION: "1 uid-1"}})
-    assert plan_restart(seen, "1", [1]) == RestartPlan(frozenset({"uid-1"}), "1 uid-1", True)
-    assert list_already_restarted_ordinals(seen, "all") == []
-    assert plan_restart(seen, "all", [0, 1, 2]) == RestartPlan(
+def test_restart_resumes_an_interrupted_restart_only_if_the_scope_is_the_same() -> None:
+    observed = look("bbb", spec={**NO_UPDATE, "annotations": {RESTARTING_ANNOTATION: "1 uid-1"}})
+    assert plan_restart(observed, "1", [1]) == RestartPlan(frozenset({"uid-1"}), "1 uid-1", True)
+    assert list_already_restarted_ordinals(observed, "all") == []
+    assert plan_restart(observed, "all", [0, 1, 2]) == RestartPlan(
         frozenset({"uid-0", "uid-1", "uid-2"}), "all uid-0 uid-1 uid-2"
     )
-    assert plan_restart(seen, "all", [0, 1, 2]).list_pending_ordinals(
+    assert plan_restart(observed, "all", [0, 1, 2]).list_pending_ordinals(
         look("bbb", m1={"pod": {"uid": "new"}})
     ) == [0, 2]
 
 
 @pytest.mark.parametrize(
-    "says, pod, turn",
+    "description, pod_fields, is_restarted",
     [
         ("a new pod", {"uid": "new"}, True),
-        ("the one that was to go", {}, False),
-        ("new, and long ago", {"uid": "new", "created_at": "2026-01-01T10:59:00Z"}, False),
-        ("new, and broken: another may cure it", {"uid": "new", "problem_code": "pod_image"}, False),
-        ("new, and nobody says since when", {"uid": "new", "created_at": ""}, False),
+        ("the original pod", {}, False),
+        (
+            "a new pod that was created over an hour ago",
+            {"uid": "new", "created_at": "2026-01-01T10:59:00Z"},
+            False,
+        ),
+        (
+            "a new pod that is broken, which another restart may fix",
+            {"uid": "new", "problem_code": "pod_image"},
+            False,
+        ),
+        ("a new pod without a creation time", {"uid": "new", "created_at": ""}, False),
     ],
 )
-def test_who_has_had_a_turn_in_a_run_that_was_killed(says: str, pod: dict[str, str], turn: bool) -> None:
+def test_member_counts_as_restarted_by_a_killed_run_only_if_its_pod_is_recent_and_not_broken(
+    description: str, pod_fields: dict[str, str], is_restarted: bool
+) -> None:
     noon = 1767268800.0
-    spec = {**AT_REST, "annotations": {RESTARTING_ANNOTATION: "all uid-0 uid-1 uid-2"}}
-    seen = look("bbb", at=noon, spec=spec, m1={"pod": {"created_at": "2026-01-01T11:59:00Z", **pod}})
-    assert list_already_restarted_ordinals(seen, "all") == ([1] if turn else []), says
+    spec = {**NO_UPDATE, "annotations": {RESTARTING_ANNOTATION: "all uid-0 uid-1 uid-2"}}
+    observed = look(
+        "bbb", at=noon, spec=spec, m1={"pod": {"created_at": "2026-01-01T11:59:00Z", **pod_fields}}
+    )
+    assert list_already_restarted_ordinals(observed, "all") == ([1] if is_restarted else []), description
 
 
-REST = UpgradeOptions(leader_last=True, stable_seconds=10, rest_partition=None, required_template_digest="t")
-OLD_NOTE = {"annotations": {STAGED_ANNOTATION: "of an update before somebody else's"}}
+RESTART_OPTIONS = UpgradeOptions(
+    leader_last=True, stable_seconds=10, rest_partition=None, required_template_digest="t"
+)
+STALE_STAGED_SPEC = {"annotations": {STAGED_ANNOTATION: "of an update before somebody else's"}}
 
 
 @pytest.mark.parametrize(
-    "says, seen, found",
+    "description, observed, expected",
     [
         (
             "followers first",
-            look("bbb", 0, spec={**AT_REST, "restart_pod_uids": ALL}),
+            look("bbb", 0, spec={**NO_UPDATE, "restart_pod_uids": ALL_POD_UIDS}),
             ("move", 2, "uid-2"),
         ),
         (
-            "the last update failed at its last member: Kubernetes has not ended it, and the pod still goes",
-            look("bbb", 0, spec={"restart_pod_uids": ALL}, m1=DEAD, leader=1),
+            "the last update failed at its last member and is unfinished, but the pod is still replaced",
+            look("bbb", 0, spec={"restart_pod_uids": ALL_POD_UIDS}, m1=DEAD, leader=1),
             ("move", 1, "uid-1"),
         ),
         (
-            "whoever keeps a set on OnDelete goes on with it",
-            look("bbb", 0, spec={**AT_REST, "strategy": "OnDelete"}),
+            "an existing OnDelete strategy is kept",
+            look("bbb", 0, spec={**NO_UPDATE, "strategy": "OnDelete"}),
             ("done",),
         ),
         (
-            "somebody else's template, on which all are",
-            look("bbb", 0, spec={**AT_REST, **OLD_NOTE, "restart_pod_uids": ALL}),
+            "a foreign template that all pods run",
+            look("bbb", 0, spec={**NO_UPDATE, **STALE_STAGED_SPEC, "restart_pod_uids": ALL_POD_UIDS}),
             ("move", 2, "uid-2"),
         ),
         (
-            "one that has come meanwhile",
-            look("bbb", 0, spec={"update_revision": "c", "template_hash": "u", "restart_pod_uids": ALL}),
+            "the template changes during the restart",
+            look(
+                "bbb",
+                0,
+                spec={"update_revision": "c", "template_hash": "u", "restart_pod_uids": ALL_POD_UIDS},
+            ),
             ("park", 3, "foreign_change"),
         ),
         (
-            "one that has come meanwhile, and was staged",
+            "another template is staged during the restart",
             look(
                 "bbb",
                 3,
@@ -258,49 +289,53 @@ OLD_NOTE = {"annotations": {STAGED_ANNOTATION: "of an update before somebody els
         ),
     ],
 )
-def test_what_a_restart_does_next(says: str, seen: Observation, found: tuple[t.Any, ...]) -> None:
-    assert told(after(seen, goal=REST)) == found, says
+def test_restart_chooses_the_expected_action_after_the_stable_window(
+    description: str, observed: Observation, expected: tuple[t.Any, ...]
+) -> None:
+    assert told(after(observed, goal=RESTART_OPTIONS)) == expected, description
 
 
-def test_a_member_that_waits_for_a_place_is_told_of() -> None:
-    """It serves, so that no line of its own says why nothing is done."""
-    seen = look("bbb", 0, spec={**AT_REST, "restart_pod_uids": frozenset({"uid-1"})})
-    seen = dataclasses.replace(
-        seen, unschedulable_reasons={1: "node b is cordoned, and no other would take it"}
+def test_progress_line_reports_a_member_that_could_not_be_scheduled_after_a_restart() -> None:
+    """The member is serving, so no status line for the member explains why the restart waits."""
+    observed = look("bbb", 0, spec={**NO_UPDATE, "restart_pod_uids": frozenset({"uid-1"})})
+    observed = dataclasses.replace(
+        observed, unschedulable_reasons={1: "node b is cordoned, and no other would take it"}
     )
-    action = after(seen, goal=REST)
-    _told, lines = build_progress_lines(
-        LoggedProgress(), seen, evaluate_health(seen, LIMITS), Stability(), action
+    action = after(observed, goal=RESTART_OPTIONS)
+    _logged, lines = build_progress_lines(
+        LoggedProgress(), observed, evaluate_health(observed, LIMITS), Stability(), action
     )
     (line,) = lines
-    assert mentions(line, "nowhere_to_go", 1, seen.unschedulable_reasons[1])
+    assert mentions(line, "nowhere_to_go", 1, observed.unschedulable_reasons[1])
 
 
 @pytest.mark.parametrize("ordinal, replicas, code", [(7, 3, "ordinal_unknown"), (None, 0, "no_members")])
-def test_nobody_is_meant(ordinal: int | None, replicas: int, code: str) -> None:
+def test_restart_refuses_an_unknown_ordinal_or_a_cluster_without_members(
+    ordinal: int | None, replicas: int, code: str
+) -> None:
     with pytest.raises(Refused) as refused:
         select_ordinals_to_restart(look("bbb"[:replicas]), ordinal)
     assert refused.value.reason == code
 
 
-def test_where_more_is_written_than_the_log_keeps_another_restarts_beside_it() -> None:
-    seen = look("bbb", 0, spec={**AT_REST, "restart_pod_uids": ALL})
-    held = decided(seen, FAST, GOES)
-    assert isinstance(held, Hold) and held.reasons[0].code == "log_window"
-    both = decided(seen, FAST, MAY)
-    assert isinstance(both, ReplacePod) and both.companion and not both.companion.needs_partition
+def test_restart_at_a_high_write_rate_stops_or_pauses_writes_by_restarting_a_second_member() -> None:
+    observed = look("bbb", 0, spec={**NO_UPDATE, "restart_pod_uids": ALL_POD_UIDS})
+    stopped = decided(observed, FAST, GOES)
+    assert isinstance(stopped, Hold) and stopped.reasons[0].code == "log_window"
+    paused = decided(observed, FAST, MAY)
+    assert isinstance(paused, ReplacePod) and paused.companion and not paused.companion.needs_partition
 
 
-def test_only_who_goes_may_be_ill_and_no_update_is_under_way() -> None:
-    def refused(seen: Observation, *going: int) -> list[str]:
-        first = [m for m in seen.members if m.ordinal in going]
-        found = [
-            *members.check_no_update_in_progress(seen),
-            *checks.check_cluster_health(seen, evaluate_health(seen, LIMITS), first),
+def test_restart_checks_allow_only_the_selected_member_to_be_unhealthy_and_no_running_update() -> None:
+    def list_error_codes(observed: Observation, *ordinals: int) -> list[str]:
+        selected = [m for m in observed.members if m.ordinal in ordinals]
+        errors = [
+            *members.check_no_update_in_progress(observed),
+            *checks.check_cluster_health(observed, evaluate_health(observed, LIMITS), selected),
         ]
-        return [each.reason for each in found]
+        return [each.reason for each in errors]
 
-    ill = look("bbb", 0, spec=AT_REST, m1=DEAD)
-    assert refused(ill, 0, 1, 2) == refused(ill, 1) == []
-    assert refused(ill, 2) == ["pod_crashing"]
-    assert refused(look("abb", 1), 0) == ["revisions_differ"]
+    unhealthy = look("bbb", 0, spec=NO_UPDATE, m1=DEAD)
+    assert list_error_codes(unhealthy, 0, 1, 2) == list_error_codes(unhealthy, 1) == []
+    assert list_error_codes(unhealthy, 2) == ["pod_crashing"]
+    assert list_error_codes(look("abb", 1), 0) == ["revisions_differ"]

@@ -101,7 +101,7 @@ def follow_restart(states: dict[int, Observation]) -> tuple[ScriptedCluster, Sta
         return cluster, update.wait_for_next_iteration(Iteration(state, Wait(()), False)).state.stability
 
 
-def test_a_poll_without_news_takes_two_requests() -> None:
+def test_polling_an_unchanged_restarting_member_takes_two_api_requests() -> None:
     cluster, _stability = follow_restart({0: look("aab", 2, m2=LAGGING)})
     assert cluster.requests == ["StatefulSet", "pc-2"] * 18
     assert cluster.seconds == pytest.approx(act.FULL_OBSERVATION_SECONDS, abs=0.2)
@@ -139,6 +139,8 @@ CHANGES = {
 
 @pytest.mark.parametrize("member", [SILENT, LAGGING, UNREADY], ids=["silent", "lagging", "caught up"])
 @pytest.mark.parametrize("changed", CHANGES.values(), ids=list(CHANGES))
-def test_a_change_leads_to_a_new_decision(member: dict[str, t.Any], changed: Observation) -> None:
+def test_relevant_cluster_change_ends_the_wait_for_a_restart_within_a_second(
+    member: dict[str, t.Any], changed: Observation
+) -> None:
     cluster, _stability = follow_restart({0: look("aab", 2, m2=member), 4: changed})
     assert 4 < cluster.seconds <= 5

@@ -47,7 +47,7 @@ CASES = {
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_an_unfinished_update_can_only_be_undone(case):
+def test_unfinished_update_between_storage_formats_can_only_be_rolled_back(case):
     annotations, (current, update), running, is_ready, targets, can_continue = CASES[case]
     statefulset = {
         "metadata": {"annotations": {KEY_PREFIX + key: value for key, value in annotations.items()}},

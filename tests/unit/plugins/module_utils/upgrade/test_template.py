@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A new template has what was asked for, and nothing else of it is touched."""
+"""A new pod template contains the requested changes, and everything else stays unchanged."""
 
 from __future__ import annotations
 
@@ -23,20 +23,20 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     TemplateOptions,
 )
 
-WHERE = ClusterSpec("n", "placement-center", 3, "cluster.local", PROFILES["v0_1"])
+CLUSTER_SPEC = ClusterSpec("n", "placement-center", 3, "cluster.local", PROFILES["v0_1"])
 START, STOP, SLEEP = {"exec": {"command": ["a"]}}, {"exec": {"command": ["b"]}}, {"sleep": {"seconds": 3}}
 
 HOOKS: list[tuple[str, dict[str, t.Any], dict[str, t.Any], dict[str, t.Any] | None]] = [
-    ("not given, not touched", {"preStop": STOP}, {}, {"preStop": STOP}),
+    ("unchanged if not set", {"preStop": STOP}, {}, {"preStop": STOP}),
     (
-        "another",
+        "replaced",
         {"preStop": STOP, "postStart": START},
         {"pre_stop": SLEEP},
         {"preStop": SLEEP, "postStart": START},
     ),
-    ("none any more", {"preStop": STOP}, {"pre_stop": {}}, None),
+    ("removed", {"preStop": STOP}, {"pre_stop": {}}, None),
     (
-        "none, beside somebody's own",
+        "removed, while the postStart hook stays",
         {"preStop": STOP, "postStart": START},
         {"pre_stop": {}},
         {"postStart": START},
@@ -44,12 +44,12 @@ HOOKS: list[tuple[str, dict[str, t.Any], dict[str, t.Any], dict[str, t.Any] | No
 ]
 
 
-def test_what_is_staged_is_not_finished_and_what_is_done_is() -> None:
-    live = {"metadata": {"resourceVersion": "7"}, "spec": {"template": {}}, "status": {}}
-    notes = upgrade_template.build_template_patch_without_restart(live, {}, "digest", False, "rolling")[
-        "metadata"
-    ]["annotations"]
-    assert (notes[STAGED_ANNOTATION], notes[FINISHED_ANNOTATION]) == ("digest", None)
+def test_staging_clears_the_finished_annotation_and_only_the_done_state_sets_it() -> None:
+    statefulset = {"metadata": {"resourceVersion": "7"}, "spec": {"template": {}}, "status": {}}
+    annotations = upgrade_template.build_template_patch_without_restart(
+        statefulset, {}, "digest", False, "rolling"
+    )["metadata"]["annotations"]
+    assert (annotations[STAGED_ANNOTATION], annotations[FINISHED_ANNOTATION]) == ("digest", None)
     assert upgrade_template.build_state_annotation_patch("8", "done", "", "digest")["metadata"][
         "annotations"
     ] == {
@@ -63,43 +63,43 @@ def test_what_is_staged_is_not_finished_and_what_is_done_is() -> None:
         not in upgrade_template.build_state_annotation_patch("8", "held", "pod_crashing")["metadata"][
             "annotations"
         ]
-    ), "a hold of a later run takes nothing back"
+    ), "a later run that stops does not clear the annotation"
 
 
-@pytest.mark.parametrize("had, want, has", [h[1:] for h in HOOKS], ids=[h[0] for h in HOOKS])
-def test_a_handler_is_replaced_and_others_stay(
-    had: dict[str, t.Any], want: dict[str, t.Any], has: dict[str, t.Any] | None
+@pytest.mark.parametrize("lifecycle, options, expected", [h[1:] for h in HOOKS], ids=[h[0] for h in HOOKS])
+def test_pre_stop_hook_is_replaced_and_the_rest_of_the_template_is_unchanged(
+    lifecycle: dict[str, t.Any], options: dict[str, t.Any], expected: dict[str, t.Any] | None
 ) -> None:
     template = {
         "metadata": {"annotations": {"a": "b"}},
-        "spec": {"hostname": "x", "containers": [{"name": "placement-center", "lifecycle": had}]},
+        "spec": {"hostname": "x", "containers": [{"name": "placement-center", "lifecycle": lifecycle}]},
     }
-    made = upgrade_template.build_updated_template(WHERE, template, TemplateOptions(**want), "")
-    container = made["spec"]["containers"][0]
-    assert container.get("lifecycle") == has and container["name"] == "placement-center"
-    assert {**made, "spec": {**made["spec"], "containers": []}} == {
+    updated = upgrade_template.build_updated_template(CLUSTER_SPEC, template, TemplateOptions(**options), "")
+    container = updated["spec"]["containers"][0]
+    assert container.get("lifecycle") == expected and container["name"] == "placement-center"
+    assert {**updated, "spec": {**updated["spec"], "containers": []}} == {
         **template,
         "spec": {"hostname": "x", "containers": []},
     }
 
 
-def test_a_truth_value_of_the_environment_is_small_and_once_written_no_change() -> None:
+def test_boolean_env_value_is_written_in_lowercase_and_equals_its_string_form() -> None:
     template = {"spec": {"containers": [{"name": "placement-center"}]}}
-    made = upgrade_template.build_updated_template(
-        WHERE, template, TemplateOptions(env={"A": True, "B": 2}), ""
+    updated = upgrade_template.build_updated_template(
+        CLUSTER_SPEC, template, TemplateOptions(env={"A": True, "B": 2}), ""
     )
-    assert made["spec"]["containers"][0]["env"] == [
+    assert updated["spec"]["containers"][0]["env"] == [
         {"name": "A", "value": "true"},
         {"name": "B", "value": "2"},
     ]
     as_written = TemplateOptions(env={"A": "true", "B": "2"})
-    assert upgrade_template.build_updated_template(WHERE, made, as_written, "") == made
+    assert upgrade_template.build_updated_template(CLUSTER_SPEC, updated, as_written, "") == updated
 
 
 def test_each_patch_of_the_statefulset_has_its_version_as_a_precondition():
-    live = {"metadata": {"resourceVersion": "7"}, "spec": {"replicas": 3, "template": {}}}
+    statefulset = {"metadata": {"resourceVersion": "7"}, "spec": {"replicas": 3, "template": {}}}
     patches = (
-        upgrade_template.build_template_patch_without_restart(live, {}, "digest", False, "rolling"),
+        upgrade_template.build_template_patch_without_restart(statefulset, {}, "digest", False, "rolling"),
         upgrade_template.build_state_annotation_patch("7", "done"),
     )
     assert [each["metadata"]["resourceVersion"] for each in patches] == ["7", "7"]
