@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils import local_files
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 
-PLACES = [
+DIRECTORY_CASES = [
     ("a configured directory", {"XDG_STATE_HOME": "/state"}, "/given", "/given"),
     ("the state directory", {"XDG_STATE_HOME": "/state"}, None, "/state/robustmq-placement-center/evidence"),
     (
@@ -24,24 +24,28 @@ PLACES = [
 ]
 
 
-@pytest.mark.parametrize("env, given, place", [p[1:] for p in PLACES], ids=[p[0] for p in PLACES])
+@pytest.mark.parametrize(
+    "env, given, expected", [p[1:] for p in DIRECTORY_CASES], ids=[p[0] for p in DIRECTORY_CASES]
+)
 def test_the_output_directory_defaults_to_the_users_state_directory(
-    env: dict[str, str], given: str | None, place: str, monkeypatch: pytest.MonkeyPatch
+    env: dict[str, str], given: str | None, expected: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.delenv("XDG_STATE_HOME", raising=False)
     for name, value in env.items():
         monkeypatch.setenv(name, value)
-    assert local_files.resolve_output_directory("dest", given, "evidence") == place
+    assert local_files.resolve_output_directory("dest", given, "evidence") == expected
 
 
-def test_a_user_without_a_home_must_configure_a_directory(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_output_directory_must_be_configured_when_the_user_has_no_home(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.delenv("XDG_STATE_HOME", raising=False)
     monkeypatch.setattr(os.path, "expanduser", lambda path: path)
     with pytest.raises(BadInput, match="'' for option dest:"):
         local_files.resolve_output_directory("dest", None, "evidence")
 
 
-def test_a_write_replaces_the_file_and_keeps_it_private(tmp_path: pathlib.Path) -> None:
+def test_atomic_write_replaces_the_file_and_keeps_it_private(tmp_path: pathlib.Path) -> None:
     path = tmp_path / "a" / "b" / "it.json"
     for text in ("one", "two"):
         local_files.write_atomically(str(path), text)
@@ -50,14 +54,14 @@ def test_a_write_replaces_the_file_and_keeps_it_private(tmp_path: pathlib.Path) 
     assert [stat.S_IMODE(p.stat().st_mode) for p in (tmp_path / "a", tmp_path / "a/b")] == [0o700, 0o700]
 
 
-def test_a_failed_write_leaves_no_temporary_file(tmp_path: pathlib.Path) -> None:
+def test_failed_atomic_write_leaves_no_temporary_file(tmp_path: pathlib.Path) -> None:
     (tmp_path / "it").mkdir()
     with pytest.raises(OSError, match="it"):
         local_files.write_atomically(str(tmp_path / "it"), "text")
     assert [p.name for p in tmp_path.iterdir()] == ["it"]
 
 
-def test_only_the_first_cluster_gets_the_plain_name(tmp_path: pathlib.Path) -> None:
+def test_only_the_first_cluster_gets_the_plain_file_name_when_names_collide(tmp_path: pathlib.Path) -> None:
     clusters = [("https://europe", "a", "b-c"), ("https://asia", "a", "b-c"), ("https://europe", "a-b", "c")]
 
     def reserve(check_mode: bool) -> list[str]:

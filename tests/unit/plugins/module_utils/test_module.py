@@ -77,7 +77,7 @@ def test_a_nested_secret_is_used_but_neither_logged_nor_returned(
     assert "swordfish" not in str(redacted) and redacted["members"]["env"]["LEVEL"] == "loud"
 
 
-def test_a_kubeconfig_path_is_unchanged(capsys: pytest.CaptureFixture[str]) -> None:
+def test_module_receives_a_kubeconfig_path_unchanged(capsys: pytest.CaptureFixture[str]) -> None:
     assert (
         run_module(capsys, lambda ctx: {"path": ctx.params["kubeconfig"]}, kubeconfig="~/a b")["path"]
         == "~/a b"
@@ -95,13 +95,15 @@ def test_kubectl_commands_in_a_result_get_the_connection_flags(
         raise Refused("template_changed", "no", f"``{command}``", {"kept": [{"remove": command}]})
 
     result = run_module(capsys, refuse, kubeconfig="/etc/kc")
-    wanted = command.replace("kubectl", "kubectl --kubeconfig=/etc/kc '--context=prod eu'")
-    assert result["hint"] == wanted and wanted in result["msg"] and result["kept"] == [{"remove": wanted}]
-    assert result["hint_literals"] == [wanted]
+    expected = command.replace("kubectl", "kubectl --kubeconfig=/etc/kc '--context=prod eu'")
+    assert (
+        result["hint"] == expected and expected in result["msg"] and result["kept"] == [{"remove": expected}]
+    )
+    assert result["hint_literals"] == [expected]
 
 
 @pytest.mark.parametrize("kind", [errors.Conflict, errors.InvalidObject, errors.TimedOut, errors.Unreachable])
-def test_an_error_without_a_hint_gets_the_advice_of_its_code(
+def test_a_module_error_without_a_hint_gets_the_hint_of_its_reason_code(
     capsys: pytest.CaptureFixture[str], kind: type[errors.PcError]
 ) -> None:
     def fail(_ctx: context.ModuleContext) -> Object:
@@ -126,7 +128,7 @@ def test_the_kubeconfig_flag_has_the_home_directory_expanded(monkeypatch: pytest
     assert kubectl_commands.build_kubectl_prefix({"kubeconfig": "~/.kube/config"}, {}) == "kubectl"
 
 
-def test_a_result_has_no_control_characters(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_module_result_has_no_control_characters(capsys: pytest.CaptureFixture[str]) -> None:
     hostile = "held by h\x1b[2K\x1b]52;c;ZXZpbA==\x07\u202e"
 
     def refuse(_ctx: context.ModuleContext) -> Object:
@@ -142,13 +144,13 @@ def test_a_result_has_no_control_characters(capsys: pytest.CaptureFixture[str]) 
 
 
 def test_an_error_hides_the_value_of_a_secret_option() -> None:
-    refused = BadInput("config.storage.password", "swordfish", "is not allowed here")
-    assert "swordfish" not in str(refused) and "config.storage.password" in str(refused)
+    error = BadInput("config.storage.password", "swordfish", "is not allowed here")
+    assert "swordfish" not in str(error) and "config.storage.password" in str(error)
     assert "'7'" in str(BadInput("config.port", "7", "is no number"))
 
 
 @pytest.mark.parametrize("given", [{"keep_last": -1}, {"members": {"grace_period": "-1"}}])
-def test_a_negative_number_is_rejected_before_any_request(
+def test_a_negative_module_option_is_rejected_before_any_request(
     capsys: pytest.CaptureFixture[str], given: Object
 ) -> None:
     members = {"type": "dict", "options": {"grace_period": {"type": "int"}}}

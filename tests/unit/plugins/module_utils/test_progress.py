@@ -12,7 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
 
 
-def test_only_new_lines_are_written(tmp_path: pathlib.Path) -> None:
+def test_progress_log_writes_only_new_lines(tmp_path: pathlib.Path) -> None:
     file = tmp_path / "lines"
     progress = Progress(str(file))
     progress.log_changes(["a", "b"])
@@ -20,7 +20,7 @@ def test_only_new_lines_are_written(tmp_path: pathlib.Path) -> None:
     assert file.read_text() == "a\nb\nc\n"
 
 
-def test_a_run_is_abandoned_once_the_reader_releases_its_lock(tmp_path: pathlib.Path) -> None:
+def test_a_run_is_abandoned_once_the_progress_reader_releases_its_lock(tmp_path: pathlib.Path) -> None:
     progress = Progress(str(tmp_path / "lines"))
     assert not progress.abandoned, "there was no reader"
     with (tmp_path / f"lines{PROGRESS_LOCK_SUFFIX}").open("wb") as lock:
@@ -29,7 +29,7 @@ def test_a_run_is_abandoned_once_the_reader_releases_its_lock(tmp_path: pathlib.
     assert progress.abandoned and not Progress(None).abandoned
 
 
-def test_a_deleted_directory_does_not_stop_the_operation(tmp_path: pathlib.Path) -> None:
+def test_a_deleted_progress_directory_does_not_stop_the_operation(tmp_path: pathlib.Path) -> None:
     progress = Progress(str(tmp_path / "gone" / "lines"))
     progress.log_changes(["a member starts"])
     assert not progress.abandoned and not list(tmp_path.iterdir())

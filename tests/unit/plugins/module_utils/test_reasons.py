@@ -87,7 +87,7 @@ QUIET = {
 }
 
 
-def test_the_most_serious_codes_are_ranked_first() -> None:
+def test_the_most_serious_reason_codes_are_ranked_first() -> None:
     lowest = {
         code: rule.sort_rank
         for code, rule in reasons.RULES.items()
@@ -98,30 +98,30 @@ def test_the_most_serious_codes_are_ranked_first() -> None:
 
 
 @pytest.mark.parametrize("name", CODES)
-def test_a_property_holds_for_these_codes_and_no_others(name: str) -> None:
+def test_each_rule_property_is_set_for_exactly_the_listed_reason_codes(name: str) -> None:
     assert {code for code, rule in reasons.RULES.items() if getattr(rule, name)} == set(CODES[name].split())
 
 
 @pytest.mark.parametrize("operation", QUIET)
-def test_an_operation_is_quiet_about_these_codes_and_no_others(operation: str) -> None:
+def test_each_operation_logs_no_waiting_line_for_exactly_the_listed_reason_codes(operation: str) -> None:
     quiet = {code for code, rule in reasons.RULES.items() if operation in rule.silent_in_operations}
     assert quiet == set(QUIET[operation].split())
 
 
-def test_every_rule_property_is_tested() -> None:
+def test_every_property_of_a_reason_code_rule_is_tested() -> None:
     assert set(reasons.Rule._fields) == {"hint", "sort_rank", "silent_in_operations", *CODES}
     assert {o for rule in reasons.RULES.values() for o in rule.silent_in_operations} == QUIET.keys()
 
 
-def test_an_error_without_a_hint_takes_it_from_the_table() -> None:
+def test_an_error_without_a_hint_gets_the_hint_from_the_reason_code_table() -> None:
     assert Refused("no_leader", "words").hint == reasons.RULES["no_leader"].hint
     unreadable = BadInput("files", "x", "is no receipt", reason="receipt_unreadable")
     assert unreadable.hint == reasons.RULES["receipt_unreadable"].hint
 
 
-@pytest.mark.parametrize("words", ["in other words", ""])
-def test_an_explicit_hint_overrides_the_table(words: str) -> None:
-    assert Refused("no_leader", "words", words).hint == words
+@pytest.mark.parametrize("hint", ["in other words", ""])
+def test_an_explicit_hint_overrides_the_reason_code_table(hint: str) -> None:
+    assert Refused("no_leader", "words", hint).hint == hint
 
 
 @pytest.mark.parametrize("code", reasons.RULES)

@@ -151,7 +151,7 @@ CONFIGS = [
     ),
     ("json", '{"a": 1, "db": {"password": "x"}}', f'{{"a": 1, "db": {{"password": "{REDACTED}"}}}}'),
     (
-        "settings without a sign",
+        "settings without an equals sign",
         "port 6379\nrequirepass hunter2\nuser default\npassword a1",
         f"port 6379\nrequirepass {REDACTED}\nuser default\npassword {REDACTED}",
     ),
@@ -164,7 +164,7 @@ def test_secrets_in_a_configuration_file_are_hidden(text: str, expected: str) ->
     assert Redactor().redact_config(text) == expected
 
 
-def test_kubernetes_fields_with_secret_looking_names_are_kept() -> None:
+def test_redaction_keeps_kubernetes_fields_with_secret_looking_names() -> None:
     env = [
         {"name": "MQ_PASSWORD", "value": "swordfish"},
         {"name": "A_TOKEN", "valueFrom": {"secretKeyRef": {"name": "s", "key": "k"}}},
@@ -189,7 +189,7 @@ def test_kubernetes_fields_with_secret_looking_names_are_kept() -> None:
     }
 
 
-def test_a_tuple_is_searched_like_a_list() -> None:
+def test_redaction_searches_a_tuple_like_a_list() -> None:
     assert Redactor().redact_object({"reasons": ("password=swordfish", {"why": ("token: abcdefg",)})}) == {
         "reasons": [f"password={REDACTED}", {"why": [f"token: {REDACTED}"]}],
     }
@@ -235,7 +235,7 @@ def test_controller_revision_data_is_redacted_as_an_object() -> None:
     }
 
 
-def test_a_value_found_once_is_hidden_everywhere() -> None:
+def test_a_secret_value_found_once_is_redacted_everywhere() -> None:
     redactor = Redactor(known_secrets=["the-connections-token"], public_values=["robustmq"])
     redactor.redact_object({"name": "MQ_PASSWORD", "value": 'sword"fish'})
     redactor.redact_object({"parameters": {"secret-namespace": "shared", "secret-key": "robustmq"}})
@@ -273,7 +273,7 @@ names = st.sampled_from(SECRET_NAMES[:10])
 
 
 @given(names, values)
-def test_no_secret_of_an_object_is_left_anywhere(name: str, value: str) -> None:
+def test_redaction_removes_a_secret_from_every_field_of_an_object(name: str, value: str) -> None:
     redactor = Redactor()
     obj = {
         "spec": {
@@ -303,7 +303,7 @@ def test_no_secret_of_an_object_is_left_anywhere(name: str, value: str) -> None:
         lambda inner: st.lists(inner) | st.dictionaries(st.text(), inner),
     )
 )
-def test_anything_can_be_redacted_and_stays_json(value: object) -> None:
+def test_any_json_value_is_still_valid_json_after_redaction(value: object) -> None:
     redactor = Redactor()
     redacted = redactor.redact_object({"spec": value, "data": value})
     assert json.loads(json.dumps(redacted)) == redacted
@@ -318,7 +318,7 @@ def test_a_password_is_hidden_whatever_text_follows_it(text: str) -> None:
 
 
 @given(st.text())
-def test_text_changes_only_where_a_secret_is_hidden(text: str) -> None:
+def test_redaction_changes_text_only_where_a_secret_is_hidden(text: str) -> None:
     redactor = Redactor()
     assert REDACTED in (line := redactor.redact_known_secrets(redactor.redact_text(text))) or line == text
     # A JSON document is written again, so only its value is the same.

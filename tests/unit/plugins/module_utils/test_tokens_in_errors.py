@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""No failure of a module shows the connection's token, whoever puts the token into the error."""
+"""No module failure shows the connection's token, regardless of how the token got into the error."""
 
 from __future__ import annotations
 
@@ -85,11 +85,11 @@ def test_a_token_that_cannot_be_sent_is_rejected_without_its_value(
     assert result["reason"] == "bad_input" and "K8S_AUTH_API_KEY" in result["msg"]
 
 
-@pytest.mark.parametrize("answer", [echo_in_status, echo_instead_of_http])
-@pytest.mark.parametrize("act", [read, ask])
-def test_a_token_that_a_gateway_echoes_is_gone_before_it_can_reach_a_receipt_or_an_event(
-    answer: t.Callable[[BaseHTTPRequestHandler], None], act: t.Callable[[t.Any], object]
+@pytest.mark.parametrize("handler", [echo_in_status, echo_instead_of_http])
+@pytest.mark.parametrize("send_request", [read, ask])
+def test_a_token_echoed_by_a_gateway_is_redacted_from_the_transport_error(
+    handler: t.Callable[[BaseHTTPRequestHandler], None], send_request: t.Callable[[t.Any], object]
 ) -> None:
-    with answering(answer) as server, pytest.raises(PcError) as caught:
-        act(type(server)({"host": server.host, "api_key": TOKEN}))
+    with answering(handler) as server, pytest.raises(PcError) as caught:
+        send_request(type(server)({"host": server.host, "api_key": TOKEN}))
     assert "trout" not in caught.value.full_message and "redacted" in caught.value.full_message

@@ -222,13 +222,15 @@ def read_raft_status(content: bytes) -> None:
             metrics.parse_raft_status_reply(PROFILES["contract"], 200, {}, body)
 
 
-def from_text(read: t.Callable[[str], object]) -> t.Callable[[bytes], object]:
+def adapt_text_parser(read: t.Callable[[str], object]) -> t.Callable[[bytes], object]:
     return lambda content: read(content.decode(errors="replace"))
 
 
-def from_config_map(read: t.Callable[[Object], object], name: str, key: str) -> t.Callable[[bytes], object]:
+def adapt_config_map_parser(
+    read: t.Callable[[Object], object], name: str, key: str
+) -> t.Callable[[bytes], object]:
     meta = {"name": name, "namespace": "ns"}
-    return from_text(
+    return adapt_text_parser(
         lambda content: read({"metadata": meta, "data": {key: content, "uid": "u", "managers": "[]"}})
     )
 
@@ -241,7 +243,7 @@ class Reader(t.NamedTuple):
     allowed_errors: tuple[type[Exception], ...] = ()
 
 
-READ_RECREATION = from_config_map(
+READ_RECREATION = adapt_config_map_parser(
     plan.parse_recreation_configmap, names.get_recreation_state_config_map_name("pc"), "set"
 )
 READERS = {
@@ -250,26 +252,31 @@ READERS = {
     "life": Reader(lambda content: metrics.parse_liveness_reply(503, content), "health"),
     "a call's end": Reader(lambda content: protocol.parse_grpc_status({}, content), "status"),
     "a refusal": Reader(rest.parse_status_object, "refusal"),
-    "a manifest": Reader(from_text(read_manifest), "manifest"),
-    "a manifest of all volumes": Reader(from_text(read_manifest), "all volumes"),
+    "a manifest": Reader(adapt_text_parser(read_manifest), "manifest"),
+    "a manifest of all volumes": Reader(adapt_text_parser(read_manifest), "all volumes"),
     "a proof": Reader(
-        from_text(lambda content: manifests.read_restore_test_time(content, "b", (KEY,))), "proof"
+        adapt_text_parser(lambda content: manifests.read_restore_test_time(content, "b", (KEY,))), "proof"
     ),
     "a compressed manifest": Reader(decompress, "manifest"),
     "signing keys": Reader(key_files.parse_key_file, "who"),
     "a journal": Reader(
-        from_config_map(journal.parse_journal, "pc-restore", names.JOURNAL_KEY), "journal", (ValueError,)
+        adapt_config_map_parser(journal.parse_journal, "pc-restore", names.JOURNAL_KEY),
+        "journal",
+        (ValueError,),
     ),
     "an unfinished restore": Reader(
-        from_config_map(names.get_backup_id_of_unfinished_restore, "pc-restore", names.JOURNAL_KEY), "journal"
+        adapt_config_map_parser(names.get_backup_id_of_unfinished_restore, "pc-restore", names.JOURNAL_KEY),
+        "journal",
     ),
     "a set to make again": Reader(READ_RECREATION, "set", (Refused,)),
     "a replacement": Reader(
-        from_text(lambda content: names.parse_replacement_annotation({names.REPLACING_ANNOTATION: content})),
+        adapt_text_parser(
+            lambda content: names.parse_replacement_annotation({names.REPLACING_ANNOTATION: content})
+        ),
         "replacement",
     ),
     "a hibernation": Reader(
-        from_text(
+        adapt_text_parser(
             lambda content: state_annotations.read_record_from_annotation(
                 state_annotations.HibernationRecord, {"": content}, ""
             )
@@ -278,7 +285,7 @@ READERS = {
         (Refused,),
     ),
     "an identity": Reader(
-        from_text(
+        adapt_text_parser(
             lambda content: verify.replace_member_id_in_file(
                 content, MemberIdentity(1, "a"), MemberIdentity(2, "b")
             )
@@ -286,16 +293,18 @@ READERS = {
         "who",
     ),
     "a receipt": Reader(lambda content: model.parse_receipt(parse_json(content)), "journal", (ValueError,)),
-    "a token": Reader(from_text(credential_expiry.read_token_expiry), "who"),
+    "a token": Reader(adapt_text_parser(credential_expiry.read_token_expiry), "who"),
     "a certificate": Reader(credential_expiry.read_certificate_expiry, "who"),
-    "TOML": Reader(from_text(toml.parse), "status", (ValueError,)),
-    "settings to show": Reader(from_text(lambda content: Redactor().redact_config(content)), "refusal"),
-    "last words": Reader(from_text(mover_output.find_last_log_message), "status"),
-    "pace": Reader(from_text(mover_output.parse_progress), "status"),
-    "files": Reader(from_text(mover_output.parse_file_list), "snapshots"),
-    "snapshots": Reader(from_text(mover_output.parse_snapshot_list), "snapshots"),
-    "complaint": Reader(from_text(mover_output.find_error_being_retried), "status"),
-    "progress": Reader(from_text(mover_output.build_progress_fingerprint), "status"),
+    "TOML": Reader(adapt_text_parser(toml.parse), "status", (ValueError,)),
+    "settings to show": Reader(
+        adapt_text_parser(lambda content: Redactor().redact_config(content)), "refusal"
+    ),
+    "last words": Reader(adapt_text_parser(mover_output.find_last_log_message), "status"),
+    "pace": Reader(adapt_text_parser(mover_output.parse_progress), "status"),
+    "files": Reader(adapt_text_parser(mover_output.parse_file_list), "snapshots"),
+    "snapshots": Reader(adapt_text_parser(mover_output.parse_snapshot_list), "snapshots"),
+    "complaint": Reader(adapt_text_parser(mover_output.find_error_being_retried), "status"),
+    "progress": Reader(adapt_text_parser(mover_output.build_progress_fingerprint), "status"),
 }
 
 
@@ -306,22 +315,22 @@ def call_reader(reader: str, content: bytes) -> None:
 
 
 @pytest.mark.parametrize("reader", READERS)
-def test_a_document_of_another_kind_crashes_no_reader(reader: str) -> None:
+def test_no_parser_crashes_on_a_document_of_another_kind(reader: str) -> None:
     for content in DOCUMENTS.values():
         call_reader(reader, json.dumps(content).encode())
 
 
 @pytest.mark.parametrize("reader", READERS)
-def test_hostile_texts_crash_no_reader(reader: str) -> None:
+def test_no_parser_crashes_on_hostile_text(reader: str) -> None:
     for content in HOSTILE.values():
         if isinstance(content, str) and content.isascii():
-            for whole in (content, f'{{"id": {content}}}', f"[{content}]", f"a = {content}"):
-                call_reader(reader, whole.encode())
+            for text in (content, f'{{"id": {content}}}', f"[{content}]", f"a = {content}"):
+                call_reader(reader, text.encode())
 
 
 @pytest.mark.parametrize("reader", READERS)
 @given(st.binary(max_size=200))
-def test_random_bytes_crash_no_reader(reader: str, raw: bytes) -> None:
+def test_no_parser_crashes_on_random_bytes(reader: str, raw: bytes) -> None:
     call_reader(reader, raw)
 
 
@@ -363,13 +372,13 @@ def build_variants(document: str) -> list[bytes]:
 
 
 @pytest.mark.parametrize("reader", READERS)
-def test_a_value_of_another_type_crashes_no_reader(reader: str) -> None:
+def test_no_parser_crashes_on_a_value_of_another_type(reader: str) -> None:
     for content in build_variants(READERS[reader].document):
         call_reader(reader, content)
 
 
 @pytest.mark.parametrize("reader", READERS)
-def test_damaged_documents_crash_no_reader(reader: str) -> None:
+def test_no_parser_crashes_on_damaged_documents(reader: str) -> None:
     """Random bytes rarely get past a parser's first check. ``make chaos`` tries 100,000 inputs."""
     (seed,) = choose_seeds(gate=1, thorough=1)
     rng = random.Random(f"{reader} {seed}")
@@ -394,9 +403,9 @@ def test_a_non_ascii_signature_is_reported_as_bad() -> None:
     assert manifests.find_signature_problem(MANIFEST, signature._replace(hmac="é"), (KEY,)) == "signature_bad"
 
 
-def test_decompression_is_limited_in_size() -> None:
-    whole = {"manifest.json": "a" * 1000}
-    assert manifests.decompress_annotation(manifests.compress_for_annotation(whole)) == whole
+def test_manifest_annotation_decompression_is_limited_in_size() -> None:
+    files = {"manifest.json": "a" * 1000}
+    assert manifests.decompress_annotation(manifests.compress_for_annotation(files)) == files
     with pytest.raises(ValueError):
         manifests.decompress_annotation(
             manifests.compress_for_annotation({"manifest.json": "a" * manifests.MAX_DECOMPRESSED_BYTES})

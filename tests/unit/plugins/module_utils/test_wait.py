@@ -30,7 +30,7 @@ class FakeClock:
         self.time += seconds
 
 
-def wait(
+def run_wait(
     state_at: t.Callable[[float], str], stable: float, timeout: float, stuck_timeout: float = 5.0
 ) -> tuple[bool, bool, float]:
     """Wait for a stable state. ``state_at`` returns "good", "bad" or "stuck" for each moment."""
@@ -47,18 +47,18 @@ def wait(
 
 
 CASES: list[tuple[str, t.Callable[[float], str], float, float, tuple[bool, bool, float]]] = [
-    ("good at once", lambda now: "good", 0, 0, (True, False, 0)),
-    ("bad, and no time", lambda now: "bad", 0, 0, (False, False, 0)),
+    ("good immediately", lambda now: "good", 0, 0, (True, False, 0)),
+    ("bad with a zero timeout", lambda now: "bad", 0, 0, (False, False, 0)),
     ("good after a while", lambda now: "good" if now >= 3 else "bad", 0, 10, (True, False, 3)),
     ("good for long enough", lambda now: "good", 4, 10, (True, False, 4)),
     (
-        "a break starts the window afresh",
+        "a bad state restarts the stable period",
         lambda now: "bad" if 2 <= now < 3 else "good",
         4,
         10,
         (True, False, 7),
     ),
-    ("never for long enough", lambda now: "good" if now % 2 < 1 else "bad", 4, 10, (False, False, 10)),
+    ("never good for long enough", lambda now: "good" if now % 2 < 1 else "bad", 4, 10, (False, False, 10)),
     ("stuck for too long", lambda now: "stuck", 0, 100, (False, True, 5)),
     ("stuck, but not for long", lambda now: "stuck" if now < 3 else "good", 0, 100, (True, False, 3)),
     (
@@ -74,10 +74,10 @@ CASES: list[tuple[str, t.Callable[[float], str], float, float, tuple[bool, bool,
 @pytest.mark.parametrize(
     "state_at, stable, timeout, result", [c[1:] for c in CASES], ids=[c[0] for c in CASES]
 )
-def test_until_stable(
+def test_wait_until_stable_ends_when_the_state_is_stable_or_stuck_or_at_the_timeout(
     state_at: t.Callable[[float], str], stable: float, timeout: float, result: tuple[bool, bool, float]
 ) -> None:
-    assert wait(state_at, stable, timeout) == pytest.approx(result)
+    assert run_wait(state_at, stable, timeout) == pytest.approx(result)
 
 
 @pytest.mark.parametrize("good_from, was_stable, seconds", [(0, True, 0), (2, True, 2), (2, False, 6)])
@@ -101,8 +101,10 @@ def test_an_api_outage_is_tolerated_and_restarts_the_stable_period() -> None:
     assert outcome.is_stable and outcome.elapsed_seconds == pytest.approx(9)
 
 
-@pytest.mark.parametrize("responses, seconds", [([], 0), (["bad"], 3)], ids=["never there", "not back"])
-def test_an_api_server_that_stays_down_raises_unreachable(responses: list[str], seconds: float) -> None:
+@pytest.mark.parametrize(
+    "responses, seconds", [([], 0), (["bad"], 3)], ids=["never reachable", "does not recover"]
+)
+def test_wait_raises_unreachable_when_the_api_server_stays_down(responses: list[str], seconds: float) -> None:
     fake, answers = FakeClock(), list(responses)
 
     def observe() -> str:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A silent module says what it is waiting for."""
+"""A module that has logged nothing for a while reports what it is waiting for."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def wait_for_reminders(ctx, text):
     return path.read_text()
 
 
-def test_a_blocked_thread_is_reported_again_and_again(ctx):
+def test_wait_reminder_is_logged_repeatedly_while_a_thread_is_blocked(ctx):
     for _attempt in wait.poll_until_timeout(0, 0):
         wait.describe_wait("PVC a is not bound.")
         wait_for_reminders(ctx, "PVC a is not bound.")
@@ -41,14 +41,14 @@ def test_a_blocked_thread_is_reported_again_and_again(ctx):
     assert wait_for_reminders(ctx, "copying b").splitlines()[-1].count("still waiting") == 1
 
 
-def test_a_reminder_has_no_secret_and_no_control_character(ctx):
+def test_wait_reminder_has_no_secret_and_no_control_character(ctx):
     with wait.wait_scope():
         wait.describe_wait("pulling \x1b[2Jhttps://me:hunter2hunter2@registry.example/x\nfailed")
         text = wait_for_reminders(ctx, "registry.example")
     assert "hunter2" not in text and "\x1b" not in text and "\nfailed" not in text
 
 
-def test_the_enclosing_wait_applies_again_after_a_failed_wait():
+def test_the_outer_wait_description_applies_again_after_an_inner_wait_fails():
     def fail():
         for _attempt in wait.poll_until_timeout(1, 0):
             wait.describe_wait("inner")

@@ -38,24 +38,27 @@ def build_object(cluster="placement-center", phase="Bound", **metadata):
     }
 
 
-OWN = build_object()
+MANAGED_OBJECT = build_object()
 
 
 @pytest.mark.parametrize(
-    "objects, named",
+    "objects, expected_text",
     [
         ({}, ""),
         (dict.fromkeys(("StatefulSet", "ConfigMap", PVC), build_object("other")), ""),
         (dict.fromkeys(("StatefulSet", "ConfigMap", PVC), Forbidden), ""),
-        ({"StatefulSet": OWN}, "data-broker-101"),
-        ({"StatefulSet": OWN, PVC: build_object(phase="Lost")}, "data-broker-101"),
-        ({"StatefulSet": OWN, PVC: build_object(deletionTimestamp="2026-01-01T00:00:00Z")}, "Terminating"),
-        ({PVC: OWN}, "StatefulSet broker"),
-        ({"ConfigMap": OWN}, "StatefulSet broker"),
-        ({"StatefulSet": Forbidden, PVC: OWN}, "StatefulSet broker"),
+        ({"StatefulSet": MANAGED_OBJECT}, "data-broker-101"),
+        ({"StatefulSet": MANAGED_OBJECT, PVC: build_object(phase="Lost")}, "data-broker-101"),
+        (
+            {"StatefulSet": MANAGED_OBJECT, PVC: build_object(deletionTimestamp="2026-01-01T00:00:00Z")},
+            "Terminating",
+        ),
+        ({PVC: MANAGED_OBJECT}, "StatefulSet broker"),
+        ({"ConfigMap": MANAGED_OBJECT}, "StatefulSet broker"),
+        ({"StatefulSet": Forbidden, PVC: MANAGED_OBJECT}, "StatefulSet broker"),
     ],
 )
-def test_a_managed_broker_that_cannot_be_copied_is_an_omission(objects, named):
+def test_backup_records_an_omission_when_a_managed_brokers_volume_cannot_be_copied(objects, expected_text):
     def get(kind, _name, _namespace):
         if objects.get(kind) is Forbidden:
             raise Forbidden("Not allowed.")
@@ -65,7 +68,7 @@ def test_a_managed_broker_that_cannot_be_copied_is_an_omission(objects, named):
     run = SimpleNamespace(kube=kube, store=SimpleNamespace(namespace="ns", name="placement-center"))
     copy, omission = broker_volume.plan_broker_copy(run, three().members[0])
     assert copy is None
-    assert mentions(omission, named) if named else not omission
+    assert mentions(omission, expected_text) if expected_text else not omission
 
 
 def build_backup(day, fields):
@@ -84,7 +87,7 @@ def build_backup(day, fields):
 
 
 @pytest.mark.parametrize(
-    "later, expired",
+    "later_fields, expired",
     [
         ({"broker_omitted": "The PVC is missing."}, "13"),
         ({"shards": {"not_covered": [{"node": 101, "reason": "on_broker"}]}}, "13"),
@@ -94,12 +97,12 @@ def build_backup(day, fields):
         ({}, "123"),  # the broker was removed with its topics
     ],
 )
-def test_the_last_backup_of_the_brokers_messages_does_not_expire(later, expired):
-    backups = [build_backup(day, {"broker": {}} if day < 3 else later) for day in (4, 3, 2, 1)]
-    found, _warnings = retention.select_expired_backups(
+def test_the_last_backup_of_the_brokers_messages_does_not_expire(later_fields, expired):
+    backups = [build_backup(day, {"broker": {}} if day < 3 else later_fields) for day in (4, 3, 2, 1)]
+    selected, _warnings = retention.select_expired_backups(
         backups, backups[0].manifest, RetentionPolicy(1, 0, 0)
     )
-    assert [each["id"] for each in found] == list(expired)
+    assert [each["id"] for each in selected] == list(expired)
 
 
 @pytest.mark.parametrize(
@@ -111,7 +114,9 @@ def test_the_last_backup_of_the_brokers_messages_does_not_expire(later, expired)
         ([1, 101], [1, 2, 3], True, True),  # the user's own broker
     ],
 )
-def test_an_omitted_volume_counts_by_the_messages_on_it(leaders, copied, is_complete, has_messages):
+def test_backup_completeness_and_loss_warnings_depend_on_the_shards_of_omitted_volumes(
+    leaders, copied, is_complete, has_messages
+):
     shards = [Shard(str(node), "topic", 0, node, (node,), (node,)) for node in leaders]
     layout = RestoreLayout({node: node if node in copied else 1 for node in (1, 2, 3)}, ())
     manifest = {

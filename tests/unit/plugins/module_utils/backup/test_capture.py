@@ -23,7 +23,7 @@ from ..cluster.test_evaluation import three
 from .test_steps import run
 
 
-def test_the_lines_of_every_volume_have_a_prefix(
+def test_backup_progress_lines_are_prefixed_with_the_member_or_broker_of_their_volume(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     progress, members = Progress(str(tmp_path / "lines")), three().members

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Backups as they are told: which count, what is wrong with the others, and whether they are young enough."""
+"""The backup catalog: which backups are valid, why the others are not, and whether they are recent enough."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ from hypothesis import strategies as st
 
 Object = dict[str, t.Any]
 KEY, OTHER = (b"sixteen bytes...",), (b"another sixteen.",)
-ID, MADE = "20261125-070501-4f3a", "2026-11-25T07:05:01Z"
+ID, CREATED = "20261125-070501-4f3a", "2026-11-25T07:05:01Z"
 NOW = parse_timestamp("2026-11-25T08:05:01Z").timestamp()
 HOUR, DAY = 3600, 86400
-PAPER: Object = {
+MANIFEST: Object = {
     "schema": 1,
     "id": ID,
-    "created": MADE,
+    "created": CREATED,
     "grade": "B",
     "method": "snapshot",
     "level": 2,
@@ -39,55 +39,57 @@ PAPER: Object = {
 
 
 def stored(
-    change: Object | None = None, where: str = "cluster", backup: str = ID, **other: t.Any
+    change: Object | None = None, where: str = "cluster", backup: str = ID, **fields: t.Any
 ) -> StoredBackup:
-    paper = {**PAPER, "id": backup, **(change or {})}
-    return StoredBackup(backup, where, paper, manifests.sign_manifest(paper, KEY[0]), **other)
+    manifest = {**MANIFEST, "id": backup, **(change or {})}
+    return StoredBackup(backup, where, manifest, manifests.sign_manifest(manifest, KEY[0]), **fields)
 
 
 def altered() -> StoredBackup:
-    whole = stored()
-    return StoredBackup(whole.id, "cluster", {**whole.manifest, "level": 3}, whole.signature)
+    original = stored()
+    return StoredBackup(original.id, "cluster", {**original.manifest, "level": 3}, original.signature)
 
 
-LESS = StoredBackup(ID, "storage", {"schema": 1, "id": ID}, Signature("", ""))  # somebody has cut it
-UNREAD = StoredBackup(ID, "cluster", {}, Signature("", ""), problem_code="manifest_damaged")
-REASONS: list[tuple[str, StoredBackup, bytes | None, str]] = [
-    ("one that counts", stored(), KEY, ""),
-    ("level 1 counts", stored({"level": 1}), KEY, ""),
-    ("nothing was read back", stored({"level": 0}), KEY, "backup_unverified"),
-    ("it was never finished", stored(is_finished=False), KEY, "backup_unfinished"),
-    ("its paper cannot be read", UNREAD, KEY, "manifest_damaged"),
-    ("its paper was altered", altered(), KEY, "manifest_damaged"),
-    ("its paper was cut", LESS, KEY, "manifest_damaged"),
-    ("somebody else has signed it", stored(), OTHER, "signature_bad"),
-    ("the key is not here", stored(), None, "signature_unknown"),
-    ("its copy is gone", stored(is_data_lost=True), KEY, "snapshot_gone"),
+TRUNCATED = StoredBackup(ID, "storage", {"schema": 1, "id": ID}, Signature("", ""))  # fields were removed
+UNREADABLE = StoredBackup(ID, "cluster", {}, Signature("", ""), problem_code="manifest_damaged")
+VALIDITY_CASES: list[tuple[str, StoredBackup, bytes | None, str]] = [
+    ("valid", stored(), KEY, ""),
+    ("level 1 is valid", stored({"level": 1}), KEY, ""),
+    ("not verified", stored({"level": 0}), KEY, "backup_unverified"),
+    ("unfinished", stored(is_finished=False), KEY, "backup_unfinished"),
+    ("unreadable manifest", UNREADABLE, KEY, "manifest_damaged"),
+    ("altered manifest", altered(), KEY, "manifest_damaged"),
+    ("truncated manifest", TRUNCATED, KEY, "manifest_damaged"),
+    ("signed with another key", stored(), OTHER, "signature_bad"),
+    ("no signing key", stored(), None, "signature_unknown"),
+    ("snapshot deleted", stored(is_data_lost=True), KEY, "snapshot_gone"),
     ("a newer schema", stored({"schema": 5}), KEY, "manifest_unknown_schema"),
 ]
 
 
-@pytest.mark.parametrize("backup, key, reason", [c[1:] for c in REASONS], ids=[c[0] for c in REASONS])
-def test_a_backup_counts_only_if_nothing_is_wrong_with_it(
+@pytest.mark.parametrize(
+    "backup, key, reason", [c[1:] for c in VALIDITY_CASES], ids=[c[0] for c in VALIDITY_CASES]
+)
+def test_catalog_counts_only_valid_backups_and_gives_a_reason_for_the_others(
     backup: StoredBackup, key: SigningKeys | None, reason: str
 ) -> None:
     row = catalog.build_backup_row(backup, key, NOW)
     assert (row["reason"], row["counts"]) == (reason, not reason) and row["id"] == ID
 
 
-def test_a_row_tells_what_the_paper_says() -> None:
-    wanted = {
+def test_catalog_row_reports_the_fields_of_the_manifest() -> None:
+    expected = {
         "id": ID,
         "where": "cluster",
         "reason": "",
         "counts": True,
         "proven": "",
-        "created": MADE,
+        "created": CREATED,
         "age_seconds": HOUR,
         "key": manifests.compute_key_id(KEY[0]),
     }
     assert catalog.build_backup_row(stored(), KEY, NOW) == {
-        **wanted,
+        **expected,
         "grade": "B",
         "method": "snapshot",
         "level": 2,
@@ -99,75 +101,87 @@ def test_a_row_tells_what_the_paper_says() -> None:
 
 @pytest.mark.parametrize(
     "backup",
-    [UNREAD, altered(), LESS, stored({"schema": 5, "created": 7})],
-    ids=["unread", "altered", "cut", "newer"],
+    [UNREADABLE, altered(), TRUNCATED, stored({"schema": 5, "created": 7})],
+    ids=["unreadable", "altered", "truncated", "newer schema"],
 )
-def test_nothing_that_a_damaged_or_unknown_paper_says_is_told(backup: StoredBackup) -> None:
+def test_catalog_row_reports_no_fields_of_a_damaged_or_unknown_manifest(backup: StoredBackup) -> None:
     row = catalog.build_backup_row(backup, KEY, NOW)
     assert (row["level"], row["created"], row["bytes"], row["fence"]) == (0, "", 0, {})
     assert row.keys() == catalog.build_backup_row(stored(), KEY, NOW).keys()
 
 
-def test_a_proof_that_the_key_has_signed_makes_level_3() -> None:
-    proof = manifests.sign_restore_test_record(ID, "2026-11-25T07:30:00Z", KEY[0])
-    row = catalog.build_backup_row(stored(restore_test_record=proof), KEY, NOW)
+def test_only_a_validly_signed_restore_test_record_raises_a_backup_to_level_3() -> None:
+    record = manifests.sign_restore_test_record(ID, "2026-11-25T07:30:00Z", KEY[0])
+    row = catalog.build_backup_row(stored(restore_test_record=record), KEY, NOW)
     assert (row["level"], row["proven"]) == (3, "2026-11-25T07:30:00Z")
-    for false in (
-        manifests.sign_restore_test_record(ID, MADE, OTHER[0]),
-        manifests.sign_restore_test_record("20261125-070501-0000", MADE, KEY[0]),
-        MADE,
+    for invalid_record in (
+        manifests.sign_restore_test_record(ID, CREATED, OTHER[0]),
+        manifests.sign_restore_test_record("20261125-070501-0000", CREATED, KEY[0]),
+        CREATED,
         "{}",
     ):
-        row = catalog.build_backup_row(stored(restore_test_record=false), KEY, NOW)
+        row = catalog.build_backup_row(stored(restore_test_record=invalid_record), KEY, NOW)
         assert (row["level"], row["proven"], row["counts"]) == (2, "", True)
 
 
-# Both lists
+# Merging two lists of backups
 
 
-def test_what_is_in_both_lists_is_told_once_as_the_first_has_it() -> None:
+def test_merged_backup_list_has_each_backup_once_and_prefers_the_first_list() -> None:
     older, newer = "20261124-070501-4f3a", "20261126-070501-4f3a"
     first = [stored(), stored(backup=older)]
     second = [stored(where="repository"), stored(where="repository", backup=newer)]
-    found = catalog.merge_backup_lists(first, second, KEY)
-    assert [(b.id, b.found_in) for b in found] == [(newer, "repository"), (ID, "cluster"), (older, "cluster")]
+    merged = catalog.merge_backup_lists(first, second, KEY)
+    assert [(b.id, b.found_in) for b in merged] == [
+        (newer, "repository"),
+        (ID, "cluster"),
+        (older, "cluster"),
+    ]
 
 
-def test_of_two_papers_that_counts_which_is_as_it_was_signed() -> None:
-    beside = stored(where="storage")
-    for spoilt in (altered(), UNREAD, LESS):
-        assert catalog.merge_backup_lists([spoilt], [beside], KEY) == [beside]
-        assert catalog.merge_backup_lists([beside], [spoilt], KEY) == [beside]
-    assert catalog.merge_backup_lists([altered()], [LESS], KEY) == [altered()]
+def test_merged_backup_list_prefers_the_entry_with_an_intact_manifest() -> None:
+    in_storage = stored(where="storage")
+    for damaged in (altered(), UNREADABLE, TRUNCATED):
+        assert catalog.merge_backup_lists([damaged], [in_storage], KEY) == [in_storage]
+        assert catalog.merge_backup_lists([in_storage], [damaged], KEY) == [in_storage]
+    assert catalog.merge_backup_lists([altered()], [TRUNCATED], KEY) == [altered()]
 
 
-# Young enough for an update
+# Whether the backups are recent enough for an update
 
 
-def rows(*ages: float, counts: bool = True, proven: str = "") -> list[Object]:
+def build_rows(*ages: float, counts: bool = True, proven: str = "") -> list[Object]:
     return [{"counts": counts, "age_seconds": int(age), "proven": proven} for age in ages]
 
 
-PROVEN = rows(HOUR, proven="2026-11-20T08:05:01Z")  # five days ago
-STALE: list[tuple[str, list[Object], int, int, list[str]]] = [
-    ("nothing is demanded", [], 0, 0, []),
-    ("there is none", [], 24, 7, ["backup_too_old", "proof_too_old"]),
-    ("a young one", rows(HOUR, 90 * HOUR), 24, 0, []),
-    ("just too old", rows(24 * HOUR), 24, 0, ["backup_too_old"]),
-    ("a young one that does not count", rows(HOUR, counts=False), 24, 0, ["backup_too_old"]),
-    ("a young proof", PROVEN, 24, 7, []),
-    ("an old proof", PROVEN, 24, 5, ["proof_too_old"]),
-    ("no proof", rows(HOUR), 24, 5, ["proof_too_old"]),
+RESTORE_TESTED = build_rows(HOUR, proven="2026-11-20T08:05:01Z")  # five days ago
+FRESHNESS_CASES: list[tuple[str, list[Object], int, int, list[str]]] = [
+    ("checks disabled", [], 0, 0, []),
+    ("no backup", [], 24, 7, ["backup_too_old", "proof_too_old"]),
+    ("a recent backup", build_rows(HOUR, 90 * HOUR), 24, 0, []),
+    ("just too old", build_rows(24 * HOUR), 24, 0, ["backup_too_old"]),
+    ("a recent but invalid backup", build_rows(HOUR, counts=False), 24, 0, ["backup_too_old"]),
+    ("a recent restore test", RESTORE_TESTED, 24, 7, []),
+    ("an old restore test", RESTORE_TESTED, 24, 5, ["proof_too_old"]),
+    ("no restore test", build_rows(HOUR), 24, 5, ["proof_too_old"]),
 ]
 
 
-@pytest.mark.parametrize("known, hours, days, wanted", [c[1:] for c in STALE], ids=[c[0] for c in STALE])
-def test_what_is_too_old_for_an_update(known: list[Object], hours: int, days: int, wanted: list[str]) -> None:
-    assert [r.reason for r in catalog.check_backup_freshness(known, hours, days, NOW)] == wanted
+@pytest.mark.parametrize(
+    "backup_rows, hours, days, expected",
+    [c[1:] for c in FRESHNESS_CASES],
+    ids=[c[0] for c in FRESHNESS_CASES],
+)
+def test_freshness_check_fails_when_the_backup_or_restore_test_is_missing_or_too_old(
+    backup_rows: list[Object], hours: int, days: int, expected: list[str]
+) -> None:
+    assert [r.reason for r in catalog.check_backup_freshness(backup_rows, hours, days, NOW)] == expected
 
 
 @given(st.lists(st.tuples(st.integers(0, 100 * HOUR), st.booleans())), st.integers(1, 99))
-def test_one_young_backup_that_counts_is_enough(known: list[tuple[int, bool]], hours: int) -> None:
-    told = [row for age, counts in known for row in rows(age, counts=counts)]
-    young = any(counts and age < hours * HOUR for age, counts in known)
-    assert bool(catalog.check_backup_freshness(told, hours, 0, NOW)) != young
+def test_freshness_check_passes_exactly_when_a_valid_backup_is_recent(
+    known: list[tuple[int, bool]], hours: int
+) -> None:
+    backup_rows = [row for age, counts in known for row in build_rows(age, counts=counts)]
+    has_recent_backup = any(counts and age < hours * HOUR for age, counts in known)
+    assert bool(catalog.check_backup_freshness(backup_rows, hours, 0, NOW)) != has_recent_backup

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""No cold copy leaves its member behind the log of a server whose snapshots would not bring what it lacks."""
+"""A cold backup must not let the stopped member lag beyond the raft log if raft snapshots are incomplete."""
 
 from __future__ import annotations
 
@@ -28,29 +28,39 @@ from ..cluster.test_pace import at
 from .test_witness import BACKUP_OPTIONS
 
 
-class Written:
-    """Three members of a cluster into which somebody writes; a second passes between two looks."""
+class BusyClusterObserver:
+    """Observes three members under a constant write rate. One second passes between two observations."""
 
     namespace, kube = "mq", types.SimpleNamespace(read_kubelet_stats=lambda _node: {})
 
     def __init__(self, profile: str, rate: int) -> None:
-        self.profile, self.rate, self.now, self.end, self.looks = PROFILES[profile], rate, 100, 5000, 0
+        self.profile, self.rate, self.now, self.last_log_index, self.observation_count = (
+            PROFILES[profile],
+            rate,
+            100,
+            5000,
+            0,
+        )
 
     def observe(self) -> Observation:
-        self.now, self.end, self.looks = self.now + 1, self.end + self.rate, self.looks + 1
-        return at(self.now, self.end)
+        self.now, self.last_log_index, self.observation_count = (
+            self.now + 1,
+            self.last_log_index + self.rate,
+            self.observation_count + 1,
+        )
+        return at(self.now, self.last_log_index)
 
 
-def away(
-    monkeypatch: pytest.MonkeyPatch, profile: str, rate: int, patience: float = 5
-) -> tuple[StoppedMemberLagMonitor, Written]:
+def build_lag_monitor(
+    monkeypatch: pytest.MonkeyPatch, profile: str, rate: int, timeout_seconds: float = 5
+) -> tuple[StoppedMemberLagMonitor, BusyClusterObserver]:
     monkeypatch.setattr(cold, "POLL_SECONDS", 0)
     monkeypatch.setattr(cold, "CHECK_INTERVAL_SECONDS", 0)
-    written = Written(profile, rate)
-    observer = t.cast(Observer, written)
+    cluster = BusyClusterObserver(profile, rate)
+    observer = t.cast(Observer, cluster)
     return StoppedMemberLagMonitor(
-        RaftMonitor(observer, LIMITS, BACKUP_OPTIONS, lambda line: None, Waiter(patience))
-    ), written
+        RaftMonitor(observer, LIMITS, BACKUP_OPTIONS, lambda line: None, Waiter(timeout_seconds))
+    ), cluster
 
 
 @pytest.mark.parametrize(
@@ -62,40 +72,46 @@ def away(
         ("contract", 10000, []),
     ],
 )
-def test_nobody_goes_whom_the_shortest_copy_would_keep_away_for_too_long(
+def test_cold_backup_refuses_to_stop_a_member_when_the_write_rate_is_too_high(
     monkeypatch: pytest.MonkeyPatch, profile: str, rate: int, codes: list[str]
 ) -> None:
-    asked, _written = away(monkeypatch, profile, rate)
-    assert [refused.reason for refused in asked.check_write_rate_before_stop(2)] == codes
+    monitor, _cluster = build_lag_monitor(monkeypatch, profile, rate)
+    assert [error.reason for error in monitor.check_write_rate_before_stop(2)] == codes
 
 
-def test_a_member_comes_back_while_the_log_still_has_what_it_lacks(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A large volume is read for longer than the forecast of the shortest copy."""
-    asked, written = away(monkeypatch, "v0_4", 50)
-    assert not asked.check_write_rate_before_stop(2)
-    went = written.end
-    with pytest.raises(Refused) as told:
+def test_cold_backup_aborts_while_the_raft_log_still_has_the_entries_the_member_missed(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """Copying a large volume takes longer than the shortest copy, which the initial check assumes."""
+    monitor, cluster = build_lag_monitor(monkeypatch, "v0_4", 50)
+    assert not monitor.check_write_rate_before_stop(2)
+    index_at_stop = cluster.last_log_index
+    with pytest.raises(Refused) as caught:
         for _second in range(100):
-            asked.abort_if_member_lags_too_far()
-    missed = written.end - went
-    assert told.value.reason == "log_window"
-    assert mentions(told.value, missed, written.profile.raft_snapshots.lag_threshold_entries)
+            monitor.abort_if_member_lags_too_far()
+    missed = cluster.last_log_index - index_at_stop
+    assert caught.value.reason == "log_window"
+    assert mentions(caught.value, missed, cluster.profile.raft_snapshots.lag_threshold_entries)
     assert (
         missed > 500
-        and missed + 50 * written.profile.restart_downtime_ms / 1000
-        < written.profile.raft_snapshots.lag_threshold_entries
+        and missed + 50 * cluster.profile.restart_downtime_ms / 1000
+        < cluster.profile.raft_snapshots.lag_threshold_entries
     )
 
 
-def test_where_snapshots_are_complete_nobody_is_asked(monkeypatch: pytest.MonkeyPatch) -> None:
-    asked, written = away(monkeypatch, "contract", 10000)
-    assert not asked.check_write_rate_before_stop(2)
-    asked.abort_if_member_lags_too_far()
-    assert written.looks == 0
+def test_cold_backup_skips_the_lag_checks_when_raft_snapshots_are_complete(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monitor, cluster = build_lag_monitor(monkeypatch, "contract", 10000)
+    assert not monitor.check_write_rate_before_stop(2)
+    monitor.abort_if_member_lags_too_far()
+    assert cluster.observation_count == 0
 
 
-def test_an_unknown_pace_lets_nobody_go(monkeypatch: pytest.MonkeyPatch) -> None:
-    asked, written = away(monkeypatch, "v0_4", 50, patience=0.05)
-    monkeypatch.setattr(written, "observe", lambda: at(100, 5000))
+def test_cold_backup_times_out_when_the_write_rate_cannot_be_measured(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monitor, cluster = build_lag_monitor(monkeypatch, "v0_4", 50, timeout_seconds=0.05)
+    monkeypatch.setattr(cluster, "observe", lambda: at(100, 5000))
     with pytest.raises(TimedOut, check=lambda error: mentions(error.hint, "status")):
-        asked.check_write_rate_before_stop(2)
+        monitor.check_write_rate_before_stop(2)

@@ -10,16 +10,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import Shard
 
 
-def shard(topic, leader, *followers, **details):
+def build_shard(topic, leader, *followers, **details):
     return Shard(f"{topic}-0", topic, 0, leader, (leader, *followers), (leader, *followers), **details)
 
 
-def test_a_shard_is_covered_only_if_its_leader_gets_its_own_volume_back():
+def test_backup_covers_a_shard_only_if_its_leader_gets_its_own_volume_back():
     shards = [
-        shard("kept", 1, 2),
-        shard("borrowed", 2, 1),
-        shard("far", 101, 1),
-        shard("ram", 1, in_memory=True),
+        build_shard("kept", 1, 2),
+        build_shard("borrowed", 2, 1),
+        build_shard("far", 101, 1),
+        build_shard("ram", 1, in_memory=True),
     ]
     summary = coverage.summarize_shard_coverage(shards, member_ids={1, 2, 3}, ids_with_own_copy={1, 3})
     assert [row["topics"] for row in summary["covered"]] == [["kept"]]
@@ -32,7 +32,7 @@ def test_a_shard_is_covered_only_if_its_leader_gets_its_own_volume_back():
 
 
 def test_many_long_topic_names_are_counted_exactly_and_still_fit_into_a_manifest():
-    shards = [shard(f"{number}/\x1b[2J\n{'x' * 500}", number % 5) for number in range(20_000)]
+    shards = [build_shard(f"{number}/\x1b[2J\n{'x' * 500}", number % 5) for number in range(20_000)]
     summary = coverage.summarize_shard_coverage(shards, {1, 2, 3}, {1, 2, 3})
     assert sum(row["topic_count"] for rows in summary.values() for row in rows) == 20_000
     assert len(json.dumps(summary)) < manifests.MAX_ANNOTATION_BYTES / 4

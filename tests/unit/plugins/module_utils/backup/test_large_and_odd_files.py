@@ -27,7 +27,7 @@ KEY = b"0123456789abcdef" * 4
     "title",
     [b"Signing key of the production cluster", b"[placement-center]", b"$ openssl rand -base64 32", b"Key:"],
 )
-def test_a_title_verifies_earlier_backups_and_signs_no_new_one(title):
+def test_title_line_in_a_key_file_verifies_earlier_backups_but_signs_no_new_backup(title):
     keys, problem = key_files.parse_key_file(title + b"\n" + KEY + b"\n")
     earlier_key = title if len(title) >= 16 else title + b"\n" + KEY
     assert (keys[0], problem) == (KEY, "") and earlier_key in keys
@@ -35,23 +35,23 @@ def test_a_title_verifies_earlier_backups_and_signs_no_new_one(title):
 
 
 @pytest.mark.parametrize("content, warns", [(b"Error from server (NotFound): secrets", True), (KEY, False)])
-def test_a_sentence_as_the_only_key_causes_a_warning(content, warns):
+def test_a_sentence_as_the_only_signing_key_causes_a_warning(content, warns):
     assert bool(key_files.warn_about_text_lines(key_files.parse_key_file(content).keys)) == warns
 
 
-def test_a_large_key_file_only_verifies():
+def test_oversized_key_file_is_reported_but_still_verifies_backups():
     keys, problem = key_files.parse_key_file((KEY + b"\n") * 20000)
     assert "64 KiB" in problem and KEY in keys
 
 
-def test_an_endless_file_is_rejected():
+def test_endless_key_file_or_kubeconfig_is_rejected():
     with pytest.raises(BadInput, match="64 KiB"):
         BackupStore(None, "ns", "pc").read_signing_keys("/dev/zero")
     with pytest.raises(PcError, match="16 MiB"):
         read_documents("/dev/zero", "pc_kubeconfig")
 
 
-def test_a_shortened_manifest_still_shows_every_difference():
+def test_manifest_with_shortened_file_lists_still_detects_every_file_difference():
     files = [HashedFile(str(number), 1, "0644", f"{number:064}") for number in range(5000)]
     other = manifests.build_manifest_file_fields(files[:2])
     manifest = file_lists.shorten_file_lists(

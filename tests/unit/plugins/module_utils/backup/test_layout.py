@@ -23,8 +23,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.l
 from tests.unit.examples import choose_seeds
 
 GROUPS = ("metadata_0", "offset_0", "data_0")
-RETAINED = 40
-FENCE = 5
+RETAINED_ENTRIES = 40
+COMMIT_INDEX_AT_START = 5
 
 
 class Corrupted(Exception):
@@ -54,7 +54,10 @@ class Group:
         if not node.leads:
             if rng.random() < 0.3:
                 self.campaign(ordinal, [o for o in running if rng.random() < 0.7])
-        elif rng.random() < 0.1 and len(node.log) < min(len(n.log) for n in self.nodes.values()) + RETAINED:
+        elif (
+            rng.random() < 0.1
+            and len(node.log) < min(len(n.log) for n in self.nodes.values()) + RETAINED_ENTRIES
+        ):
             node.log.append((node.term, f"new {next(self.payloads)}"))
         else:
             self.replicate(node, self.nodes[rng.choice(running)])
@@ -83,7 +86,7 @@ class Group:
             if own != theirs:
                 raise Corrupted("two entries have one id")
             common += 1
-        if len(leader.log) - common > RETAINED:
+        if len(leader.log) - common > RETAINED_ENTRIES:
             raise Corrupted("a member is filled by a snapshot")
         if common < follower.applied:
             raise Corrupted("an applied entry is undone")
@@ -93,7 +96,7 @@ class Group:
 
 def take_copies(rng, stages, leaders, rates):
     """Return each member's (log end, applied index) by group, copied in these stages while clients write."""
-    ends = dict.fromkeys(GROUPS, FENCE)
+    ends = dict.fromkeys(GROUPS, COMMIT_INDEX_AT_START)
     copies = {}
     for stage in stages:
         for ordinal in rng.sample(stage, len(stage)):
@@ -101,12 +104,12 @@ def take_copies(rng, stages, leaders, rates):
             for group in GROUPS:
                 ends[group] += rng.randint(0, rates[group])
                 lag = 0 if leaders[group] == ordinal else rng.randint(0, min(2, rates[group]))
-                end = max(FENCE, ends[group] - lag)
+                end = max(COMMIT_INDEX_AT_START, ends[group] - lag)
                 copies[ordinal][group] = (end, end)
     return copies
 
 
-def decide(rng, copies, leaders, exact=True):
+def choose_layout(rng, copies, leaders, exact=True):
     def measure(end):
         return (
             LastLogIndexBounds(end, end)
@@ -116,7 +119,7 @@ def decide(rng, copies, leaders, exact=True):
 
     logs = {o: {group: measure(end) for group, (end, _applied) in copy.items()} for o, copy in copies.items()}
     ordinals = tuple(sorted(copies))
-    copy_set = VolumeCopySet(ordinals, leaders, logs, ordinals[::-1], RETAINED)
+    copy_set = VolumeCopySet(ordinals, leaders, logs, ordinals[::-1], RETAINED_ENTRIES)
     return layout.choose_restore_layout(copy_set, {ordinal: rng.randint(0, 5) for ordinal in ordinals}), logs
 
 
@@ -148,50 +151,59 @@ def restore(rng, copies, leaders, chosen, logs):
     assert not later, "the first members never caught up"
     for group in groups.values():
         assert all(
-            node.log[:FENCE] == [(1, index) for index in range(FENCE)] for node in group.nodes.values()
+            node.log[:COMMIT_INDEX_AT_START] == [(1, index) for index in range(COMMIT_INDEX_AT_START)]
+            for node in group.nodes.values()
         )
 
 
-def scenario(seed, apart):
+def build_scenario(seed, has_separate_leaders):
     rng = random.Random(seed)
     ordinals = list(range(1, rng.choice((3, 3, 5)) + 1))
-    one = rng.choice(ordinals)
-    leaders = {group: rng.choice(ordinals) if apart else one for group in GROUPS}
+    single_leader = rng.choice(ordinals)
+    leaders = {group: rng.choice(ordinals) if has_separate_leaders else single_leader for group in GROUPS}
     return rng, ordinals, leaders
 
 
-@pytest.mark.parametrize("apart", [False, True], ids=["one leader", "leaders apart"])
-def test_the_chosen_layout_is_safe_whatever_the_order_and_the_write_rate(apart):
+@pytest.mark.parametrize("has_separate_leaders", [False, True], ids=["one leader", "separate leaders"])
+def test_restore_layout_is_safe_for_any_copy_order_and_write_rate(has_separate_leaders):
     for seed in choose_seeds(gate=100, thorough=400):
-        rng, ordinals, leaders = scenario(seed, apart)
+        rng, ordinals, leaders = build_scenario(seed, has_separate_leaders)
         rates = {group: rng.choice((0, 0, 3, 30)) for group in GROUPS}
         stages = rng.choice([[ordinals], layout.plan_copy_order(ordinals, leaders, rates)])
         copies = take_copies(rng, stages, leaders, rates)
-        chosen, logs = decide(rng, copies, leaders, exact=rng.random() < 0.7)
+        chosen, logs = choose_layout(rng, copies, leaders, exact=rng.random() < 0.7)
         restore(rng, copies, leaders, chosen, logs)
 
 
-@pytest.mark.parametrize("apart", [False, True], ids=["every group busy", "leaders apart, one group busy"])
-def test_the_planned_order_gives_every_member_its_own_copy(apart):
+@pytest.mark.parametrize(
+    "has_separate_leaders", [False, True], ids=["every group busy", "separate leaders, one group busy"]
+)
+def test_planned_copy_order_gives_every_member_its_own_volume_copy(has_separate_leaders):
     for seed in choose_seeds(gate=100, thorough=400):
-        rng, ordinals, leaders = scenario(seed, apart)
-        rates = {group: 4 if group == "offset_0" or not apart else 0 for group in GROUPS}
+        rng, ordinals, leaders = build_scenario(seed, has_separate_leaders)
+        rates = {group: 4 if group == "offset_0" or not has_separate_leaders else 0 for group in GROUPS}
         copies = take_copies(rng, layout.plan_copy_order(ordinals, leaders, rates), leaders, rates)
-        assert decide(rng, copies, leaders)[0].members_without_own_copy == [], seed
+        assert choose_layout(rng, copies, leaders)[0].members_without_own_copy == [], seed
 
 
 def find_corruptions(stages, leader, rate):
     """Restore every member from its own copy in ordinal order, without any of the rules."""
-    found = set()
+    corruptions = set()
     leaders = dict.fromkeys(GROUPS, leader)
     for seed in range(60):
         rng = random.Random(seed)
         copies = take_copies(rng, stages, leaders, dict.fromkeys(GROUPS, rate))
         try:
-            restore(rng, copies, leaders, RestoreLayout({1: 1, 2: 2, 3: 3}), decide(rng, copies, leaders)[1])
+            restore(
+                rng,
+                copies,
+                leaders,
+                RestoreLayout({1: 1, 2: 2, 3: 3}),
+                choose_layout(rng, copies, leaders)[1],
+            )
         except Corrupted as corrupted:
-            found.add(str(corrupted))
-    return found
+            corruptions.add(str(corrupted))
+    return corruptions
 
 
 @pytest.mark.parametrize(
@@ -203,7 +215,7 @@ def find_corruptions(stages, leader, rate):
     ],
     ids=["leader copied first", "copies far apart", "leader copied last but started last"],
 )
-def test_each_condition_is_necessary(stages, leader, rate, corruption):
+def test_restore_that_ignores_a_layout_rule_corrupts_the_raft_log(stages, leader, rate, corruption):
     assert corruption in find_corruptions(stages, leader, rate)
 
 
@@ -212,15 +224,17 @@ def test_with_two_busy_leaders_the_member_with_fewer_shards_borrows_a_copy():
     logs = {
         o: dict.fromkeys(leaders, LastLogIndexBounds(end, end)) for o, end in {3: 10, 1: 12, 2: 14}.items()
     }
-    copies = VolumeCopySet((1, 2, 3), leaders, logs, (3, 1, 2), RETAINED)
+    copies = VolumeCopySet((1, 2, 3), leaders, logs, (3, 1, 2), RETAINED_ENTRIES)
     assert layout.choose_restore_layout(copies, {1: 7, 2: 1, 3: 1}).copy_of == {1: 1, 2: 1, 3: 3}
     assert layout.choose_restore_layout(copies, {1: 1, 2: 7, 3: 1}).copy_of == {1: 2, 2: 2, 3: 3}
     assert "metadata_0" in layout.explain_inconsistent_copies(copies)
 
 
-def test_a_member_without_a_usable_copy_gets_a_caught_up_one():
+def test_member_without_a_usable_volume_copy_gets_the_copy_of_a_caught_up_member():
     logs = {1: {"g": LastLogIndexBounds(10, 10)}, 2: {"g": LastLogIndexBounds(3, 3)}}
-    chosen = layout.choose_restore_layout(VolumeCopySet((1, 2, 3), {"g": 1}, logs, (1,), RETAINED), {})
+    chosen = layout.choose_restore_layout(
+        VolumeCopySet((1, 2, 3), {"g": 1}, logs, (1,), RETAINED_ENTRIES), {}
+    )
     assert chosen == RestoreLayout({1: 1, 2: 2, 3: 1})
 
 
@@ -233,5 +247,5 @@ def test_a_member_without_a_usable_copy_gets_a_caught_up_one():
         ([None, {"g": 9}], False),
     ],
 )
-def test_the_first_members_have_caught_up(ends, caught_up):
+def test_first_restored_members_are_caught_up_when_logs_are_equal_or_reach_the_longest_copy(ends, caught_up):
     assert layout.have_first_members_caught_up(ends, {"g": 10}) is caught_up

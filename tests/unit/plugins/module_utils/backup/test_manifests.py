@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A manifest: any changed byte is noticed, what is packed comes back, and what a backup makes has names that
-Kubernetes takes.
-"""
+"""Backup manifests: signatures detect any change, serialization round-trips, and object names are valid."""
 
 from __future__ import annotations
 
@@ -22,7 +20,7 @@ from hypothesis import strategies as st
 
 from tests.messages import are_distinct, mentions
 
-KEY, OTHER = b"sixteen bytes...", b"another sixteen."
+KEY, OTHER_KEY = b"sixteen bytes...", b"another sixteen."
 ID = "20261125-070501-4f3a"
 MANIFEST: dict[str, t.Any] = {
     "schema": 1,
@@ -32,7 +30,7 @@ MANIFEST: dict[str, t.Any] = {
     "fence": {"metadata_0": 812},
     "note": "ü",
 }
-SEAL = manifests.sign_manifest(MANIFEST, KEY)
+SIGNATURE = manifests.sign_manifest(MANIFEST, KEY)
 JSON = st.recursive(
     st.one_of(st.none(), st.booleans(), st.integers(), st.text(max_size=8)),
     lambda inner: st.one_of(
@@ -44,13 +42,15 @@ MANIFESTS = st.dictionaries(st.text(max_size=6), JSON, max_size=5).map(
     lambda more: {**more, "schema": 1, "id": ID}
 )
 
-# The seal
+# The signature
 
 
 @given(MANIFESTS)
-def test_a_paper_is_whole_under_its_own_key_alone(paper: dict[str, t.Any]) -> None:
-    seal = manifests.sign_manifest(paper, KEY)
-    assert [manifests.find_signature_problem(paper, seal, key) for key in ((KEY,), (OTHER,), None)] == [
+def test_manifest_signature_verifies_only_with_the_key_that_signed_it(paper: dict[str, t.Any]) -> None:
+    signature = manifests.sign_manifest(paper, KEY)
+    assert [
+        manifests.find_signature_problem(paper, signature, key) for key in ((KEY,), (OTHER_KEY,), None)
+    ] == [
         "",
         "signature_bad",
         "signature_unknown",
@@ -58,45 +58,48 @@ def test_a_paper_is_whole_under_its_own_key_alone(paper: dict[str, t.Any]) -> No
 
 
 @given(st.data())
-def test_any_changed_byte_of_the_text_is_noticed(data: st.DataObject) -> None:
+def test_any_changed_character_in_a_signed_manifest_is_detected(data: st.DataObject) -> None:
     text = manifests.to_canonical_json(MANIFEST)
-    at = data.draw(st.integers(0, len(text) - 1))
-    other = data.draw(st.characters(codec="ascii"))
-    assume(other != text[at])
+    position = data.draw(st.integers(0, len(text) - 1))
+    character = data.draw(st.characters(codec="ascii"))
+    assume(character != text[position])
     texts = {
-        **manifests.serialize_manifest(MANIFEST, SEAL),
-        "manifest.json": text[:at] + other + text[at + 1 :],
+        **manifests.serialize_manifest(MANIFEST, SIGNATURE),
+        "manifest.json": text[:position] + character + text[position + 1 :],
     }
     try:
-        paper, seal = manifests.parse_manifest(texts)
+        manifest, signature = manifests.parse_manifest(texts)
     except ValueError:
-        return  # it is no paper any more: noticed
-    assert paper == MANIFEST or manifests.find_signature_problem(paper, seal, (KEY,)) == "manifest_damaged"
+        return  # the text no longer parses, so the change was detected
+    assert (
+        manifest == MANIFEST
+        or manifests.find_signature_problem(manifest, signature, (KEY,)) == "manifest_damaged"
+    )
 
 
 @given(MANIFESTS, MANIFESTS)
-def test_a_seal_fits_one_paper(one: dict[str, t.Any], two: dict[str, t.Any]) -> None:
+def test_signature_does_not_verify_a_different_manifest(one: dict[str, t.Any], two: dict[str, t.Any]) -> None:
     assume(manifests.to_canonical_json(one) != manifests.to_canonical_json(two))
     assert (
         manifests.find_signature_problem(two, manifests.sign_manifest(one, KEY), (KEY,)) == "manifest_damaged"
     )
 
 
-def test_who_changes_the_paper_and_its_hash_still_lacks_the_key() -> None:
-    better = {**MANIFEST, "level": 3}
+def test_changed_manifest_with_a_recomputed_hash_fails_the_signature_check() -> None:
+    tampered = {**MANIFEST, "level": 3}
     assert (
         manifests.find_signature_problem(
-            better, Signature(manifests.sign_manifest(better, OTHER).sha256, SEAL.hmac), (KEY,)
+            tampered, Signature(manifests.sign_manifest(tampered, OTHER_KEY).sha256, SIGNATURE.hmac), (KEY,)
         )
         == "signature_bad"
     )
     assert (
-        manifests.find_signature_problem(better, manifests.sign_manifest(better, OTHER), (KEY,))
+        manifests.find_signature_problem(tampered, manifests.sign_manifest(tampered, OTHER_KEY), (KEY,))
         == "signature_bad"
     )
 
 
-def test_a_paper_of_a_newer_schema_is_not_guessed_at() -> None:
+def test_manifest_with_a_newer_or_missing_schema_is_reported_as_unknown_schema() -> None:
     newer = {**MANIFEST, "schema": 5}
     assert (
         manifests.find_signature_problem(newer, manifests.sign_manifest(newer, KEY), (KEY,))
@@ -109,40 +112,44 @@ def test_a_paper_of_a_newer_schema_is_not_guessed_at() -> None:
     )
 
 
-def test_the_order_of_keys_makes_no_difference() -> None:
-    assert manifests.sign_manifest(dict(reversed(MANIFEST.items())), KEY) == SEAL
+def test_manifest_signature_does_not_depend_on_the_order_of_fields() -> None:
+    assert manifests.sign_manifest(dict(reversed(MANIFEST.items())), KEY) == SIGNATURE
 
 
-# The proof of a restore
+# The restore test record
 
-AT = "2026-11-25T07:05:01Z"
+TESTED_AT = "2026-11-25T07:05:01Z"
 
 
-def test_a_proof_is_the_key_owners_for_one_backup_and_one_moment() -> None:
-    words = manifests.sign_restore_test_record(ID, AT, KEY)
-    assert manifests.read_restore_test_time(words, ID, (KEY,)) == AT
+def test_restore_test_record_is_valid_only_for_its_key_backup_and_timestamp() -> None:
+    record = manifests.sign_restore_test_record(ID, TESTED_AT, KEY)
+    assert manifests.read_restore_test_time(record, ID, (KEY,)) == TESTED_AT
     assert [
-        manifests.read_restore_test_time(words, other, (KEY,)) for other in ("20261125-070501-4f3b", "")
+        manifests.read_restore_test_time(record, other, (KEY,)) for other in ("20261125-070501-4f3b", "")
     ] == ["", ""]
-    assert [manifests.read_restore_test_time(words, ID, key) for key in ((OTHER,), (), None)] == ["", "", ""]
-    assert manifests.read_restore_test_time(words.replace("2026", "2027"), ID, (KEY,)) == ""
+    assert [manifests.read_restore_test_time(record, ID, key) for key in ((OTHER_KEY,), (), None)] == [
+        "",
+        "",
+        "",
+    ]
+    assert manifests.read_restore_test_time(record.replace("2026", "2027"), ID, (KEY,)) == ""
 
 
 @given(st.one_of(st.text(max_size=60), JSON.map(json.dumps)))
-def test_other_words_prove_nothing(text: str) -> None:
+def test_arbitrary_text_is_not_a_valid_restore_test_record(text: str) -> None:
     assert manifests.read_restore_test_time(text, ID, (KEY,)) == ""
 
 
-# There and back
+# Serialization and compression
 
 
 @given(MANIFESTS)
-def test_what_is_written_is_read_back(paper: dict[str, t.Any]) -> None:
-    seal = manifests.sign_manifest(paper, KEY)
-    assert manifests.parse_manifest(manifests.serialize_manifest(paper, seal)) == (paper, seal)
+def test_manifest_survives_a_serialization_and_compression_round_trip(paper: dict[str, t.Any]) -> None:
+    signature = manifests.sign_manifest(paper, KEY)
+    assert manifests.parse_manifest(manifests.serialize_manifest(paper, signature)) == (paper, signature)
     assert manifests.decompress_annotation(
-        manifests.compress_for_annotation(manifests.serialize_manifest(paper, seal))
-    ) == manifests.serialize_manifest(paper, seal)
+        manifests.compress_for_annotation(manifests.serialize_manifest(paper, signature))
+    ) == manifests.serialize_manifest(paper, signature)
 
 
 @pytest.mark.parametrize(
@@ -155,36 +162,36 @@ def test_what_is_written_is_read_back(paper: dict[str, t.Any]) -> None:
         {"manifest.json": '{"id": "latest"}', "seal.json": '{"sha256": "", "hmac": ""}'},
         {"manifest.json": json.dumps({"id": f"{ID}\n"}), "seal.json": '{"sha256": "", "hmac": ""}'},
     ],
-    ids=["nothing", "empty", "no id", "a list", "another name", "a name with a tail"],
+    ids=["no files", "empty files", "no id", "a list", "an invalid id", "an id with a trailing newline"],
 )
-def test_what_is_no_paper_is_told_from_one(texts: dict[str, str]) -> None:
+def test_parse_manifest_rejects_missing_files_invalid_json_and_invalid_ids(texts: dict[str, str]) -> None:
     with pytest.raises(ValueError):
         manifests.parse_manifest(texts)
 
 
-def test_a_seal_that_lacks_a_part_is_none() -> None:
+def test_parse_manifest_rejects_a_signature_with_missing_fields() -> None:
     with pytest.raises(KeyError):
         manifests.parse_manifest({"manifest.json": json.dumps(MANIFEST), "seal.json": "{}"})
 
 
-PACKED = manifests.compress_for_annotation(manifests.serialize_manifest(MANIFEST, SEAL))
-BROKEN = {
-    "no base64": "?",
-    "not packed": base64.b64encode(b"{}").decode(),
-    "cut": PACKED[: len(PACKED) // 2 // 4 * 4],
-    "no JSON": base64.b64encode(gzip.compress(b"x")).decode(),
+COMPRESSED = manifests.compress_for_annotation(manifests.serialize_manifest(MANIFEST, SIGNATURE))
+INVALID_ANNOTATIONS = {
+    "not base64": "?",
+    "not compressed": base64.b64encode(b"{}").decode(),
+    "truncated": COMPRESSED[: len(COMPRESSED) // 2 // 4 * 4],
+    "not JSON": base64.b64encode(gzip.compress(b"x")).decode(),
     "a list": base64.b64encode(gzip.compress(b"[1]")).decode(),
 }
 
 
-@pytest.mark.parametrize("text", BROKEN.values(), ids=BROKEN.keys())
-def test_what_cannot_be_unpacked_is_told_so(text: str) -> None:
+@pytest.mark.parametrize("text", INVALID_ANNOTATIONS.values(), ids=INVALID_ANNOTATIONS.keys())
+def test_decompressing_an_invalid_manifest_annotation_raises_value_error(text: str) -> None:
     with pytest.raises(ValueError):
         manifests.decompress_annotation(text)
 
 
 @given(st.binary(max_size=100))
-def test_any_bytes_are_unpacked_or_told_so(blob: bytes) -> None:
+def test_decompressing_random_bytes_raises_nothing_but_value_error(blob: bytes) -> None:
     for text in (base64.b64encode(blob).decode(), base64.b64encode(gzip.compress(blob)).decode()):
         try:
             manifests.decompress_annotation(text)
@@ -192,19 +199,21 @@ def test_any_bytes_are_unpacked_or_told_so(blob: bytes) -> None:
             continue
 
 
-@given(st.integers(0, len(base64.b64decode(PACKED)) - 1), st.integers(1, 255))
-def test_a_changed_byte_makes_no_other_paper_of_a_packed_one(at: int, by: int) -> None:
-    blob = bytearray(base64.b64decode(PACKED))
+@given(st.integers(0, len(base64.b64decode(COMPRESSED)) - 1), st.integers(1, 255))
+def test_changed_byte_in_a_compressed_manifest_never_yields_a_different_manifest(at: int, by: int) -> None:
+    blob = bytearray(base64.b64decode(COMPRESSED))
     blob[at] ^= by
     try:
-        found = manifests.decompress_annotation(base64.b64encode(blob).decode())
+        decompressed = manifests.decompress_annotation(base64.b64encode(blob).decode())
     except ValueError:
         return
-    assert found == manifests.serialize_manifest(MANIFEST, SEAL)  # a byte of gzip's head that says nothing
+    assert decompressed == manifests.serialize_manifest(
+        MANIFEST, SIGNATURE
+    )  # an unused gzip header byte changed
 
 
-def test_a_thousand_files_fit_beside_a_snapshot() -> None:
-    paper = {
+def test_manifest_with_a_thousand_files_fits_the_annotation_and_manifest_size_limits() -> None:
+    manifest = {
         **MANIFEST,
         "files": manifests.build_manifest_file_entries(
             [
@@ -213,7 +222,7 @@ def test_a_thousand_files_fit_beside_a_snapshot() -> None:
             ]
         ),
     }
-    texts = manifests.serialize_manifest(paper, manifests.sign_manifest(paper, KEY))
+    texts = manifests.serialize_manifest(manifest, manifests.sign_manifest(manifest, KEY))
     assert (
         len(manifests.compress_for_annotation(texts)) < manifests.MAX_ANNOTATION_BYTES
         and sum(map(len, texts.values())) < manifests.MAX_MANIFEST_BYTES
@@ -230,42 +239,48 @@ FILES = st.lists(
 )
 A, B = HashedFile("a", 1, "0644", "a" * 64), HashedFile("b", 2, "0600", "b" * 64)
 DIFFERENCES = [
-    ("nothing", [A, B], []),
+    ("identical", [A, B], []),
     ("another order", [B, A], []),
     (
-        "the mode alone, which a restore may not be allowed to set",
+        "only the mode differs, which a restore may not be allowed to set",
         [A, HashedFile("b", 2, "0644", "b" * 64)],
         [],
     ),
-    ("one is missing", [A], ["b"]),
-    ("one more", [A, B, HashedFile("c", 0, "", "c" * 64)], ["c"]),
-    ("another content", [A, HashedFile("b", 2, "0600", "c" * 64)], ["b"]),
+    ("a missing file", [A], ["b"]),
+    ("an extra file", [A, B, HashedFile("c", 0, "", "c" * 64)], ["c"]),
+    ("different content", [A, HashedFile("b", 2, "0600", "c" * 64)], ["b"]),
     ("another size", [A, HashedFile("b", 3, "0600", "b" * 64)], ["b"]),
     ("another name", [A, HashedFile("B", 2, "0600", "b" * 64)], ["b", "B"]),
-    ("none at all", [], ["a", "b"]),
+    ("no files", [], ["a", "b"]),
 ]
 
 
-@pytest.mark.parametrize("found, wanted", [c[1:] for c in DIFFERENCES], ids=[c[0] for c in DIFFERENCES])
-def test_what_differs(found: list[HashedFile], wanted: list[str]) -> None:
+@pytest.mark.parametrize("files, expected", [c[1:] for c in DIFFERENCES], ids=[c[0] for c in DIFFERENCES])
+def test_file_comparison_reports_name_size_and_hash_differences_but_not_order_or_mode(
+    files: list[HashedFile], expected: list[str]
+) -> None:
     differences = manifests.list_file_differences(
-        {"files": manifests.build_manifest_file_entries([A, B])}, found
+        {"files": manifests.build_manifest_file_entries([A, B])}, files
     )
-    assert all(mentions(line, name) for line, name in zip(differences, wanted, strict=True))
+    assert all(mentions(line, name) for line, name in zip(differences, expected, strict=True))
 
 
 def test_a_missing_an_extra_and_a_changed_file_are_reported_differently() -> None:
     cases = [([A, B], [A]), ([A], [A, B]), ([A, B], [A, HashedFile("b", 3, "0600", "b" * 64)])]
     assert are_distinct(
         *(
-            manifests.list_file_differences({"files": manifests.build_manifest_file_entries(kept)}, now)
-            for kept, now in cases
+            manifests.list_file_differences(
+                {"files": manifests.build_manifest_file_entries(recorded)}, current
+            )
+            for recorded, current in cases
         )
     )
 
 
 @given(FILES, FILES)
-def test_trees_agree_where_nothing_differs(one: list[HashedFile], two: list[HashedFile]) -> None:
+def test_tree_hashes_are_equal_exactly_when_no_file_differs(
+    one: list[HashedFile], two: list[HashedFile]
+) -> None:
     assert (manifests.compute_tree_hash(one) == manifests.compute_tree_hash(two)) == (
         manifests.list_file_differences({"files": manifests.build_manifest_file_entries(one)}, two) == []
     )
@@ -295,15 +310,17 @@ PARTS = (
 
 
 @given(NAMES, IDS, st.sampled_from(PARTS))
-def test_a_name_is_one_that_kubernetes_takes_even_as_a_label(name: str, backup: str, part: str) -> None:
-    found = manifests.build_object_name(name, backup, part)
-    assert len(found) <= 63 and LABEL.fullmatch(found), found
+def test_backup_object_name_is_a_valid_dns_label(name: str, backup: str, part: str) -> None:
+    object_name = manifests.build_object_name(name, backup, part)
+    assert len(object_name) <= 63 and LABEL.fullmatch(object_name), object_name
 
 
 @given(NAMES, st.lists(st.tuples(IDS, st.sampled_from(PARTS)), unique=True, max_size=6))
-def test_names_of_one_cluster_differ_by_id_and_part(name: str, things: list[tuple[str, str]]) -> None:
+def test_backup_object_names_are_unique_per_backup_id_and_suffix(
+    name: str, things: list[tuple[str, str]]
+) -> None:
     assert len({manifests.build_object_name(name, *thing) for thing in things}) == len(things)
 
 
-def test_labels_select_no_member() -> None:
+def test_backup_labels_all_use_the_collections_key_prefix() -> None:
     assert all(key.startswith(KEY_PREFIX) for key in manifests.build_backup_labels("placement-center", ID))

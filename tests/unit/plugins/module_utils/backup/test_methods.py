@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A manifest names the method that keeps its copy, and nothing but that method's file knows what it says."""
+"""A manifest names its storage method, and only that method's source file interprets the storage location."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 
 Object = dict[str, t.Any]
 UTILS = pathlib.Path(__file__).parents[5] / "plugins" / "module_utils"
-# As manifests have it that were written before methods had files of their own.
-WRITTEN: dict[str, Object] = {
+# Storage locations from manifests that were written before each method had its own source file.
+STORED_LOCATIONS: dict[str, Object] = {
     "snapshot": {
         "name": "pc-b-20261125-070501-4f3a-s1",
         "content": "snapcontent-1",
@@ -29,31 +29,33 @@ WRITTEN: dict[str, Object] = {
 
 
 @pytest.mark.parametrize("name", METHODS)
-def test_a_manifest_that_exists_leads_to_its_method(name: str) -> None:
-    method, where = methods.find_storage_method_and_location({"id": "b", "data": {name: WRITTEN[name]}})
-    assert method is METHODS[name] and where == WRITTEN[name]
+def test_existing_manifest_resolves_to_its_storage_method_and_location(name: str) -> None:
+    method, location = methods.find_storage_method_and_location(
+        {"id": "b", "data": {name: STORED_LOCATIONS[name]}}
+    )
+    assert method is METHODS[name] and location == STORED_LOCATIONS[name]
 
 
-@pytest.mark.parametrize("data", [{"tape": {"reel": 7}}, {}], ids=["of a newer version", "of none"])
-def test_a_method_that_nobody_knows_is_refused_by_name(data: Object) -> None:
-    with pytest.raises(Refused) as refused:
+@pytest.mark.parametrize("data", [{"tape": {"reel": 7}}, {}], ids=["method of a newer version", "no method"])
+def test_unknown_storage_method_is_rejected_and_named_in_the_error(data: Object) -> None:
+    with pytest.raises(Refused) as caught:
         methods.find_storage_method_and_location({"id": "b", "data": data})
-    assert refused.value.reason == "manifest_unknown_schema"
-    assert next(iter(data), "none") in str(refused.value)
+    assert caught.value.reason == "manifest_unknown_schema"
+    assert next(iter(data), "none") in str(caught.value)
 
 
-def test_where_a_copy_is_can_be_asked_of_no_manifest() -> None:
+def test_empty_manifest_has_an_empty_storage_location() -> None:
     assert manifests.read_storage_location({}) == ("", {})
 
 
 @pytest.mark.parametrize("name", sorted(METHODS.keys() - set(plan.SOURCE_CHOICES)))
-def test_nothing_else_names_a_method(name: str) -> None:
-    """The programs that Jobs run are another matter."""
-    naming = {
+def test_storage_method_name_appears_only_in_its_own_source_file_and_the_method_table(name: str) -> None:
+    """The copies package is exempt, because it names the binaries that the Jobs run."""
+    files_with_name = {
         str(path.relative_to(UTILS))
         for path in UTILS.rglob("*.py")
         for node in ast.walk(ast.parse(path.read_text()))
         if isinstance(node, ast.Constant) and node.value == name
     }
-    own = {"backup/methods.py", f"backup/{name}.py"}
-    assert {path for path in naming if not path.startswith("copies/")} <= own
+    allowed_files = {"backup/methods.py", f"backup/{name}.py"}
+    assert {path for path in files_with_name if not path.startswith("copies/")} <= allowed_files

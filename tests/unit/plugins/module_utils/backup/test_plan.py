@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a backup may be asked to be, why it may not be made, and that what it keeps of a cluster's objects can
-be made again.
-"""
+"""Backup planning: option validation, preconditions, and the export of Kubernetes objects for a restore."""
 
 from __future__ import annotations
 
@@ -41,7 +39,7 @@ from ..volumes.test_findings import FORBIDDEN, OWNER, claim, facts
 
 Object = dict[str, t.Any]
 BUCKET = "s3:https://s3.example.com/b"
-ASKED: Object = {
+DEFAULT_PARAMS: Object = {
     **{name: option.get("default") for name, option in run.BACKUP_SPEC.items()},
     "method": "snapshot",
     "source": "auto",
@@ -52,23 +50,27 @@ ASKED: Object = {
 }
 
 
-def asked(**other: t.Any) -> plan.BackupOptions:
-    return run.parse_options({**ASKED, **other})
+def build_options(**overrides: t.Any) -> plan.BackupOptions:
+    return run.parse_options({**DEFAULT_PARAMS, **overrides})
 
 
 RESTIC = {"method": "restic", "repository": BUCKET}
-WARM, STORED, COLD = asked(), asked(**RESTIC), asked(**RESTIC, source="cold")
+SNAPSHOT_OPTIONS, RESTIC_OPTIONS, COLD_OPTIONS = (
+    build_options(),
+    build_options(**RESTIC),
+    build_options(**RESTIC, source="cold"),
+)
 
-# The wish
+# Options
 
-WISHES: list[tuple[str, Object, tuple[str, str]]] = [
-    ("nothing said", {}, ("snapshot", "B")),
+OPTION_CASES: list[tuple[str, Object, tuple[str, str]]] = [
+    ("defaults", {}, ("snapshot", "B")),
     ("a snapshot into a repository", RESTIC, ("snapshot", "B")),
     ("a stopped member", {**RESTIC, "source": "cold"}, ("cold", "A")),
-    ("live files, in so many words", {**RESTIC, "source": "live", "grade_c": True}, ("live", "C")),
-    ("a word that changes nothing", {**RESTIC, "grade_c": True}, ("snapshot", "B")),
-    ("a claim", {**RESTIC, "repository": "pvc:repository/pc"}, ("snapshot", "B")),
-    ("a claim alone", {**RESTIC, "repository": "pvc:repository"}, ("snapshot", "B")),
+    ("live files with grade_c", {**RESTIC, "source": "live", "grade_c": True}, ("live", "C")),
+    ("grade_c has no effect on a snapshot", {**RESTIC, "grade_c": True}, ("snapshot", "B")),
+    ("a PVC with a folder", {**RESTIC, "repository": "pvc:repository/pc"}, ("snapshot", "B")),
+    ("a PVC without a folder", {**RESTIC, "repository": "pvc:repository"}, ("snapshot", "B")),
     ("a folder with dots", {**RESTIC, "repository": "pvc:repository/a..b/.c/"}, ("snapshot", "B")),
     (
         "a user without a password in the name",
@@ -78,18 +80,25 @@ WISHES: list[tuple[str, Object, tuple[str, str]]] = [
 ]
 
 
-@pytest.mark.parametrize("said, wanted", [c[1:] for c in WISHES], ids=[c[0] for c in WISHES])
-def test_how_much_a_copy_is_worth_follows_from_how_it_is_made(said: Object, wanted: tuple[str, str]) -> None:
-    found = asked(**said)
-    assert (found.source, found.consistency_grade) == wanted
+@pytest.mark.parametrize("params, expected", [c[1:] for c in OPTION_CASES], ids=[c[0] for c in OPTION_CASES])
+def test_backup_options_determine_the_source_and_the_consistency_grade(
+    params: Object, expected: tuple[str, str]
+) -> None:
+    options = build_options(**params)
+    assert (options.source, options.consistency_grade) == expected
 
 
 CONTRADICTIONS: list[tuple[str, Object, str, str]] = [
     ("restic without a repository", {"method": "restic"}, "repository", "repository_missing"),
-    ("restic with an empty one", {"method": "restic", "repository": ""}, "repository", "repository_missing"),
-    ("a claim without its name", {"method": "restic", "repository": "pvc:/pc"}, "repository", "bad_input"),
     (
-        "a folder outside of a claim",
+        "restic with an empty repository",
+        {"method": "restic", "repository": ""},
+        "repository",
+        "repository_missing",
+    ),
+    ("a PVC without a name", {"method": "restic", "repository": "pvc:/pc"}, "repository", "bad_input"),
+    (
+        "a folder outside the PVC",
         {"method": "restic", "repository": "pvc:repository/../x"},
         "repository",
         "bad_input",
@@ -107,37 +116,37 @@ CONTRADICTIONS: list[tuple[str, Object, str, str]] = [
         "bad_input",
     ),
     (
-        "a password where none is used",
+        "a password in an unused repository",
         {"repository": "rest:https://me:word@host/"},
         "repository",
         "bad_input",
     ),
     ("a stopped member for a snapshot", {"source": "cold"}, "source", "bad_input"),
     ("live files for a snapshot", {"source": "live", "grade_c": True}, "source", "bad_input"),
-    ("live files without saying so", {**RESTIC, "source": "live"}, "source", "live_copy_refused"),
+    ("live files without grade_c", {**RESTIC, "source": "live"}, "source", "live_copy_refused"),
 ]
 
 
 @pytest.mark.parametrize(
-    "said, option, reason", [c[1:] for c in CONTRADICTIONS], ids=[c[0] for c in CONTRADICTIONS]
+    "params, option, reason", [c[1:] for c in CONTRADICTIONS], ids=[c[0] for c in CONTRADICTIONS]
 )
-def test_options_that_contradict_each_other_are_refused_by_name(
-    said: Object, option: str, reason: str
+def test_invalid_backup_options_are_rejected_with_the_option_name_and_no_password(
+    params: Object, option: str, reason: str
 ) -> None:
     with pytest.raises(BadInput) as caught:
-        asked(**said)
+        build_options(**params)
     assert caught.value.reason == reason and mentions(caught.value, f"option {option}") and caught.value.hint
     assert ":word@" not in str(caught.value) + caught.value.hint
 
 
-# Refusals
+# Preconditions
 
 
-def look(**changed: t.Any) -> Observation:
-    """Members 0, 1, 2 with raft ids 1, 2, 3."""
-    seen = three(**changed)
+def build_cluster_state(**changed: t.Any) -> Observation:
+    """Return an observation of members with the ordinals 0, 1, 2 and the raft IDs 1, 2, 3."""
+    state = three(**changed)
 
-    def moved(m: Member) -> Member:
+    def shift_ordinal(m: Member) -> Member:
         return replace(
             m,
             ordinal=m.ordinal - 1,
@@ -145,69 +154,101 @@ def look(**changed: t.Any) -> Observation:
         )
 
     return replace(
-        seen,
-        members=tuple(moved(m) for m in seen.members),
-        sts=replace(seen.sts, update_revision="rev") if seen.sts else None,
+        state,
+        members=tuple(shift_ordinal(m) for m in state.members),
+        sts=replace(state.sts, update_revision="rev") if state.sts else None,
     )
 
 
-def codes(want: plan.BackupOptions, claims: StorageObservation | None = None, **changed: t.Any) -> list[str]:
-    seen = look(**changed)
-    found = plan.list_failed_preconditions(
-        seen, evaluation.evaluate_health(seen, LIMITS), claims or facts(), LIMITS, want
+def list_failure_codes(
+    options: plan.BackupOptions, storage: StorageObservation | None = None, **changed: t.Any
+) -> list[str]:
+    state = build_cluster_state(**changed)
+    errors = plan.list_failed_preconditions(
+        state, evaluation.evaluate_health(state, LIMITS), storage or facts(), LIMITS, options
     )
-    assert all(r.hint for r in found), found
-    return [r.reason for r in found]
+    assert all(r.hint for r in errors), errors
+    return [r.reason for r in errors]
 
 
-DELETES = facts(sts=replace(OWNER, deletes_pvcs_when=("scaled in",)))
-SET_GOES = facts(sts=replace(OWNER, deletes_pvcs_when=("deleted",)))
-NO_CLASS = facts(snapshot_drivers=frozenset({"other"}))
-TABLE: list[tuple[str, plan.BackupOptions, StorageObservation, Object, list[str]]] = [
-    ("a whole cluster", WARM, facts(), {}, []),
-    ("a whole cluster, cold", COLD, facts(), {}, []),
-    ("nobody leads", WARM, facts(), {"m1": None}, ["no_leader"]),
-    ("nobody answers", WARM, facts(), {"m1": None, "m2": None, "m3": None}, ["no_leader"]),
-    ("two lead", WARM, facts(), {"m2": {"leader": 2, "quorum_ack_ms": 3}}, ["split_brain"]),
-    ("nobody is fit", WARM, facts(), {"m1": {"applied": None}}, ["no_voter_fit"]),
+DELETE_WHEN_SCALED = facts(sts=replace(OWNER, deletes_pvcs_when=("scaled in",)))
+DELETE_WHEN_DELETED = facts(sts=replace(OWNER, deletes_pvcs_when=("deleted",)))
+NO_SNAPSHOT_CLASS = facts(snapshot_drivers=frozenset({"other"}))
+PRECONDITION_CASES: list[tuple[str, plan.BackupOptions, StorageObservation, Object, list[str]]] = [
+    ("a healthy cluster", SNAPSHOT_OPTIONS, facts(), {}, []),
+    ("a healthy cluster, cold", COLD_OPTIONS, facts(), {}, []),
+    ("no leader", SNAPSHOT_OPTIONS, facts(), {"m1": None}, ["no_leader"]),
+    ("no member responds", SNAPSHOT_OPTIONS, facts(), {"m1": None, "m2": None, "m3": None}, ["no_leader"]),
+    ("two leaders", SNAPSHOT_OPTIONS, facts(), {"m2": {"leader": 2, "quorum_ack_ms": 3}}, ["split_brain"]),
+    ("no member qualifies", SNAPSHOT_OPTIONS, facts(), {"m1": {"applied": None}}, ["no_voter_fit"]),
     (
-        "the member asked for lags",
-        asked(ordinal=2),
+        "the requested member lags",
+        build_options(ordinal=2),
         facts(),
         {"m3": {"applied": 0}, "m1": {"last_log": 400}, "m2": {"applied": 400}},
         ["voter_not_fit"],
     ),
-    ("one member is away", WARM, facts(), {"m2": None}, []),
-    ("one member is away, cold", COLD, facts(), {"m2": None}, ["not_safe_to_stop"]),
-    ("another member, cold", asked(**RESTIC, source="cold", ordinal=1), facts(), {}, ["voter_not_fit"]),
-    ("the last member by name, cold", asked(**RESTIC, source="cold", ordinal=2), facts(), {}, []),
-    ("the last member lags, cold", COLD, facts(), {"m3": {"state": "Learner"}}, ["voter_not_fit"]),
-    ("claims go when it is scaled in", WARM, DELETES, {}, []),
-    ("claims go when it is scaled in, cold", COLD, DELETES, {}, ["retention_delete"]),
-    ("claims go with the set, cold", COLD, SET_GOES, {}, []),
-    ("no class for snapshots", WARM, NO_CLASS, {}, ["no_snapshot_class"]),
-    ("no class for snapshots, restic from one", STORED, NO_CLASS, {}, ["no_snapshot_class"]),
-    ("no class for snapshots, cold", COLD, NO_CLASS, {}, []),
-    ("no API for snapshots", WARM, facts(snapshot_drivers=None), {}, ["no_snapshot_class"]),
-    ("whether there is one is unknown", WARM, facts(snapshot_drivers=FORBIDDEN), {}, ["no_snapshot_class"]),
-    ("whose volume it is is unknown", WARM, facts(volumes={}, storage_classes={}), {}, ["no_snapshot_class"]),
+    ("one member is down", SNAPSHOT_OPTIONS, facts(), {"m2": None}, []),
+    ("one member is down, cold", COLD_OPTIONS, facts(), {"m2": None}, ["not_safe_to_stop"]),
     (
-        "the claim grows",
-        WARM,
+        "another member, cold",
+        build_options(**RESTIC, source="cold", ordinal=1),
+        facts(),
+        {},
+        ["voter_not_fit"],
+    ),
+    (
+        "the last member is requested, cold",
+        build_options(**RESTIC, source="cold", ordinal=2),
+        facts(),
+        {},
+        [],
+    ),
+    ("the last member lags, cold", COLD_OPTIONS, facts(), {"m3": {"state": "Learner"}}, ["voter_not_fit"]),
+    ("PVCs are deleted on scale-in", SNAPSHOT_OPTIONS, DELETE_WHEN_SCALED, {}, []),
+    ("PVCs are deleted on scale-in, cold", COLD_OPTIONS, DELETE_WHEN_SCALED, {}, ["retention_delete"]),
+    ("PVCs are deleted with the StatefulSet, cold", COLD_OPTIONS, DELETE_WHEN_DELETED, {}, []),
+    ("no VolumeSnapshotClass", SNAPSHOT_OPTIONS, NO_SNAPSHOT_CLASS, {}, ["no_snapshot_class"]),
+    (
+        "no VolumeSnapshotClass, restic from a snapshot",
+        RESTIC_OPTIONS,
+        NO_SNAPSHOT_CLASS,
+        {},
+        ["no_snapshot_class"],
+    ),
+    ("no VolumeSnapshotClass, cold", COLD_OPTIONS, NO_SNAPSHOT_CLASS, {}, []),
+    ("no VolumeSnapshot API", SNAPSHOT_OPTIONS, facts(snapshot_drivers=None), {}, ["no_snapshot_class"]),
+    (
+        "listing VolumeSnapshotClasses is forbidden",
+        SNAPSHOT_OPTIONS,
+        facts(snapshot_drivers=FORBIDDEN),
+        {},
+        ["no_snapshot_class"],
+    ),
+    (
+        "the volume's driver is unknown",
+        SNAPSHOT_OPTIONS,
+        facts(volumes={}, storage_classes={}),
+        {},
+        ["no_snapshot_class"],
+    ),
+    (
+        "the source PVC is being resized",
+        SNAPSHOT_OPTIONS,
         facts(claim(2, requested_size="2Gi", resize_status="NodeResizePending")),
         {},
         ["resize_pending"],
     ),
     (
-        "another claim grows",
-        WARM,
+        "another PVC is being resized",
+        SNAPSHOT_OPTIONS,
         facts(claim(1, requested_size="2Gi", resize_status="NodeResizePending")),
         {},
         [],
     ),
     (
-        "the growth has failed, and there is no class",
-        WARM,
+        "the resize failed and there is no VolumeSnapshotClass",
+        SNAPSHOT_OPTIONS,
         replace(
             facts(claim(2, requested_size="2Gi", conditions={"ControllerResizeError": "full"})),
             snapshot_drivers=frozenset(),
@@ -215,33 +256,37 @@ TABLE: list[tuple[str, plan.BackupOptions, StorageObservation, Object, list[str]
         {},
         ["resize_failed", "no_snapshot_class"],
     ),
-    ("the claim is unknown", WARM, facts(pvcs={}), {}, ["claim_missing"]),
+    ("the PVC is missing", SNAPSHOT_OPTIONS, facts(pvcs={}), {}, ["claim_missing"]),
 ]
 
 
-@pytest.mark.parametrize("want, claims, changed, wanted", [c[1:] for c in TABLE], ids=[c[0] for c in TABLE])
-def test_why_a_backup_may_not_be_made(
-    want: plan.BackupOptions, claims: StorageObservation, changed: Object, wanted: list[str]
+@pytest.mark.parametrize(
+    "options, storage, changed, expected",
+    [c[1:] for c in PRECONDITION_CASES],
+    ids=[c[0] for c in PRECONDITION_CASES],
+)
+def test_backup_preconditions_report_each_cluster_or_storage_problem_by_reason_code(
+    options: plan.BackupOptions, storage: StorageObservation, changed: Object, expected: list[str]
 ) -> None:
-    assert codes(want, claims, **changed) == wanted
+    assert list_failure_codes(options, storage, **changed) == expected
 
 
-def test_none_is_made_while_members_are_on_different_revisions() -> None:
-    seen = look()
-    seen = replace(seen, sts=replace(seen.sts, update_revision="newer") if seen.sts else None)
-    found = plan.list_failed_preconditions(
-        seen, evaluation.evaluate_health(seen, LIMITS), facts(), LIMITS, WARM
+def test_backup_is_refused_while_members_are_not_on_the_update_revision() -> None:
+    state = build_cluster_state()
+    state = replace(state, sts=replace(state.sts, update_revision="newer") if state.sts else None)
+    errors = plan.list_failed_preconditions(
+        state, evaluation.evaluate_health(state, LIMITS), facts(), LIMITS, SNAPSHOT_OPTIONS
     )
-    assert [r.reason for r in found] == ["revisions_differ"] and "0, 1, 2" in str(found[0])
+    assert [r.reason for r in errors] == ["revisions_differ"] and "0, 1, 2" in str(errors[0])
 
 
-def test_the_highest_of_many_is_stopped_for_a_cold_copy_whoever_leads() -> None:
-    seen = observation(member(i, {"g": view(i, 3)}) for i in (1, 2, 3))
-    found = plan.choose_source_member(seen, evaluation.evaluate_health(seen, LIMITS), LIMITS, COLD)
-    assert isinstance(found, Member) and found.ordinal == 3
+def test_cold_backup_stops_the_highest_ordinal_even_if_that_member_is_the_leader() -> None:
+    state = observation(member(i, {"g": view(i, 3)}) for i in (1, 2, 3))
+    source = plan.choose_source_member(state, evaluation.evaluate_health(state, LIMITS), LIMITS, COLD_OPTIONS)
+    assert isinstance(source, Member) and source.ordinal == 3
 
 
-def test_every_refusal_of_a_broken_cluster_names_a_way_out() -> None:
+def test_backup_precondition_codes_for_an_unhealthy_cluster_have_a_hint() -> None:
     assert {
         "no_leader",
         "no_voter_fit",
@@ -253,36 +298,40 @@ def test_every_refusal_of_a_broken_cluster_names_a_way_out() -> None:
     } <= {code for code, rule in RULES.items() if rule.hint}
 
 
-# Whether the copy looks like one
+# Whether the size of the source volume is plausible
 
 
-def files(*sizes: int) -> list[HashedFile]:
+def build_files(*sizes: int) -> list[HashedFile]:
     return [HashedFile(f"f{n}", size, "0644", "a" * 64) for n, size in enumerate(sizes)]
 
 
 SIZES: list[tuple[str, list[HashedFile], int | None, bool, str]] = [
-    ("the first backup", files(10), None, False, ""),
-    ("no files", files(), None, False, "source_empty"),
-    ("empty files", files(0, 0), None, False, "source_empty"),
-    ("no files, whatever is allowed", files(), 100, True, "source_empty"),
-    ("half", files(50), 100, False, ""),
-    ("less than half", files(20, 29), 100, False, "source_small"),
-    ("less than half, as it should be", files(49), 100, True, ""),
-    ("more", files(500), 100, False, ""),
+    ("the first backup", build_files(10), None, False, ""),
+    ("no files", build_files(), None, False, "source_empty"),
+    ("empty files", build_files(0, 0), None, False, "source_empty"),
+    ("no files, even with allow_small", build_files(), 100, True, "source_empty"),
+    ("half", build_files(50), 100, False, ""),
+    ("less than half", build_files(20, 29), 100, False, "source_small"),
+    ("less than half, with allow_small", build_files(49), 100, True, ""),
+    ("larger than before", build_files(500), 100, False, ""),
 ]
 
 
-@pytest.mark.parametrize("found, before, allow, code", [c[1:] for c in SIZES], ids=[c[0] for c in SIZES])
-def test_an_empty_or_shrunken_source_is_a_mistake(
-    found: list[HashedFile], before: int | None, allow: bool, code: str
+@pytest.mark.parametrize(
+    "hashed_files, previous_bytes, allow_small, code", [c[1:] for c in SIZES], ids=[c[0] for c in SIZES]
+)
+def test_backup_rejects_a_source_volume_that_is_empty_or_has_shrunk_by_more_than_half(
+    hashed_files: list[HashedFile], previous_bytes: int | None, allow_small: bool, code: str
 ) -> None:
-    refused = plan.check_source_volume_size(found, before, asked(allow_small=allow))
-    assert (refused.reason if refused else "") == code
+    error = plan.check_source_volume_size(
+        hashed_files, previous_bytes, build_options(allow_small=allow_small)
+    )
+    assert (error.reason if error else "") == code
 
 
-# Objects that are made again
+# Exporting objects so that a restore can recreate them
 
-GIVEN = {
+SERVER_SET_METADATA = {
     "uid": "u",
     "resourceVersion": "7",
     "generation": 4,
@@ -294,13 +343,19 @@ GIVEN = {
 }
 
 
-def live(kind: str, **parts: t.Any) -> Object:
-    notes = {
+def build_live_object(kind: str, **parts: t.Any) -> Object:
+    annotations = {
         "placement-center.robustmq.io/staged": "d",
         "kubectl.kubernetes.io/last-applied-configuration": "{}",
         "team": "a",
     }
-    meta = {"name": "pc", "namespace": "n", "labels": {"app": "robustmq"}, "annotations": notes, **GIVEN}
+    meta = {
+        "name": "pc",
+        "namespace": "n",
+        "labels": {"app": "robustmq"},
+        "annotations": annotations,
+        **SERVER_SET_METADATA,
+    }
     return {"metadata": meta, "status": {"replicas": 3}, **parts}
 
 
@@ -336,66 +391,72 @@ KINDS: list[tuple[str, str, Object]] = [
 
 
 @pytest.mark.parametrize("kind, version, parts", KINDS, ids=[k[0] for k in KINDS])
-def test_an_object_is_kept_as_it_could_be_made_again(kind: str, version: str, parts: Object) -> None:
-    found = plan.export_object(live(kind, **copy.deepcopy(parts)), kind, version)
-    assert (found["apiVersion"], found["kind"]) == (version, kind) and "status" not in found
-    assert found["metadata"] == {
+def test_exported_object_has_no_status_cluster_ip_or_server_set_metadata(
+    kind: str, version: str, parts: Object
+) -> None:
+    exported = plan.export_object(build_live_object(kind, **copy.deepcopy(parts)), kind, version)
+    assert (exported["apiVersion"], exported["kind"]) == (version, kind) and "status" not in exported
+    assert exported["metadata"] == {
         "name": "pc",
         "namespace": "n",
         "labels": {"app": "robustmq"},
         "annotations": {"team": "a"},
     }
-    kept = {part: value for part, value in found.items() if part in parts}
+    kept = {part: value for part, value in exported.items() if part in parts}
     assert kept.keys() == parts.keys()
     assert (
-        "clusterIP" not in json.dumps(found)
-        and "10.0.0.7" not in json.dumps(found)
-        and '"status"' not in json.dumps(found)
+        "clusterIP" not in json.dumps(exported)
+        and "10.0.0.7" not in json.dumps(exported)
+        and '"status"' not in json.dumps(exported)
     )
-    assert json.loads(json.dumps(found)) == found
+    assert json.loads(json.dumps(exported)) == exported
 
 
-def test_a_set_that_is_made_again_says_its_profile() -> None:
-    one = {
+def test_exported_statefulset_keeps_its_profile_annotation() -> None:
+    statefulset = {
         "metadata": {"name": "pc", "annotations": {PROFILE_ANNOTATION: "v0_4", STAGED_ANNOTATION: "d"}},
         "spec": {},
     }
-    found = plan.export_object(one, "StatefulSet", "apps/v1")
-    assert found["metadata"]["annotations"] == {PROFILE_ANNOTATION: "v0_4"}
+    exported = plan.export_object(statefulset, "StatefulSet", "apps/v1")
+    assert exported["metadata"]["annotations"] == {PROFILE_ANNOTATION: "v0_4"}
 
 
-def test_a_headless_service_stays_one() -> None:
-    found = plan.export_object(
-        live("Service", spec={"clusterIP": "None", "clusterIPs": ["None"]}), "Service", "v1"
+def test_exported_headless_service_stays_headless() -> None:
+    exported = plan.export_object(
+        build_live_object("Service", spec={"clusterIP": "None", "clusterIPs": ["None"]}), "Service", "v1"
     )
-    assert found["spec"]["clusterIP"] == "None"
+    assert exported["spec"]["clusterIP"] == "None"
 
 
-def test_what_is_kept_is_a_copy() -> None:
-    one = live("Service", spec={"clusterIP": "10.0.0.7", "ports": [{"port": 1}]})
-    before = copy.deepcopy(one)
-    found = plan.export_object(one, "Service", "v1")
-    found["spec"]["ports"].append({"port": 2})
-    found["metadata"]["labels"]["x"] = "y"
-    assert one == before
+def test_changing_an_exported_object_does_not_change_the_original() -> None:
+    service = build_live_object("Service", spec={"clusterIP": "10.0.0.7", "ports": [{"port": 1}]})
+    before = copy.deepcopy(service)
+    exported = plan.export_object(service, "Service", "v1")
+    exported["spec"]["ports"].append({"port": 2})
+    exported["metadata"]["labels"]["x"] = "y"
+    assert service == before
 
 
-@given(st.dictionaries(st.sampled_from(["name", "namespace", "labels", *GIVEN]), st.just({"a": "b"})))
-def test_cleaning_again_changes_nothing(meta: Object) -> None:
+@given(
+    st.dictionaries(
+        st.sampled_from(["name", "namespace", "labels", *SERVER_SET_METADATA]), st.just({"a": "b"})
+    )
+)
+def test_exporting_an_object_is_idempotent(meta: Object) -> None:
     once = plan.export_object(
         {"metadata": {**meta, "annotations": {"team": "a"}}, "data": {}}, "ConfigMap", "v1"
     )
     assert plan.export_object(once, "ConfigMap", "v1") == once
 
 
-# The source, as the paper tells it
+# The manifest's description of the source
 
 
-def test_the_source_tells_what_a_like_claim_needs() -> None:
-    whole = replace(claim(2), modes=frozenset({"ReadWriteOnce", "Filesystem"}))
-    seen = look().members[2]
-    told = plan.describe_source_pvc(seen, whole, "ebs", "snap-1")
-    wanted = {
+def test_manifest_source_entry_has_the_settings_needed_to_recreate_the_pvc() -> None:
+    pvc = replace(claim(2), modes=frozenset({"ReadWriteOnce", "Filesystem"}))
+    source = build_cluster_state().members[2]
+    description = plan.describe_source_pvc(source, pvc, "ebs", "snap-1")
+    expected = {
         "ordinal": 2,
         "id": 3,
         "claim": "data-pc-2",
@@ -403,8 +464,8 @@ def test_the_source_tells_what_a_like_claim_needs() -> None:
         "size": "1Gi",
         "capacity": "1Gi",
     }
-    assert told == {
-        **wanted,
+    assert description == {
+        **expected,
         "class": "ssd",
         "mode": "ReadWriteOnce",
         "volume": "pv-data-pc-2",
@@ -412,19 +473,19 @@ def test_the_source_tells_what_a_like_claim_needs() -> None:
         "handle": "snap-1",
     }
     assert (
-        plan.describe_source_pvc(seen, replace(whole, storage_class=None, modes=frozenset()), "", "")["class"]
+        plan.describe_source_pvc(source, replace(pvc, storage_class=None, modes=frozenset()), "", "")["class"]
         == ""
     )
 
 
-def test_the_claim_of_a_member_is_its_own() -> None:
-    seen = look()
-    assert [c.ordinal for m in seen.members if (c := plan.find_member_pvc(facts(), m))] == [0, 1, 2]
-    assert plan.find_member_pvc(facts(), replace(seen.members[0], pvc=None)) is None
+def test_find_member_pvc_returns_the_members_own_pvc_or_none() -> None:
+    state = build_cluster_state()
+    assert [c.ordinal for m in state.members if (c := plan.find_member_pvc(facts(), m))] == [0, 1, 2]
+    assert plan.find_member_pvc(facts(), replace(state.members[0], pvc=None)) is None
     assert plan.find_member_pvc(
         facts(
             volumes={"pv": PersistentVolumeView("Bound", "Retain", "ebs", "x")},
             storage_classes={"ssd": StorageClassView("ebs", True, True)},
         ),
-        seen.members[1],
+        state.members[1],
     )

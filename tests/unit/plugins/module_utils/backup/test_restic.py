@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a Job prints as restic's id of a snapshot becomes an argument of the next Job only if it is one."""
+"""A restic snapshot ID from a Job's output is passed to the next Job only if the ID is valid."""
 
 from __future__ import annotations
 
@@ -24,12 +24,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.j
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 
 REF = BackupRef("ns", "pc", "20261125-070501-4f3a")
-WHOLE, SHORT = "3d" * 32, "3dd8abc9"
-NO_IDS = ["", "--repo=/elsewhere", "latest", WHOLE.upper(), f"{WHOLE}\n", f"{SHORT}:/", None, 7]
+FULL_ID, SHORT_ID = "3d" * 32, "3dd8abc9"
+INVALID_IDS = ["", "--repo=/elsewhere", "latest", FULL_ID.upper(), f"{FULL_ID}\n", f"{SHORT_ID}:/", None, 7]
 
 
-class Says:
-    """Runs every task with the same log."""
+class FakeJobRunner:
+    """A fake Job runner that returns the same log for every task."""
 
     kube = None
     mover = DataMoverConfig("ns", {}, {}, {"restic": "restic:1"}, repository="s3:x")
@@ -38,7 +38,9 @@ class Says:
         self.output = json.dumps(log)
         self.args: list[str] = []
 
-    def run_or_raise(self, task: DataMoverTask, _told: t.Callable[[str], str] | None = None) -> JobResult:
+    def run_or_raise(
+        self, task: DataMoverTask, _format_progress: t.Callable[[str], str] | None = None
+    ) -> JobResult:
         self.args += task.args
         return JobResult(0, self.output, 0.0)
 
@@ -46,25 +48,31 @@ class Says:
         pass
 
 
-@pytest.mark.parametrize("said", NO_IDS, ids=repr)
-def test_what_is_no_id_is_not_forgotten_dumped_or_restored(said: object) -> None:
+@pytest.mark.parametrize("snapshot_id", INVALID_IDS, ids=repr)
+def test_invalid_restic_snapshot_id_is_never_passed_to_forget_dump_or_restore(snapshot_id: object) -> None:
     tags = ["pc-data", "pc-manifest", f"pc-id={REF.id}"]
-    runner = Says([{"id": said, "tags": tags, "time": "2026-11-25T07:05:01Z"}])
+    runner = FakeJobRunner([{"id": snapshot_id, "tags": tags, "time": "2026-11-25T07:05:01Z"}])
     with pytest.raises(Refused):
         list(restic.delete_backups(t.cast(JobRunner, runner), REF, "2026-11-26T00:00:00Z", [{"id": REF.id}]))
     assert restic.list_stored_backups(t.cast(t.Any, None), REF, t.cast(JobRunner, runner)) == []
     assert "forget" not in runner.args and "dump" not in runner.args
 
     with pytest.raises(Refused):
-        restic.restore_into_pvc(t.cast(JobRunner, runner), REF, {"snapshot": said}, "fill", "claim", None)
-    summary = Says({"message_type": "summary", "total_files_processed": 0, "snapshot_id": said})
+        restic.restore_into_pvc(
+            t.cast(JobRunner, runner), REF, {"snapshot": snapshot_id}, "fill", "claim", None
+        )
+    summary_runner = FakeJobRunner(
+        {"message_type": "summary", "total_files_processed": 0, "snapshot_id": snapshot_id}
+    )
     with pytest.raises(Refused):
-        restic.store_copy(t.cast(JobRunner, summary), REF, CopySource("claim", (), "host"))
+        restic.store_copy(t.cast(JobRunner, summary_runner), REF, CopySource("claim", (), "host"))
 
 
-@pytest.mark.parametrize("said", [WHOLE, SHORT], ids=["whole", "short"])
-def test_an_id_is_taken(said: str) -> None:
-    summary = Says({"message_type": "summary", "total_files_processed": 0, "snapshot_id": said})
-    where = restic.store_copy(t.cast(JobRunner, summary), REF, CopySource("claim", (), "host"))
-    restic.restore_into_pvc(t.cast(JobRunner, summary), REF, where, "fill", "claim", None)
-    assert f"{said}:/data" in summary.args
+@pytest.mark.parametrize("snapshot_id", [FULL_ID, SHORT_ID], ids=["full", "short"])
+def test_full_or_short_restic_snapshot_id_is_passed_to_the_restore_job(snapshot_id: str) -> None:
+    summary_runner = FakeJobRunner(
+        {"message_type": "summary", "total_files_processed": 0, "snapshot_id": snapshot_id}
+    )
+    location = restic.store_copy(t.cast(JobRunner, summary_runner), REF, CopySource("claim", (), "host"))
+    restic.restore_into_pvc(t.cast(JobRunner, summary_runner), REF, location, "fill", "claim", None)
+    assert f"{snapshot_id}:/data" in summary_runner.args

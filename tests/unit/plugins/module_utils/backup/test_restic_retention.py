@@ -112,7 +112,7 @@ def test_an_append_only_repository_is_never_pruned(exit_code: int, monkeypatch: 
     assert repository.count("prune") == 0
 
 
-def test_a_backup_keeps_its_data_while_its_manifest_cannot_be_removed(
+def test_retention_keeps_a_backups_data_while_its_manifest_cannot_be_removed(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     repository = Repository({"a manifest"})
@@ -121,7 +121,7 @@ def test_a_backup_keeps_its_data_while_its_manifest_cannot_be_removed(
     assert {"a data", "a manifest"} <= repository.snapshots and repository.count("prune") == 2
 
 
-def test_a_backup_whose_data_stays_is_reported_by_the_run_that_removes_it(
+def test_retention_reports_a_backup_as_removed_only_once_its_data_is_removed(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     repository = Repository({"a data"})
@@ -130,7 +130,9 @@ def test_a_backup_whose_data_stays_is_reported_by_the_run_that_removes_it(
     assert apply_retention(repository, monkeypatch) == (["a", "b"], "")
 
 
-def test_what_a_forget_removed_before_it_timed_out_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_retention_reports_the_backups_that_restic_forget_removed_before_it_timed_out(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     repository = Repository({"b data"}, outcomes={"forget2": TimedOut("no progress", "")})
     removed, warning = apply_retention(repository, monkeypatch)
     assert removed == ["a"] and "no progress" in warning
@@ -140,7 +142,7 @@ def test_what_a_forget_removed_before_it_timed_out_is_reported(monkeypatch: pyte
     "result",
     [JobResult(0, "unable to remove data/1a from the repository", 0.0), JobResult(1, "Fatal: x", 0.0)],
 )
-def test_nothing_is_repacked_if_pack_files_cannot_be_deleted(
+def test_restic_prune_repacks_nothing_if_pack_files_cannot_be_deleted(
     result: JobResult, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     repository = Repository(outcomes={"prune": result})
@@ -150,19 +152,23 @@ def test_nothing_is_repacked_if_pack_files_cannot_be_deleted(
 
 
 @pytest.mark.parametrize("job", ["list", "list1", "list2"])
-def test_a_lost_listing_makes_no_backup_look_removed(job: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_retention_reports_no_removed_backup_when_a_restic_listing_has_no_output(
+    job: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     repository = Repository({"a data", "b data"}, outcomes={job: JobResult(0, "", 0.0)})
     removed, warning = apply_retention(repository, monkeypatch)
     assert removed == [] and warning and repository.count("prune") == 0
 
 
-def test_nothing_is_forgotten_if_lock_files_cannot_be_deleted(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_retention_forgets_nothing_if_restic_lock_files_cannot_be_deleted(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     repository = Repository(outcomes={"list": JobResult(0, "[]\nerror while unlocking: Access Denied", 0.0)})
     removed, warning = apply_retention(repository, monkeypatch)
     assert removed == [] and "locks/" in warning and len(repository.commands) == 1
 
 
-def test_a_run_that_lost_its_lease_starts_no_further_job(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_retention_starts_no_further_job_after_losing_the_lease(monkeypatch: pytest.MonkeyPatch) -> None:
     repository = Repository(outcomes={"forget1": Refused("lease_lost", "The Lease was lost.")})
     assert apply_retention(repository, monkeypatch)[0] == []
     assert repository.commands[-1][0] == "forget"

@@ -98,7 +98,7 @@ class History:
             self.deleted_count += len(expired_ids)
 
 
-def test_the_newest_restorable_backup_of_every_era_survives():
+def test_retention_keeps_the_newest_restorable_backup_from_before_each_rebuild_or_restore():
     events = ["back_up"] * 8 + ["write"] * 4
     events += ["jump_clock", "replace_member", "rebuild", "restore", "lose_data", "start_backup"]
     deleted_count = 0

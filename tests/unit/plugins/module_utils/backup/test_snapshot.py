@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A manifest names a snapshot of the storage; it is made known here again only if it was this namespace's."""
+"""The storage snapshot that a manifest names is imported again only if it belonged to this namespace."""
 
 from __future__ import annotations
 
@@ -17,21 +17,24 @@ from tests.messages import mentions
 
 Object = dict[str, t.Any]
 REF = BackupRef("ns", "pc", "20261125-070501-4f3a")
-WHERE = {"name": "pc-b-20261125-070501-4f3a-s1", "content": "c", "handle": "snap-1", "driver": "ebs"}
+LOCATION = {"name": "pc-b-20261125-070501-4f3a-s1", "content": "c", "handle": "snap-1", "driver": "ebs"}
 
 
-def runner(*namespaces: str) -> t.Any:
-    """Of a cluster without that VolumeSnapshot, where these namespaces have the storage's."""
+def build_runner(*namespaces: str) -> t.Any:
+    """Return a runner for a cluster in which the backup's VolumeSnapshot does not exist.
+
+    :param namespaces: the namespaces that have a VolumeSnapshotContent for the storage snapshot.
+    """
     contents = [
         {"spec": {"volumeSnapshotRef": {"namespace": each}, "source": {"snapshotHandle": "snap-1"}}}
         for each in namespaces
     ]
-    kube = SimpleNamespace(get=lambda *_what: None, list_objects=lambda _kind: ObjectList(contents, "1"))
+    kube = SimpleNamespace(get=lambda *_args: None, list_objects=lambda _kind: ObjectList(contents, "1"))
     return SimpleNamespace(kube=kube)
 
 
 @pytest.mark.parametrize(
-    "namespaces, clone, names",
+    "namespaces, is_clone, names",
     [
         (["ns"], False, []),
         ([], False, ["pc-b-20261125-070501-4f3a-s1"]),
@@ -41,12 +44,14 @@ def runner(*namespaces: str) -> t.Any:
         (["ns", "team-b"], False, ["team-b"]),
     ],
 )
-def test_why_no_volume_can_be_made_of_it(namespaces: list[str], clone: bool, names: list[str]) -> None:
-    said = snapshot.explain_unreadable_copy(runner(*namespaces), REF, WHERE, clone)
-    assert mentions(said, *names) and bool(said) == bool(names)
+def test_snapshot_is_reported_unreadable_when_it_is_missing_or_bound_to_another_namespace(
+    namespaces: list[str], is_clone: bool, names: list[str]
+) -> None:
+    message = snapshot.explain_unreadable_copy(build_runner(*namespaces), REF, LOCATION, is_clone)
+    assert mentions(message, *names) and bool(message) == bool(names)
 
 
-def test_another_teams_is_bound_for_nobody_whoever_has_signed_the_manifest() -> None:
-    with pytest.raises(Refused) as refused:
-        snapshot.prepare_pvc_data_source(runner("team-b"), REF, WHERE)
-    assert refused.value.reason == "volume_foreign" and "team-b" in str(refused.value)
+def test_snapshot_of_another_namespace_is_refused_as_a_pvc_data_source() -> None:
+    with pytest.raises(Refused) as caught:
+        snapshot.prepare_pvc_data_source(build_runner("team-b"), REF, LOCATION)
+    assert caught.value.reason == "volume_foreign" and "team-b" in str(caught.value)

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A storage copies what its disk has. A server that does not sync is given the time after which the disk has
-what was acknowledged before the fence.
+"""A storage snapshot contains only the data that has reached the disk.
+
+If the server does not sync its writes, the backup syncs the disk or waits. The snapshot then contains every
+write that was acknowledged before the backup started.
 """
 
 from __future__ import annotations
@@ -23,23 +25,23 @@ from ..cluster.test_evaluation import three
 from .test_witness import BACKUP_OPTIONS
 
 
-def run(settling: int, **parts: t.Any) -> BackupRun:
-    """A backup of which only some parts are needed."""
-    none = dict.fromkeys(("kube", "runner", "snapshots", "scaler", "kv_client"))
-    given: dict[str, t.Any] = {
-        **none,
+def run(disk_sync_seconds: int, **parts: t.Any) -> BackupRun:
+    """Return a BackupRun that has only the given collaborators, and stubs or None for the others."""
+    unused = dict.fromkeys(("kube", "runner", "snapshots", "scaler", "kv_client"))
+    collaborators: dict[str, t.Any] = {
+        **unused,
         "store": SimpleNamespace(namespace="ns", name="pc"),
         "record_checker": SimpleNamespace(read_records_after_copy=lambda _source: None),
         **parts,
     }
     return BackupRun(
-        **given,
+        **collaborators,
         options=BACKUP_OPTIONS,
         log=lambda _line: None,
         waiter=Waiter(1.0),
         id="b",
         clock_offset_seconds=0.0,
-        disk_sync_seconds=settling,
+        disk_sync_seconds=disk_sync_seconds,
     )
 
 
@@ -47,29 +49,35 @@ def run(settling: int, **parts: t.Any) -> BackupRun:
     "profile, source, waits",
     [("v0_4", "snapshot", True), ("contract", "snapshot", False), ("v0_4", "cold", False)],
 )
-def test_only_a_snapshot_may_lack_what_a_server_does_not_sync(profile: str, source: str, waits: bool) -> None:
+def test_only_a_snapshot_of_a_server_that_does_not_sync_can_miss_recent_writes(
+    profile: str, source: str, waits: bool
+) -> None:
     options = replace(BACKUP_OPTIONS, source=source)
     assert bool(options.max_unsynced_seconds(PROFILES[profile])) is waits
 
 
-@pytest.mark.parametrize("allowed", [True, False], ids=["it is synced", "or waited for"])
-def test_the_disk_gets_everything_before_the_cut(monkeypatch: pytest.MonkeyPatch, allowed: bool) -> None:
-    done: list[t.Any] = []
+@pytest.mark.parametrize("can_run_jobs", [True, False], ids=["a Job syncs the disk", "the backup waits"])
+def test_backup_syncs_the_disk_or_waits_before_taking_the_snapshot(
+    monkeypatch: pytest.MonkeyPatch, can_run_jobs: bool
+) -> None:
+    events: list[t.Any] = []
 
     @contextlib.contextmanager
-    def beside(*_task: t.Any) -> t.Iterator[None]:
-        if not allowed:
+    def run_in_background(*_task: t.Any) -> t.Iterator[None]:
+        if not can_run_jobs:
             raise Refused("forbidden", "no Jobs")
-        done.append("syncs")
+        events.append("syncs")
         yield
-        done.append("no longer")
+        events.append("no longer")
 
     waiter = SimpleNamespace(
-        timeout_seconds=1, check=lambda: None, sleep=lambda seconds, _purpose: done.append(seconds)
+        timeout_seconds=1, check=lambda: None, sleep=lambda seconds, _purpose: events.append(seconds)
     )
-    runner = SimpleNamespace(run_in_background=beside, log=print, waiter=waiter)
-    snapshots = SimpleNamespace(create_and_wait_until_taken=lambda name, *_claim: done.append(name))
-    backup = run(settling=75, runner=runner, snapshots=snapshots, raft_monitor=None)
+    runner = SimpleNamespace(run_in_background=run_in_background, log=print, waiter=waiter)
+    snapshots = SimpleNamespace(create_and_wait_until_taken=lambda name, *_pvc: events.append(name))
+    backup = run(disk_sync_seconds=75, runner=runner, snapshots=snapshots, raft_monitor=None)
     VolumeCopy(backup, three().members[2], "snapshot", None).capture(attempt=1)
-    cut = BackupRef("ns", "pc", "b").object_name("s1")
-    assert done == (["syncs", cut, "no longer"] if allowed else [pytest.approx(75, abs=5), cut])
+    snapshot_name = BackupRef("ns", "pc", "b").object_name("s1")
+    assert events == (
+        ["syncs", snapshot_name, "no longer"] if can_run_jobs else [pytest.approx(75, abs=5), snapshot_name]
+    )

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a killed backup has left is found, and nothing that a finished one is."""
+"""The objects of a killed backup are listed as leftovers, and the objects of a finished backup are not."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 
 Object = dict[str, t.Any]
 
-KEY, LATER = b"k" * 16, b"another sixteen."
-DONE, KILLED = "20261125-070501-4f3a", "20261125-080000-0000"
+KEY, NEWER_KEY = b"k" * 16, b"another sixteen."
+FINISHED_ID, KILLED_ID = "20261125-070501-4f3a", "20261125-080000-0000"
 
 
-class Shelf:
-    """A cluster that only lists."""
+class FakeKube:
+    """A fake API server that can only list objects."""
 
     def __init__(self, *objects: Object) -> None:
         self.objects = objects
@@ -28,9 +28,9 @@ class Shelf:
     def list_objects(
         self, kind: str, namespace: str = "", label_selector: str = "", field_selector: str = ""
     ) -> ObjectList:
-        """By kind, namespace and the labels that the selector names."""
-        wanted = [part.partition("=") for part in label_selector.split(",") if part]
-        mine = [
+        """Return the objects that match the kind, the namespace and the label selector."""
+        required_labels = [part.partition("=") for part in label_selector.split(",") if part]
+        candidates = [
             o
             for o in self.objects
             if o["kind"] == kind and o["metadata"].get("namespace", namespace) == namespace
@@ -38,17 +38,17 @@ class Shelf:
         return ObjectList(
             [
                 o
-                for o in mine
+                for o in candidates
                 if all(
                     k in o["metadata"]["labels"] and v in ("", o["metadata"]["labels"][k])
-                    for k, _e, v in wanted
+                    for k, _e, v in required_labels
                 )
             ],
             "1",
         )
 
 
-def thing(kind: str, backup: str, part: str = "", **more: t.Any) -> Object:
+def build_object(kind: str, backup: str, part: str = "", **more: t.Any) -> Object:
     meta = {
         "name": manifests.build_object_name("pc", backup, part),
         "namespace": "ns",
@@ -57,8 +57,10 @@ def thing(kind: str, backup: str, part: str = "", **more: t.Any) -> Object:
     return {"kind": kind, "metadata": meta, **more}
 
 
-def content(backup: str, name: str, handle: str, of: str = "s1", namespace: str = "ns") -> Object:
-    ref = {"name": manifests.build_object_name("pc", backup, of), "namespace": namespace}
+def build_snapshot_content(
+    backup: str, name: str, handle: str, snapshot_suffix: str = "s1", namespace: str = "ns"
+) -> Object:
+    ref = {"name": manifests.build_object_name("pc", backup, snapshot_suffix), "namespace": namespace}
     meta = {"name": name, "labels": manifests.build_backup_labels("pc", backup)}
     return {
         "kind": "VolumeSnapshotContent",
@@ -68,34 +70,34 @@ def content(backup: str, name: str, handle: str, of: str = "s1", namespace: str 
     }
 
 
-def finished(**cluster: str) -> Object:
-    """The paper of a backup that was finished, where it is kept."""
-    named = {
-        "name": manifests.build_object_name("pc", DONE, "s1"),
+def build_finished_config_map(**cluster: str) -> Object:
+    """Return the manifest ConfigMap of a finished backup."""
+    location = {
+        "name": manifests.build_object_name("pc", FINISHED_ID, "s1"),
         "content": "snapcontent-done",
         "handle": "snap-done",
     }
-    paper = {
+    manifest = {
         "schema": manifests.SCHEMA_ONE_VOLUME,
-        "id": DONE,
+        "id": FINISHED_ID,
         "cluster": {"namespace": "ns", **cluster},
-        "data": {"snapshot": named},
+        "data": {"snapshot": location},
         "files": [],
     }
-    texts = manifests.serialize_manifest(paper, manifests.sign_manifest(paper, KEY))
-    found = thing("ConfigMap", DONE, data=texts)
-    found["metadata"]["labels"][manifests.STATE_LABEL] = manifests.STATE_COMPLETE
-    return found
+    texts = manifests.serialize_manifest(manifest, manifests.sign_manifest(manifest, KEY))
+    config_map = build_object("ConfigMap", FINISHED_ID, data=texts)
+    config_map["metadata"]["labels"][manifests.STATE_LABEL] = manifests.STATE_COMPLETE
+    return config_map
 
 
-def names(*objects: Object, known: SigningKeys | None = (KEY,)) -> list[tuple[str, str]]:
-    store = BackupStore(t.cast(Kube, Shelf(*objects)), "ns", "pc")
-    return [(o["kind"], o["metadata"]["name"]) for o in store.list_leftover_objects(known)]
+def list_leftovers(*objects: Object, signing_keys: SigningKeys | None = (KEY,)) -> list[tuple[str, str]]:
+    store = BackupStore(t.cast(Kube, FakeKube(*objects)), "ns", "pc")
+    return [(o["kind"], o["metadata"]["name"]) for o in store.list_leftover_objects(signing_keys)]
 
 
-def test_all_that_a_killed_run_made_is_left_over() -> None:
-    made = [
-        thing(kind, KILLED, part)
+def test_every_object_of_a_killed_backup_is_a_leftover() -> None:
+    objects = [
+        build_object(kind, KILLED_ID, part)
         for kind, part in (
             ("Job", "hash"),
             ("Pod", "open"),
@@ -103,164 +105,212 @@ def test_all_that_a_killed_run_made_is_left_over() -> None:
             ("VolumeSnapshot", "s1"),
         )
     ]
-    made.append(content(KILLED, "snapcontent-killed", "snap-killed"))
-    assert names(finished(), *made) == [(o["kind"], o["metadata"]["name"]) for o in made]
+    objects.append(build_snapshot_content(KILLED_ID, "snapcontent-killed", "snap-killed"))
+    assert list_leftovers(build_finished_config_map(), *objects) == [
+        (o["kind"], o["metadata"]["name"]) for o in objects
+    ]
 
 
-def test_a_finished_backup_keeps_its_snapshot_under_every_name_that_it_has() -> None:
-    bound = content(DONE, "ns-again", "snap-done")
-    once_more = content(DONE, "by-name-alone", "")
+def test_no_snapshot_content_that_refers_to_a_finished_backups_snapshot_is_a_leftover() -> None:
+    same_handle = build_snapshot_content(FINISHED_ID, "ns-again", "snap-done")
+    same_snapshot_name = build_snapshot_content(FINISHED_ID, "by-name-alone", "")
     assert (
-        names(
-            finished(),
-            thing("VolumeSnapshot", DONE, "s1"),
-            content(DONE, "snapcontent-done", "snap-done"),
-            bound,
-            once_more,
+        list_leftovers(
+            build_finished_config_map(),
+            build_object("VolumeSnapshot", FINISHED_ID, "s1"),
+            build_snapshot_content(FINISHED_ID, "snapcontent-done", "snap-done"),
+            same_handle,
+            same_snapshot_name,
         )
         == []
     )
 
 
-def test_a_copy_that_an_election_has_spoilt_is_left_over_though_its_backup_was_finished() -> None:
-    spoilt = content(DONE, "snapcontent-spoilt", "snap-spoilt", of="s0")
-    assert names(finished(), spoilt) == [("VolumeSnapshotContent", "snapcontent-spoilt")]
-
-
-def test_what_is_another_namespaces_is_nobodys_left_over() -> None:
-    assert names(content(KILLED, "snapcontent-theirs", "snap-theirs", namespace="other")) == []
-
-
-def test_a_paper_that_cannot_be_read_keeps_whatever_its_backup_has() -> None:
-    paper = finished()
-    paper["data"]["manifest.json"] = "{"
-    assert names(
-        paper,
-        thing("VolumeSnapshot", DONE, "s1"),
-        content(DONE, "snapcontent-done", "snap-done"),
-        thing("Job", DONE, "hash"),
-    ) == [("Job", manifests.build_object_name("pc", DONE, "hash"))]
-
-
-def test_a_manifest_that_somebody_has_edited_costs_its_backup_nothing() -> None:
-    paper = finished()
-    paper["data"]["manifest.json"] = paper["data"]["manifest.json"].replace("snapcontent-done", "mine")
-    kept = [thing("VolumeSnapshot", DONE, "s1"), content(DONE, "snapcontent-done", "", of="s0")]
-    assert names(paper, *kept) == []
-
-
-def test_the_pods_of_a_job_are_the_jobs_to_remove() -> None:
-    pod = thing("Pod", KILLED, "hash")
-    pod["metadata"]["ownerReferences"] = [{"kind": "Job", "name": "x"}]
-    assert names(thing("Job", KILLED, "hash"), pod) == [
-        ("Job", manifests.build_object_name("pc", KILLED, "hash"))
+def test_snapshot_of_a_discarded_attempt_is_a_leftover_even_if_the_backup_finished() -> None:
+    discarded = build_snapshot_content(FINISHED_ID, "snapcontent-spoilt", "snap-spoilt", snapshot_suffix="s0")
+    assert list_leftovers(build_finished_config_map(), discarded) == [
+        ("VolumeSnapshotContent", "snapcontent-spoilt")
     ]
 
 
-def test_what_a_newer_versions_method_keeps_stays() -> None:
-    paper = finished()
-    told = {
+def test_snapshot_content_of_another_namespace_is_not_a_leftover() -> None:
+    assert (
+        list_leftovers(
+            build_snapshot_content(KILLED_ID, "snapcontent-theirs", "snap-theirs", namespace="other")
+        )
+        == []
+    )
+
+
+def test_only_the_job_of_a_backup_with_an_unreadable_manifest_is_a_leftover() -> None:
+    config_map = build_finished_config_map()
+    config_map["data"]["manifest.json"] = "{"
+    assert list_leftovers(
+        config_map,
+        build_object("VolumeSnapshot", FINISHED_ID, "s1"),
+        build_snapshot_content(FINISHED_ID, "snapcontent-done", "snap-done"),
+        build_object("Job", FINISHED_ID, "hash"),
+    ) == [("Job", manifests.build_object_name("pc", FINISHED_ID, "hash"))]
+
+
+def test_snapshot_of_a_backup_with_an_edited_manifest_is_not_a_leftover() -> None:
+    config_map = build_finished_config_map()
+    config_map["data"]["manifest.json"] = config_map["data"]["manifest.json"].replace(
+        "snapcontent-done", "mine"
+    )
+    kept = [
+        build_object("VolumeSnapshot", FINISHED_ID, "s1"),
+        build_snapshot_content(FINISHED_ID, "snapcontent-done", "", snapshot_suffix="s0"),
+    ]
+    assert list_leftovers(config_map, *kept) == []
+
+
+def test_pod_owned_by_a_job_is_not_listed_as_a_separate_leftover() -> None:
+    pod = build_object("Pod", KILLED_ID, "hash")
+    pod["metadata"]["ownerReferences"] = [{"kind": "Job", "name": "x"}]
+    assert list_leftovers(build_object("Job", KILLED_ID, "hash"), pod) == [
+        ("Job", manifests.build_object_name("pc", KILLED_ID, "hash"))
+    ]
+
+
+def test_objects_of_a_backup_with_an_unknown_storage_method_are_not_leftovers() -> None:
+    config_map = build_finished_config_map()
+    manifest = {
         "schema": manifests.SCHEMA_ONE_VOLUME,
-        "id": DONE,
+        "id": FINISHED_ID,
         "cluster": {"namespace": "ns"},
         "data": {"tape": {}},
     }
-    paper["data"] = manifests.serialize_manifest(told, manifests.sign_manifest(told, KEY))
-    kept = [thing("PersistentVolumeClaim", DONE, "tape"), thing("VolumeSnapshot", DONE, "s1")]
-    assert names(paper, *kept, thing("Job", KILLED, "hash")) == [
-        ("Job", manifests.build_object_name("pc", KILLED, "hash"))
+    config_map["data"] = manifests.serialize_manifest(manifest, manifests.sign_manifest(manifest, KEY))
+    kept = [
+        build_object("PersistentVolumeClaim", FINISHED_ID, "tape"),
+        build_object("VolumeSnapshot", FINISHED_ID, "s1"),
+    ]
+    assert list_leftovers(config_map, *kept, build_object("Job", KILLED_ID, "hash")) == [
+        ("Job", manifests.build_object_name("pc", KILLED_ID, "hash"))
     ]
 
 
-# What somebody who may edit ConfigMaps, and nothing else, can do about it
+# Tampering by a user who is only allowed to edit ConfigMaps
 
 
-def relabelled(paper: Object) -> None:
-    paper["metadata"]["labels"][manifests.STATE_LABEL] = manifests.STATE_UNFINISHED
+def label_as_unfinished(config_map: Object) -> None:
+    config_map["metadata"]["labels"][manifests.STATE_LABEL] = manifests.STATE_UNFINISHED
 
 
-def of_another_backup(paper: Object) -> None:
-    paper["metadata"]["labels"][manifests.BACKUP_LABEL] = KILLED
+def label_as_another_backup(config_map: Object) -> None:
+    config_map["metadata"]["labels"][manifests.BACKUP_LABEL] = KILLED_ID
 
 
-def without_a_snapshot(paper: Object) -> None:
-    """Well formed, with its own hash, and signed by nobody."""
-    told = {**json.loads(paper["data"]["manifest.json"]), "data": {}}
-    paper["data"] = manifests.serialize_manifest(told, manifests.sign_manifest(told, b""))
+def remove_snapshot_from_manifest(config_map: Object) -> None:
+    """Replace the manifest with one that is well formed and has a correct hash, but no valid signature."""
+    manifest = {**json.loads(config_map["data"]["manifest.json"]), "data": {}}
+    config_map["data"] = manifests.serialize_manifest(manifest, manifests.sign_manifest(manifest, b""))
 
 
-def of_other_data(paper: Object) -> None:
-    told = {**json.loads(paper["data"]["manifest.json"]), "data": "none"}
-    paper["data"] = manifests.serialize_manifest(told, manifests.sign_manifest(told, b""))
+def corrupt_storage_location(config_map: Object) -> None:
+    manifest = {**json.loads(config_map["data"]["manifest.json"]), "data": "none"}
+    config_map["data"] = manifests.serialize_manifest(manifest, manifests.sign_manifest(manifest, b""))
 
 
-def emptied(paper: Object) -> None:
-    paper["data"] = {}
+def clear_data(config_map: Object) -> None:
+    config_map["data"] = {}
 
 
-@pytest.mark.parametrize("known", [(KEY,), (LATER, KEY), (LATER,), None], ids=["key", "new", "lost", "none"])
-@pytest.mark.parametrize("beside", [True, False], ids=["beside too", "in the cluster alone"])
 @pytest.mark.parametrize(
-    "change", [relabelled, of_another_backup, without_a_snapshot, of_other_data, emptied]
+    "signing_keys",
+    [(KEY,), (NEWER_KEY, KEY), (NEWER_KEY,), None],
+    ids=["same key", "rotated key", "lost key", "no key"],
 )
-def test_a_changed_configmap_never_makes_a_finished_backup_a_left_over(
-    change: t.Callable[[Object], None], beside: bool, known: SigningKeys | None
+@pytest.mark.parametrize(
+    "has_annotation", [True, False], ids=["manifest also in an annotation", "only in the ConfigMap"]
+)
+@pytest.mark.parametrize(
+    "change",
+    [
+        label_as_unfinished,
+        label_as_another_backup,
+        remove_snapshot_from_manifest,
+        corrupt_storage_location,
+        clear_data,
+    ],
+)
+def test_tampered_configmap_never_makes_a_finished_backups_snapshot_a_leftover(
+    change: t.Callable[[Object], None], has_annotation: bool, signing_keys: SigningKeys | None
 ) -> None:
-    paper = finished()
-    kept = [thing("VolumeSnapshot", DONE, "s1"), content(DONE, "snapcontent-done", "snap-done")]
-    if beside:
-        kept[1]["metadata"]["annotations"] = {
-            manifests.MANIFEST_ANNOTATION: manifests.compress_for_annotation(paper["data"])
-        }
-    change(paper)
-    assert names(paper, *kept, thing("Job", KILLED, "hash"), known=known) == [
-        ("Job", manifests.build_object_name("pc", KILLED, "hash"))
+    config_map = build_finished_config_map()
+    kept = [
+        build_object("VolumeSnapshot", FINISHED_ID, "s1"),
+        build_snapshot_content(FINISHED_ID, "snapcontent-done", "snap-done"),
     ]
+    if has_annotation:
+        kept[1]["metadata"]["annotations"] = {
+            manifests.MANIFEST_ANNOTATION: manifests.compress_for_annotation(config_map["data"])
+        }
+    change(config_map)
+    assert list_leftovers(
+        config_map, *kept, build_object("Job", KILLED_ID, "hash"), signing_keys=signing_keys
+    ) == [("Job", manifests.build_object_name("pc", KILLED_ID, "hash"))]
 
 
-def test_a_snapshot_with_a_manifest_beside_it_stays_whatever_that_says() -> None:
-    kept = [thing("VolumeSnapshot", DONE, "s1"), content(DONE, "snapcontent-done", "snap-done")]
+def test_snapshot_with_a_manifest_annotation_is_not_a_leftover_even_if_that_is_invalid() -> None:
+    kept = [
+        build_object("VolumeSnapshot", FINISHED_ID, "s1"),
+        build_snapshot_content(FINISHED_ID, "snapcontent-done", "snap-done"),
+    ]
     kept[1]["metadata"]["annotations"] = {manifests.MANIFEST_ANNOTATION: "?"}
-    assert names(*kept) == []
+    assert list_leftovers(*kept) == []
 
 
-def test_a_manifest_that_was_still_being_stored_is_left_over_and_no_backup() -> None:
-    paper = finished()
-    paper["metadata"]["name"] = manifests.build_object_name("pc", DONE, "papers")
-    assert names(paper) == [("ConfigMap", paper["metadata"]["name"])]
-    found = BackupStore(t.cast(Kube, Shelf(paper)), "ns", "pc").list_backups((KEY,))
-    assert [each.is_finished for each in found] == [False]
-    found = BackupStore(t.cast(Kube, Shelf(finished(), paper)), "ns", "pc").list_backups((KEY,))
-    assert [each.is_finished for each in found] == [True]
+def test_temporary_manifest_configmap_is_a_leftover_and_not_a_finished_backup() -> None:
+    config_map = build_finished_config_map()
+    config_map["metadata"]["name"] = manifests.build_object_name("pc", FINISHED_ID, "papers")
+    assert list_leftovers(config_map) == [("ConfigMap", config_map["metadata"]["name"])]
+    backups = BackupStore(t.cast(Kube, FakeKube(config_map)), "ns", "pc").list_backups((KEY,))
+    assert [each.is_finished for each in backups] == [False]
+    backups = BackupStore(
+        t.cast(Kube, FakeKube(build_finished_config_map(), config_map)), "ns", "pc"
+    ).list_backups((KEY,))
+    assert [each.is_finished for each in backups] == [True]
 
 
-@pytest.mark.parametrize("there, lost", [(True, False), (False, True)])
-def test_a_paper_whose_snapshot_is_gone_is_no_backup(there: bool, lost: bool) -> None:
-    others = [content("20261124-070501-0000", "other", "snap-other")]
-    kept = [content(DONE, "bound-again", "snap-done")] if there else []
-    (found,) = BackupStore(t.cast(Kube, Shelf(finished(), *others, *kept)), "ns", "pc").list_backups((KEY,))
-    assert found.is_data_lost is lost
+@pytest.mark.parametrize("snapshot_exists, is_data_lost", [(True, False), (False, True)])
+def test_backup_is_marked_as_lost_when_its_snapshot_no_longer_exists(
+    snapshot_exists: bool, is_data_lost: bool
+) -> None:
+    others = [build_snapshot_content("20261124-070501-0000", "other", "snap-other")]
+    kept = [build_snapshot_content(FINISHED_ID, "bound-again", "snap-done")] if snapshot_exists else []
+    (backup,) = BackupStore(
+        t.cast(Kube, FakeKube(build_finished_config_map(), *others, *kept)), "ns", "pc"
+    ).list_backups((KEY,))
+    assert backup.is_data_lost is is_data_lost
 
 
-def test_a_paper_that_names_no_snapshot_keeps_nobody_from_reading_the_others() -> None:
-    shelf = t.cast(Kube, Shelf(content(DONE, "snapcontent-done", "snap-done")))
-    kept: dict[str, Object] = {"good": {"handle": "snap-done"}, "edited": {"handle": ["x"]}, "empty": {}}
-    assert snapshot.find_copies(shelf, None, kept, None) == {"good": True, "edited": False, "empty": False}
-
-
-def test_a_manifest_that_somebody_has_edited_hides_no_backup_that_has_another_beside_it() -> None:
-    paper = finished()
-    beside = content(DONE, "snapcontent-done", "snap-done")
-    beside["metadata"]["annotations"] = {
-        manifests.MANIFEST_ANNOTATION: manifests.compress_for_annotation(paper["data"])
+def test_invalid_snapshot_handle_in_one_manifest_does_not_hide_other_backups_snapshots() -> None:
+    kube = t.cast(Kube, FakeKube(build_snapshot_content(FINISHED_ID, "snapcontent-done", "snap-done")))
+    locations: dict[str, Object] = {"good": {"handle": "snap-done"}, "edited": {"handle": ["x"]}, "empty": {}}
+    assert snapshot.find_copies(kube, None, locations, None) == {
+        "good": True,
+        "edited": False,
+        "empty": False,
     }
-    edited = {**paper, "data": {**paper["data"], "manifest.json": "{}"}}
-    for there, where in ((paper, "cluster"), (edited, "storage")):
-        (found,) = BackupStore(t.cast(Kube, Shelf(there, beside)), "ns", "pc").list_backups((KEY,))
-        assert (found.id, found.found_in, found.problem_code) == (DONE, where, "")
 
 
-def test_a_claim_of_a_name_that_no_backup_gives_is_not_ours_to_remove() -> None:
-    claim = thing("PersistentVolumeClaim", KILLED, "source")
-    claim["metadata"]["name"] = "x"
-    assert names(claim) == []
+def test_backup_with_an_edited_configmap_is_listed_from_its_snapshot_annotation() -> None:
+    config_map = build_finished_config_map()
+    snapshot_content = build_snapshot_content(FINISHED_ID, "snapcontent-done", "snap-done")
+    snapshot_content["metadata"]["annotations"] = {
+        manifests.MANIFEST_ANNOTATION: manifests.compress_for_annotation(config_map["data"])
+    }
+    edited = {**config_map, "data": {**config_map["data"], "manifest.json": "{}"}}
+    for stored_config_map, found_in in ((config_map, "cluster"), (edited, "storage")):
+        (backup,) = BackupStore(
+            t.cast(Kube, FakeKube(stored_config_map, snapshot_content)), "ns", "pc"
+        ).list_backups((KEY,))
+        assert (backup.id, backup.found_in, backup.problem_code) == (FINISHED_ID, found_in, "")
+
+
+def test_pvc_with_backup_labels_but_an_unrelated_name_is_not_a_leftover() -> None:
+    pvc = build_object("PersistentVolumeClaim", KILLED_ID, "source")
+    pvc["metadata"]["name"] = "x"
+    assert list_leftovers(pvc) == []

@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the members held before a copy and after it must be in it; what changes meanwhile need not."""
+"""A volume copy must contain every record that the members had both before and after the copy was taken.
+
+Records that changed in between are not required.
+"""
 
 from __future__ import annotations
 
@@ -44,12 +47,12 @@ BACKUP_OPTIONS = BackupOptions("snapshot", "snapshot", ordinal=None, allow_small
 
 
 def lists(**records: str) -> RecordLists:
-    """Each letter is a record."""
+    """Return record lists by key prefix, with one record for each letter."""
     return {initial: array("Q", map(ord, letters)) for initial, letters in records.items()}
 
 
 class Observed:
-    """Three whole members of a server that is asked in vain for all else."""
+    """Observes three healthy members. It has no API client, so it supports no other request."""
 
     kube, namespace, profile = None, "ns", PROFILES["v0_4"]
 
@@ -57,149 +60,169 @@ class Observed:
         return three()
 
 
-def witness(monkeypatch: pytest.MonkeyPatch, *readings: RecordLists | str) -> MissingRecordChecker:
-    """One whose members answer so, one after the other, the last for ever."""
-    left = list(readings)
+def build_checker(monkeypatch: pytest.MonkeyPatch, *readings: RecordLists | str) -> MissingRecordChecker:
+    """Return a checker that gets these readings from the members in order. The last reading repeats."""
+    remaining = list(readings)
 
-    def contents(*_who: t.Any) -> RecordLists | str:
-        return left.pop(0) if len(left) > 1 else left[0]
+    def read_records(*_args: t.Any) -> RecordLists | str:
+        return remaining.pop(0) if len(remaining) > 1 else remaining[0]
 
-    monkeypatch.setattr(source_member, "read_member_records", contents)
+    monkeypatch.setattr(source_member, "read_member_records", read_records)
     monkeypatch.setattr(source_member, "POLL_SECONDS", 0)
     observer = t.cast(Observer, Observed())
     return MissingRecordChecker(RaftMonitor(observer, LIMITS, BACKUP_OPTIONS, lambda line: None, Waiter(1.0)))
 
 
-# readings of the members, the first before the copy; what the copy has; how many records it lacks
-COPIES: list[tuple[str, list[RecordLists], RecordLists, int]] = [
-    ("it has everything", [lists(w="abc")], lists(w="abc"), 0),
-    ("it has more", [lists(w="abc")], lists(w="abcd", x="e"), 0),
-    ("it lacks two that were always there", [lists(w="abc")], lists(w="a"), 2),
-    ("it lacks all of one kind", [lists(w="abc", x="de")], lists(w="abc"), 2),
-    ("it lacks one of two that are equal", [lists(w="aab")], lists(w="ab"), 1),
-    ("what was deleted meanwhile", [lists(w="abc"), lists(w="ab")], lists(w="ab"), 0),
-    ("what was written meanwhile", [lists(w="ab"), lists(w="abc")], lists(w="ab"), 0),
-    ("what comes and goes", [lists(w="abc"), lists(w="abc"), lists(w="ab")], lists(w="ab"), 0),
-    ("the server's own, with other times in them", [{"/": array("Q", [1, 2])}], {"/": array("Q", [3, 4])}, 0),
-    ("the server's own, and one is not there", [{"/": array("Q", [1, 2])}], {"/": array("Q", [2])}, 1),
+# the members' readings, starting before the copy; the copy's records; the number of missing records
+COPY_CASES: list[tuple[str, list[RecordLists], RecordLists, int]] = [
+    ("all records", [lists(w="abc")], lists(w="abc"), 0),
+    ("extra records", [lists(w="abc")], lists(w="abcd", x="e"), 0),
+    ("two unchanged records are missing", [lists(w="abc")], lists(w="a"), 2),
+    ("all records of one prefix are missing", [lists(w="abc", x="de")], lists(w="abc"), 2),
+    ("one of two equal records is missing", [lists(w="aab")], lists(w="ab"), 1),
+    ("a record was deleted during the copy", [lists(w="abc"), lists(w="ab")], lists(w="ab"), 0),
+    ("a record was written during the copy", [lists(w="ab"), lists(w="abc")], lists(w="ab"), 0),
+    (
+        "a record is absent from a later reading",
+        [lists(w="abc"), lists(w="abc"), lists(w="ab")],
+        lists(w="ab"),
+        0,
+    ),
+    ("internal records with different timestamps", [{"/": array("Q", [1, 2])}], {"/": array("Q", [3, 4])}, 0),
+    ("an internal record is missing", [{"/": array("Q", [1, 2])}], {"/": array("Q", [2])}, 1),
 ]
 
 
-@pytest.mark.parametrize("readings, copy, missing", [c[1:] for c in COPIES], ids=[c[0] for c in COPIES])
-def test_a_copy_must_have_what_was_there_before_it_and_after_it(
+@pytest.mark.parametrize(
+    "readings, copy, missing", [c[1:] for c in COPY_CASES], ids=[c[0] for c in COPY_CASES]
+)
+def test_volume_copy_must_contain_the_records_that_existed_before_and_after_copying(
     monkeypatch: pytest.MonkeyPatch, readings: list[RecordLists], copy: RecordLists, missing: int
 ) -> None:
-    asked, source = witness(monkeypatch, *readings), three().members[2]
-    asked.read_records_before_copy()
-    asked.read_records_after_copy(source)
-    assert asked.count_missing_records(source, copy) == missing
+    checker, source = build_checker(monkeypatch, *readings), three().members[2]
+    checker.read_records_before_copy()
+    checker.read_records_after_copy(source)
+    assert checker.count_missing_records(source, copy) == missing
 
 
-def test_where_no_member_lists_its_records_nothing_is_demanded(monkeypatch: pytest.MonkeyPatch) -> None:
-    asked = witness(monkeypatch, "grpc-status 12: unknown method")
-    asked.read_records_before_copy()
-    asked.read_records_after_copy(three().members[2])
-    assert asked.expected_records is None
-    assert mentions(asked.skip_reason, 1, "grpc-status 12: unknown method")
+def test_record_check_is_skipped_when_no_member_can_list_its_records(monkeypatch: pytest.MonkeyPatch) -> None:
+    checker = build_checker(monkeypatch, "grpc-status 12: unknown method")
+    checker.read_records_before_copy()
+    checker.read_records_after_copy(three().members[2])
+    assert checker.expected_records is None
+    assert mentions(checker.skip_reason, 1, "grpc-status 12: unknown method")
 
 
-def test_one_reading_alone_demands_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
-    asked, source = witness(monkeypatch, lists(w="abc"), "it is silent"), three().members[2]
-    asked.read_records_before_copy()
-    asked.read_records_after_copy(source)
-    assert (asked.expected_records, asked.count_missing_records(source, {})) == (None, 0)
+def test_record_check_requires_no_records_when_the_reading_after_the_copy_fails(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    checker, source = build_checker(monkeypatch, lists(w="abc"), "it is silent"), three().members[2]
+    checker.read_records_before_copy()
+    checker.read_records_after_copy(source)
+    assert (checker.expected_records, checker.count_missing_records(source, {})) == (None, 0)
 
 
-def test_who_falls_silent_after_both_readings_takes_nothing_back(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_missing_records_are_still_counted_when_a_member_stops_responding_after_both_readings(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     readings = (lists(w="abc"), lists(w="abc"), "it is silent")
-    asked, source = witness(monkeypatch, *readings), three().members[2]
-    asked.read_records_before_copy()
-    asked.read_records_after_copy(source)
-    assert asked.count_missing_records(source, lists(w="a")) == 2
+    checker, source = build_checker(monkeypatch, *readings), three().members[2]
+    checker.read_records_before_copy()
+    checker.read_records_after_copy(source)
+    assert checker.count_missing_records(source, lists(w="a")) == 2
 
 
-def run(asked: MissingRecordChecker) -> tuple[BackupRun, list[str]]:
-    """A backup, as far as it compares records."""
-    said: list[str] = []
+def build_backup_run(checker: MissingRecordChecker) -> tuple[BackupRun, list[str]]:
+    """Return a BackupRun that can only compare records, and the list that receives its log lines."""
+    lines: list[str] = []
     parts: dict[str, t.Any] = dict.fromkeys(("kube", "store", "runner", "snapshots", "scaler", "kv_client"))
     return BackupRun(
         **parts,
-        raft_monitor=asked.raft_monitor,
-        record_checker=asked,
+        raft_monitor=checker.raft_monitor,
+        record_checker=checker,
         options=BACKUP_OPTIONS,
-        log=said.append,
+        log=lines.append,
         waiter=Waiter(1.0),
         id="b",
         clock_offset_seconds=0.0,
-    ), said
+    ), lines
 
 
-def hold(maker: BackupRun, own: RecordLists | str, applied: int = 100) -> None:
-    """Compare a copy of member 3, whose log ends at 100."""
-    copied = CopyContext(three().members[2], {"metadata_0": 100}, look(), look())
-    maker._check_copy_has_all_records(copied, {"metadata_0": view(3, applied=applied)}, own)
+def check_copy(backup_run: BackupRun, records: RecordLists | str, applied: int = 100) -> None:
+    """Check the records in a copy of member 3, whose raft log ends at index 100."""
+    context = CopyContext(three().members[2], {"metadata_0": 100}, look(), look())
+    backup_run._check_copy_has_all_records(context, {"metadata_0": view(3, applied=applied)}, records)
 
 
-def test_a_copy_without_records_is_no_backup(monkeypatch: pytest.MonkeyPatch) -> None:
-    asked = witness(monkeypatch, lists(w="abcd"))
-    asked.read_records_before_copy()
-    maker, _said = run(asked)
-    with pytest.raises(Refused) as told:
-        hold(maker, lists(w="a"))
-    assert told.value.reason == "content_missing" and maker.record_summary is None
-    assert mentions(told.value, "metadata_0", 3, 4)
-    hold(maker, lists(w="a"), applied=97)  # the three are in its log
-    assert maker.record_summary and maker.record_summary["unapplied"] == 3
-    hold(maker, lists(w="abcd"))
-    assert maker.record_summary["records"].keys() == {"w"} and not maker.warnings
+def test_backup_fails_when_the_copy_misses_more_records_than_it_has_unapplied_log_entries(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    checker = build_checker(monkeypatch, lists(w="abcd"))
+    checker.read_records_before_copy()
+    backup_run, _lines = build_backup_run(checker)
+    with pytest.raises(Refused) as caught:
+        check_copy(backup_run, lists(w="a"))
+    assert caught.value.reason == "content_missing" and backup_run.record_summary is None
+    assert mentions(caught.value, "metadata_0", 3, 4)
+    check_copy(backup_run, lists(w="a"), applied=97)  # the three are in its log
+    assert backup_run.record_summary and backup_run.record_summary["unapplied"] == 3
+    check_copy(backup_run, lists(w="abcd"))
+    assert backup_run.record_summary["records"].keys() == {"w"} and not backup_run.warnings
 
 
-@pytest.mark.parametrize("profile, concerns", [("contract", []), ("v0_4", ["content_unknown"])])
-def test_what_was_not_compared_is_said(
-    monkeypatch: pytest.MonkeyPatch, profile: str, concerns: list[str]
+@pytest.mark.parametrize("profile, warning_codes", [("contract", []), ("v0_4", ["content_unknown"])])
+def test_backup_logs_a_skipped_record_check_and_warns_depending_on_the_server_profile(
+    monkeypatch: pytest.MonkeyPatch, profile: str, warning_codes: list[str]
 ) -> None:
     monkeypatch.setattr(Observed, "profile", PROFILES[profile])
-    asked = witness(monkeypatch, "it is silent")
-    asked.read_records_before_copy()
-    maker, said = run(asked)
-    hold(maker, asked.skip_reason)
-    (line,) = said
-    assert mentions(line, asked.skip_reason, "it is silent")
-    assert [r.code for r in maker.warnings] == concerns and maker.record_summary is None
+    checker = build_checker(monkeypatch, "it is silent")
+    checker.read_records_before_copy()
+    backup_run, lines = build_backup_run(checker)
+    check_copy(backup_run, checker.skip_reason)
+    (line,) = lines
+    assert mentions(line, checker.skip_reason, "it is silent")
+    assert [r.code for r in backup_run.warnings] == warning_codes and backup_run.record_summary is None
 
 
-# what is found on each member -> who is asked while members 1 (the leader), 2, 3 or an unknown one are copied
-ASKED: list[tuple[str, dict[int, RecordComparison], list[int]]] = [
-    ("the leader, or who is next", {}, [2, 1, 1, 1]),
-    ("nobody who lacks records", {1: RecordComparison(9, 2)}, [2, 3, 2, 2]),
+# the record comparison by member; the reference member when the source is 1 (the leader), 2, 3 or unknown
+REFERENCE_CASES: list[tuple[str, dict[int, RecordComparison], list[int]]] = [
+    ("the leader, or else the next member", {}, [2, 1, 1, 1]),
+    ("never a member with missing records", {1: RecordComparison(9, 2)}, [2, 3, 2, 2]),
     (
-        "the copied one, if it alone holds everything",
+        "the source, if no other member has all records",
         {1: RecordComparison(9, 2), 2: RecordComparison(9, 2)},
         [3, 3, 3, 3],
     ),
 ]
 
 
-@pytest.mark.parametrize("found, wanted", [c[1:] for c in ASKED], ids=[c[0] for c in ASKED])
-def test_who_is_asked_is_another_whole_member(found: dict[int, RecordComparison], wanted: list[int]) -> None:
-    seen, verdict = look()
-    seen = replace(
-        seen, snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), content_comparisons=found
+@pytest.mark.parametrize(
+    "comparisons, expected", [c[1:] for c in REFERENCE_CASES], ids=[c[0] for c in REFERENCE_CASES]
+)
+def test_reference_member_has_all_records_and_is_not_the_source_if_possible(
+    comparisons: dict[int, RecordComparison], expected: list[int]
+) -> None:
+    state, health = look()
+    state = replace(
+        state, snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), content_comparisons=comparisons
     )
     unknown = commit_index.choose_voter_to_copy(*look(m1=None), LIMITS)
-    asked = [
-        commit_index.choose_reference_member(seen, verdict, LIMITS, source)
-        for source in (*seen.members, unknown)
+    references = [
+        commit_index.choose_reference_member(state, health, LIMITS, source)
+        for source in (*state.members, unknown)
     ]
-    assert [m.ordinal if m else None for m in asked] == wanted
+    assert [m.ordinal if m else None for m in references] == expected
 
 
-def test_what_a_manifest_tells_of_records_is_short_and_signed() -> None:
+def test_record_summary_in_a_manifest_is_small_and_covered_by_the_signature() -> None:
     many: RecordLists = {initial: array("Q", [2**64 - 1] * 9) for initial in ASCII_KEY_PREFIXES}
     content = commit_index.summarize_records_in_copy("metadata_0", view(3), many)
     text = manifests.to_canonical_json({"content": content})
     assert len(text) + len(ASCII_KEY_PREFIXES) * len("00000000") <= 8192, "a billion records of each kind"
-    paper = {"schema": manifests.SCHEMA_ONE_VOLUME, "id": "b", "content": content}
-    seal = manifests.sign_manifest(paper, b"key")
-    assert manifests.find_signature_problem(paper, seal, (b"key",)) == ""
-    assert manifests.find_signature_problem({**paper, "content": None}, seal, (b"key",)) == "manifest_damaged"
+    manifest = {"schema": manifests.SCHEMA_ONE_VOLUME, "id": "b", "content": content}
+    signature = manifests.sign_manifest(manifest, b"key")
+    assert manifests.find_signature_problem(manifest, signature, (b"key",)) == ""
+    assert (
+        manifests.find_signature_problem({**manifest, "content": None}, signature, (b"key",))
+        == "manifest_damaged"
+    )

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which voter is copied, what is in its copy at least, and what breaks the bracket around it."""
+"""Which voter a backup copies, the commit index that the copy must reach, and which changes invalidate it."""
 
 from __future__ import annotations
 
@@ -38,31 +38,31 @@ VOTERS = (frozenset({1, 2, 3}),)
 
 
 def look(**changed: t.Any) -> tuple[Observation, Health]:
-    seen = three(**changed)
-    return seen, cluster_verdict.evaluate_health(seen, LIMITS)
+    state = three(**changed)
+    return state, cluster_verdict.evaluate_health(state, LIMITS)
 
 
-def groups(*leaders: int) -> tuple[Observation, Health]:
-    """Three members of as many groups as leaders are named."""
-    seen = observation(
+def observe_groups(*leaders: int) -> tuple[Observation, Health]:
+    """Return the observation and health of three members with one raft group for each given leader."""
+    state = observation(
         member(i, {f"g{n}": view(i, leader) for n, leader in enumerate(leaders)}) for i in (1, 2, 3)
     )
-    return seen, cluster_verdict.evaluate_health(seen, LIMITS)
+    return state, cluster_verdict.evaluate_health(state, LIMITS)
 
 
-def chosen(found: Member | Reason) -> int | str:
-    return found.ordinal if isinstance(found, Member) else found.code
+def get_ordinal_or_code(choice: Member | Reason) -> int | str:
+    return choice.ordinal if isinstance(choice, Member) else choice.code
 
 
-# What keeps any copy from being whole
+# Cluster problems that block a backup
 
 
 @pytest.mark.parametrize("name", WHOLE)
-def test_nothing_speaks_against_a_copy_of_a_whole_cluster(name: str) -> None:
+def test_healthy_cluster_has_no_backup_blockers(name: str) -> None:
     assert commit_index.list_backup_blockers(cluster_verdict.evaluate_health(recorded(name), LIMITS)) == ()
 
 
-BARS = {
+BLOCKERS = {
     "1-first-alone": set(),
     "two-of-three-joined": set(),
     "two-of-three-quorum": set(),
@@ -77,35 +77,35 @@ BARS = {
 
 
 @pytest.mark.parametrize("name", [c[0] for c in BROKEN])
-def test_what_bars_a_copy_of_a_broken_cluster(name: str) -> None:
-    found = {
+def test_unhealthy_cluster_blocks_a_backup_only_for_leader_or_membership_problems(name: str) -> None:
+    codes = {
         r.code
         for r in commit_index.list_backup_blockers(cluster_verdict.evaluate_health(recorded(name), LIMITS))
     }
-    barring = {code for code, rule in RULES.items() if rule.blocks_backup}
-    assert BARS[name] <= found <= barring and bool(found) == bool(BARS[name]), found
+    blocking_codes = {code for code, rule in RULES.items() if rule.blocks_backup}
+    assert BLOCKERS[name] <= codes <= blocking_codes and bool(codes) == bool(BLOCKERS[name]), codes
 
 
-def test_a_cluster_that_nobody_could_ask_bars() -> None:
+def test_backup_is_blocked_with_no_leader_when_no_member_responds() -> None:
     assert [r.code for r in commit_index.list_backup_blockers(look(m1=None, m2=None, m3=None)[1])] == [
         "no_leader"
     ]
 
 
-# Whom to copy
+# Choosing the member to copy
 
-# what is found on each member; who is copied, and who if members 1, 2, 3 are asked for
+# the record comparison by member; the default choice; the choice when member 1, 2 or 3 is requested
 MISSING_RECORDS: list[tuple[str, dict[int, RecordComparison], int | str, list[int | str]]] = [
-    ("one lacks records", {3: RecordComparison(9, 2)}, 2, [1, 2, "content_missing"]),
-    ("one could not be compared", {3: RecordComparison(error="silent")}, 2, [1, 2, "content_unknown"]),
+    ("one member is missing records", {3: RecordComparison(9, 2)}, 2, [1, 2, "content_missing"]),
+    ("one member could not be compared", {3: RecordComparison(error="silent")}, 2, [1, 2, "content_unknown"]),
     (
-        "all but the leader lack records",
+        "both followers are missing records",
         {2: RecordComparison(9, 2), 3: RecordComparison(9, 4)},
         1,
         [1, "content_missing", "content_missing"],
     ),
     (
-        "nobody is known to hold everything",
+        "no member could be compared",
         {i: RecordComparison(error="silent") for i in (1, 2, 3)},
         "content_unknown",
         ["content_unknown"] * 3,
@@ -114,71 +114,80 @@ MISSING_RECORDS: list[tuple[str, dict[int, RecordComparison], int | str, list[in
 
 
 @pytest.mark.parametrize(
-    "found, wanted, asked", [c[1:] for c in MISSING_RECORDS], ids=[c[0] for c in MISSING_RECORDS]
+    "comparisons, expected, expected_if_requested",
+    [c[1:] for c in MISSING_RECORDS],
+    ids=[c[0] for c in MISSING_RECORDS],
 )
-def test_no_copy_is_made_of_a_member_that_may_lack_records(
-    found: dict[int, RecordComparison], wanted: int | str, asked: list[int | str]
+def test_member_that_may_be_missing_records_is_not_chosen_as_the_copy_source(
+    comparisons: dict[int, RecordComparison], expected: int | str, expected_if_requested: list[int | str]
 ) -> None:
-    seen = replace(
-        three(), snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), content_comparisons=found
+    state = replace(
+        three(), snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), content_comparisons=comparisons
     )
-    verdict = cluster_verdict.evaluate_health(seen, LIMITS)
-    assert chosen(commit_index.choose_voter_to_copy(seen, verdict, LIMITS)) == wanted
+    health = cluster_verdict.evaluate_health(state, LIMITS)
+    assert get_ordinal_or_code(commit_index.choose_voter_to_copy(state, health, LIMITS)) == expected
     assert [
-        chosen(commit_index.choose_voter_to_copy(seen, verdict, LIMITS, ordinal)) for ordinal in (1, 2, 3)
-    ] == asked
+        get_ordinal_or_code(commit_index.choose_voter_to_copy(state, health, LIMITS, ordinal))
+        for ordinal in (1, 2, 3)
+    ] == expected_if_requested
 
 
-CHOICE: list[tuple[str, dict[str, t.Any], int | str]] = [
+CHOICE_CASES: list[tuple[str, dict[str, t.Any], int | str]] = [
     ("the highest follower", {}, 3),
-    ("a learner never", {"m3": {"state": "Learner"}}, 2),
-    ("one that the leader does not count as a voter", {"m1": {"voters": (frozenset({1, 2}),)}}, 2),
+    ("never a learner", {"m3": {"state": "Learner"}}, 2),
+    ("never a member that the leader does not list as a voter", {"m1": {"voters": (frozenset({1, 2}),)}}, 2),
     (
-        "one that lags too far never",
+        "never a member that lags too far",
         {"m3": {"applied": 0}, "m1": {"last_log": 400, "applied": 400}, "m2": {"applied": 400}},
         2,
     ),
-    ("one that lags within the limit", {"m3": {"applied": 1}}, 3),
-    ("one whose index is unknown never", {"m3": {"applied": None}}, 2),
-    ("one of an older term never", {"m3": {"term": 4}}, 2),
-    ("one that names nobody never", {"m3": {"leader": None}}, 2),
-    ("one whose raft has stopped never", {"m3": {"running": False}}, 2),
-    ("one that is silent never", {"m3": None}, 2),
-    ("the leader, if it alone is fit", {"m2": None, "m3": {"state": "Learner"}}, 1),
-    ("nobody, if what is committed is unknown", {"m1": {"applied": None}}, "no_voter_fit"),
-    ("nobody, without a leader", {"m1": None}, "no_voter_fit"),
+    ("a member that lags within the limit", {"m3": {"applied": 1}}, 3),
+    ("never a member with an unknown index", {"m3": {"applied": None}}, 2),
+    ("never a member in an older term", {"m3": {"term": 4}}, 2),
+    ("never a member that knows no leader", {"m3": {"leader": None}}, 2),
+    ("never a member whose raft has stopped", {"m3": {"running": False}}, 2),
+    ("never a member that does not respond", {"m3": None}, 2),
+    ("the leader, if no follower qualifies", {"m2": None, "m3": {"state": "Learner"}}, 1),
+    ("no member, if the commit index is unknown", {"m1": {"applied": None}}, "no_voter_fit"),
+    ("no member, if there is no leader", {"m1": None}, "no_voter_fit"),
 ]
 
 
-@pytest.mark.parametrize("changed, wanted", [c[1:] for c in CHOICE], ids=[c[0] for c in CHOICE])
-def test_whom_to_copy(changed: dict[str, t.Any], wanted: int | str) -> None:
-    seen, verdict = look(**changed)
-    assert chosen(commit_index.choose_voter_to_copy(seen, verdict, LIMITS)) == wanted
+@pytest.mark.parametrize("changed, expected", [c[1:] for c in CHOICE_CASES], ids=[c[0] for c in CHOICE_CASES])
+def test_copy_source_is_the_highest_caught_up_follower_or_else_the_leader(
+    changed: dict[str, t.Any], expected: int | str
+) -> None:
+    state, health = look(**changed)
+    assert get_ordinal_or_code(commit_index.choose_voter_to_copy(state, health, LIMITS)) == expected
 
 
 @pytest.mark.parametrize(
-    "going, wanted, asked",
+    "terminating_ordinals, expected, expected_if_requested",
     [({3}, 2, 1), ({2, 3}, 1, 1), ({1, 2, 3}, "no_voter_fit", "voter_not_fit")],
 )
-def test_nothing_is_copied_of_a_claim_that_somebody_has_deleted(
-    going: set[int], wanted: int | str, asked: int | str
+def test_member_with_a_terminating_pvc_is_not_chosen_as_the_copy_source(
+    terminating_ordinals: set[int], expected: int | str, expected_if_requested: int | str
 ) -> None:
-    whole = three()
+    healthy = three()
     members = []
-    for m in whole.members:
-        claim = m.pvc and replace(m.pvc, terminating=m.ordinal in going)
-        members.append(replace(m, pvc=claim))
-    seen = replace(whole, members=tuple(members))
-    verdict = cluster_verdict.evaluate_health(seen, LIMITS)
-    assert chosen(commit_index.choose_voter_to_copy(seen, verdict, LIMITS)) == wanted
-    assert chosen(commit_index.choose_voter_to_copy(seen, verdict, LIMITS, 3)) == "voter_not_fit"
-    assert chosen(commit_index.choose_voter_to_copy(seen, verdict, LIMITS, 1)) == asked
+    for m in healthy.members:
+        pvc = m.pvc and replace(m.pvc, terminating=m.ordinal in terminating_ordinals)
+        members.append(replace(m, pvc=pvc))
+    state = replace(healthy, members=tuple(members))
+    health = cluster_verdict.evaluate_health(state, LIMITS)
+    assert get_ordinal_or_code(commit_index.choose_voter_to_copy(state, health, LIMITS)) == expected
+    assert get_ordinal_or_code(commit_index.choose_voter_to_copy(state, health, LIMITS, 3)) == "voter_not_fit"
+    assert (
+        get_ordinal_or_code(commit_index.choose_voter_to_copy(state, health, LIMITS, 1))
+        == expected_if_requested
+    )
 
 
-def test_one_that_is_asked_for_is_taken_only_if_it_is_fit() -> None:
-    seen, verdict = look(m3={"state": "Learner"})
+def test_requested_member_is_the_copy_source_only_if_the_member_qualifies() -> None:
+    state, health = look(m3={"state": "Learner"})
     assert [
-        chosen(commit_index.choose_voter_to_copy(seen, verdict, LIMITS, wanted)) for wanted in (1, 2, 3, 7)
+        get_ordinal_or_code(commit_index.choose_voter_to_copy(state, health, LIMITS, ordinal))
+        for ordinal in (1, 2, 3, 7)
     ] == [
         1,
         2,
@@ -188,39 +197,48 @@ def test_one_that_is_asked_for_is_taken_only_if_it_is_fit() -> None:
 
 
 @pytest.mark.parametrize(
-    "leaders, wanted", [((3, 3), 2), ((3, 2), 1), ((3, 2, 1), 3), ((3, 3, 2, 1), 2), ((1, 1, 3), 2)]
+    "leaders, expected", [((3, 3), 2), ((3, 2), 1), ((3, 2, 1), 3), ((3, 3, 2, 1), 2), ((1, 1, 3), 2)]
 )
-def test_one_that_leads_nothing_is_rather_taken(leaders: tuple[int, ...], wanted: int) -> None:
-    seen, verdict = groups(*leaders)
-    assert chosen(commit_index.choose_voter_to_copy(seen, verdict, LIMITS)) == wanted
+def test_member_that_leads_the_fewest_raft_groups_is_preferred_as_the_copy_source(
+    leaders: tuple[int, ...], expected: int
+) -> None:
+    state, health = observe_groups(*leaders)
+    assert get_ordinal_or_code(commit_index.choose_voter_to_copy(state, health, LIMITS)) == expected
 
 
-CLAIMS: list[tuple[str, dict[str, t.Any]]] = [
-    ("no claim", {"pvc": None}),
-    ("a claim that is not bound", {"pvc": replace(claim(3), phase="Pending")}),
+UNCOPYABLE_CASES: list[tuple[str, dict[str, t.Any]]] = [
+    ("no PVC", {"pvc": None}),
+    ("an unbound PVC", {"pvc": replace(claim(3), phase="Pending")}),
     ("no pod", {"pod": None}),
 ]
 
 
-@pytest.mark.parametrize("changed", [c[1] for c in CLAIMS], ids=[c[0] for c in CLAIMS])
-def test_a_member_without_a_volume_of_its_own_cannot_be_copied(changed: dict[str, t.Any]) -> None:
-    seen = three()
-    seen = replace(seen, members=(*seen.members[:2], replace(seen.members[2], **changed)))
+@pytest.mark.parametrize("changed", [c[1] for c in UNCOPYABLE_CASES], ids=[c[0] for c in UNCOPYABLE_CASES])
+def test_member_without_a_pod_or_a_bound_pvc_is_not_chosen_as_the_copy_source(
+    changed: dict[str, t.Any],
+) -> None:
+    state = three()
+    state = replace(state, members=(*state.members[:2], replace(state.members[2], **changed)))
     assert (
-        chosen(commit_index.choose_voter_to_copy(seen, cluster_verdict.evaluate_health(seen, LIMITS), LIMITS))
+        get_ordinal_or_code(
+            commit_index.choose_voter_to_copy(state, cluster_verdict.evaluate_health(state, LIMITS), LIMITS)
+        )
         == 2
     )
 
 
-def test_a_member_that_stops_is_not_copied() -> None:
-    seen = three()
-    going = seen.members[2]
-    assert going.pod
-    seen = replace(
-        seen, members=(*seen.members[:2], replace(going, pod=replace(going.pod, terminating=True)))
+def test_member_with_a_terminating_pod_is_not_chosen_as_the_copy_source() -> None:
+    state = three()
+    last_member = state.members[2]
+    assert last_member.pod
+    state = replace(
+        state,
+        members=(*state.members[:2], replace(last_member, pod=replace(last_member.pod, terminating=True))),
     )
     assert (
-        chosen(commit_index.choose_voter_to_copy(seen, cluster_verdict.evaluate_health(seen, LIMITS), LIMITS))
+        get_ordinal_or_code(
+            commit_index.choose_voter_to_copy(state, cluster_verdict.evaluate_health(state, LIMITS), LIMITS)
+        )
         == 2
     )
 
@@ -240,133 +258,149 @@ VIEWS = st.fixed_dictionaries(
         "quorum_ack_ms": st.sampled_from([3, 9000, None]),
     },
 )
-ANY = st.fixed_dictionaries({name: st.one_of(st.none(), VIEWS) for name in ("m1", "m2", "m3")})
+ANY_CLUSTER_VIEWS = st.fixed_dictionaries({name: st.one_of(st.none(), VIEWS) for name in ("m1", "m2", "m3")})
 
 
-@given(ANY, st.sampled_from([None, 1, 2, 3]))
-def test_no_learner_and_no_lagging_voter_is_ever_chosen(
+@given(ANY_CLUSTER_VIEWS, st.sampled_from([None, 1, 2, 3]))
+def test_learner_or_lagging_voter_is_never_chosen_as_the_copy_source(
     changed: dict[str, t.Any], wanted: int | None
 ) -> None:
-    seen, verdict = look(**changed)
-    found = commit_index.choose_voter_to_copy(seen, verdict, LIMITS, wanted)
-    if isinstance(found, Reason):
+    state, health = look(**changed)
+    choice = commit_index.choose_voter_to_copy(state, health, LIMITS, wanted)
+    if isinstance(choice, Reason):
         return
-    assert wanted in (None, found.ordinal)
-    lead = cluster_verdict.get_leader_status_by_group(seen, verdict)["g"]
-    mine = (found.raft or {})["g"]
-    assert mine.state in ("Leader", "Follower") and found.id in lead.voters[-1] and mine.running
-    assert (mine.leader, mine.term) == (lead.id, lead.term)
+    assert wanted in (None, choice.ordinal)
+    leader_view = cluster_verdict.get_leader_status_by_group(state, health)["g"]
+    chosen_view = (choice.raft or {})["g"]
     assert (
-        mine.applied is not None
-        and lead.last_log is not None
-        and lead.last_log - mine.applied <= LIMITS.max_lag
+        chosen_view.state in ("Leader", "Follower")
+        and choice.id in leader_view.voters[-1]
+        and chosen_view.running
     )
-    spare = [
+    assert (chosen_view.leader, chosen_view.term) == (leader_view.id, leader_view.term)
+    assert (
+        chosen_view.applied is not None
+        and leader_view.last_log is not None
+        and leader_view.last_log - chosen_view.applied <= LIMITS.max_lag
+    )
+    eligible = [
         m
-        for m in seen.members
-        if isinstance(commit_index.choose_voter_to_copy(seen, verdict, LIMITS, m.ordinal), Member)
+        for m in state.members
+        if isinstance(commit_index.choose_voter_to_copy(state, health, LIMITS, m.ordinal), Member)
     ]
-    if wanted is None and any(m.id != lead.id for m in spare):
-        assert found.id != lead.id and found.ordinal == max(m.ordinal for m in spare if m.id != lead.id)
+    if wanted is None and any(m.id != leader_view.id for m in eligible):
+        assert choice.id != leader_view.id and choice.ordinal == max(
+            m.ordinal for m in eligible if m.id != leader_view.id
+        )
 
 
-# The fence
+# The commit index at backup start
 
 
-def test_the_fence_is_what_the_leaders_have_applied() -> None:
+def test_commit_index_of_each_raft_group_is_the_leaders_applied_index() -> None:
     assert commit_index.read_commit_indexes(
         *look(m1={"applied": 90, "last_log": 95}, m2={"applied": 80})
     ) == {"g": 90}
-    assert commit_index.read_commit_indexes(*groups(1, 2)) == {"g0": 100, "g1": 100}
+    assert commit_index.read_commit_indexes(*observe_groups(1, 2)) == {"g0": 100, "g1": 100}
 
 
-@pytest.mark.parametrize("applied, short", [(100, []), (99, ["g"]), (101, []), (None, ["g"])])
-def test_a_member_is_short_of_the_fence_until_it_has_applied_it(
-    applied: int | None, short: list[str]
+@pytest.mark.parametrize("applied, lagging_groups", [(100, []), (99, ["g"]), (101, []), (None, ["g"])])
+def test_member_is_lagging_until_it_has_applied_the_commit_index(
+    applied: int | None, lagging_groups: list[str]
 ) -> None:
-    seen, _verdict_of_it = look(m2={"applied": applied})
-    assert [r.group for r in commit_index.list_lagging_groups(seen.members[1], {"g": 100})] == short
+    state, _health = look(m2={"applied": applied})
+    assert [r.group for r in commit_index.list_lagging_groups(state.members[1], {"g": 100})] == lagging_groups
 
 
-def test_a_member_that_says_nothing_is_short_of_every_fence() -> None:
-    seen, _verdict_of_it = look(m2=None)
+def test_unresponsive_member_is_lagging_in_every_raft_group() -> None:
+    state, _health = look(m2=None)
     assert [
-        (r.code, r.group) for r in commit_index.list_lagging_groups(seen.members[1], {"g": 0, "h": 0})
+        (r.code, r.group) for r in commit_index.list_lagging_groups(state.members[1], {"g": 0, "h": 0})
     ] == [
         ("fence_not_reached", "g"),
         ("fence_not_reached", "h"),
     ]
 
 
-# The bracket
+# Raft changes during the copy
 
 
-def shifted(leader: int, **other: t.Any) -> Views:
-    """Every member's view, under another leader or in another way."""
+def build_views_with_leader(leader: int, **fields: t.Any) -> Views:
+    """Return overrides that give every member's raft view this leader and the other given fields."""
     return {
         f"m{i}": {
             "leader": leader,
             "state": "Leader" if i == leader else "Follower",
             "quorum_ack_ms": 3 if i == leader else None,
-            **other,
+            **fields,
         }
         for i in (1, 2, 3)
     }
 
 
-BRACKET: list[tuple[str, Views, tuple[object, ...]]] = [
+RAFT_CHANGE_CASES: list[tuple[str, Views, tuple[object, ...]]] = [
     ("nothing has changed", {}, ()),
-    ("writes have gone on", shifted(1, applied=900, last_log=900), ()),
-    ("a follower is silent now", {"m3": t.cast("dict[str, t.Any]", None)}, ()),
-    ("a follower has fallen behind", {"m3": {"applied": 1}}, ()),
-    ("another leads", shifted(2, term=6), ("leader", 1, 2)),
-    ("another leads in the same term", shifted(2), ("leader", 1, 2)),
-    ("the same leads in a new term", shifted(1, term=6), ("term", 5, 6)),
-    ("a voter has left", shifted(1, voters=(frozenset({1, 2}),)), ("voters", [[1, 2, 3]], [[1, 2]])),
+    ("writes continued", build_views_with_leader(1, applied=900, last_log=900), ()),
+    ("a follower stopped responding", {"m3": t.cast("dict[str, t.Any]", None)}, ()),
+    ("a follower lags", {"m3": {"applied": 1}}, ()),
+    ("a new leader", build_views_with_leader(2, term=6), ("leader", 1, 2)),
+    ("a new leader in the same term", build_views_with_leader(2), ("leader", 1, 2)),
+    ("the same leader in a new term", build_views_with_leader(1, term=6), ("term", 5, 6)),
+    (
+        "a voter has left",
+        build_views_with_leader(1, voters=(frozenset({1, 2}),)),
+        ("voters", [[1, 2, 3]], [[1, 2]]),
+    ),
     (
         "voters are changing",
-        shifted(1, voters=(*VOTERS, frozenset({1, 2}))),
+        build_views_with_leader(1, voters=(*VOTERS, frozenset({1, 2}))),
         ("voters", [[1, 2, 3]], [[1, 2, 3], [1, 2]]),
     ),
-    ("nobody leads now", {"m1": t.cast("dict[str, t.Any]", None)}, ("g",)),
+    ("the leader is down", {"m1": t.cast("dict[str, t.Any]", None)}, ("g",)),
 ]
 
 
-@pytest.mark.parametrize("changed, facts", [c[1:] for c in BRACKET], ids=[c[0] for c in BRACKET])
-def test_what_breaks_the_bracket(changed: Views, facts: tuple[object, ...]) -> None:
-    found = commit_index.list_raft_changes_during_copy(look(), look(**changed))
-    assert [reason.code for reason in found[:1]] == (["bracket_broken"] if facts else [])
-    assert not facts or mentions(found[0].message, *facts)
+@pytest.mark.parametrize(
+    "changed, mentioned", [c[1:] for c in RAFT_CHANGE_CASES], ids=[c[0] for c in RAFT_CHANGE_CASES]
+)
+def test_change_of_leader_term_or_voters_invalidates_a_volume_copy(
+    changed: Views, mentioned: tuple[object, ...]
+) -> None:
+    reasons = commit_index.list_raft_changes_during_copy(look(), look(**changed))
+    assert [reason.code for reason in reasons[:1]] == (["bracket_broken"] if mentioned else [])
+    assert not mentioned or mentions(reasons[0].message, *mentioned)
 
 
-@given(ANY, ANY)
-def test_two_looks_make_a_bracket_only_if_leader_term_and_voters_agree(one: Views, two: Views) -> None:
+@given(ANY_CLUSTER_VIEWS, ANY_CLUSTER_VIEWS)
+def test_volume_copy_is_valid_only_if_leader_term_and_voters_are_the_same_before_and_after(
+    one: Views, two: Views
+) -> None:
     before, after = look(**one), look(**two)
 
-    def told(views: t.Mapping[str, RaftGroupView]) -> dict[str, t.Any]:
+    def summarize(views: t.Mapping[str, RaftGroupView]) -> dict[str, t.Any]:
         return {name: (v.id, v.term, v.voters) for name, v in views.items()}
 
     if not commit_index.list_raft_changes_during_copy(before, after):
         a, b = (
-            told(cluster_verdict.get_leader_status_by_group(*before)),
-            told(cluster_verdict.get_leader_status_by_group(*after)),
+            summarize(cluster_verdict.get_leader_status_by_group(*before)),
+            summarize(cluster_verdict.get_leader_status_by_group(*after)),
         )
-        assert all(b.get(name) == facts for name, facts in a.items())
+        assert all(b.get(name) == summary for name, summary in a.items())
         assert not commit_index.list_backup_blockers(after[1])
 
 
-def test_every_group_is_bracketed() -> None:
-    found = commit_index.list_raft_changes_during_copy(groups(1, 2, 3), groups(1, 2, 1))
-    assert [r.group for r in found] == ["g2"]
+def test_leader_change_during_a_copy_is_reported_for_the_affected_raft_group() -> None:
+    reasons = commit_index.list_raft_changes_during_copy(observe_groups(1, 2, 3), observe_groups(1, 2, 1))
+    assert [r.group for r in reasons] == ["g2"]
 
 
-# What a manifest tells
+# Raft state in the manifest
 
 
-def test_the_facts_of_every_group_can_be_written_down() -> None:
-    told = commit_index.describe_raft_groups(*look(m2={"applied": 90}, m3=None))
-    assert json.loads(json.dumps(told)) == told
-    group = told["g"]
+def test_raft_group_description_has_leader_indexes_and_members_and_is_json_serializable() -> None:
+    description = commit_index.describe_raft_groups(*look(m2={"applied": 90}, m3=None))
+    assert json.loads(json.dumps(description)) == description
+    group = description["g"]
     assert (group["leader"], group["term"], group["committed"], group["last_log"], group["voters"]) == (
         1,
         5,
@@ -381,9 +415,9 @@ def test_the_facts_of_every_group_can_be_written_down() -> None:
     )
 
 
-@pytest.mark.parametrize("purged, groups", [(None, []), (1000, []), (2000, ["g"])])
-def test_a_live_copy_whose_log_was_discarded_on_opening_is_torn(
-    purged: int | None, groups: list[str]
+@pytest.mark.parametrize("purged, expected_groups", [(None, []), (1000, []), (2000, ["g"])])
+def test_live_copy_is_inconsistent_when_the_server_discards_its_raft_log_on_opening(
+    purged: int | None, expected_groups: list[str]
 ) -> None:
     opened = {"g": replace(view(1, 1), snapshot=2000, purged=purged)}
     assert [
@@ -391,4 +425,4 @@ def test_a_live_copy_whose_log_was_discarded_on_opening_is_torn(
         for reason in commit_index.find_logs_older_than_records(
             opened, RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000)
         )
-    ] == groups
+    ] == expected_groups

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The Jobs that move data: unprivileged, without a secret in them, and with no more of a volume than they
-need.
-"""
+"""Data mover Jobs are unprivileged, contain no secret values, and get only the volume access they need."""
 
 from __future__ import annotations
 
@@ -32,7 +30,7 @@ MOVER = DataMoverConfig(
     repository="s3:https://s3.example.com/b",
     secret_name="pc-backup",
 )
-ON_CLAIM = replace(MOVER, repository="pvc:repository/pc")
+PVC_MOVER = replace(MOVER, repository="pvc:repository/pc")
 TASKS = {
     "hashing": jobs.build_file_hashing_task("h", "data-pc-2"),
     "storing": jobs.build_backup_task("s", "data-pc-2", "data-pc-2", ["pc-data", "pc-id=x"]),
@@ -42,29 +40,31 @@ TASKS = {
 }
 
 
-def pod(mover: DataMoverConfig, task: DataMoverTask) -> Object:
+def build_pod_spec(mover: DataMoverConfig, task: DataMoverTask) -> Object:
     return t.cast(Object, jobs.build_job(mover, task)["spec"]["template"]["spec"])
 
 
-def container(mover: DataMoverConfig, task: DataMoverTask) -> Object:
-    (one,) = pod(mover, task)["containers"]
-    return t.cast(Object, one)
+def build_container(mover: DataMoverConfig, task: DataMoverTask) -> Object:
+    (only_container,) = build_pod_spec(mover, task)["containers"]
+    return t.cast(Object, only_container)
 
 
-def env(mover: DataMoverConfig, task: DataMoverTask) -> dict[str, str]:
-    return {each["name"]: each["value"] for each in container(mover, task)["env"]}
+def build_env(mover: DataMoverConfig, task: DataMoverTask) -> dict[str, str]:
+    return {each["name"]: each["value"] for each in build_container(mover, task)["env"]}
 
 
-def mounts(mover: DataMoverConfig, task: DataMoverTask) -> dict[str, Object]:
-    return {each["mountPath"]: each for each in container(mover, task)["volumeMounts"]}
+def build_mounts(mover: DataMoverConfig, task: DataMoverTask) -> dict[str, Object]:
+    return {each["mountPath"]: each for each in build_container(mover, task)["volumeMounts"]}
 
 
-@pytest.mark.parametrize("mover", [MOVER, ON_CLAIM], ids=["bucket", "claim"])
+@pytest.mark.parametrize("mover", [MOVER, PVC_MOVER], ids=["bucket", "PVC"])
 @pytest.mark.parametrize("task", TASKS.values(), ids=TASKS.keys())
-def test_every_job_is_unprivileged_and_holds_no_secret(mover: DataMoverConfig, task: DataMoverTask) -> None:
-    spec, one = pod(mover, task), container(mover, task)
+def test_mover_job_is_unprivileged_and_contains_no_secret_values(
+    mover: DataMoverConfig, task: DataMoverTask
+) -> None:
+    spec, mover_container = build_pod_spec(mover, task), build_container(mover, task)
     assert spec["securityContext"]["runAsNonRoot"] and spec["securityContext"]["runAsUser"] == 1000
-    assert one["securityContext"] == {
+    assert mover_container["securityContext"] == {
         "allowPrivilegeEscalation": False,
         "capabilities": {"drop": ["ALL"]},
         "readOnlyRootFilesystem": True,
@@ -73,9 +73,11 @@ def test_every_job_is_unprivileged_and_holds_no_secret(mover: DataMoverConfig, t
         spec["automountServiceAccountToken"] is False
         and not {"hostNetwork", "hostPID", "serviceAccountName", "initContainers"} & spec.keys()
     )
-    assert all("valueFrom" not in each for each in one["env"])
-    assert not {name for name in env(mover, task) if "PASSWORD" in name or "SECRET" in name or "KEY" in name}
-    assert one.get("envFrom", []) == (
+    assert all("valueFrom" not in each for each in mover_container["env"])
+    assert not {
+        name for name in build_env(mover, task) if "PASSWORD" in name or "SECRET" in name or "KEY" in name
+    }
+    assert mover_container.get("envFrom", []) == (
         [{"secretRef": {"name": "pc-backup"}}] if task.program == "restic" else []
     )
     mounted_secrets = [volume["secret"]["secretName"] for volume in spec["volumes"] if "secret" in volume]
@@ -83,54 +85,61 @@ def test_every_job_is_unprivileged_and_holds_no_secret(mover: DataMoverConfig, t
 
 
 @pytest.mark.parametrize("task", TASKS.values(), ids=TASKS.keys())
-def test_every_job_can_be_found_by_its_backup_and_is_no_member(task: DataMoverTask) -> None:
-    made = jobs.build_job(MOVER, task)
-    for meta in (made["metadata"], made["spec"]["template"]["metadata"]):
+def test_mover_job_and_its_pod_have_only_the_backups_labels(task: DataMoverTask) -> None:
+    job = jobs.build_job(MOVER, task)
+    for meta in (job["metadata"], job["spec"]["template"]["metadata"]):
         assert meta["labels"] == MOVER.labels
-    assert made["metadata"]["namespace"] == "n" and made["metadata"]["name"] == task.name
-    assert json.loads(json.dumps(made)) == made
+    assert job["metadata"]["namespace"] == "n" and job["metadata"]["name"] == task.name
+    assert json.loads(json.dumps(job)) == job
 
 
-def test_a_job_has_the_room_that_it_was_given() -> None:
-    assert container(MOVER, TASKS["storing"])["resources"] == {"limits": {"memory": "1Gi"}}
+def test_mover_job_has_the_configured_resources() -> None:
+    assert build_container(MOVER, TASKS["storing"])["resources"] == {"limits": {"memory": "1Gi"}}
 
 
 @pytest.mark.parametrize("task", TASKS.values(), ids=TASKS.keys())
-def test_no_disk_and_no_time_that_a_job_takes_is_without_bound(task: DataMoverTask) -> None:
-    empty = [each["emptyDir"] for each in pod(MOVER, task)["volumes"] if "emptyDir" in each]
+def test_mover_job_has_emptydir_size_limits_a_deadline_and_a_ttl(task: DataMoverTask) -> None:
+    empty = [each["emptyDir"] for each in build_pod_spec(MOVER, task)["volumes"] if "emptyDir" in each]
     assert empty and all(each["sizeLimit"] for each in empty)
     spec = jobs.build_job(MOVER, task)["spec"]
     assert spec["activeDeadlineSeconds"] == spec["ttlSecondsAfterFinished"] == 86400
 
 
-def test_only_what_is_filled_can_be_written() -> None:
+def test_only_the_restore_job_mounts_the_data_volume_writable() -> None:
     read_only = {
-        name: mounts(MOVER, task)[jobs.DATA_MOUNT]["readOnly"] for name, task in TASKS.items() if task.pvc
+        name: build_mounts(MOVER, task)[jobs.DATA_MOUNT]["readOnly"]
+        for name, task in TASKS.items()
+        if task.pvc
     }
     assert read_only == {"hashing": True, "storing": True, "filling": False}
 
 
-def test_a_live_claim_is_mounted_so_that_nothing_of_it_is_labelled_anew() -> None:
-    """A mount that could be written gives every file this pod's SELinux label, and its member loses them."""
-    (beside,) = [
+def test_mover_job_uses_a_running_members_pvc_read_only_to_avoid_selinux_relabeling() -> None:
+    """A writable mount gives every file the Job pod's SELinux label, so the member would lose access."""
+    (live_volume,) = [
         v
-        for v in pod(MOVER, jobs.build_file_hashing_task("h", "c", "node"))["volumes"]
+        for v in build_pod_spec(MOVER, jobs.build_file_hashing_task("h", "c", "node"))["volumes"]
         if v["name"] == "data"
     ]
-    (alone,) = [
-        v for v in pod(MOVER, jobs.build_file_hashing_task("h", "c"))["volumes"] if v["name"] == "data"
+    (unused_volume,) = [
+        v
+        for v in build_pod_spec(MOVER, jobs.build_file_hashing_task("h", "c"))["volumes"]
+        if v["name"] == "data"
     ]
-    assert beside["persistentVolumeClaim"] == {"claimName": "c", "readOnly": True}
-    assert alone["persistentVolumeClaim"] == {"claimName": "c"}, "a new volume has no label yet"
+    assert live_volume["persistentVolumeClaim"] == {"claimName": "c", "readOnly": True}
+    assert unused_volume["persistentVolumeClaim"] == {"claimName": "c"}, "a new volume has no label yet"
 
 
-def test_a_live_claim_is_read_where_its_member_runs() -> None:
-    assert pod(MOVER, jobs.build_file_hashing_task("h", "data-pc-2", "node-7"))["nodeName"] == "node-7"
+def test_mover_job_for_a_running_members_pvc_runs_on_that_members_node() -> None:
     assert (
-        pod(MOVER, jobs.build_backup_task("s", "data-pc-2", "data-pc-2", [], "node-7"))["nodeName"]
+        build_pod_spec(MOVER, jobs.build_file_hashing_task("h", "data-pc-2", "node-7"))["nodeName"]
         == "node-7"
     )
-    assert "nodeName" not in pod(MOVER, TASKS["hashing"])
+    assert (
+        build_pod_spec(MOVER, jobs.build_backup_task("s", "data-pc-2", "data-pc-2", [], "node-7"))["nodeName"]
+        == "node-7"
+    )
+    assert "nodeName" not in build_pod_spec(MOVER, TASKS["hashing"])
 
 
 @pytest.mark.parametrize(
@@ -141,41 +150,43 @@ def test_a_live_claim_is_read_where_its_member_runs() -> None:
         ("pvc:repository/a/b", "/repository/a/b"),
     ],
 )
-def test_a_claim_that_is_the_repository_is_mounted_for_restic_alone(repository: str, path: str) -> None:
+def test_repository_pvc_is_mounted_only_in_restic_jobs(repository: str, path: str) -> None:
     mover = replace(MOVER, repository=repository)
-    assert env(mover, TASKS["storing"])["RESTIC_REPOSITORY"] == path
-    assert {"name": "repository", "persistentVolumeClaim": {"claimName": "repository"}} in pod(
+    assert build_env(mover, TASKS["storing"])["RESTIC_REPOSITORY"] == path
+    assert {"name": "repository", "persistentVolumeClaim": {"claimName": "repository"}} in build_pod_spec(
         mover, TASKS["storing"]
     )["volumes"]
-    assert "readOnly" not in mounts(mover, TASKS["storing"])[jobs.REPOSITORY_MOUNT]
-    assert jobs.REPOSITORY_MOUNT not in mounts(mover, TASKS["hashing"]) and "RESTIC_REPOSITORY" not in env(
+    assert "readOnly" not in build_mounts(mover, TASKS["storing"])[jobs.REPOSITORY_MOUNT]
+    assert jobs.REPOSITORY_MOUNT not in build_mounts(
         mover, TASKS["hashing"]
-    )
+    ) and "RESTIC_REPOSITORY" not in build_env(mover, TASKS["hashing"])
 
 
-def test_any_other_repository_is_restics_own_word() -> None:
-    assert env(MOVER, TASKS["asking"])["RESTIC_REPOSITORY"] == "s3:https://s3.example.com/b"
-    assert [v["name"] for v in pod(MOVER, TASKS["asking"])["volumes"]] == ["tmp", "credentials"]
+def test_remote_repository_url_is_passed_to_restic_unchanged() -> None:
+    assert build_env(MOVER, TASKS["asking"])["RESTIC_REPOSITORY"] == "s3:https://s3.example.com/b"
+    assert [v["name"] for v in build_pod_spec(MOVER, TASKS["asking"])["volumes"]] == ["tmp", "credentials"]
 
 
-def test_papers_are_mounted_one_by_one() -> None:
-    found = mounts(MOVER, TASKS["papers"])
-    assert {path for path, each in found.items() if each.get("subPath")} == {
+def test_mover_job_mounts_each_manifest_file_with_a_subpath() -> None:
+    mounts_by_path = build_mounts(MOVER, TASKS["papers"])
+    assert {path for path, each in mounts_by_path.items() if each.get("subPath")} == {
         f"{jobs.CONFIGMAP_MOUNT}/manifest.json",
         f"{jobs.CONFIGMAP_MOUNT}/seal.json",
     }
-    assert {"name": "papers", "configMap": {"name": "pc-b-x"}} in pod(MOVER, TASKS["papers"])["volumes"]
+    assert {"name": "papers", "configMap": {"name": "pc-b-x"}} in build_pod_spec(MOVER, TASKS["papers"])[
+        "volumes"
+    ]
 
 
-def test_every_mount_has_its_volume_and_nothing_else_is_mounted() -> None:
-    for mover in (MOVER, ON_CLAIM):
+def test_mover_job_volume_mounts_match_its_volumes() -> None:
+    for mover in (MOVER, PVC_MOVER):
         for task in TASKS.values():
-            assert {m["name"] for m in mounts(mover, task).values()} == {
-                v["name"] for v in pod(mover, task)["volumes"]
+            assert {m["name"] for m in build_mounts(mover, task).values()} == {
+                v["name"] for v in build_pod_spec(mover, task)["volumes"]
             }
 
 
-def test_what_repetition_cannot_mend_ends_the_job() -> None:
+def test_pod_failure_policy_fails_the_job_on_permanent_errors_and_ignores_evictions() -> None:
     spec = jobs.build_job(MOVER, TASKS["storing"])["spec"]
     evicted, final = spec["podFailurePolicy"]["rules"]
     assert final["action"] == "FailJob" and final["onExitCodes"] == {
@@ -186,10 +197,10 @@ def test_what_repetition_cannot_mend_ends_the_job() -> None:
     assert evicted["action"] == "Ignore" and evicted["onPodConditions"] == [
         {"type": "DisruptionTarget", "status": "True"}
     ]
-    assert spec["template"]["spec"]["restartPolicy"] == "Never"  # the policy demands it
+    assert spec["template"]["spec"]["restartPolicy"] == "Never"  # podFailurePolicy requires it
 
 
-def test_what_they_are_told() -> None:
+def test_mover_tasks_pass_the_expected_arguments_to_restic_and_rclone() -> None:
     assert TASKS["storing"].args == (
         "--json",
         "backup",
@@ -202,11 +213,11 @@ def test_what_they_are_told() -> None:
         "/data",
     )
     assert TASKS["filling"].args == ("--json", "restore", "--no-lock", "3dd8abc9:/data", "--target", "/data")
-    words = " ".join(TASKS["hashing"].args)
+    command_line = " ".join(TASKS["hashing"].args)
     assert (
-        words.startswith("lsjson ")
-        and "--hash-type sha256" in words
-        and "--exclude /lost+found/** /data" in words
+        command_line.startswith("lsjson ")
+        and "--hash-type sha256" in command_line
+        and "--exclude /lost+found/** /data" in command_line
     )
 
 
@@ -220,11 +231,13 @@ def test_what_they_are_told() -> None:
         "sftp://me:word@host//srv",
     ],
 )
-def test_a_repository_with_a_login_is_refused_without_repeating_it(repository: str) -> None:
-    with pytest.raises(BadInput, match=r"option repository: ") as told:
+def test_repository_url_with_credentials_is_rejected_without_showing_the_credentials(repository: str) -> None:
+    with pytest.raises(BadInput, match=r"option repository: ") as caught:
         jobs.validate_repository(repository)
-    said = f"{told.value} {told.value.hint}"
-    assert not [word for word in ("word", "w/rd", "w@rd", "TOKEN") if word in said] and "://…@host" in said
+    message = f"{caught.value} {caught.value.hint}"
+    assert (
+        not [word for word in ("word", "w/rd", "w@rd", "TOKEN") if word in message] and "://…@host" in message
+    )
 
 
 @pytest.mark.parametrize(
@@ -239,32 +252,34 @@ def test_a_repository_with_a_login_is_refused_without_repeating_it(repository: s
         "pvc:repository/pc",
     ],
 )
-def test_a_repository_without_one_is_taken_as_it_is(repository: str) -> None:
+def test_repository_url_without_credentials_is_accepted_unchanged(repository: str) -> None:
     assert jobs.validate_repository(repository) == repository
 
 
 PEM = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
 
 
-def test_restic_alone_trusts_the_authority_that_is_given() -> None:
+def test_only_restic_jobs_get_the_configured_ca_certificate() -> None:
     mover = replace(MOVER, ca_certificate=PEM)
-    made = jobs.build_job(mover, TASKS["storing"])["spec"]["template"]
-    path = env(mover, TASKS["storing"])["RESTIC_CACERT"]
-    (volume,) = [each for each in made["spec"]["volumes"] if each["name"] == "ca"]
+    template = jobs.build_job(mover, TASKS["storing"])["spec"]["template"]
+    path = build_env(mover, TASKS["storing"])["RESTIC_CACERT"]
+    (volume,) = [each for each in template["spec"]["volumes"] if each["name"] == "ca"]
     (item,) = volume["downwardAPI"]["items"]
-    (note,) = made["metadata"]["annotations"].keys() - jobs.DO_NOT_EVICT_ANNOTATIONS.keys()
-    assert made["metadata"]["annotations"][note] == PEM and note in item["fieldRef"]["fieldPath"]
+    (annotation,) = template["metadata"]["annotations"].keys() - jobs.DO_NOT_EVICT_ANNOTATIONS.keys()
+    assert (
+        template["metadata"]["annotations"][annotation] == PEM and annotation in item["fieldRef"]["fieldPath"]
+    )
     assert (
         path == f"{jobs.CA_MOUNT}/{item['path']}"
-        and mounts(mover, TASKS["storing"])[jobs.CA_MOUNT]["readOnly"]
+        and build_mounts(mover, TASKS["storing"])[jobs.CA_MOUNT]["readOnly"]
     )
     assert jobs.build_job(mover, TASKS["hashing"]) == jobs.build_job(MOVER, TASKS["hashing"])
 
 
-def test_of_a_file_with_certificates_nothing_else_is_taken() -> None:
+def test_only_certificates_are_extracted_from_a_ca_file_and_errors_show_no_private_key() -> None:
     key = "-----BEGIN PRIVATE KEY-----\nBBBB\n-----END PRIVATE KEY-----\n"
     assert jobs.extract_ca_certificates(f"# ours\n{PEM}{key}{PEM}", "x") == PEM * 2
     for text in ("", key, PEM * 5000):
-        with pytest.raises(BadInput) as refused:
+        with pytest.raises(BadInput) as caught:
             jobs.extract_ca_certificates(text, "ca.pem")
-        assert "ca" in str(refused.value) and "BBBB" not in str(refused.value)
+        assert "ca" in str(caught.value) and "BBBB" not in str(caught.value)

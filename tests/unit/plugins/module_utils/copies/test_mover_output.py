@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What restic 0.18.1 and rclone 1.76.0 have really said, in states that were made on purpose."""
+"""Parses real output of restic 0.18.1 and rclone 1.76.0, recorded in deliberately created situations."""
 
 from __future__ import annotations
 
@@ -26,15 +26,15 @@ MISSING = (
 FULL = "write /repository/data/4b/4b35306a48-tmp-1007746439: no space left on device"
 
 
-def ended(code: int, words: str) -> str:
-    return json.dumps({"message_type": "exit_error", "code": code, "message": words})
+def build_exit_error_line(code: int, message: str) -> str:
+    return json.dumps({"message_type": "exit_error", "code": code, "message": message})
 
 
-def erred(words: str, during: str = "restore") -> str:
+def build_error_line(message: str, during: str = "restore") -> str:
     return json.dumps(
         {
             "message_type": "error",
-            "error": {"message": words},
+            "error": {"message": message},
             "during": during,
             "item": "/raft/logs/000001.log",
         }
@@ -42,37 +42,39 @@ def erred(words: str, during: str = "restore") -> str:
 
 
 SUMMARY = '{"message_type":"summary","total_files":7,"files_restored":6,"total_bytes":30000006,"bytes_restored":28226327}'
-FLIPPED = "\n".join(
+CORRUPT_PACK = "\n".join(
     [
-        erred("decrypting blob <data/f3233d8b> from 2c27abe3 failed: ciphertext verification failed"),
+        build_error_line(
+            "decrypting blob <data/f3233d8b> from 2c27abe3 failed: ciphertext verification failed"
+        ),
         SUMMARY,
-        ended(1, "Fatal: There were 1 errors\n"),
+        build_exit_error_line(1, "Fatal: There were 1 errors\n"),
     ]
 )
-LOST = "\n".join(
+MISSING_PACK = "\n".join(
     [
         f"Load(<data/2c27abe311>, 1586453, 0) failed: open {MISSING}",
-        erred(f"ReadFull(<data/2c27abe311>): open {MISSING}"),
+        build_error_line(f"ReadFull(<data/2c27abe311>): open {MISSING}"),
         SUMMARY,
-        ended(1, "Fatal: There were 9 errors\n"),
+        build_exit_error_line(1, "Fatal: There were 9 errors\n"),
     ]
 )
 UNREADABLE = "\n".join(
     [
-        erred("open /data/raft/b: permission denied", "archival"),
+        build_error_line("open /data/raft/b: permission denied", "archival"),
         '{"message_type":"summary","files_new":1,"total_files_processed":1,"snapshot_id":"4d206a3f"}',
-        ended(3, "Warning: at least one source file could not be read"),
+        build_exit_error_line(3, "Warning: at least one source file could not be read"),
     ]
 )
 LOCKED = (
     "unable to create lock in backend: repository is already locked exclusively by PID 18750 on vm by root"
     " (UID 0, GID 0)\nlock was created at 2026-11-25"
 )
-STOPPED = "\x1b[2Ksignal terminated received, cleaning up\n" + ended(
+STOPPED = "\x1b[2Ksignal terminated received, cleaning up\n" + build_exit_error_line(
     1, "Fatal: unable to save snapshot: no result"
 )
-WHERE = "\nIs there a repository at the following location?\ns3:https://s3.example.com/b"
-SEEK = (
+LOCATION_PROMPT = "\nIs there a repository at the following location?\ns3:https://s3.example.com/b"
+CONNECTION_REFUSED = (
     'Stat(<config/>) returned error, retrying after 1.17s: Stat: Get "http://s3:9000/b/?location=": dial tcp'
     " 10.0.0.1:9000: connect: connection refused"
 )
@@ -80,7 +82,7 @@ UNTRUSTED = (
     'Stat(<config/>) returned error, retrying after 1.17s: Stat: Get "https://s3:9000/b/?location=": tls:'
     " failed to verify certificate: x509: certificate signed by unknown authority"
 )
-GONE = (
+SNAPSHOT_MISSING = (
     "Fatal: failed to find snapshot: failed to load snapshot 3dd8abc9: open /repository/snapshots/3dd8abc99f:"
     " no such file or directory"
 )
@@ -96,150 +98,164 @@ FAILURES: list[tuple[str, int, str, str, str]] = [
     (
         "no repository",
         10,
-        ended(10, "Fatal: repository does not exist: unable to open config file: stat repo/config"),
+        build_exit_error_line(
+            10, "Fatal: repository does not exist: unable to open config file: stat repo/config"
+        ),
         "repository_missing",
         "does not exist",
     ),
     (
         "another program has it",
         11,
-        ended(11, LOCKED),
+        build_exit_error_line(11, LOCKED),
         "repository_locked",
         "PID 18750 on vm by root (UID 0, GID 0) lock was created",
     ),
     (
         "wrong password",
         12,
-        ended(12, "Fatal: wrong password or no key found"),
+        build_exit_error_line(12, "Fatal: wrong password or no key found"),
         "repository_password",
         "wrong password",
     ),
-    ("a byte of a pack differs", 1, FLIPPED, "data_damaged", "ciphertext verification failed"),
+    ("a byte of a pack differs", 1, CORRUPT_PACK, "data_damaged", "ciphertext verification failed"),
     (
         "a damaged folder causes a second error",
         1,
-        FLIPPED.replace(SUMMARY, erred("lchown /data/raft/metadata: no such file or directory")),
+        CORRUPT_PACK.replace(
+            SUMMARY, build_error_line("lchown /data/raft/metadata: no such file or directory")
+        ),
         "data_damaged",
         "ciphertext verification failed",
     ),
-    ("a pack is gone", 1, LOST, "data_damaged", "ReadFull"),
+    ("a pack is gone", 1, MISSING_PACK, "data_damaged", "ReadFull"),
     (
         "the pack of a folder is gone",
         1,
-        ended(1, f"path tmp: ReadFull(<data/d74056da33>): open {MISSING}"),
+        build_exit_error_line(1, f"path tmp: ReadFull(<data/d74056da33>): open {MISSING}"),
         "data_damaged",
         "ReadFull",
     ),
     (
         "an object of a bucket is gone",
         1,
-        erred("ReadFull(<data/2c27>): The specified key does not exist."),
+        build_error_line("ReadFull(<data/2c27>): The specified key does not exist."),
         "data_damaged",
         "specified key",
     ),
     (
         "the index is gone",
         1,
-        ended(1, "path tmp: id 6718ea061dd7 not found in repository"),
+        build_exit_error_line(1, "path tmp: id 6718ea061dd7 not found in repository"),
         "data_damaged",
         "6718ea061dd7",
     ),
     (
         "a byte of the index differs",
         1,
-        ended(1, "LoadRaw(<index/71637fd27e>): invalid data returned"),
+        build_exit_error_line(1, "LoadRaw(<index/71637fd27e>): invalid data returned"),
         "data_damaged",
         "invalid data",
     ),
     (
         "the file that was written differs",
         1,
-        erred("Unexpected content in /data/x, starting at offset 4096"),
+        build_error_line("Unexpected content in /data/x, starting at offset 4096"),
         "data_damaged",
         "offset 4096",
     ),
-    ("the snapshot's file is gone", 1, ended(1, GONE), "snapshot_gone", "3dd8abc9"),
+    (
+        "the snapshot's file is gone",
+        1,
+        build_exit_error_line(1, SNAPSHOT_MISSING),
+        "snapshot_gone",
+        "3dd8abc9",
+    ),
     (
         "no snapshot of that id",
         1,
-        ended(1, 'Fatal: failed to find snapshot: no matching ID found for prefix "0000"'),
+        build_exit_error_line(1, 'Fatal: failed to find snapshot: no matching ID found for prefix "0000"'),
         "snapshot_gone",
         "0000",
     ),
     (
         "the repository is full",
         1,
-        ended(1, f"Fatal: unable to save snapshot: {FULL}"),
+        build_exit_error_line(1, f"Fatal: unable to save snapshot: {FULL}"),
         "repository_full",
         "no space left",
     ),
     (
         "the volume that is filled is full",
         1,
-        erred("write /data/raft/logs/1: no space left on device"),
+        build_error_line("write /data/raft/logs/1: no space left on device"),
         "mover_failed",
         "no space left",
     ),
     (
-        "keys are refused",
+        "access is denied",
         1,
-        ended(1, "Fatal: unable to open config file: Stat: Access Denied." + WHERE),
+        build_exit_error_line(1, "Fatal: unable to open config file: Stat: Access Denied." + LOCATION_PROMPT),
         "repository_forbidden",
         "Access Denied.",
     ),
     (
-        "a key that no header can hold",
+        "an access key that is invalid in a header",
         1,
         'Stat(<config/>) returned error, retrying after 1s: net/http: invalid header field value for "Authorization"',
         "repository_forbidden",
         "invalid header",
     ),
     (
-        "a secret key that is another",
+        "a wrong secret key",
         1,
-        ended(1, "Stat: The request signature we calculated does not match the signature you provided."),
+        build_exit_error_line(
+            1, "Stat: The request signature we calculated does not match the signature you provided."
+        ),
         "repository_forbidden",
         "signature",
     ),
     (
         "a clock is off",
         1,
-        ended(1, "Stat: The difference between the request time and the server's time is too large."),
+        build_exit_error_line(
+            1, "Stat: The difference between the request time and the server's time is too large."
+        ),
         "repository_forbidden",
         "time",
     ),
     (
-        "keys that were lent for an hour",
+        "expired temporary credentials",
         1,
         "Stat(<config/>) returned error, retrying after 1s: Stat: The provided token has expired.",
         "repository_forbidden",
         "expired",
     ),
-    ("an authority that nobody knows", 1, UNTRUSTED, "repository_untrusted", "unknown authority"),
-    ("nobody listens", 1, SEEK, "repository_unreachable", "connection refused"),
+    ("an unknown certificate authority", 1, UNTRUSTED, "repository_untrusted", "unknown authority"),
+    ("connection refused", 1, CONNECTION_REFUSED, "repository_unreachable", "connection refused"),
     (
         "a snapshot cannot be looked up",
         1,
-        ended(1, "Fatal: failed to find snapshot: dial tcp: lookup s3: no such host"),
+        build_exit_error_line(1, "Fatal: failed to find snapshot: dial tcp: lookup s3: no such host"),
         "repository_unreachable",
         "no such host",
     ),
     (
-        "the server is ill",
+        "an internal server error",
         1,
         "unexpected HTTP response (500): 500 Internal Server Error",
         "repository_unreachable",
         "(500)",
     ),
     (
-        "S3 is ill",
+        "an internal S3 error",
         1,
         "Stat(<config/>) returned error, retrying after 2s: Stat: We encountered an internal error.",
         "repository_unreachable",
         "internal",
     ),
     (
-        "no bucket's name",
+        "an invalid bucket name",
         1,
         "Stat(<config/>) returned error, retrying after 8s: Bucket name cannot be shorter",
         "repository_unreachable",
@@ -248,19 +264,23 @@ FAILURES: list[tuple[str, int, str, str, str]] = [
     (
         "no bucket",
         1,
-        ended(1, "Fatal: unable to open config file: Stat: The specified bucket does not exist"),
+        build_exit_error_line(
+            1, "Fatal: unable to open config file: Stat: The specified bucket does not exist"
+        ),
         "repository_missing",
         "bucket",
     ),
     (
-        "rights of another cloud",
+        "a permission error of another cloud provider",
         1,
-        ended(1, "Fatal: This request is not authorized to perform this operation using this permission."),
+        build_exit_error_line(
+            1, "Fatal: This request is not authorized to perform this operation using this permission."
+        ),
         "repository_forbidden",
         "not authorized",
     ),
     (
-        "a storage without room",
+        "the object storage is full",
         1,
         "Save(<data/1>) returned error, retrying after 1s: Storage backend has reached its minimum free drive threshold.",
         "repository_full",
@@ -270,21 +290,22 @@ FAILURES: list[tuple[str, int, str, str, str]] = [
     (
         "nothing to back up",
         1,
-        "/data does not exist, skipping\n" + ended(1, "Fatal: all source directories/files do not exist"),
+        "/data does not exist, skipping\n"
+        + build_exit_error_line(1, "Fatal: all source directories/files do not exist"),
         "mover_failed",
         "all source",
     ),
     (
         "no password at all",
         1,
-        ended(1, "Fatal: an empty password is not allowed by default."),
+        build_exit_error_line(1, "Fatal: an empty password is not allowed by default."),
         "mover_failed",
         "empty password",
     ),
     (
         "a host whose name has a pack in it",
         1,
-        ended(1, "Fatal: something at s3.backpack.example"),
+        build_exit_error_line(1, "Fatal: something at s3.backpack.example"),
         "mover_failed",
         "backpack",
     ),
@@ -293,37 +314,37 @@ FAILURES: list[tuple[str, int, str, str, str]] = [
 
 
 @pytest.mark.parametrize(
-    "exit_code, log, code, words", [c[1:] for c in FAILURES], ids=[c[0] for c in FAILURES]
+    "exit_code, log, code, expected_text", [c[1:] for c in FAILURES], ids=[c[0] for c in FAILURES]
 )
-def test_a_failure_of_restic_has_a_code_and_the_words_that_tell_the_cause(
-    exit_code: int, log: str, code: str, words: str
+def test_restic_failure_gets_a_reason_code_and_a_single_line_message_with_the_cause(
+    exit_code: int, log: str, code: str, expected_text: str
 ) -> None:
-    found = mover_output.classify_failure("restic", exit_code, log)
-    assert found.code == code and words in found.message
-    assert "\x1b" not in found.message and "\n" not in found.message
+    failure = mover_output.classify_failure("restic", exit_code, log)
+    assert failure.code == code and expected_text in failure.message
+    assert "\x1b" not in failure.message and "\n" not in failure.message
 
 
-def test_a_pod_that_was_taken_has_no_exit_code() -> None:
+def test_mover_pod_without_an_exit_code_is_classified_as_killed() -> None:
     assert mover_output.classify_failure("restic", None, "").code == "mover_killed"
-    assert mover_output.classify_failure("rclone", None, FLIPPED).code == "mover_killed"
+    assert mover_output.classify_failure("rclone", None, CORRUPT_PACK).code == "mover_killed"
 
 
 @pytest.mark.parametrize("exit_code", [1, 3, 10, 12])
-def test_restics_codes_and_words_mean_nothing_of_rclone(exit_code: int) -> None:
-    found = mover_output.classify_failure(
+def test_restic_exit_codes_and_error_patterns_are_not_applied_to_rclone(exit_code: int) -> None:
+    failure = mover_output.classify_failure(
         "rclone", exit_code, "[\n2026/11/25 07:21:22 ERROR : error listing: directory not found"
     )
-    assert found.code == "mover_failed" and mentions(found.message, "rclone", exit_code)
-    assert found.message.endswith(" 2026/11/25 07:21:22 ERROR : error listing: directory not found")
+    assert failure.code == "mover_failed" and mentions(failure.message, "rclone", exit_code)
+    assert failure.message.endswith(" 2026/11/25 07:21:22 ERROR : error listing: directory not found")
 
 
-def test_only_what_another_pod_would_find_otherwise_is_repeated() -> None:
-    repeated = {
+def test_only_restic_failures_that_may_succeed_in_a_new_pod_are_retried() -> None:
+    retried = {
         name
         for name, code, log, *_more in FAILURES
         if not mover_output.is_permanent_failure(mover_output.classify_failure("restic", code, log))
     }
-    assert repeated == {
+    assert retried == {
         "another program has it",
         "it was told to stop",
         "nothing to back up",
@@ -334,17 +355,19 @@ def test_only_what_another_pod_would_find_otherwise_is_repeated() -> None:
     }
 
 
-def test_every_code_of_a_failure_has_a_way_out() -> None:
+def test_every_mover_failure_code_has_a_hint() -> None:
     codes = {
         *mover_output.REASON_BY_EXIT_CODE.values(),
-        *(code for code, _mark in mover_output.RESTIC_ERROR_PATTERNS),
+        *(code for code, _pattern in mover_output.RESTIC_ERROR_PATTERNS),
         "mover_failed",
     }
     assert {code for code in codes if not reasons.get_rule(code).hint} == set()
 
 
 @given(st.text(max_size=400), st.one_of(st.none(), st.integers(0, 255)))
-def test_any_log_ends_in_a_failure(log: str, code: int | None) -> None:
+def test_arbitrary_mover_log_yields_a_failure_message_and_crashes_no_parser(
+    log: str, code: int | None
+) -> None:
     assert mover_output.classify_failure("restic", code, log).message
     (
         mover_output.parse_file_list(log),
@@ -361,51 +384,53 @@ RESTORE = '{"message_type":"status","seconds_elapsed":2,"percent_done":0.58,"tot
 RESTORED = (
     '{"message_type":"status","total_files":9,"files_restored":4,"total_bytes":400,"bytes_restored":232}'
 )
-FIRST = '{"message_type":"status","percent_done":0}'
+FIRST_STATUS = '{"message_type":"status","percent_done":0}'
 
 
 @pytest.mark.parametrize(
-    "log, pace",
+    "log, expected",
     [
         (BACKUP % (2, 151375872), ResticProgress(151375872, 400000000, 0, 3)),
         (BACKUP % (1, 5) + "\n" + BACKUP % (2, 7), ResticProgress(7, 400000000, 0, 3)),
         (RESTORE, ResticProgress(232638882, 400000000, 0, None)),
         (RESTORED, ResticProgress(232, 400, 4, None)),
-        (FIRST, ResticProgress(0, 0, 0, None)),
+        (FIRST_STATUS, ResticProgress(0, 0, 0, None)),
         (RESTORE + "\n" + RESTORE[:40], ResticProgress(232638882, 400000000, 0, None)),
         ("", None),
         (SUMMARY, None),
     ],
     ids=[
         "a backup",
-        "the newest counts",
+        "the newest status is used",
         "a restore",
         "a restore with files",
         "nothing known yet",
-        "the last line is cut",
-        "silence",
+        "the last line is truncated",
+        "an empty log",
         "no status",
     ],
 )
-def test_the_pace(log: str, pace: ResticProgress | None) -> None:
-    assert mover_output.parse_progress(log) == pace
+def test_restic_progress_is_parsed_from_the_last_complete_status_line(
+    log: str, expected: ResticProgress | None
+) -> None:
+    assert mover_output.parse_progress(log) == expected
 
 
-def test_time_that_passes_and_attempts_that_are_repeated_are_no_progress() -> None:
-    still = [
+def test_progress_fingerprint_ignores_elapsed_time_and_retry_messages() -> None:
+    fingerprints = [
         mover_output.build_progress_fingerprint(
-            BACKUP % (second, 7) + "\n" + SEEK.replace("1.17s", f"{second}s")
+            BACKUP % (second, 7) + "\n" + CONNECTION_REFUSED.replace("1.17s", f"{second}s")
         )
         for second in range(3)
     ]
-    assert len(set(still)) == 1
-    assert mover_output.build_progress_fingerprint(BACKUP % (9, 8)) != still[0]
+    assert len(set(fingerprints)) == 1
+    assert mover_output.build_progress_fingerprint(BACKUP % (9, 8)) != fingerprints[0]
     assert mover_output.build_progress_fingerprint(
         "[0:00] 100.00%  27 / 27 packs processed"
     ) != mover_output.build_progress_fingerprint("collecting packs")
 
 
-def test_the_summary_of_a_backup_is_found() -> None:
+def test_restic_backup_summary_is_found_after_status_lines() -> None:
     log = (
         BACKUP % (1, 5)
         + '\n{"message_type":"summary","files_new":4,"total_files_processed":4,"data_added":30004950,"snapshot_id":"3dd8abc9"}'
@@ -413,7 +438,7 @@ def test_the_summary_of_a_backup_is_found() -> None:
     assert mover_output.list_messages_of_type(log, "summary")[-1]["snapshot_id"] == "3dd8abc9"
 
 
-def test_snapshots_are_one_array_beside_whatever_else_is_said() -> None:
+def test_restic_snapshot_array_is_parsed_despite_other_log_lines() -> None:
     assert mover_output.parse_json_array('[{"id":"3dd8","tags":["a","b"]}]') == [
         {"id": "3dd8", "tags": ["a", "b"]}
     ]
@@ -428,8 +453,8 @@ def test_snapshots_are_one_array_beside_whatever_else_is_said() -> None:
 
 # Files
 
-EMPTY = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
-LISTED = """[
+EMPTY_FILE_HASH = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
+FILE_LIST = """[
 {"Path":"sp ace.txt","Name":"sp ace.txt","Size":3,"MimeType":"text/plain; charset=utf-8","ModTime":"2026-11-25T07:21:16.088191553Z","IsDir":false,\
 "Hashes":{"sha256":"599c7c0c70071ddf9568a4b07213a61a06ddb301f494a3477c69aaf04c1ad1cd"},"Metadata":{"gid":"0","mode":"100644","uid":"0"}},
 {"Path":"raft/metadata","Name":"metadata","Size":0,"MimeType":"application/octet-stream","ModTime":"2026-11-25T07:21:16Z","IsDir":false,\
@@ -438,9 +463,9 @@ LISTED = """[
 """
 
 
-def test_files_are_listed_by_path() -> None:
-    assert mover_output.parse_file_list(LISTED) == (
-        HashedFile("raft/metadata", 0, "0600", EMPTY),
+def test_rclone_file_list_is_parsed_and_sorted_by_path() -> None:
+    assert mover_output.parse_file_list(FILE_LIST) == (
+        HashedFile("raft/metadata", 0, "0600", EMPTY_FILE_HASH),
         HashedFile(
             "sp ace.txt", 3, "0644", "599c7c0c70071ddf9568a4b07213a61a06ddb301f494a3477c69aaf04c1ad1cd"
         ),
@@ -448,30 +473,32 @@ def test_files_are_listed_by_path() -> None:
     assert mover_output.parse_file_list("[\n]\n") == ()
 
 
-CUT = {
-    "nothing": "",
-    "the end": LISTED.removesuffix("]\n"),
-    "the beginning": LISTED.removeprefix("[\n"),
-    "a line in the middle": LISTED.replace('"mode":"100644","uid":"0"}},', ""),
-    "a hash": LISTED.replace('"sha256":"599c', '"sha1":"599c'),
-    "an error between the lines": LISTED.replace(
+INCOMPLETE_LISTS = {
+    "an empty log": "",
+    "the end is missing": FILE_LIST.removesuffix("]\n"),
+    "the beginning is missing": FILE_LIST.removeprefix("[\n"),
+    "a line in the middle is truncated": FILE_LIST.replace('"mode":"100644","uid":"0"}},', ""),
+    "a hash is missing": FILE_LIST.replace('"sha256":"599c', '"sha1":"599c'),
+    "an error between the lines": FILE_LIST.replace(
         "},\n{", "},\n2026/11/25 07:21:22 ERROR : x: permission denied\n{"
     ),
 }
 
 
-@pytest.mark.parametrize("log", CUT.values(), ids=CUT.keys())
-def test_a_list_that_is_not_whole_is_none(log: str) -> None:
+@pytest.mark.parametrize("log", INCOMPLETE_LISTS.values(), ids=INCOMPLETE_LISTS.keys())
+def test_incomplete_rclone_file_list_parses_to_none(log: str) -> None:
     assert mover_output.parse_file_list(log) is None
 
 
 @given(st.lists(st.text(min_size=1, max_size=8), min_size=1, max_size=5, unique=True), st.data())
-def test_a_list_that_lost_its_beginning_or_its_end_is_never_taken(
+def test_rclone_file_list_truncated_at_any_position_parses_to_none(
     names: list[str], data: st.DataObject
 ) -> None:
-    rows: list[dict[str, t.Any]] = [{"Path": name, "Size": 1, "Hashes": {"sha256": EMPTY}} for name in names]
-    whole = "[\n" + ",\n".join(json.dumps(row) for row in rows) + "\n]"
-    assert [f.path for f in mover_output.parse_file_list(whole) or ()] == sorted(names)
-    start, end = sorted(data.draw(st.tuples(st.integers(0, len(whole)), st.integers(0, len(whole)))))
-    if (start, end) != (0, len(whole)):
-        assert mover_output.parse_file_list(whole[start:end]) is None
+    rows: list[dict[str, t.Any]] = [
+        {"Path": name, "Size": 1, "Hashes": {"sha256": EMPTY_FILE_HASH}} for name in names
+    ]
+    full_log = "[\n" + ",\n".join(json.dumps(row) for row in rows) + "\n]"
+    assert [f.path for f in mover_output.parse_file_list(full_log) or ()] == sorted(names)
+    start, end = sorted(data.draw(st.tuples(st.integers(0, len(full_log)), st.integers(0, len(full_log)))))
+    if (start, end) != (0, len(full_log)):
+        assert mover_output.parse_file_list(full_log[start:end]) is None

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the testbed's Kubernetes does not do to a hold, and another may."""
+"""How the pod blocker handles Kubernetes behaviour that the testbed does not show, but other clusters may."""
 
 from __future__ import annotations
 
@@ -17,9 +17,12 @@ from tests.messages import mentions
 from .test_clone_rights import Recorded, copying
 
 
-def held() -> tuple[Recorded, pod_blocker.PodSchedulingBlocker]:
-    """Member 2 is held for member 1; no scheduler places anything."""
-    kube, copier, _look = copying()
+def build_blocker() -> tuple[Recorded, pod_blocker.PodSchedulingBlocker]:
+    """Return a fake API server and a blocker that blocks member 2 while member 1 is replaced.
+
+    The fake API server has no scheduler, so no pod gets a node.
+    """
+    kube, copier, _state = copying()
     kube.live["StatefulSet", "pc"]["status"] = {"observedGeneration": 1, "updateRevision": "r"}
     spec = {"containers": [{"name": "hold", "image": "pc:1"}]}
     kube.create(
@@ -29,44 +32,48 @@ def held() -> tuple[Recorded, pod_blocker.PodSchedulingBlocker]:
 
 
 @pytest.mark.parametrize(
-    "node, anew", [("", True), ("worker", False)], ids=["it misses that", "it sees that"]
+    "node, is_recreated",
+    [("", True), ("worker", False)],
+    ids=["the pod stays unscheduled", "the pod is scheduled"],
 )
-def test_a_pod_is_made_anew_where_the_scheduler_misses_the_end_of_the_hold(
-    monkeypatch: pytest.MonkeyPatch, node: str, anew: bool
+def test_member_pod_is_recreated_if_it_stays_unscheduled_after_the_blocker_is_deleted(
+    monkeypatch: pytest.MonkeyPatch, node: str, is_recreated: bool
 ) -> None:
     monkeypatch.setattr(member_pods, "SCHEDULING_WAIT_SECONDS", 0)
-    kube, holder = held()
-    holder.pods.create(2)
+    kube, blocker = build_blocker()
+    blocker.pods.create(2)
     waiting = kube.live["Pod", "pc-2"]
     waiting["spec"]["nodeName"] = node
 
-    holder.unblock_pod_scheduling(2)
-    assert holder.find_blocker_pod() is None and (kube.live["Pod", "pc-2"] is not waiting) is anew
+    blocker.unblock_pod_scheduling(2)
+    assert blocker.find_blocker_pod() is None and (kube.live["Pod", "pc-2"] is not waiting) is is_recreated
 
 
-def test_no_hold_ends_with_its_source_left_without_a_pod(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unblocking_creates_the_source_members_pod_if_it_is_missing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(member_pods, "SCHEDULING_WAIT_SECONDS", 0)
-    kube, holder = held()
-    holder.unblock_pod_scheduling(2)
+    kube, blocker = build_blocker()
+    blocker.unblock_pod_scheduling(2)
     assert ("Pod", "pc-2") in kube.live and ("Pod", "pc-1") not in kube.live
 
 
-@pytest.mark.parametrize("whole", [True, False], ids=["as the controller wrote it", "written over"])
-def test_below_a_partition_a_pod_is_made_of_the_older_revision(whole: bool) -> None:
-    kube, holder = held()
+@pytest.mark.parametrize("is_revision_intact", [True, False], ids=["intact revision", "overwritten revision"])
+def test_member_pod_below_the_partition_is_created_from_the_current_revision_if_intact(
+    is_revision_intact: bool,
+) -> None:
+    kube, blocker = build_blocker()
     live = kube.live["StatefulSet", "pc"]
     live["status"]["currentRevision"] = "old"
     live["spec"]["updateStrategy"] = {"rollingUpdate": {"partition": 3}}
     template = {"metadata": {}, "spec": {"containers": [{"image": "pc:0"}], "volumes": [{"name": "config"}]}}
     meta = {"name": "old", "ownerReferences": [{"uid": "s"}]}
-    data = {"spec": {"template": template}} if whole else {}
+    data = {"spec": {"template": template}} if is_revision_intact else {}
     kube.create({"kind": "ControllerRevision", "metadata": meta, "data": data})
 
-    if not whole:
+    if not is_revision_intact:
         with pytest.raises(
             Refused, check=lambda error: error.reason == "pause_impossible" and mentions(error, "old")
         ):
-            holder.pods.create(2)
+            blocker.pods.create(2)
         return
-    holder.pods.create(2)
+    blocker.pods.create(2)
     assert kube.live["Pod", "pc-2"]["spec"]["containers"] == [{"image": "pc:0"}]

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A program whose pod cannot run ends as early as its reason allows, in the words of whoever refuses it."""
+"""A Job whose pod cannot run fails as early as the cause allows, and the error has the original message."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ from .test_mover_output import UNTRUSTED
 
 Object = dict[str, t.Any]
 FORBIDDEN = 'Error creating: pods "h-x" is forbidden: '
-COMPUTE = f"{FORBIDDEN}failed quota: q: must specify limits.cpu for: rclone; limits.memory for: rclone"
+MISSING_LIMITS = f"{FORBIDDEN}failed quota: q: must specify limits.cpu for: rclone; limits.memory for: rclone"
 
-WORTH = [
-    (COMPUTE, 0),
+REJECTION_TIMEOUTS = [
+    (MISSING_LIMITS, 0),
     (f'{FORBIDDEN}violates PodSecurity "restricted:latest": runAsNonRoot != true', 0),
     (f"{FORBIDDEN}ValidatingAdmissionPolicy 'p' with binding 'b' denied request: a label owner", 0),
     ('Error creating: admission webhook "w" denied the request: no', 0),
@@ -33,13 +33,15 @@ WORTH = [
 ]
 
 
-@pytest.mark.parametrize("said, seconds", WORTH)
-def test_how_long_a_pod_that_is_refused_is_waited_for(said: str, seconds: float) -> None:
-    assert job_runner.choose_pending_timeout(f"FailedCreate: {said}") == seconds
+@pytest.mark.parametrize("message, seconds", REJECTION_TIMEOUTS)
+def test_rejected_pod_creation_is_waited_for_only_if_the_cause_may_be_temporary(
+    message: str, seconds: float
+) -> None:
+    assert job_runner.choose_pending_timeout(f"FailedCreate: {message}") == seconds
 
 
 @pytest.mark.parametrize(
-    "stuck, seconds",
+    "problem, seconds",
     [
         ("pod_image: ImagePullBackOff: not found", 60),
         ("pod_crashing: init container mesh: CrashLoopBackOff", 60),
@@ -47,16 +49,18 @@ def test_how_long_a_pod_that_is_refused_is_waited_for(said: str, seconds: float)
         ('pod_unschedulable: 0/1 nodes are available: persistentvolumeclaim "bakcups" not found.', 20),
     ],
 )
-def test_what_the_kubelet_repeats_is_not_waited_for_to_the_end(stuck: str, seconds: float) -> None:
-    assert job_runner.choose_pending_timeout(stuck) == seconds
+def test_image_config_crash_and_missing_pvc_problems_get_a_short_pending_timeout(
+    problem: str, seconds: float
+) -> None:
+    assert job_runner.choose_pending_timeout(problem) == seconds
 
 
-def test_what_kubernetes_may_still_mend_has_the_whole_patience() -> None:
+def test_pod_that_waits_for_a_node_gets_no_shortened_pending_timeout() -> None:
     assert job_runner.choose_pending_timeout("pod_unschedulable: 0/3 nodes are available") == math.inf
 
 
-class Cluster:
-    """Takes Jobs, and makes no pod of them."""
+class FakeKube:
+    """A fake API server that accepts a Job but never creates a pod for it."""
 
     def __init__(self, events: list[Object]) -> None:
         self.events = events
@@ -79,25 +83,27 @@ class Cluster:
     def delete(self, _obj: Object) -> None:
         self.job = None
 
-    def wait_for_change(self, *_given: object) -> None:
+    def wait_for_change(self, *_args: object) -> None:
         pass
 
 
-def test_a_pod_that_is_refused_is_told_at_once_with_the_way_out() -> None:
-    cluster = Cluster([{"reason": "FailedCreate", "message": COMPUTE, "involvedObject": {"uid": "u"}}])
-    runs = job_runner.JobRunner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
+def test_pod_rejected_by_a_quota_fails_the_job_immediately_with_a_hint() -> None:
+    cluster = FakeKube(
+        [{"reason": "FailedCreate", "message": MISSING_LIMITS, "involvedObject": {"uid": "u"}}]
+    )
+    runner = job_runner.JobRunner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
     with pytest.raises(Refused) as caught:
-        runs.run(jobs.build_file_hashing_task("h", "data-pc-2"))
+        runner.run(jobs.build_file_hashing_task("h", "data-pc-2"))
     assert caught.value.reason == "mover_stuck" and "must specify limits.cpu" in str(caught.value)
     assert "pc_mover_resources" in caught.value.hint and cluster.job is None
 
 
-class Repeating(Cluster):
-    """Runs a pod that says the same for ever."""
+class FixedLogKube(FakeKube):
+    """A fake API server with a running pod whose log never changes."""
 
-    def __init__(self, words: str) -> None:
+    def __init__(self, log: str) -> None:
         super().__init__([])
-        self.words = words
+        self.log = log
 
     def list_objects(
         self, kind: str, _namespace: str, _selector: str = "", field_selector: str = ""
@@ -115,20 +121,20 @@ class Repeating(Cluster):
             "1",
         )
 
-    def read_pod_log(self, *_given: object) -> str:
-        return self.words
+    def read_pod_log(self, *_args: object) -> str:
+        return self.log
 
 
-def test_a_certificate_that_is_not_trusted_is_told_at_once() -> None:
-    cluster = Repeating(UNTRUSTED)
-    runs = job_runner.JobRunner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
+def test_untrusted_repository_certificate_fails_the_job_immediately() -> None:
+    cluster = FixedLogKube(UNTRUSTED)
+    runner = job_runner.JobRunner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
     with pytest.raises(Refused) as caught:
-        runs.run(jobs.build_restic_task("r", "cat", "config"))
+        runner.run(jobs.build_restic_task("r", "cat", "config"))
     assert caught.value.reason == "repository_untrusted" and "pc_backup_ca" in caught.value.hint
 
 
-class Keeping(Cluster):
-    """Has a Secret, or lets nobody read it."""
+class SecretKube(FakeKube):
+    """A fake API server with one Secret. Reading the Secret is forbidden if it has no values."""
 
     def __init__(self, **values: str) -> None:
         super().__init__([])
@@ -141,23 +147,27 @@ class Keeping(Cluster):
         return {"data": self.data}
 
 
-SECRETS = [
-    (Keeping(RESTIC_PASSWORD="a", AWS_SECRET_ACCESS_KEY="k\n"), "secret_line_end", "AWS_SECRET_ACCESS_KEY"),
-    (Keeping(RESTIC_PASSWORD="a\r\n", AWS_SECRET_ACCESS_KEY="k"), "secret_line_end", "RESTIC_PASSWORD"),
+SECRET_CASES = [
     (
-        Keeping(RESTIC_PASSWORD="a", AWS_SECRET_ACCESS_KEY="k"),
+        SecretKube(RESTIC_PASSWORD="a", AWS_SECRET_ACCESS_KEY="k\n"),
+        "secret_line_end",
+        "AWS_SECRET_ACCESS_KEY",
+    ),
+    (SecretKube(RESTIC_PASSWORD="a\r\n", AWS_SECRET_ACCESS_KEY="k"), "secret_line_end", "RESTIC_PASSWORD"),
+    (
+        SecretKube(RESTIC_PASSWORD="a", AWS_SECRET_ACCESS_KEY="k"),
         "repository_forbidden",
         get_hint("repository_forbidden"),
     ),
-    (Keeping(), "repository_forbidden", "pc-backup"),
+    (SecretKube(), "repository_forbidden", "pc-backup"),
 ]
 
 
-@pytest.mark.parametrize("cluster, code, words", SECRETS)
-def test_a_line_end_in_the_secret_is_told_where_the_storage_refuses_it(
-    cluster: Cluster, code: str, words: str
+@pytest.mark.parametrize("cluster, code, expected_text", SECRET_CASES)
+def test_trailing_newline_in_the_secret_is_reported_when_the_repository_denies_access(
+    cluster: FakeKube, code: str, expected_text: str
 ) -> None:
-    runs = job_runner.JobRunner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
-    refused = runs.build_job_failure_error("repository_forbidden", "Access Denied.")
-    assert refused.reason == code and words in refused.full_message and "Access Denied." in str(refused)
-    assert runs.build_job_failure_error("repository_full", "no space left").reason == "repository_full"
+    runner = job_runner.JobRunner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
+    error = runner.build_job_failure_error("repository_forbidden", "Access Denied.")
+    assert error.reason == code and expected_text in error.full_message and "Access Denied." in str(error)
+    assert runner.build_job_failure_error("repository_full", "no space left").reason == "repository_full"

@@ -36,14 +36,16 @@ RESTIC_TASK, RCLONE_TASK = jobs.build_restic_task("x", "version"), jobs.build_fi
 
 @pytest.mark.parametrize("image", PUBLISHED_IMAGES)
 @pytest.mark.parametrize("repository", NEED_OWN_IMAGE)
-def test_the_published_image_is_refused_a_repository_that_it_cannot_use(repository: str, image: str) -> None:
+def test_published_restic_image_is_refused_for_an_unsupported_repository_type(
+    repository: str, image: str
+) -> None:
     with pytest.raises(Refused) as caught:
         check_repository_type(repository, image)
     assert caught.value.reason == "repository_unsupported" and repository in str(caught.value)
 
 
 @pytest.mark.parametrize("repository", NEED_OWN_IMAGE)
-def test_another_image_may_use_any_repository(repository: str) -> None:
+def test_custom_restic_image_may_use_any_repository_type(repository: str) -> None:
     assert check_repository_type(repository, "registry.example.com/restic/restic:0.18.1") is None
 
 
@@ -70,7 +72,7 @@ def test_only_restic_gets_the_service_account_and_the_secret() -> None:
     assert rclone["spec"]["automountServiceAccountToken"] is False and "pc-backup" not in str(rclone)
 
 
-def test_without_a_service_account_restic_has_that_of_the_members_and_no_token() -> None:
+def test_restic_job_defaults_to_the_members_service_account_without_a_token() -> None:
     spec = build_pod(MOVER, RESTIC_TASK)["spec"]
     assert (spec["serviceAccountName"], spec["automountServiceAccountToken"]) == ("members", False)
 

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A mover's end is that of its program, whatever an admission has put into its pod."""
+"""A data mover ends when its own container exits, even if an admission webhook added a sidecar."""
 
 from __future__ import annotations
 
@@ -24,15 +24,15 @@ OWNER = {"kind": "Job", "name": "h", "uid": "job", "controller": True}
 SIDECAR = {"name": "mesh-proxy", "state": {"running": {}}}
 
 
-class Api:
-    """A cluster that runs one Job, whose pods end one after the other as they are told."""
+class FakeKube:
+    """A fake API server with one Job, whose pods exit with the given codes in order. None means running."""
 
-    def __init__(self, *ends: int | None, sidecar: bool) -> None:
-        self.ends = list(ends)
+    def __init__(self, *exit_codes: int | None, sidecar: bool) -> None:
+        self.exit_codes = list(exit_codes)
         self.sidecar = sidecar
         self.deleted: list[str] = []
-        self.allowed = True  # to delete pods
-        self.asked: set[str] = set()
+        self.can_delete_pods = True
+        self.logged_containers: set[str] = set()
 
     def create(self, obj: Object) -> Object:
         return {**obj, "metadata": {**obj["metadata"], "uid": "job"}}
@@ -42,47 +42,49 @@ class Api:
         return {"metadata": {"name": name, "uid": "job"}, "status": {}}
 
     def list_objects(self, kind: str, namespace: str = "", labels: str = "") -> ObjectList:
-        code = self.ends[0]
+        code = self.exit_codes[0]
         state: Object = {"running": {}} if code is None else {"terminated": {"exitCode": code}}
         phase = "Running" if code is None or self.sidecar else "Failed" if code else "Succeeded"
         meta = {
-            "name": f"pod-{len(self.ends)}",
+            "name": f"pod-{len(self.exit_codes)}",
             "uid": "u",
             "creationTimestamp": "1",
             "ownerReferences": [OWNER],
         }
-        beside = [SIDECAR] if self.sidecar else []
-        status = {"phase": phase, "containerStatuses": [*beside, {"name": "rclone", "state": state}]}
+        sidecars = [SIDECAR] if self.sidecar else []
+        status = {"phase": phase, "containerStatuses": [*sidecars, {"name": "rclone", "state": state}]}
         spec = {"containers": [{"name": "rclone", "image": "rclone:1"}]}
         return ObjectList([{"metadata": meta, "spec": spec, "status": status}], "1")
 
     def read_pod_log(self, namespace: str, pod: str, container: str, lines: int = 0) -> str:
-        self.asked.add(container)
+        self.logged_containers.add(container)
         return "[]"
 
     def delete(self, obj: Object) -> None:
-        if obj["kind"] == "Pod" and not self.allowed:
+        if obj["kind"] == "Pod" and not self.can_delete_pods:
             raise Forbidden("no right to delete pods")
         self.deleted.append(obj["kind"])
         if obj["kind"] == "Pod":
-            del self.ends[0]
+            del self.exit_codes[0]
 
-    def wait_for_change(self, *_given: t.Any) -> None:
-        if self.ends[0] is None:
-            del self.ends[0]
+    def wait_for_change(self, *_args: t.Any) -> None:
+        if self.exit_codes[0] is None:
+            del self.exit_codes[0]
 
 
-def run(api: Api) -> JobResult:
+def run_job(api: FakeKube) -> JobResult:
     return JobRunner(t.cast(t.Any, api), MOVER, lambda line: None, Waiter(5.0)).run(TASK)
 
 
-@pytest.mark.parametrize("sidecar", [False, True], ids=["alone", "beside a sidecar that runs on"])
-@pytest.mark.parametrize("code", [0, 1], ids=["well", "for good"])
-def test_a_mover_ends_with_its_program(code: int, sidecar: bool) -> None:
-    api = Api(None, code, sidecar=sidecar)
-    ended = run(api)
-    assert (ended.exit_code, ended.log) == (code, "[]")
-    assert api.deleted == ["Job"] and api.asked == {"rclone"}
+@pytest.mark.parametrize("sidecar", [False, True], ids=["no sidecar", "with a running sidecar"])
+@pytest.mark.parametrize("code", [0, 1], ids=["success", "permanent failure"])
+def test_mover_job_ends_when_its_container_exits_even_if_a_sidecar_keeps_running(
+    code: int, sidecar: bool
+) -> None:
+    api = FakeKube(None, code, sidecar=sidecar)
+    result = run_job(api)
+    assert (result.exit_code, result.log) == (code, "[]")
+    assert api.deleted == ["Job"] and api.logged_containers == {"rclone"}
 
 
 @pytest.mark.parametrize(
@@ -94,56 +96,58 @@ def test_a_mover_ends_with_its_program(code: int, sidecar: bool) -> None:
         ("unable to retrieve container logs for containerd://1f", False, None),
     ],
 )
-def test_a_log_that_was_deleted_with_its_pod_is_not_empty_output(log, is_pod_deleted, exit_code) -> None:
-    class DeletingApi(Api):
-        def read_pod_log(self, *_given: t.Any) -> str:
+def test_mover_log_that_was_deleted_with_its_pod_is_not_treated_as_empty_output(
+    log, is_pod_deleted, exit_code
+) -> None:
+    class PodDeletingKube(FakeKube):
+        def read_pod_log(self, *_args: t.Any) -> str:
             if is_pod_deleted:
-                self.list_objects = lambda *_given: ObjectList([], "2")
+                self.list_objects = lambda *_args: ObjectList([], "2")
             return log
 
-    result = run(DeletingApi(0, sidecar=False))
+    result = run_job(PodDeletingKube(0, sidecar=False))
     assert (result.exit_code, bool(result.kill_reason)) == (exit_code, exit_code is None)
 
 
-class FirstPodDoesNotStart(Api):
+class FirstPodDoesNotStart(FakeKube):
     def __init__(self, message: str) -> None:
         super().__init__(128, 0, sidecar=False)
         self.message = message
 
-    def list_objects(self, *given: t.Any) -> ObjectList:
-        pods = super().list_objects(*given)
-        if self.ends[0]:
+    def list_objects(self, *args: t.Any) -> ObjectList:
+        pods = super().list_objects(*args)
+        if self.exit_codes[0]:
             terminated = pods.items[0]["status"]["containerStatuses"][0]["state"]["terminated"]
             terminated |= {"reason": "StartError", "message": self.message}
         return pods
 
-    def wait_for_change(self, *_given: t.Any) -> None:
-        del self.ends[0]
+    def wait_for_change(self, *_args: t.Any) -> None:
+        del self.exit_codes[0]
 
 
-def test_only_a_start_that_the_container_runtime_abandoned_is_retried() -> None:
+def test_container_start_error_is_retried_only_if_the_runtime_canceled_the_start() -> None:
     prefix = "failed to create containerd task: failed to create shim task: "
-    assert run(FirstPodDoesNotStart(f"{prefix}context canceled: unknown")).exit_code == 0
-    with pytest.raises(Refused) as refusal:
-        run(FirstPodDoesNotStart(f'{prefix}exec: "rclone": executable file not found in $PATH'))
-    assert refusal.value.reason == "mover_stuck" and "pc_rclone_image" in refusal.value.hint
+    assert run_job(FirstPodDoesNotStart(f"{prefix}context canceled: unknown")).exit_code == 0
+    with pytest.raises(Refused) as caught:
+        run_job(FirstPodDoesNotStart(f'{prefix}exec: "rclone": executable file not found in $PATH'))
+    assert caught.value.reason == "mover_stuck" and "pc_rclone_image" in caught.value.hint
 
 
-def test_a_program_that_was_killed_is_repeated_although_a_sidecar_keeps_its_pod() -> None:
-    api = Api(None, 137, None, 0, sidecar=True)
-    assert run(api).exit_code == 0
+def test_killed_mover_is_retried_even_if_a_sidecar_keeps_its_pod_running() -> None:
+    api = FakeKube(None, 137, None, 0, sidecar=True)
+    assert run_job(api).exit_code == 0
     assert api.deleted == ["Pod", "Job"]
 
 
-def test_who_may_not_delete_that_pod_is_told_how_the_program_ended() -> None:
-    api = Api(137, sidecar=True)
-    api.allowed = False
-    assert run(api).exit_code == 137
+def test_killed_movers_exit_code_is_returned_when_deleting_its_pod_is_forbidden() -> None:
+    api = FakeKube(137, sidecar=True)
+    api.can_delete_pods = False
+    assert run_job(api).exit_code == 137
 
 
-def test_a_job_is_the_same_whatever_was_put_into_its_template() -> None:
-    wanted, live = jobs.build_job(MOVER, TASK), jobs.build_job(MOVER, TASK)
+def test_job_with_an_injected_sidecar_is_equivalent_but_changed_arguments_are_not() -> None:
+    desired, live = jobs.build_job(MOVER, TASK), jobs.build_job(MOVER, TASK)
     live["spec"]["template"]["spec"]["containers"].insert(0, {"name": "mesh-proxy", "image": "proxy:1"})
-    assert jobs.is_equivalent_job(live, wanted)
+    assert jobs.is_equivalent_job(live, desired)
     live["spec"]["template"]["spec"]["containers"][1]["args"] = ["version"]
-    assert not jobs.is_equivalent_job(live, wanted)
+    assert not jobs.is_equivalent_job(live, desired)

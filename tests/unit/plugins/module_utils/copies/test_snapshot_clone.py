@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A copy that lacks what a server had acknowledged and not synced is made once more, when the disk has it."""
+"""A clone that is missing acknowledged but unsynced writes is retried once, after they reach the disk."""
 
 from __future__ import annotations
 
@@ -18,55 +18,61 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.s
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
-MADE = ClonedVolume("volume", {})
+CLONE = ClonedVolume("volume", {})
 
 
-class Copier(VolumeCopier):
-    """Its attempts end so, one after the other."""
+class ScriptedCopier(VolumeCopier):
+    """A copier whose attempts have the given outcomes, in order. A string is the reason code of an error."""
 
-    ends: t.ClassVar[list[t.Any]] = []
+    outcomes: t.ClassVar[list[t.Any]] = []
 
     def prepare_source_member(self, source: t.Any, state: t.Any, record: t.Any) -> None:
-        """The member has stopped, and the source has everything."""
+        """Do nothing, as if the member had stopped and the source had caught up."""
 
     def delete_temporary_objects(self, kept_pvc_name: str = "") -> None:
-        """Nothing is left."""
+        """Do nothing, because this copier creates no objects."""
 
     def _clone_and_verify(self, name: str, source: t.Any, state: t.Any, node: str) -> ClonedVolume:
-        ended = self.ends.pop(0)
-        if isinstance(ended, str):
-            raise Refused(ended, "it is none")
-        return t.cast(ClonedVolume, ended)
+        outcome = self.outcomes.pop(0)
+        if isinstance(outcome, str):
+            raise Refused(outcome, "it is none")
+        return t.cast(ClonedVolume, outcome)
 
 
 CASES: list[tuple[str, int, list[t.Any], str, int]] = [
-    ("it is whole", 75, [MADE], "", 0),
-    ("the disk had not got all", 75, ["copy_short", MADE], "", 1),
-    ("a file was still empty there", 75, ["copy_does_not_open", MADE], "", 1),
-    ("nor has it later", 75, ["copy_short", "copy_short"], "copy_short", 1),
+    ("the first clone is complete", 75, [CLONE], "", 0),
+    ("the first clone is missing writes", 75, ["copy_short", CLONE], "", 1),
+    ("the first clone does not open", 75, ["copy_does_not_open", CLONE], "", 1),
+    ("the second clone is also missing writes", 75, ["copy_short", "copy_short"], "copy_short", 1),
     ("a server that syncs", 0, ["copy_short"], "copy_short", 0),
     ("another reason", 75, ["snapshot_failed"], "snapshot_failed", 0),
 ]
 
 
-@pytest.mark.parametrize("unwritten, ends, reason, waits", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_a_short_copy_is_made_once_more(
-    monkeypatch: pytest.MonkeyPatch, unwritten: int, ends: list[t.Any], reason: str, waits: int
+@pytest.mark.parametrize(
+    "flush_delay_seconds, outcomes, reason, waits", [c[1:] for c in CASES], ids=[c[0] for c in CASES]
+)
+def test_incomplete_clone_is_retried_once_after_the_disk_flush_delay(
+    monkeypatch: pytest.MonkeyPatch, flush_delay_seconds: int, outcomes: list[t.Any], reason: str, waits: int
 ) -> None:
     waited: list[float] = []
     monkeypatch.setattr(
-        snapshot_clone.verification, "keep_disk_synced", lambda *asked: nullcontext(waited.append(asked[-1]))
+        snapshot_clone.verification, "keep_disk_synced", lambda *args: nullcontext(waited.append(args[-1]))
     )
-    monkeypatch.setattr(Copier, "ends", list(ends))
-    observer = SimpleNamespace(name="pc", profile=SimpleNamespace(disk_flush_delay_seconds=unwritten))
-    nothing = t.cast(t.Any, None)
-    copier = Copier(nothing, t.cast(t.Any, observer), "", lambda _line: None, Waiter(1.0), nothing)
-    note = names.ReplacementRecord(1)
+    monkeypatch.setattr(ScriptedCopier, "outcomes", list(outcomes))
+    observer = SimpleNamespace(
+        name="pc", profile=SimpleNamespace(disk_flush_delay_seconds=flush_delay_seconds)
+    )
+    unused = t.cast(t.Any, None)
+    copier = ScriptedCopier(unused, t.cast(t.Any, observer), "", lambda _line: None, Waiter(1.0), unused)
+    record = names.ReplacementRecord(1)
     if reason:
-        with pytest.raises(Refused) as told:
-            copier.clone_running_member(nothing, nothing, note)
-        assert told.value.reason == reason
+        with pytest.raises(Refused) as caught:
+            copier.clone_running_member(unused, unused, record)
+        assert caught.value.reason == reason
     else:
-        assert copier.clone_running_member(nothing, nothing, note) == MADE
+        assert copier.clone_running_member(unused, unused, record) == CLONE
     waited = [seconds for seconds in waited if seconds > 0]
-    assert len(waited) == waits and all(unwritten - 5 < seconds <= unwritten for seconds in waited)
+    assert len(waited) == waits and all(
+        flush_delay_seconds - 5 < seconds <= flush_delay_seconds for seconds in waited
+    )

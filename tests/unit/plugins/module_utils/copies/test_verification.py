@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The pod in which the server opens a copy is nobody's member, and what it finds is held against the
-manifest.
+"""The verification pod opens a volume copy without joining the cluster.
+
+The raft state that the pod finds is compared with the backup manifest.
 """
 
 from __future__ import annotations
@@ -40,17 +41,17 @@ Object = dict[str, t.Any]
 LABELS = manifests.build_backup_labels("placement-center", "20261125-070501-4f3a")
 
 
-def live(**more: t.Any) -> Object:
-    found = copy.deepcopy(CONTRACT_SET)
-    found["spec"]["template"]["spec"] |= more
-    return found
+def build_statefulset(**pod_spec_fields: t.Any) -> Object:
+    sts = copy.deepcopy(CONTRACT_SET)
+    sts["spec"]["template"]["spec"] |= pod_spec_fields
+    return sts
 
 
-def opened(sts: Object) -> Object:
+def build_pod(sts: Object) -> Object:
     return build_verification_pod(sts, 2, "pc-b-proof", "pc-b-open", LABELS)
 
 
-DRESSED = live(
+CUSTOMIZED_SET = build_statefulset(
     topologySpreadConstraints=[{"maxSkew": 1}],
     affinity={"podAntiAffinity": {}},
     hostAliases=[{"ip": "10.0.0.1", "hostnames": ["placement-center-0"]}],
@@ -61,15 +62,15 @@ DRESSED = live(
 )
 
 
-def test_it_carries_no_label_that_services_and_the_set_select_by() -> None:
-    labels = opened(DRESSED)["metadata"]["labels"]
+def test_verification_pod_has_no_label_that_services_or_the_statefulset_select() -> None:
+    labels = build_pod(CUSTOMIZED_SET)["metadata"]["labels"]
     selector = CONTRACT_SET["spec"]["selector"]["matchLabels"]
     assert not selector.items() & labels.items() and LABELS.items() <= labels.items()
-    assert "ownerReferences" not in opened(DRESSED)["metadata"]
+    assert "ownerReferences" not in build_pod(CUSTOMIZED_SET)["metadata"]
 
 
-def test_it_knows_no_name_of_a_member() -> None:
-    spec = opened(DRESSED)["spec"]
+def test_verification_pod_cannot_resolve_member_hostnames() -> None:
+    spec = build_pod(CUSTOMIZED_SET)["spec"]
     assert (
         spec["dnsPolicy"] == "None"
         and spec["dnsConfig"]["nameservers"] == ["127.0.0.1"]
@@ -79,8 +80,8 @@ def test_it_knows_no_name_of_a_member() -> None:
 
 
 def with_others() -> Object:
-    """A set of somebody's own, whose pods have more than the server."""
-    sts = live(
+    """Return a custom StatefulSet whose pods have other containers and volumes in addition to the server."""
+    sts = build_statefulset(
         initContainers=[
             {"name": "render", "volumeMounts": [{"name": "rendered"}]},
             {"name": "mesh", "restartPolicy": "Always"},
@@ -99,105 +100,118 @@ def with_others() -> Object:
     return sts
 
 
-def test_the_server_runs_in_it_without_what_runs_beside_it() -> None:
-    spec = opened(with_others())["spec"]
+def test_verification_pod_runs_the_server_without_sidecars() -> None:
+    spec = build_pod(with_others())["spec"]
     assert [each["name"] for each in spec["containers"]] == ["placement-center"]
     assert [each["name"] for each in spec["initContainers"]] == ["render"]
     assert spec["containers"][0]["ports"] == [{"containerPort": 1228}]
     volumes = {each["name"]: each for each in spec["volumes"]}
     assert volumes.keys() == {"config", "rendered", "logs", "data"}
-    assert volumes["logs"] == {"name": "logs", "emptyDir": {}}, "a copy is of the data alone"
+    assert volumes["logs"] == {"name": "logs", "emptyDir": {}}, "only the data volume is copied"
 
 
-def test_no_mesh_takes_it_in() -> None:
-    meta = opened(DRESSED)["metadata"]
+def test_verification_pod_disables_service_mesh_injection() -> None:
+    meta = build_pod(CUSTOMIZED_SET)["metadata"]
     assert meta["labels"]["sidecar.istio.io/inject"] == "false"
     assert meta["annotations"]["linkerd.io/inject"] == "disabled"
 
 
-def test_nothing_probes_it_and_it_stops_at_once() -> None:
-    sts = live()
+def test_verification_pod_has_no_probes_or_hooks_and_stops_immediately() -> None:
+    sts = build_statefulset()
     sts["spec"]["template"]["spec"]["containers"][0] |= {
         "lifecycle": {"preStop": {"sleep": {"seconds": 9}}},
         "startupProbe": {"httpGet": {}},
     }
-    spec = opened(sts)["spec"]
+    spec = build_pod(sts)["spec"]
     for each in spec["containers"]:
         assert not {"livenessProbe", "readinessProbe", "startupProbe", "lifecycle"} & each.keys()
     assert spec["restartPolicy"] == "Never" and spec["terminationGracePeriodSeconds"] == 1
 
 
-def test_it_is_that_member_on_another_claim() -> None:
-    made = opened(DRESSED)
-    spec, was = made["spec"], CONTRACT_SET["spec"]["template"]["spec"]
-    assert spec["hostname"] == "placement-center-2" and made["metadata"]["labels"][POD_INDEX_LABEL] == "2"
+def test_verification_pod_has_the_members_hostname_and_container_but_the_copys_pvc() -> None:
+    pod = build_pod(CUSTOMIZED_SET)
+    spec, member_spec = pod["spec"], CONTRACT_SET["spec"]["template"]["spec"]
+    assert spec["hostname"] == "placement-center-2" and pod["metadata"]["labels"][POD_INDEX_LABEL] == "2"
     assert {"name": "data", "persistentVolumeClaim": {"claimName": "pc-b-proof"}} in spec["volumes"]
     assert [
         v["persistentVolumeClaim"]["claimName"] for v in spec["volumes"] if "persistentVolumeClaim" in v
     ] == ["pc-b-proof"]
     assert {"name": "config", "configMap": {"name": "placement-center-config"}} in spec["volumes"]
-    one, its = spec["containers"][0], was["containers"][0]
-    assert all(one[part] == its[part] for part in ("image", "command", "volumeMounts", "ports", "resources"))
+    container, member_container = spec["containers"][0], member_spec["containers"][0]
+    assert all(
+        container[part] == member_container[part]
+        for part in ("image", "command", "volumeMounts", "ports", "resources")
+    )
 
 
-def test_it_runs_where_a_member_might_but_beside_any() -> None:
-    spec = opened(DRESSED)["spec"]
+def test_verification_pod_keeps_node_selector_and_tolerations_but_no_hard_spread_rules() -> None:
+    spec = build_pod(CUSTOMIZED_SET)["spec"]
     assert spec["nodeSelector"] == {"disk": "fast"} and spec["tolerations"] == [{"operator": "Exists"}]
     assert "topologySpreadConstraints" not in spec
     assert list(spec["affinity"]["podAntiAffinity"]) == ["preferredDuringSchedulingIgnoredDuringExecution"]
 
 
-def test_the_set_that_it_is_made_of_is_not_touched() -> None:
-    before = copy.deepcopy(DRESSED)
-    opened(DRESSED)["spec"]["dnsConfig"]["nameservers"].append("10.0.0.10")
-    assert before == DRESSED and DISABLED_DNS_SETTINGS["dnsConfig"]["nameservers"] == ["127.0.0.1"]  # type: ignore[index]
+def test_verification_pod_shares_no_mutable_state_with_the_statefulset_or_dns_defaults() -> None:
+    before = copy.deepcopy(CUSTOMIZED_SET)
+    build_pod(CUSTOMIZED_SET)["spec"]["dnsConfig"]["nameservers"].append("10.0.0.10")
+    assert before == CUSTOMIZED_SET and DISABLED_DNS_SETTINGS["dnsConfig"]["nameservers"] == ["127.0.0.1"]  # type: ignore[index]
 
 
 @pytest.mark.parametrize(
-    "names, wanted", [(["data"], "data"), (["logs", "data"], "data"), (["store"], "store"), ([], "data")]
+    "names, expected", [(["data"], "data"), (["logs", "data"], "data"), (["store"], "store"), ([], "data")]
 )
-def test_the_template_that_holds_the_data(names: list[str], wanted: str) -> None:
-    sts = live()
+def test_data_pvc_template_is_the_template_named_data_or_the_only_template(
+    names: list[str], expected: str
+) -> None:
+    sts = build_statefulset()
     sts["spec"]["volumeClaimTemplates"] = [{"metadata": {"name": name}} for name in names]
-    assert find_data_pvc_template(sts) == wanted
+    assert find_data_pvc_template(sts) == expected
 
 
-# What the server finds
+# The raft state in the opened copy
 
 GROUPS = backup_fence.describe_raft_groups(*look())
-ALONE = view(3, leader=None, state="Candidate", term=6, applied=95)
-DOUBTS: list[tuple[str, RaftGroupView | None, tuple[object, ...]]] = [
-    ("all that was committed", ALONE, ()),
-    ("and more", replace(ALONE, last_log=140), ()),
-    ("the term of then", replace(ALONE, term=5), ()),
-    ("an entry less than the fence", replace(ALONE, last_log=99), (99, 100)),
-    ("an unknown log", replace(ALONE, last_log=None), ("g",)),
+ISOLATED_VIEW = view(3, leader=None, state="Candidate", term=6, applied=95)
+RAFT_STATE_CASES: list[tuple[str, RaftGroupView | None, tuple[object, ...]]] = [
+    ("all committed entries", ISOLATED_VIEW, ()),
+    ("additional entries", replace(ISOLATED_VIEW, last_log=140), ()),
+    ("the term of the backup", replace(ISOLATED_VIEW, term=5), ()),
+    ("one entry short of the commit index", replace(ISOLATED_VIEW, last_log=99), (99, 100)),
+    ("an unknown log", replace(ISOLATED_VIEW, last_log=None), ("g",)),
     ("no such group", None, ("g",)),
-    ("an older term", replace(ALONE, term=4), ("term", 4, 5)),
-    ("no term", replace(ALONE, term=None), ("term", None, 5)),
-    ("other voters", replace(ALONE, voters=(frozenset({1, 2}),)), ([[1, 2]], [[1, 2, 3]])),
-    ("no voters", replace(ALONE, voters=()), ([], [[1, 2, 3]])),
+    ("an older term", replace(ISOLATED_VIEW, term=4), ("term", 4, 5)),
+    ("no term", replace(ISOLATED_VIEW, term=None), ("term", None, 5)),
+    ("other voters", replace(ISOLATED_VIEW, voters=(frozenset({1, 2}),)), ([[1, 2]], [[1, 2, 3]])),
+    ("no voters", replace(ISOLATED_VIEW, voters=()), ([], [[1, 2, 3]])),
 ]
 
 
-@pytest.mark.parametrize("found, facts", [c[1:] for c in DOUBTS], ids=[c[0] for c in DOUBTS])
-def test_what_an_opened_copy_must_have(found: RaftGroupView | None, facts: tuple[object, ...]) -> None:
-    doubts = backup_fence.find_raft_problems_in_copy({"g": found} if found else {}, {"g": 100}, GROUPS)
-    assert [(r.code, r.group) for r in doubts] == ([("copy_short", "g")] if facts else [])
-    assert not facts or mentions(doubts[0].message, *facts)
+@pytest.mark.parametrize(
+    "raft_view, mentioned", [c[1:] for c in RAFT_STATE_CASES], ids=[c[0] for c in RAFT_STATE_CASES]
+)
+def test_opened_copy_must_have_the_commit_index_term_and_voters_of_the_backup(
+    raft_view: RaftGroupView | None, mentioned: tuple[object, ...]
+) -> None:
+    problems = backup_fence.find_raft_problems_in_copy(
+        {"g": raft_view} if raft_view else {}, {"g": 100}, GROUPS
+    )
+    assert [(r.code, r.group) for r in problems] == ([("copy_short", "g")] if mentioned else [])
+    assert not mentioned or mentions(problems[0].message, *mentioned)
 
 
 @given(st.integers(0, 200), st.integers(0, 9), st.integers(0, 200))
-def test_a_copy_that_lacks_anything_is_never_without_doubt(last_log: int, term: int, fence: int) -> None:
-    doubts = backup_fence.find_raft_problems_in_copy(
-        {"g": replace(ALONE, last_log=last_log, term=term)}, {"g": fence}, GROUPS
+def test_opened_copy_has_a_problem_exactly_when_its_log_is_short_or_its_term_is_older(
+    last_log: int, term: int, fence: int
+) -> None:
+    problems = backup_fence.find_raft_problems_in_copy(
+        {"g": replace(ISOLATED_VIEW, last_log=last_log, term=term)}, {"g": fence}, GROUPS
     )
-    assert bool(doubts) == (last_log < fence or term < 5)
+    assert bool(problems) == (last_log < fence or term < 5)
 
 
-def test_the_facts_of_a_copy_can_be_written_down() -> None:
-    told = backup_fence.summarize_raft_state_of_copy({"g": ALONE})
+def test_raft_state_summary_of_a_copy_is_json_serializable() -> None:
+    summary = backup_fence.summarize_raft_state_of_copy({"g": ISOLATED_VIEW})
     assert (
-        told == {"g": {"last_log": 100, "applied": 95, "applied_term": None, "voters": [[1, 2, 3]]}}
-        and json.loads(json.dumps(told)) == told
+        summary == {"g": {"last_log": 100, "applied": 95, "applied_term": None, "voters": [[1, 2, 3]]}}
+        and json.loads(json.dumps(summary)) == summary
     )

@@ -84,7 +84,7 @@ class Storage:
 
 
 @pytest.mark.parametrize("recorded", ["ab", "a", "b", ""])
-def test_only_the_volumes_of_one_cluster_are_accepted(recorded):
+def test_recovery_accepts_only_volumes_that_belonged_to_the_same_cluster(recorded):
     storage = Storage(recorded)
     choices = itertools.product(("a0", "b0"), ("a1", "b1"), ("a2", "b2"))
     assert [each for each in choices if storage.accepts(*each)] == [("a0", "a1", "a2"), ("b0", "b1", "b2")]
@@ -107,7 +107,7 @@ def test_volumes_without_a_record_are_accepted_after_a_member_replacement():
     assert storage.accepts("b0", "b1", "c2") and storage.accepts("a0", "a1", "a2")
 
 
-def test_an_outdated_or_damaged_record_is_ignored():
+def test_outdated_or_damaged_pvc_record_on_a_volume_is_ignored():
     storage = Storage()
     storage.add("c2")
     assert not storage.accepts("a0", "a1", "c2")
@@ -141,10 +141,12 @@ def test_the_broker_gets_the_volume_of_the_members_cluster():
     assert used_together.prefer_volume_of_running_cluster(volumes, "ns", PVCS[3]) == volumes[:-1]
 
 
-@pytest.mark.parametrize("left, codes", [(("a0", "b1", "b2"), ["volumes_left"]), (("b1", "b2"), [])])
-def test_a_mixture_is_also_refused_if_no_volume_is_named(left, codes):
-    volumes = [Storage().volumes[name] for name in left]
-    reserved = {PVCS[int(name[1])]: leftover_volumes.LeftoverVolume(name, True) for name in left}
+@pytest.mark.parametrize(
+    "leftover_names, codes", [(("a0", "b1", "b2"), ["volumes_left"]), (("b1", "b2"), [])]
+)
+def test_recovery_refuses_volumes_of_two_clusters_even_if_no_volume_is_named(leftover_names, codes):
+    volumes = [Storage().volumes[name] for name in leftover_names]
+    reserved = {PVCS[int(name[1])]: leftover_volumes.LeftoverVolume(name, True) for name in leftover_names}
     assert [
         each.reason for each in without_statefulset.check_volumes_belong_together(SPEC, {}, reserved, volumes)
     ] == codes

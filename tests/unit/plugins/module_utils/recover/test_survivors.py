@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The survivor that is chosen has all that any has; two histories are never merged."""
+"""The chosen survivor has all the data of the other survivors. Diverged histories are never merged."""
 
 from __future__ import annotations
 
@@ -26,36 +26,40 @@ BACKUP = {
 }
 
 
-def left(ordinal: int, applied: int, last: int = 0, records: int = 50, **more: t.Any) -> SurvivingMember:
-    said = view(ordinal, applied=applied, last_log=last or applied, **more)
-    return SurvivingMember(ordinal, {GROUP: said}, {"k": [records, "sum"]})
+def build_survivor(
+    ordinal: int, applied: int, last: int = 0, records: int = 50, **view_fields: t.Any
+) -> SurvivingMember:
+    raft_view = view(ordinal, applied=applied, last_log=last or applied, **view_fields)
+    return SurvivingMember(ordinal, {GROUP: raft_view}, {"k": [records, "sum"]})
 
 
 @pytest.mark.parametrize(
-    "found, chosen",
+    "members, expected",
     [
-        ([left(1, 100), left(2, 120)], 2),
-        ([left(1, 100, 110), left(2, 100, 105)], "two_histories"),
-        ([left(1, 120, applied_term=2), left(2, 100, applied_term=3)], "two_histories"),
-        ([left(1, 101, records=5), left(2, 100)], "two_histories"),
-        ([left(1, 80)], "survivor_lacks"),
-        ([left(1, 100, records=5)], "survivor_lacks"),
-        ([left(1, 3000, purged=2900, snapshot=2900)], "survivor_lacks"),
+        ([build_survivor(1, 100), build_survivor(2, 120)], 2),
+        ([build_survivor(1, 100, 110), build_survivor(2, 100, 105)], "two_histories"),
+        ([build_survivor(1, 120, applied_term=2), build_survivor(2, 100, applied_term=3)], "two_histories"),
+        ([build_survivor(1, 101, records=5), build_survivor(2, 100)], "two_histories"),
+        ([build_survivor(1, 80)], "survivor_lacks"),
+        ([build_survivor(1, 100, records=5)], "survivor_lacks"),
+        ([build_survivor(1, 3000, purged=2900, snapshot=2900)], "survivor_lacks"),
     ],
 )
-def test_who_is_chosen(found: list[SurvivingMember], chosen: int | str) -> None:
+def test_recovery_chooses_the_survivor_with_most_data_and_refuses_diverged_or_incomplete_data(
+    members: list[SurvivingMember], expected: int | str
+) -> None:
     try:
-        assert survivors.choose_member_with_most_data(found, BACKUP, PROFILE).ordinal == chosen
-    except Refused as refused:
-        assert refused.reason == chosen
+        assert survivors.choose_member_with_most_data(members, BACKUP, PROFILE).ordinal == expected
+    except Refused as error:
+        assert error.reason == expected
 
 
 @given(st.lists(st.tuples(st.integers(1, 9), st.integers(0, 3)), min_size=1, max_size=3))
-def test_nothing_that_a_survivor_has_is_told_as_lost(logs: list[tuple[int, int]]) -> None:
-    found = [left(1, applied, applied + tail) for applied, tail in logs]
+def test_chosen_survivor_has_the_highest_last_log_index_of_all_survivors(logs: list[tuple[int, int]]) -> None:
+    members = [build_survivor(1, applied, applied + tail) for applied, tail in logs]
     try:
         (row,) = survivors.summarize_log_indexes(
-            survivors.choose_member_with_most_data(found, None, PROFILE), None
+            survivors.choose_member_with_most_data(members, None, PROFILE), None
         )
     except Refused:
         assert any(tail for _applied, tail in logs)
@@ -63,8 +67,10 @@ def test_nothing_that_a_survivor_has_is_told_as_lost(logs: list[tuple[int, int]]
         assert row["last"] == max(map(sum, logs))
 
 
-def test_a_volume_with_other_voters_is_another_clusters() -> None:
-    ours = {str(i): address for i, address in addresses(3).items()}
-    assert not survivors.describe_raft_membership_mismatch(left(1, 9), ours)
-    assert survivors.describe_raft_membership_mismatch(left(1, 9, voters=1), ours)
-    assert survivors.describe_raft_membership_mismatch(left(1, 9), ours | {"2": "elsewhere:1228"})
+def test_survivor_with_other_voters_or_addresses_is_reported_as_a_membership_mismatch() -> None:
+    expected_addresses = {str(i): address for i, address in addresses(3).items()}
+    assert not survivors.describe_raft_membership_mismatch(build_survivor(1, 9), expected_addresses)
+    assert survivors.describe_raft_membership_mismatch(build_survivor(1, 9, voters=1), expected_addresses)
+    assert survivors.describe_raft_membership_mismatch(
+        build_survivor(1, 9), expected_addresses | {"2": "elsewhere:1228"}
+    )

@@ -28,14 +28,14 @@ OLD_VOLUMES = ["pv-1", "pv-2", "pv-3"]
 DOWN = [silent(ordinal) for ordinal in ORDINALS]
 
 
-def new_pvcs(*ordinals: int, phase: str = "Bound", **spec: t.Any) -> list[Object]:
+def build_new_pvcs(*ordinals: int, phase: str = "Bound", **spec: t.Any) -> list[Object]:
     return [
         thing(PVC_KIND, f"data-pc-{ordinal}", spec={"volumeName": "new", **spec}, status={"phase": phase})
         for ordinal in ordinals
     ]
 
 
-RESTORED, RECREATED = new_pvcs(*ORDINALS, dataSource={"name": "snapshot"}), new_pvcs(*ORDINALS)
+RESTORED, RECREATED = build_new_pvcs(*ORDINALS, dataSource={"name": "snapshot"}), build_new_pvcs(*ORDINALS)
 # state, the ordinals in pc_lost, and whether the user is asked to vouch for the volumes
 CASES: dict[str, tuple[StepState, list[int], bool]] = {
     "restored and serving": (look(noted=RECORD, more=RESTORED, gone=OLD_VOLUMES), [], True),
@@ -54,7 +54,7 @@ CASES: dict[str, tuple[StepState, list[int], bool]] = {
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_the_user_is_asked_to_vouch_for_volumes_that_may_be_intact(case: str) -> None:
+def test_recovery_asks_the_user_to_confirm_unrecorded_volumes_that_may_be_intact(case: str) -> None:
     state, declared_lost, is_asked = CASES[case]
     damage = diagnosis.assess_volume_loss(state, ORDINALS, declared_lost)
     intact = unrecorded_volumes.list_members_on_intact_volumes(state, ORDINALS, declared_lost)
@@ -64,7 +64,7 @@ def test_the_user_is_asked_to_vouch_for_volumes_that_may_be_intact(case: str) ->
 
 
 def test_a_cluster_that_serves_without_usable_pvcs_is_not_advised_a_restore() -> None:
-    state = look(noted=RECORD, more=new_pvcs(*ORDINALS, phase="Lost"), gone=OLD_VOLUMES)
+    state = look(noted=RECORD, more=build_new_pvcs(*ORDINALS, phase="Lost"), gone=OLD_VOLUMES)
     (reason,) = [
         reason
         for reason in diagnosis.check_preconditions(state, diagnosis.assess_volume_loss(state, ORDINALS, []))

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who reaches restored members before they are proven is told, also where nobody may know."""
+"""A restore warns about clients that can reach the members before verification, or if it cannot check."""
 
 from __future__ import annotations
 
@@ -16,40 +16,43 @@ from tests.messages import are_distinct
 
 Object = dict[str, t.Any]
 SERVER, OFFICE = ({"ipBlock": {"cidr": cidr}} for cidr in ("10.0.0.1/32", "10.1.0.0/16"))
-OPEN = {"metadata": {"name": "for-all"}, "spec": {"podSelector": {}, "ingress": [{}]}}
+ALLOW_ALL_POLICY = {"metadata": {"name": "for-all"}, "spec": {"podSelector": {}, "ingress": [{}]}}
 
 
-def told(ingress: list[Object], policies: list[Object] | None, *servers: str) -> str:
-    def find(_kind: str, _namespace: str) -> ObjectList:
+def describe_unblocked_clients(ingress: list[Object], policies: list[Object] | None, *servers: str) -> str:
+    def list_objects(_kind: str, _namespace: str) -> ObjectList:
         if policies is None:
             raise Forbidden("networkpolicies")
         return ObjectList(policies, "1")
 
     policy = {"spec": {"ingress": [{"from": ingress}]}} if ingress else {}
     journal = SimpleNamespace(namespace="ns", name="pc", policy=policy, like={"labels": {"app": "robustmq"}})
-    nobody = t.cast(t.Any, None)
-    kube = t.cast(t.Any, SimpleNamespace(list_objects=find))
+    unused = t.cast(t.Any, None)
+    kube = t.cast(t.Any, SimpleNamespace(list_objects=list_objects))
     return RestoreExecutor(
-        kube, nobody, nobody, t.cast(t.Any, journal), servers, {}, nobody
+        kube, unused, unused, t.cast(t.Any, journal), servers, {}, unused
     ).describe_clients_not_blocked()
 
 
 @pytest.mark.parametrize(
-    "ingress, policies, servers, words",
+    "ingress, policies, servers, expected_text",
     [
         ([SERVER, OFFICE], [], ["10.0.0.1/32"], ""),
         ([], [], [], ""),
         ([SERVER, OFFICE], [], [], "10.0.0.1/32, 10.1.0.0/16"),
         ([OFFICE], [], ["10.0.0.1/32"], "10.1.0.0/16"),
-        ([SERVER], [OPEN], ["10.0.0.1/32"], "NetworkPolicy for-all"),
+        ([SERVER], [ALLOW_ALL_POLICY], ["10.0.0.1/32"], "NetworkPolicy for-all"),
     ],
 )
-def test_who_gets_in_all_the_same(
-    ingress: list[Object], policies: list[Object] | None, servers: list[str], words: str
+def test_restore_warning_lists_the_cidrs_and_network_policies_that_still_allow_clients(
+    ingress: list[Object], policies: list[Object] | None, servers: list[str], expected_text: str
 ) -> None:
-    said = told(ingress, policies, *servers)
-    assert words in said and bool(said) == bool(words)
+    warning = describe_unblocked_clients(ingress, policies, *servers)
+    assert expected_text in warning and bool(warning) == bool(expected_text)
 
 
-def test_policies_that_cannot_be_listed_are_a_warning_of_their_own() -> None:
-    assert are_distinct(told([SERVER], None, "10.0.0.1/32"), told([SERVER], [OPEN], "10.0.0.1/32"))
+def test_restore_gives_a_distinct_warning_when_listing_network_policies_is_forbidden() -> None:
+    assert are_distinct(
+        describe_unblocked_clients([SERVER], None, "10.0.0.1/32"),
+        describe_unblocked_clients([SERVER], [ALLOW_ALL_POLICY], "10.0.0.1/32"),
+    )

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The decisions of a restore: killed anywhere, run again, undone anywhere, it ends right, and no volume of
-before is ever touched.
+"""The decisions of a restore.
+
+A restore ends correctly wherever it is killed, resumed or rolled back. It never damages an original volume.
 """
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ from tests.unit.examples import count_examples
 
 from ..restore_world import WANTED, World
 
-GOAL = RestoreRunOptions("new", stable_seconds=2, step_timeout=60)
+OPTIONS = RestoreRunOptions("new", stable_seconds=2, step_timeout=60)
 
 Step = t.Tuple[str, int]  # noqa: UP006 evaluated
 KINDS = ("act", "act", "act", "act", "skip", "kill")
@@ -56,25 +57,27 @@ WORLDS = st.sampled_from(
 )
 
 
-def drive(world: World, goal: RestoreRunOptions, steps: t.Sequence[Step], limit: int = 400) -> model.Action:
-    """Run it: whatever the steps do to it first, then undisturbed to its end."""
-    memory, left = RestoreProgressTracker(), list(steps)
-    for _look in range(limit):
-        look = world.observe(memory)
-        action = decide(look, goal)
+def run_restore(
+    world: World, run_options: RestoreRunOptions, steps: t.Sequence[Step], limit: int = 400
+) -> model.Action:
+    """Run a restore, and return its final action. The steps skip or kill its first actions."""
+    tracker, remaining = RestoreProgressTracker(), list(steps)
+    for _attempt in range(limit):
+        state = world.observe(tracker)
+        action = decide(state, run_options)
         if isinstance(action, (model.RestoreEnded, Hold)):
             return action
-        kind, cut = left.pop(0) if left else ("act", 99)
-        wrote = world.act(action, cut if kind == "kill" else 99) if kind != "skip" else False
-        memory = (
+        kind, max_copy_steps = remaining.pop(0) if remaining else ("act", 99)
+        wrote = world.act(action, max_copy_steps if kind == "kill" else 99) if kind != "skip" else False
+        tracker = (
             RestoreProgressTracker()
             if kind == "kill"
-            else update_progress_tracker(memory, look, action, wrote)
+            else update_progress_tracker(tracker, state, action, wrote)
         )
-    raise AssertionError(f"no end: {action}")
+    raise AssertionError(f"the restore did not end: {action}")
 
 
-def restored(world: World) -> None:
+def assert_restored(world: World) -> None:
     assert (
         world.policy == POLICY_OPEN
         and world.replicas == 3
@@ -90,11 +93,11 @@ def restored(world: World) -> None:
         for v in world.original_volumes
     )
     assert not any(v.has_restore_labels for v in world.volumes.values()), (
-        "what members live on may not be deleted"
+        "a volume that a member uses must not be labeled as deletable"
     )
 
 
-def undone(world: World) -> None:
+def assert_rolled_back(world: World) -> None:
     for _tick in range(9):
         world.tick()
     assert (
@@ -110,90 +113,92 @@ def undone(world: World) -> None:
 
 @settings(max_examples=count_examples(gate=100, thorough=300))
 @given(WORLDS, STEPS)
-def test_killed_anywhere_and_run_again_it_restores(options: dict[str, t.Any], steps: list[Step]) -> None:
+def test_restore_completes_after_being_killed_and_resumed_at_any_step(
+    options: dict[str, t.Any], steps: list[Step]
+) -> None:
     world = World(**options)
-    assert drive(world, GOAL, steps) == model.RestoreEnded("done")
-    restored(world)
+    assert run_restore(world, OPTIONS, steps) == model.RestoreEnded("done")
+    assert_restored(world)
 
 
 @settings(max_examples=count_examples(gate=100, thorough=300))
 @given(WORLDS, STEPS, STEPS, st.integers(0, 60))
-def test_undone_from_anywhere_everything_is_as_it_was(
+def test_restore_rollback_from_any_step_returns_the_cluster_to_its_original_state(
     options: dict[str, t.Any], steps: list[Step], back: list[Step], turn: int
 ) -> None:
-    world, memory, action = World(**options), RestoreProgressTracker(), None
+    world, tracker, action = World(**options), RestoreProgressTracker(), None
     for number in range(turn):
-        look = world.observe(memory)
-        action = decide(look, GOAL)
-        kind, cut = steps[number] if number < len(steps) else ("act", 99)
+        state = world.observe(tracker)
+        action = decide(state, OPTIONS)
+        kind, max_copy_steps = steps[number] if number < len(steps) else ("act", 99)
         if isinstance(action, (model.RestoreEnded, model.MarkRestoreIrreversible)):
             break
-        wrote = world.act(action, cut if kind == "kill" else 99)
-        memory = (
+        wrote = world.act(action, max_copy_steps if kind == "kill" else 99)
+        tracker = (
             RestoreProgressTracker()
             if kind == "kill"
-            else update_progress_tracker(memory, look, action, wrote)
+            else update_progress_tracker(tracker, state, action, wrote)
         )
     if world.journal is None or world.journal.ended:
         return
-    assert drive(world, replace(GOAL, rollback=True), back) == model.RestoreEnded("rolled_back")
-    undone(world)
+    assert run_restore(world, replace(OPTIONS, rollback=True), back) == model.RestoreEnded("rolled_back")
+    assert_rolled_back(world)
 
 
-def test_the_old_members_serve_until_every_copy_is_compared() -> None:
-    world, memory = World(), RestoreProgressTracker()
+def test_restore_keeps_the_original_members_running_until_every_volume_is_restored() -> None:
+    world, tracker = World(), RestoreProgressTracker()
     while True:
-        look = world.observe(memory)
-        action = decide(look, GOAL)
+        state = world.observe(tracker)
+        action = decide(state, OPTIONS)
         if isinstance(action, (model.BlockClients, model.ScaleStatefulSet)):
             break
         assert world.pods == {0, 1, 2}
-        memory = update_progress_tracker(memory, look, action, world.act(action))
+        tracker = update_progress_tracker(tracker, state, action, world.act(action))
     assert len(world.active_journal.new) == 3 and isinstance(action, model.BlockClients), (
-        "clients are kept away before the members stop"
+        "clients are blocked before the members stop"
     )
 
 
-def test_somebody_who_scales_the_set_meanwhile_stops_it() -> None:
-    world, memory = World(), RestoreProgressTracker()
+def test_restore_stops_when_another_client_scales_the_statefulset_up() -> None:
+    world, tracker = World(), RestoreProgressTracker()
     while not (world.journal and world.journal.stopped and world.replicas == 0):
-        look = world.observe(memory)
-        action = decide(look, GOAL)
-        memory = update_progress_tracker(memory, look, action, world.act(action))
+        state = world.observe(tracker)
+        action = decide(state, OPTIONS)
+        tracker = update_progress_tracker(tracker, state, action, world.act(action))
     world.replicas = 3
-    held = decide(world.observe(memory), GOAL)
-    assert isinstance(held, Hold) and held.reasons[0].code == "scaled_back"
-    assert decide(world.observe(RestoreProgressTracker()), GOAL) == model.ScaleStatefulSet(0), (
-        "the next run stops it again"
+    hold = decide(world.observe(tracker), OPTIONS)
+    assert isinstance(hold, Hold) and hold.reasons[0].code == "scaled_back"
+    assert decide(world.observe(RestoreProgressTracker()), OPTIONS) == model.ScaleStatefulSet(0), (
+        "the next run scales the StatefulSet to zero again"
     )
 
 
-def test_a_claim_that_nobody_knows_is_left_alone() -> None:
-    world, memory = World(running=False, has_volumes=False), RestoreProgressTracker()
+def test_restore_stops_at_an_unexpected_pvc_and_does_not_delete_it() -> None:
+    world, tracker = World(running=False, has_volumes=False), RestoreProgressTracker()
     while not (world.journal and world.journal.stopped):
-        look = world.observe(memory)
-        action = decide(look, GOAL)
-        memory = update_progress_tracker(memory, look, action, world.act(action))
+        state = world.observe(tracker)
+        action = decide(state, OPTIONS)
+        tracker = update_progress_tracker(tracker, state, action, world.act(action))
     world.create_pvc_with_volume("data-pc-1", "stranger")
-    held = drive(world, GOAL, [])
-    assert isinstance(held, Hold) and held.reasons[0].code == "claim_unexpected" and "data-pc-1" in world.pvcs
+    hold = run_restore(world, OPTIONS, [])
+    assert isinstance(hold, Hold) and hold.reasons[0].code == "claim_unexpected" and "data-pc-1" in world.pvcs
 
 
-def test_a_copy_that_is_gone_is_not_gone_on_with() -> None:
+def test_restore_stops_when_a_restored_volume_no_longer_exists() -> None:
     world = World()
     world.journal = replace(world.build_initial_journal(WANTED), new={0: "new-0", 1: "new-1", 2: "new-2"})
-    held = drive(world, GOAL, [])
-    assert isinstance(held, Hold) and held.reasons[0].code == "volume_gone" and world.pods == {0, 1, 2}
+    hold = run_restore(world, OPTIONS, [])
+    assert isinstance(hold, Hold) and hold.reasons[0].code == "volume_gone" and world.pods == {0, 1, 2}
 
 
-def test_members_that_are_not_proven_in_time_are_held_behind_the_policy() -> None:
+def test_restore_keeps_clients_blocked_when_member_verification_times_out() -> None:
     world = World()
     world.is_unhealthy = True
-    held = drive(world, replace(GOAL, step_timeout=5), [])
-    assert isinstance(held, Hold) and held.reasons[0].code == "step_timeout" and world.policy != POLICY_OPEN
+    hold = run_restore(world, replace(OPTIONS, step_timeout=5), [])
+    assert isinstance(hold, Hold) and hold.reasons[0].code == "step_timeout" and world.policy != POLICY_OPEN
 
 
-def test_the_journal_is_read_as_it_was_written() -> None:
+def test_restore_journal_round_trips_and_an_empty_journal_is_rejected() -> None:
     old = {
         0: OriginalPvc({"uid": "u", "spec": {"a": 1}}, "pv-0"),
         2: OriginalPvc({"uid": "w", "spec": {}}, ""),
@@ -201,13 +206,13 @@ def test_the_journal_is_read_as_it_was_written() -> None:
     written = replace(
         WANTED, old=old, new={1: "pv-9"}, newest={"g": 3}, stopped=True, before=3, policy={"spec": {}}
     )
-    found: dict[str, t.Any] = restore_journal.build_unsigned_config_map(written)
-    assert restore_journal.parse_journal(found) == written
+    config_map: dict[str, t.Any] = restore_journal.build_unsigned_config_map(written)
+    assert restore_journal.parse_journal(config_map) == written
     with pytest.raises(ValueError, check=lambda error: mentions(error, "backup", "template", "replicas")):
         restore_journal.parse_journal({"data": {"journal.json": "{}"}})
 
 
-def test_names_are_those_of_the_set_and_of_nobody_else() -> None:
+def test_restore_journal_builds_member_pvc_names_and_short_unique_staging_pvc_names() -> None:
     journal: RestoreJournal = replace(WANTED, name="x" * 52)
     assert (
         journal.member_pvc_name(1) == f"data-{'x' * 52}-1"
@@ -217,96 +222,96 @@ def test_names_are_those_of_the_set_and_of_nobody_else() -> None:
 
 
 class MissingRecordsWorld(World):
-    """Members that lack records of the backup."""
+    """A cluster whose restored members are missing records of the backup."""
 
     def observe(self, history: RestoreProgressTracker) -> RestoreState:
-        found = super().observe(history)
+        observed = super().observe(history)
         return (
-            found
-            if found.verification_failures != ()
-            else replace(found, verification_failures=(Reason("content_lost", "two"),))
+            observed
+            if observed.verification_failures != ()
+            else replace(observed, verification_failures=(Reason("content_lost", "two"),))
         )
 
 
-def test_members_that_lack_records_are_not_waited_for_and_no_client_meets_them() -> None:
+def test_restore_stops_immediately_with_clients_blocked_when_members_are_missing_records() -> None:
     world = MissingRecordsWorld()
-    held = drive(world, replace(GOAL, step_timeout=100_000), [])
-    assert isinstance(held, Hold) and held.reasons[0].code == "content_lost" and world.policy != POLICY_OPEN
-    assert drive(world, replace(GOAL, rollback=True), []) == model.RestoreEnded("rolled_back")
-    undone(world)
+    hold = run_restore(world, replace(OPTIONS, step_timeout=100_000), [])
+    assert isinstance(hold, Hold) and hold.reasons[0].code == "content_lost" and world.policy != POLICY_OPEN
+    assert run_restore(world, replace(OPTIONS, rollback=True), []) == model.RestoreEnded("rolled_back")
+    assert_rolled_back(world)
 
 
-class Unsteady(World):
-    """Members that never become what they must be, with another reason at every look; or somebody who gives
-    the claim's volume away.
-    """
+class FlappingWorld(World):
+    """A cluster whose restored members never pass verification, with a different reason each time."""
 
     def observe(self, history: RestoreProgressTracker) -> RestoreState:
-        found = super().observe(history)
-        if found.verification_failures is None:
-            return found
+        observed = super().observe(history)
+        if observed.verification_failures is None:
+            return observed
         codes = ("no_leader", "lagging", "member_empty", "pod_not_ready")
         return replace(
-            found,
+            observed,
             verification_failures=tuple(
                 Reason(code, "now this") for code in codes[: 1 + int(self.now) % 4][-1:]
             ),
         )
 
 
-def test_a_member_that_never_joins_ends_the_restore_in_a_hold_whatever_it_says() -> None:
-    world = Unsteady()
-    held = drive(world, replace(GOAL, step_timeout=20), [])
-    assert isinstance(held, Hold) and held.reasons[0].code == "step_timeout" and world.policy != POLICY_OPEN
-    assert len([v for v in world.volumes if v.startswith("new-")]) == 3, "it made no further copies"
-    assert drive(world, replace(GOAL, rollback=True), []) == model.RestoreEnded("rolled_back")
-    undone(world)
+def test_restore_times_out_even_if_the_verification_failure_keeps_changing() -> None:
+    world = FlappingWorld()
+    hold = run_restore(world, replace(OPTIONS, step_timeout=20), [])
+    assert isinstance(hold, Hold) and hold.reasons[0].code == "step_timeout" and world.policy != POLICY_OPEN
+    assert len([v for v in world.volumes if v.startswith("new-")]) == 3, (
+        "the restore created no further volumes"
+    )
+    assert run_restore(world, replace(OPTIONS, rollback=True), []) == model.RestoreEnded("rolled_back")
+    assert_rolled_back(world)
 
 
-class Restored(World):
-    """Somebody lets clients in again as soon as they are kept away."""
+class PolicyRevertingWorld(World):
+    """A cluster in which another controller unblocks the clients as soon as the restore blocks them."""
 
     def do_blockclients(self, _action: model.BlockClients) -> None:
-        """It has no effect."""
+        """Leave the NetworkPolicy open."""
 
 
-def test_a_write_that_somebody_takes_back_ends_the_restore_in_a_hold() -> None:
-    held = drive(Restored(), GOAL, [])
-    assert isinstance(held, Hold) and held.reasons[0].code == "no_progress"
+def test_restore_stops_with_no_progress_when_its_network_policy_change_is_reverted() -> None:
+    hold = run_restore(PolicyRevertingWorld(), OPTIONS, [])
+    assert isinstance(hold, Hold) and hold.reasons[0].code == "no_progress"
 
 
-def test_clients_that_go_on_writing_do_not_keep_the_members_from_being_stopped() -> None:
-    class Busy(World):
+def test_restore_completes_while_clients_keep_writing() -> None:
+    class BusyWorld(World):
         def observe(self, history: RestoreProgressTracker) -> RestoreState:
-            found = super().observe(history)
+            observed = super().observe(history)
             return (
-                replace(found, last_log_indexes={"g": 1000 + int(self.now)})
-                if found.last_log_indexes
-                else found
+                replace(observed, last_log_indexes={"g": 1000 + int(self.now)})
+                if observed.last_log_indexes
+                else observed
             )
 
-    world = Busy()
-    assert drive(world, GOAL, []) == model.RestoreEnded("done")
+    world = BusyWorld()
+    assert run_restore(world, OPTIONS, []) == model.RestoreEnded("done")
 
 
-def test_the_members_start_on_claims_that_are_recorded_as_theirs() -> None:
-    world, memory = World(), RestoreProgressTracker()
+def test_restore_records_the_restored_pvcs_as_known_good_when_starting_the_members() -> None:
+    world, tracker = World(), RestoreProgressTracker()
     while True:
-        look = world.observe(memory)
-        action = decide(look, GOAL)
+        state = world.observe(tracker)
+        action = decide(state, OPTIONS)
         if action == model.ScaleStatefulSet(3):
             break
-        memory = update_progress_tracker(memory, look, action, world.act(action))
+        tracker = update_progress_tracker(tracker, state, action, world.act(action))
     recorded = (
-        parse_pvc_bindings_annotation(model.build_known_good_pvcs_annotation(look, world.active_journal))
+        parse_pvc_bindings_annotation(model.build_known_good_pvcs_annotation(state, world.active_journal))
         or {}
     )
-    assert recorded == {name: (claim.uid, claim.volume) for name, claim in world.pvcs.items()}
-    assert {world.volumes[claim.volume].content for claim in recorded.values()} == {"restored"}
+    assert recorded == {name: (pvc.uid, pvc.volume) for name, pvc in world.pvcs.items()}
+    assert {world.volumes[pvc.volume].content for pvc in recorded.values()} == {"restored"}
 
 
-class Unmarked(World):
-    """Begun by a version that did not mark its copies."""
+class UnlabeledVolumesWorld(World):
+    """A restore that was started by a version that did not label the restored volumes."""
 
     def observe(self, history: RestoreProgressTracker) -> RestoreState:
         for volume in self.volumes.values():
@@ -314,11 +319,11 @@ class Unmarked(World):
         return super().observe(history)
 
 
-def test_a_copy_that_only_the_journal_tells_of_outlives_the_way_back() -> None:
-    world = Unmarked()
+def test_restore_rollback_keeps_restored_volumes_that_have_no_restore_labels() -> None:
+    world = UnlabeledVolumesWorld()
     world.is_unhealthy = True
-    assert isinstance(drive(world, replace(GOAL, step_timeout=5), []), Hold)
-    assert drive(world, replace(GOAL, rollback=True), []) == model.RestoreEnded("rolled_back")
+    assert isinstance(run_restore(world, replace(OPTIONS, step_timeout=5), []), Hold)
+    assert run_restore(world, replace(OPTIONS, rollback=True), []) == model.RestoreEnded("rolled_back")
     for _tick in range(9):
         world.tick()
     copies = set(world.volumes) - world.original_volumes
@@ -326,14 +331,14 @@ def test_a_copy_that_only_the_journal_tells_of_outlives_the_way_back() -> None:
     assert all(world.pvcs[f"data-pc-{o}"].volume == f"old-{o}" for o in range(3))
 
 
-def test_a_journal_that_calls_the_members_own_volumes_copies_deletes_none() -> None:
+def test_restore_rollback_deletes_no_original_volume_that_the_journal_lists_as_restored() -> None:
     world = World()
     world.journal = replace(
         world.build_initial_journal(WANTED), old={}, new={o: f"old-{o}" for o in range(3)}, stopped=True
     )
-    drive(world, replace(GOAL, rollback=True), [])
+    run_restore(world, replace(OPTIONS, rollback=True), [])
     for _tick in range(9):
-        world.tick()  # which asserts that the volumes of before are there
+        world.tick()  # asserts that the original volumes exist
     assert all(world.volumes[name].reclaim_policy == "Retain" for name in world.original_volumes)
 
 
@@ -348,22 +353,24 @@ class WorldWithUnequalCopies(World):
 
 @given(WORLDS, STEPS)
 @settings(max_examples=count_examples(gate=30, thorough=60))
-def test_the_members_with_the_longest_log_start_first_wherever_the_run_is_killed(how, steps) -> None:
+def test_restore_starts_the_members_with_the_longest_log_first_even_if_killed(how, steps) -> None:
     world = WorldWithUnequalCopies(**how)
-    assert drive(world, replace(GOAL, start_first_ordinals=(1, 2)), steps) == model.RestoreEnded("done")
-    restored(world)
+    assert run_restore(world, replace(OPTIONS, start_first_ordinals=(1, 2)), steps) == model.RestoreEnded(
+        "done"
+    )
+    assert_restored(world)
     assert world.first_ordinal == 0
 
 
-def test_undoing_a_restore_while_the_first_members_run_resets_the_ordinals() -> None:
-    world, goal, memory = (
+def test_restore_rollback_while_only_the_first_members_run_resets_the_ordinals() -> None:
+    world, run_options, tracker = (
         WorldWithUnequalCopies(),
-        replace(GOAL, start_first_ordinals=(1, 2)),
+        replace(OPTIONS, start_first_ordinals=(1, 2)),
         RestoreProgressTracker(),
     )
     while world.first_ordinal == 0:
-        look = world.observe(memory)
-        action = decide(look, goal)
-        memory = update_progress_tracker(memory, look, action, world.act(action))
-    assert drive(world, replace(GOAL, rollback=True), []) == model.RestoreEnded("rolled_back")
+        state = world.observe(tracker)
+        action = decide(state, run_options)
+        tracker = update_progress_tracker(tracker, state, action, world.act(action))
+    assert run_restore(world, replace(OPTIONS, rollback=True), []) == model.RestoreEnded("rolled_back")
     assert (world.first_ordinal, world.replicas) == (0, 3)

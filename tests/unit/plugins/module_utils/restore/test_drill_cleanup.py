@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A drill removes what drills have made, and nothing that merely bears their labels."""
+"""A drill (restore test) deletes the objects that drills created, not others with the same labels."""
 
 from __future__ import annotations
 
@@ -22,162 +22,203 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 Object = dict[str, t.Any]
 ID = "20261125-070501-4f3a"
 SCRATCH = objects.build_scratch_namespace_name("pc", ID)
-FILLED = f"pc-b-{ID}-d0"
-OWN = objects.build_drill_labels("ns", "pc")
-MADE_ANEW, PREPARED = DrillObjectFilter("ns", "pc"), DrillObjectFilter("ns", "pc", "drills")
+STAGING_PVC = f"pc-b-{ID}-d0"
+DRILL_LABELS = objects.build_drill_labels("ns", "pc")
+SCRATCH_FILTER, PREPARED_FILTER = DrillObjectFilter("ns", "pc"), DrillObjectFilter("ns", "pc", "drills")
 
 
-def thing(kind: str, namespace: str, name: str, **spec: t.Any) -> Object:
-    """An object with a drill's labels."""
-    meta = {"name": name, "namespace": namespace, "uid": f"{kind}/{name}", "labels": OWN}
+def build_object(kind: str, namespace: str, name: str, **spec: t.Any) -> Object:
+    """Return an object with a drill's labels."""
+    meta = {"name": name, "namespace": namespace, "uid": f"{kind}/{name}", "labels": DRILL_LABELS}
     return {"kind": kind, "metadata": meta, "spec": spec}
 
 
-def claim(owner: str, volume: str) -> Object:
-    """A claim with a drill's labels that names a volume."""
+def build_pvc(owner: str, volume_name: str) -> Object:
+    """Return a PVC with a drill's labels that refers to a volume. ``owner`` is "NAMESPACE/NAME"."""
     namespace, _slash, name = owner.partition("/")
-    return thing("PersistentVolumeClaim", namespace, name, volumeName=volume)
+    return build_object("PersistentVolumeClaim", namespace, name, volumeName=volume_name)
 
 
-def volume(name: str, owner: str, labels: t.Mapping[str, str] | None = None) -> Object:
-    """A volume that its owner's claim is bound to."""
-    namespace, _slash, claimed = owner.partition("/")
-    spec: Object = {"claimRef": {"namespace": namespace, "name": claimed, "uid": "u"}}
+def build_volume(name: str, owner: str, labels: t.Mapping[str, str] | None = None) -> Object:
+    """Return a PersistentVolume that is bound to the PVC ``owner``, given as "NAMESPACE/NAME"."""
+    namespace, _slash, pvc_name = owner.partition("/")
+    spec: Object = {"claimRef": {"namespace": namespace, "name": pvc_name, "uid": "u"}}
     meta = {"name": name, "resourceVersion": "7", "labels": dict(labels or {})}
     spec["persistentVolumeReclaimPolicy"] = "Retain"
     return {"kind": "PersistentVolume", "metadata": meta, "spec": spec}
 
 
-class Server:
-    """Keeps objects, and removes a namespace with all that is in it, a volume with its claim.
+class FakeKube:
+    """A fake API server that deletes a namespace with its contents, and a volume with its PVC.
 
-    ``writes``: after so many whoever writes is killed.
+    After ``max_writes`` writes, the next write raises KeyboardInterrupt, as if the run were killed.
     """
 
-    def __init__(self, *things: Object, writes: int = 100) -> None:
-        self.things = [copy.deepcopy(each) for each in things]
-        self.done: list[str] = []
-        self.writes = writes
+    def __init__(self, *initial_objects: Object, max_writes: int = 100) -> None:
+        self.objects = [copy.deepcopy(each) for each in initial_objects]
+        self.writes: list[str] = []
+        self.max_writes = max_writes
 
-    def write(self, what: str) -> None:
-        if len(self.done) == self.writes:
+    def record_write(self, description: str) -> None:
+        if len(self.writes) == self.max_writes:
             raise KeyboardInterrupt
-        self.done.append(what)
+        self.writes.append(description)
 
     def list_objects(self, kind: str, namespace: str = "", label_selector: str = "") -> ObjectList:
-        assert kind != "PersistentVolume", "nobody need list those of the whole cluster"
-        found = [o for o in self.things if o.get("kind") == kind]
+        assert kind != "PersistentVolume", "the cleanup must not list PersistentVolumes cluster-wide"
+        found = [o for o in self.objects if o.get("kind") == kind]
         return ObjectList([o for o in found if o["metadata"]["namespace"] == namespace], "1")
 
     def get(self, kind: str, name: str, namespace: str = "") -> Object | None:
-        found = [o for o in self.things if (o["kind"], o["metadata"]["name"]) == (kind, name)]
+        found = [o for o in self.objects if (o["kind"], o["metadata"]["name"]) == (kind, name)]
         return next((o for o in found if o["metadata"].get("namespace", "") == namespace), None)
 
     def create(self, obj: Object) -> None:
-        self.write(f"create {obj['kind']} {obj['metadata']['name']}")
-        self.things.append({**obj, "metadata": {"uid": "new", **obj["metadata"]}})
+        self.record_write(f"create {obj['kind']} {obj['metadata']['name']}")
+        self.objects.append({**obj, "metadata": {"uid": "new", **obj["metadata"]}})
 
     def merge_patch(self, _kind: str, _namespace: str, name: str, patch: Object, _dry_run: bool) -> None:
         found = self.get("PersistentVolume", name)
         assert found and patch["metadata"]["resourceVersion"] == "7"
         policy = patch["spec"].get("persistentVolumeReclaimPolicy")
-        self.write(f"{'discard' if policy else 'aim'} {name}")
+        self.record_write(f"{'discard' if policy else 'aim'} {name}")
         found["spec"].update(patch["spec"])
 
     def delete(self, obj: Object) -> None:
         name = obj["metadata"]["name"]
-        self.write(f"delete {obj['kind']} {name}")
-        gone = [o for o in self.things if o.get("metadata", {}).get("uid") == obj["metadata"]["uid"]]
+        self.record_write(f"delete {obj['kind']} {name}")
+        deleted = [o for o in self.objects if o.get("metadata", {}).get("uid") == obj["metadata"]["uid"]]
         if obj["kind"] == "Namespace":
-            gone += [o for o in self.things if o["metadata"].get("namespace") == name]
-        claims = [(o["metadata"].get("namespace"), o["metadata"]["name"]) for o in gone]
-        for each in self.things:
+            deleted += [o for o in self.objects if o["metadata"].get("namespace") == name]
+        deleted_names = [(o["metadata"].get("namespace"), o["metadata"]["name"]) for o in deleted]
+        for each in self.objects:
             ref = each["spec"].get("claimRef", {})
-            if (ref.get("namespace"), ref.get("name")) in claims:
-                gone.append(each)
-        self.things = [o for o in self.things if o not in gone]
+            if (ref.get("namespace"), ref.get("name")) in deleted_names:
+                deleted.append(each)
+        self.objects = [o for o in self.objects if o not in deleted]
 
 
-def left(drills: DrillObjectFilter, *things: Object) -> list[str]:
-    found = drill_cleanup.find_leftover_objects(t.cast(t.Any, Server(*things)), drills)
-    return [each["metadata"]["name"] for each in found]
+def list_leftover_names(object_filter: DrillObjectFilter, *existing: Object) -> list[str]:
+    leftovers = drill_cleanup.find_leftover_objects(t.cast(t.Any, FakeKube(*existing)), object_filter)
+    return [each["metadata"]["name"] for each in leftovers]
 
 
 @pytest.fixture(autouse=True)
-def _at_once(monkeypatch: pytest.MonkeyPatch) -> None:
+def _no_poll_interval(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(drill_cleanup, "POLL_INTERVAL_SECONDS", 0)
 
 
-def test_only_a_namespace_that_a_drill_can_have_made_is_removed() -> None:
-    assert left(MADE_ANEW, thing("Namespace", "", SCRATCH), thing("Namespace", "", "team-b")) == [SCRATCH]
-    assert left(PREPARED, thing("Namespace", "", SCRATCH), thing("Namespace", "", "drills")) == []
+def test_drill_cleanup_selects_only_a_namespace_that_a_drill_could_have_created() -> None:
+    assert list_leftover_names(
+        SCRATCH_FILTER, build_object("Namespace", "", SCRATCH), build_object("Namespace", "", "team-b")
+    ) == [SCRATCH]
+    assert (
+        list_leftover_names(
+            PREPARED_FILTER, build_object("Namespace", "", SCRATCH), build_object("Namespace", "", "drills")
+        )
+        == []
+    )
 
 
-VOLUMES = [
-    ("filled", MADE_ANEW, f"ns/{FILLED}", f"ns/{FILLED}", {}, True),
-    ("handed over", MADE_ANEW, f"{SCRATCH}/data-pc-0", f"{SCRATCH}/data-pc-0", OWN, True),
-    ("on its way", MADE_ANEW, f"ns/{FILLED}", f"{SCRATCH}/data-pc-0", OWN, True),
-    ("in a prepared namespace", PREPARED, "drills/data-pc-0", "drills/data-pc-0", OWN, True),
-    ("another's in there", PREPARED, "drills/data-pc-0", "drills/data-pc-0", {}, False),
-    ("a member's", MADE_ANEW, "ns/data-pc-0", "ns/data-pc-0", {}, False),
-    ("another team's, only named", MADE_ANEW, f"ns/{FILLED}", "team-b/data", {}, False),
-    ("nobody's", MADE_ANEW, f"ns/{FILLED}", "/", {}, False),
+VOLUME_CASES = [
+    ("bound to the staging PVC", SCRATCH_FILTER, f"ns/{STAGING_PVC}", f"ns/{STAGING_PVC}", {}, True),
+    (
+        "bound to the test member's PVC",
+        SCRATCH_FILTER,
+        f"{SCRATCH}/data-pc-0",
+        f"{SCRATCH}/data-pc-0",
+        DRILL_LABELS,
+        True,
+    ),
+    (
+        "being moved to the test member's PVC",
+        SCRATCH_FILTER,
+        f"ns/{STAGING_PVC}",
+        f"{SCRATCH}/data-pc-0",
+        DRILL_LABELS,
+        True,
+    ),
+    ("in a prepared namespace", PREPARED_FILTER, "drills/data-pc-0", "drills/data-pc-0", DRILL_LABELS, True),
+    ("unlabeled in a prepared namespace", PREPARED_FILTER, "drills/data-pc-0", "drills/data-pc-0", {}, False),
+    ("a production member's volume", SCRATCH_FILTER, "ns/data-pc-0", "ns/data-pc-0", {}, False),
+    (
+        "another team's volume that a drill PVC refers to",
+        SCRATCH_FILTER,
+        f"ns/{STAGING_PVC}",
+        "team-b/data",
+        {},
+        False,
+    ),
+    ("unbound", SCRATCH_FILTER, f"ns/{STAGING_PVC}", "/", {}, False),
 ]
 
 
-@pytest.mark.parametrize("drills, named, owner, labels, goes", [v[1:] for v in VOLUMES], ids=lambda _v: "")
-def test_a_volume_goes_that_a_drill_has_filled(
-    drills: DrillObjectFilter, named: str, owner: str, labels: t.Mapping[str, str], goes: bool
+@pytest.mark.parametrize(
+    "object_filter, pvc, owner, labels, is_leftover", [v[1:] for v in VOLUME_CASES], ids=lambda _v: ""
+)
+def test_drill_cleanup_selects_only_volumes_that_a_drill_has_restored(
+    object_filter: DrillObjectFilter, pvc: str, owner: str, labels: t.Mapping[str, str], is_leftover: bool
 ) -> None:
-    space = thing("Namespace", "", SCRATCH)
-    found = left(drills, space, claim(named, "pv"), volume("pv", owner, labels))
-    assert ("pv" in found) is goes
-
-
-def test_a_namespace_in_which_somebody_else_lives_is_not_removed() -> None:
-    with pytest.raises(Refused) as refused:
-        left(MADE_ANEW, thing("Namespace", "", SCRATCH), thing("StatefulSet", SCRATCH, "shop"))
-    assert refused.value.reason == "namespace_in_use" and "shop" in str(refused.value)
-
-
-def test_a_prepared_namespace_stays_and_the_way_out_is_closed_until_no_copy_runs() -> None:
-    server = Server(
-        thing("Namespace", "", "drills"),
-        thing("NetworkPolicy", "drills", "no-way-out"),
-        thing("StatefulSet", "drills", "pc"),
-        thing("Secret", "drills", "login"),
-        claim("drills/data-pc-0", "pv"),
-        volume("pv", "drills/data-pc-0", OWN),
+    namespace = build_object("Namespace", "", SCRATCH)
+    leftovers = list_leftover_names(
+        object_filter, namespace, build_pvc(pvc, "pv"), build_volume("pv", owner, labels)
     )
-    assert len(drill_cleanup.delete_leftover_objects(t.cast(t.Any, server), PREPARED, 5)) == 5
-    assert [o["metadata"]["name"] for o in server.things] == ["drills"]
-    assert server.done[0] == "discard pv", "while its claim still tells of it"
-    assert server.done[-1] == "delete NetworkPolicy no-way-out"
+    assert ("pv" in leftovers) is is_leftover
 
 
-@pytest.mark.parametrize("writes", range(4))
-def test_a_volume_that_is_handed_over_is_found_wherever_the_drill_is_killed(writes: int) -> None:
+def test_drill_cleanup_refuses_to_delete_a_namespace_with_another_workload() -> None:
+    with pytest.raises(Refused) as caught:
+        list_leftover_names(
+            SCRATCH_FILTER,
+            build_object("Namespace", "", SCRATCH),
+            build_object("StatefulSet", SCRATCH, "shop"),
+        )
+    assert caught.value.reason == "namespace_in_use" and "shop" in str(caught.value)
+
+
+def test_drill_cleanup_keeps_a_prepared_namespace_and_deletes_the_network_policy_last() -> None:
+    kube = FakeKube(
+        build_object("Namespace", "", "drills"),
+        build_object("NetworkPolicy", "drills", "no-way-out"),
+        build_object("StatefulSet", "drills", "pc"),
+        build_object("Secret", "drills", "login"),
+        build_pvc("drills/data-pc-0", "pv"),
+        build_volume("pv", "drills/data-pc-0", DRILL_LABELS),
+    )
+    assert len(drill_cleanup.delete_leftover_objects(t.cast(t.Any, kube), PREPARED_FILTER, 5)) == 5
+    assert [o["metadata"]["name"] for o in kube.objects] == ["drills"]
+    assert kube.writes[0] == "discard pv", "the volume is released while its PVC still refers to it"
+    assert kube.writes[-1] == "delete NetworkPolicy no-way-out"
+
+
+@pytest.mark.parametrize("max_writes", range(4))
+def test_drill_cleanup_finds_a_volume_wherever_its_move_to_the_member_pvc_was_killed(max_writes: int) -> None:
     journal = objects.DrillJournal(
         ID, "drill", "", "ns", "pc", "data", 0, 1, None, {"size": "1Gi", "class": "", "mode": "x"}
     )
-    filled = claim(f"ns/{FILLED}", "pv")
-    server = Server(thing("Namespace", "", SCRATCH), filled, volume("pv", f"ns/{FILLED}", OWN), writes=writes)
+    staging_pvc = build_pvc(f"ns/{STAGING_PVC}", "pv")
+    kube = FakeKube(
+        build_object("Namespace", "", SCRATCH),
+        staging_pvc,
+        build_volume("pv", f"ns/{STAGING_PVC}", DRILL_LABELS),
+        max_writes=max_writes,
+    )
     parts = dict.fromkeys(f.name for f in fields(RestoreTester) if f.name != "volumes")
-    driller = RestoreTester(**{**parts, "kube": server, "journal": journal})  # type: ignore[arg-type]
+    tester = RestoreTester(**{**parts, "kube": kube, "journal": journal})  # type: ignore[arg-type]
     with contextlib.suppress(KeyboardInterrupt):
-        driller._move_volume_to_member_pvc(0, "pv")
-    assert len(server.done) == min(writes, 3)
-    found = drill_cleanup.find_leftover_objects(t.cast(t.Any, server), MADE_ANEW)
-    assert "pv" in [each["metadata"]["name"] for each in found]
+        tester._move_volume_to_member_pvc(0, "pv")
+    assert len(kube.writes) == min(max_writes, 3)
+    leftovers = drill_cleanup.find_leftover_objects(t.cast(t.Any, kube), SCRATCH_FILTER)
+    assert "pv" in [each["metadata"]["name"] for each in leftovers]
 
 
 @pytest.mark.parametrize("name", ["p" * 52, "pc", "a-b-c"])
-def test_a_name_is_known_again(name: str) -> None:
-    made = objects.build_scratch_namespace_name(name, ID)
+def test_scratch_namespace_name_is_recognized_only_for_its_own_cluster(name: str) -> None:
+    namespace = objects.build_scratch_namespace_name(name, ID)
     assert (
-        manifests.parse_object_name_suffix(name, made) == objects.SCRATCH_NAMESPACE_SUFFIX
-        and manifests.parse_object_name_suffix("other", made) is None
+        manifests.parse_object_name_suffix(name, namespace) == objects.SCRATCH_NAMESPACE_SUFFIX
+        and manifests.parse_object_name_suffix("other", namespace) is None
     )
     assert manifests.parse_object_name_suffix(
-        name, f"{made}s"
+        name, f"{namespace}s"
     ) != objects.SCRATCH_NAMESPACE_SUFFIX and not manifests.parse_object_name_suffix(name, "kube-system")

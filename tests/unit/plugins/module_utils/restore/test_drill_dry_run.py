@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A drill is refused before it copies anything, by whatever would refuse what it makes."""
+"""A drill (restore test) fails before it copies any data if one of its objects would be rejected."""
 
 from __future__ import annotations
 
@@ -36,22 +36,22 @@ JOURNAL = objects.DrillJournal(
     before=None,
     like={"size": "1Gi", "class": "ssd", "mode": "ReadWriteOnce"},
 )
-PAPER = {
+MANIFEST = {
     "groups": {"metadata_0": {"nodes": {str(i): f"pc-{i - 1}.h.prod.svc:1228" for i in (1, 2, 3)}}},
     "objects": [{"kind": "ConfigMap", "metadata": {"name": "pc-config", "namespace": "prod"}, "data": {}}],
 }
 
 
-class Server:
-    """Refuses one kind."""
+class FakeKube:
+    """A fake API server that records dry-run requests, and raises the given error for one kind."""
 
     def __init__(self, kind: str = "", exc: Exception | None = None) -> None:
         self.kind, self.exc = kind, exc
-        self.asked: list[tuple[str, str]] = []
+        self.requests: list[tuple[str, str]] = []
 
     def create(self, obj: Object, dry_run: bool) -> Object:
-        assert dry_run, "nothing is stored"
-        self.asked.append((obj["kind"], obj["metadata"].get("namespace", "")))
+        assert dry_run, "every request must be a dry run"
+        self.requests.append((obj["kind"], obj["metadata"].get("namespace", "")))
         if obj["kind"] == self.kind and self.exc:
             raise self.exc
         return obj
@@ -60,55 +60,55 @@ class Server:
         return {} if (kind, name) == ("Secret", "there") else None
 
 
-def tried(server: Server, journal: objects.DrillJournal = JOURNAL, **container: t.Any) -> None:
+def run_dry_run(server: FakeKube, journal: objects.DrillJournal = JOURNAL, **container: t.Any) -> None:
     kube = t.cast(Kube, server)
-    members = copy.deepcopy(CONTRACT_SET)
-    members["spec"]["template"]["spec"]["containers"][0] |= container
+    statefulset = copy.deepcopy(CONTRACT_SET)
+    statefulset["spec"]["template"]["spec"]["containers"][0] |= container
     drill_dry_run.check_drill_objects_can_be_created(
-        kube, PAPER, PROFILES["contract"], journal, MOVER, members
+        kube, MANIFEST, PROFILES["contract"], journal, MOVER, statefulset
     )
 
 
-def test_a_secret_that_copies_would_wait_for_is_missed_before_anything_is_copied() -> None:
-    tried(Server(), envFrom=[{"secretRef": {"name": "there"}}])
-    with pytest.raises(Refused, match="Secret gone") as refused:
-        tried(Server(), envFrom=[{"secretRef": {"name": "gone"}}])
-    assert refused.value.reason == "named_missing"
+def test_drill_dry_run_fails_when_a_required_secret_is_missing() -> None:
+    run_dry_run(FakeKube(), envFrom=[{"secretRef": {"name": "there"}}])
+    with pytest.raises(Refused, match="Secret gone") as caught:
+        run_dry_run(FakeKube(), envFrom=[{"secretRef": {"name": "gone"}}])
+    assert caught.value.reason == "named_missing"
 
 
-def test_everything_is_tried_where_there_is_a_namespace() -> None:
-    server = Server()
-    tried(server)
-    assert server.asked[0] == ("Namespace", "")
-    assert {space for _kind, space in server.asked[1:]} == {"prod"}
+def test_drill_dry_run_sends_every_object_kind_to_the_production_namespace() -> None:
+    server = FakeKube()
+    run_dry_run(server)
+    assert server.requests[0] == ("Namespace", "")
+    assert {namespace for _kind, namespace in server.requests[1:]} == {"prod"}
     kinds = {"PersistentVolumeClaim", "NetworkPolicy", "ConfigMap", "Service", "StatefulSet", "Job", "Pod"}
-    assert {kind for kind, _space in server.asked[1:]} == kinds
+    assert {kind for kind, _namespace in server.requests[1:]} == kinds
 
 
-def test_in_a_prepared_namespace_each_is_tried_where_it_will_be() -> None:
-    server, journal = Server(), replace(JOURNAL, prepared_namespace="drills")
-    tried(server, journal)
-    assert {space for _kind, space in server.asked} == {"prod", "drills"}
-    assert {kind for kind, space in server.asked if space == "prod"} == {
+def test_drill_dry_run_uses_a_prepared_namespace_and_fails_on_its_quota_or_a_conflict() -> None:
+    server, journal = FakeKube(), replace(JOURNAL, prepared_namespace="drills")
+    run_dry_run(server, journal)
+    assert {namespace for _kind, namespace in server.requests} == {"prod", "drills"}
+    assert {kind for kind, namespace in server.requests if namespace == "prod"} == {
         "PersistentVolumeClaim",
         "Job",
         "Pod",
     }
     with pytest.raises(InvalidObject):
-        tried(Server("Service", InvalidObject("exceeded quota: q, requested: services=1")), journal)
-    with pytest.raises(Refused) as refused:
-        tried(Server("ConfigMap", Conflict("it exists")), journal)
-    assert refused.value.reason == "namespace_in_use" and "ConfigMap pc-config" in str(refused.value)
+        run_dry_run(FakeKube("Service", InvalidObject("exceeded quota: q, requested: services=1")), journal)
+    with pytest.raises(Refused) as caught:
+        run_dry_run(FakeKube("ConfigMap", Conflict("it exists")), journal)
+    assert caught.value.reason == "namespace_in_use" and "ConfigMap pc-config" in str(caught.value)
 
 
 @pytest.mark.parametrize("kind", ["Namespace", "StatefulSet", "Pod", "Job"])
-def test_a_policy_refuses_at_once(kind: str) -> None:
+def test_drill_dry_run_fails_when_an_admission_policy_rejects_an_object(kind: str) -> None:
     with pytest.raises(InvalidObject, match="a label owner"):
-        tried(Server(kind, InvalidObject("denied request: a label owner")))
+        run_dry_run(FakeKube(kind, InvalidObject("denied request: a label owner")))
 
 
-def test_what_only_concerns_the_place_of_the_trial_is_no_refusal() -> None:
-    tried(Server("Service", InvalidObject("exceeded quota: q, requested: services=1")))
-    tried(Server("Pod", Forbidden('User "u" cannot create resource "pods"')))
+def test_drill_dry_run_ignores_the_production_quota_and_a_missing_permission_to_create_pods() -> None:
+    run_dry_run(FakeKube("Service", InvalidObject("exceeded quota: q, requested: services=1")))
+    run_dry_run(FakeKube("Pod", Forbidden('User "u" cannot create resource "pods"')))
     with pytest.raises(Forbidden):
-        tried(Server("StatefulSet", Forbidden('User "u" cannot create resource "statefulsets"')))
+        run_dry_run(FakeKube("StatefulSet", Forbidden('User "u" cannot create resource "statefulsets"')))

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a copy says of its member comes from the backup, whatever a ConfigMap holds."""
+"""A restored volume's member ID file is derived from the backup, whatever the ConfigMap contains."""
 
 from __future__ import annotations
 
@@ -21,21 +21,24 @@ from .test_plan import PAPER
 Object = dict[str, t.Any]
 CONTRACT = PROFILES["contract"]
 PATH = CONTRACT.identity_files[1]
-TEXT, OWN = "node_id = 2\n", "node_id = 1\n"  # the source is member 2, and ordinal 0 is member 1
+SOURCE_TEXT, REWRITTEN_TEXT = (
+    "node_id = 2\n",
+    "node_id = 1\n",
+)  # the source is member 2, and ordinal 0 is member 1
 
 
-def file(text: str) -> HashedFile:
+def build_hashed_file(text: str) -> HashedFile:
     return HashedFile(PATH, len(text), "600", verify._compute_sha256(text))
 
 
-WHOLE: Object = {
+MANIFEST_WITH_ID_FILE: Object = {
     **PAPER,
-    "files": [{"path": PATH, "size": len(TEXT), "sha256": verify._compute_sha256(TEXT)}],
+    "files": [{"path": PATH, "size": len(SOURCE_TEXT), "sha256": verify._compute_sha256(SOURCE_TEXT)}],
 }
 
 
-class Kube:
-    """One ConfigMap."""
+class FakeKube:
+    """A fake API server that stores at most one ConfigMap."""
 
     def __init__(self, data: Object | None) -> None:
         self.live: Object | None = None if data is None else {"metadata": {"uid": "u"}, "data": data}
@@ -51,57 +54,72 @@ class Kube:
         self.live = obj
 
 
-class Ended(t.NamedTuple):
+class FakeJobResult(t.NamedTuple):
     log: str
 
 
-class Mover:
+class FakeMover:
     labels: t.ClassVar[Object] = {}
 
 
-class Runner:
-    """Reads the file that a volume has of the backup."""
+class FakeJobRunner:
+    """A fake Job runner whose log is the backup's version of the member ID file."""
 
-    mover = Mover()
+    mover = FakeMover()
 
     def run_or_raise(self, _task: object) -> t.Any:
-        return Ended(TEXT)
+        return FakeJobResult(SOURCE_TEXT)
 
 
-def written(data: Object | None, on_volume: str) -> tuple[str, Object]:
-    """What is to be written into the volume, and what the ConfigMap has then."""
-    kube = Kube(data)
-    parts: dict[str, t.Any] = {"kube": kube, "job_runner": Runner(), "log": print}
-    filler = VolumeRestorer(**parts, manifest=WHOLE, profile=CONTRACT)
-    found = filler._stage_member_id_files_in_config_map(WANTED, 0, "i0", "claim", (PATH,), (file(on_volume),))
+def stage_member_id_file(data: Object | None, on_volume: str) -> tuple[str, Object]:
+    """Return the text that would be written to the volume, and the ConfigMap's data afterwards."""
+    kube = FakeKube(data)
+    parts: dict[str, t.Any] = {"kube": kube, "job_runner": FakeJobRunner(), "log": print}
+    restorer = VolumeRestorer(**parts, manifest=MANIFEST_WITH_ID_FILE, profile=CONTRACT)
+    staged = restorer._stage_member_id_files_in_config_map(
+        WANTED, 0, "i0", "claim", (PATH,), (build_hashed_file(on_volume),)
+    )
     assert kube.live is not None
-    return found[PATH], kube.live["data"]
+    return staged[PATH], kube.live["data"]
 
 
-KEPT = verify.build_config_map_data_for_member_id_files({PATH: OWN}, {PATH: TEXT})
+STAGED_DATA = verify.build_config_map_data_for_member_id_files({PATH: REWRITTEN_TEXT}, {PATH: SOURCE_TEXT})
 
 
 @pytest.mark.parametrize(
     "data, on_volume",
     [
-        (None, TEXT),
-        (KEPT, OWN),
-        ({**KEPT, **verify.build_config_map_data_for_member_id_files({PATH: "node_id = 7\n"}, {})}, OWN),
-        (verify.build_config_map_data_for_member_id_files({PATH: "node_id = 7\n"}, {}), TEXT),
+        (None, SOURCE_TEXT),
+        (STAGED_DATA, REWRITTEN_TEXT),
+        (
+            {**STAGED_DATA, **verify.build_config_map_data_for_member_id_files({PATH: "node_id = 7\n"}, {})},
+            REWRITTEN_TEXT,
+        ),
+        (verify.build_config_map_data_for_member_id_files({PATH: "node_id = 7\n"}, {}), SOURCE_TEXT),
         (
             verify.build_config_map_data_for_member_id_files(
                 {PATH: "node_id = 7\n"}, {PATH: "node_id = 9\n"}
             ),
-            TEXT,
+            SOURCE_TEXT,
         ),
     ],
-    ids=["the first run", "the run after", "a changed text", "one without its original", "both changed"],
+    ids=[
+        "the first run",
+        "a resumed run",
+        "a changed text",
+        "a changed text without its original",
+        "both changed",
+    ],
 )
-def test_the_text_is_made_of_the_backups_own(data: Object | None, on_volume: str) -> None:
-    assert written(data, on_volume) == (OWN, KEPT)
+def test_member_id_file_is_rewritten_from_the_backups_original_despite_a_tampered_configmap(
+    data: Object | None, on_volume: str
+) -> None:
+    assert stage_member_id_file(data, on_volume) == (REWRITTEN_TEXT, STAGED_DATA)
 
 
-def test_what_was_written_and_cannot_be_proven_is_refused() -> None:
-    with pytest.raises(Refused) as refused:
-        written(verify.build_config_map_data_for_member_id_files({PATH: OWN}, {}), OWN)
-    assert refused.value.reason == "identity_unknown"
+def test_restore_refuses_a_rewritten_member_id_file_whose_original_is_missing() -> None:
+    with pytest.raises(Refused) as caught:
+        stage_member_id_file(
+            verify.build_config_map_data_for_member_id_files({PATH: REWRITTEN_TEXT}, {}), REWRITTEN_TEXT
+        )
+    assert caught.value.reason == "identity_unknown"

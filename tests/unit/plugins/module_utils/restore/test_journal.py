@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whoever may edit ConfigMaps has no volume deleted, taken over or moved by a journal of his own."""
+"""A user who can edit ConfigMaps cannot delete, take over or move a volume by forging a restore journal."""
 
 from __future__ import annotations
 
@@ -32,24 +32,30 @@ from ..cluster.test_evaluation import LIMITS
 from ..restore_world import WANTED
 
 Object = dict[str, t.Any]
-SEAL = JournalSigner("ns", "pc", (b"a key that is long enough", b"the one before"))
+SIGNER = JournalSigner("ns", "pc", (b"a key that is long enough", b"the one before"))
 LABELS = journal.build_restore_labels("pc", WANTED.backup)
 
 
-def refused(seal: JournalSigner, found: Object) -> str:
-    with pytest.raises(Refused) as failure:
-        seal.read_and_verify_journal(found)
-    return failure.value.reason
+def get_rejection_reason(signer: JournalSigner, config_map: Object) -> str:
+    with pytest.raises(Refused) as caught:
+        signer.read_and_verify_journal(config_map)
+    return caught.value.reason
 
 
 @pytest.mark.parametrize(
-    "planted",
+    "overrides",
     [{"namespace": "kube-system"}, {"name": "another"}, {"backup": "x"}],
-    ids=["another namespace", "another cluster", "no backup's id"],
+    ids=["another namespace", "another cluster", "an invalid backup ID"],
 )
-def test_a_journal_of_something_else_is_refused_whoever_has_signed_it(planted: Object) -> None:
-    found = SEAL.build_signed_config_map(replace(WANTED, **planted))
-    assert refused(SEAL, found) == "journal_foreign" == refused(JournalSigner("ns", "pc"), found)
+def test_restore_journal_of_another_cluster_or_an_invalid_backup_is_refused_even_if_signed(
+    overrides: Object,
+) -> None:
+    config_map = SIGNER.build_signed_config_map(replace(WANTED, **overrides))
+    assert (
+        get_rejection_reason(SIGNER, config_map)
+        == "journal_foreign"
+        == get_rejection_reason(JournalSigner("ns", "pc"), config_map)
+    )
 
 
 @pytest.mark.parametrize(
@@ -69,128 +75,152 @@ def test_a_journal_of_something_else_is_refused_whoever_has_signed_it(planted: O
     ],
     ids=str,
 )
-def test_a_journal_with_other_types_is_damaged(damage: Object) -> None:
-    found = journal.build_unsigned_config_map(WANTED)
-    found["data"][JOURNAL_KEY] = json.dumps({**json.loads(found["data"][JOURNAL_KEY]), **damage})
-    assert refused(JournalSigner("ns", "pc"), found) == "journal_damaged"
+def test_restore_journal_with_an_invalid_field_is_reported_as_damaged(damage: Object) -> None:
+    config_map = journal.build_unsigned_config_map(WANTED)
+    config_map["data"][JOURNAL_KEY] = json.dumps({**json.loads(config_map["data"][JOURNAL_KEY]), **damage})
+    assert get_rejection_reason(JournalSigner("ns", "pc"), config_map) == "journal_damaged"
 
 
 @pytest.mark.parametrize("text", ["", "[]", "7", "[" * 100_000, "null"], ids=lambda text: text[:4])
-def test_a_text_that_is_no_journal_is_damaged(text: str) -> None:
-    found = journal.build_unsigned_config_map(WANTED)
-    found["data"][JOURNAL_KEY] = text
-    assert refused(JournalSigner("ns", "pc"), found) == "journal_damaged"
+def test_restore_journal_that_is_not_a_json_object_is_reported_as_damaged(text: str) -> None:
+    config_map = journal.build_unsigned_config_map(WANTED)
+    config_map["data"][JOURNAL_KEY] = text
+    assert get_rejection_reason(JournalSigner("ns", "pc"), config_map) == "journal_damaged"
 
 
-def test_a_journal_that_is_signed_is_read_and_a_letter_of_it_changed_is_not() -> None:
-    found = SEAL.build_signed_config_map(WANTED)
-    assert SEAL.read_and_verify_journal(found) == WANTED
-    older = replace(SEAL, signing_keys=SEAL.signing_keys[1:]).build_signed_config_map(WANTED)
-    assert SEAL.read_and_verify_journal(older) == WANTED and older != found, "a key that is still accepted"
-    found["data"][JOURNAL_KEY] = found["data"][JOURNAL_KEY].replace('"stopped": false', '"stopped": true')
-    assert refused(SEAL, found) == "journal_unproven"
-    found["data"][SIGNATURE_KEY] = "é"
-    assert refused(SEAL, found) == "journal_unproven"
-    assert (
-        refused(replace(SEAL, accepted_unsigned_text=found["data"][JOURNAL_KEY]), found) == "journal_unproven"
+def test_signed_restore_journal_is_accepted_unless_its_text_or_signature_was_changed() -> None:
+    config_map = SIGNER.build_signed_config_map(WANTED)
+    assert SIGNER.read_and_verify_journal(config_map) == WANTED
+    older = replace(SIGNER, signing_keys=SIGNER.signing_keys[1:]).build_signed_config_map(WANTED)
+    assert SIGNER.read_and_verify_journal(older) == WANTED and older != config_map, (
+        "a key that is still accepted"
     )
-
-
-def test_a_journal_without_a_signature_is_gone_on_with_where_the_operator_says_so() -> None:
-    found = journal.build_unsigned_config_map(WANTED)
-    assert refused(SEAL, found) == "journal_unproven"
-    accepting = replace(SEAL, accepted_unsigned_text=found["data"][JOURNAL_KEY])
-    assert (
-        accepting.read_and_verify_journal(found)
-        == WANTED
-        == JournalSigner("ns", "pc").read_and_verify_journal(found)
+    config_map["data"][JOURNAL_KEY] = config_map["data"][JOURNAL_KEY].replace(
+        '"stopped": false', '"stopped": true'
     )
+    assert get_rejection_reason(SIGNER, config_map) == "journal_unproven"
+    config_map["data"][SIGNATURE_KEY] = "é"
+    assert get_rejection_reason(SIGNER, config_map) == "journal_unproven"
     assert (
-        refused(accepting, journal.build_unsigned_config_map(replace(WANTED, back=True)))
+        get_rejection_reason(
+            replace(SIGNER, accepted_unsigned_text=config_map["data"][JOURNAL_KEY]), config_map
+        )
         == "journal_unproven"
-    ), "only that text"
-    signed = {**found, "data": {**found["data"], **accepting.build_signed_config_map_data(WANTED)}}
-    assert SEAL.read_and_verify_journal(signed) == WANTED, "the first write signs it"
-
-
-def test_a_journal_that_has_ended_needs_no_signature() -> None:
-    over = replace(WANTED, ended="done")
-    assert SEAL.read_and_verify_journal(journal.build_unsigned_config_map(over)) == over
-
-
-def test_without_a_key_an_old_signature_is_taken_off() -> None:
-    nobody = JournalSigner("ns", "pc")
-    assert (
-        nobody.build_signed_config_map_data(WANTED)[SIGNATURE_KEY] is None
-        and SIGNATURE_KEY not in nobody.build_signed_config_map(WANTED)["data"]
     )
 
 
-def volume(namespace: str, claim: str, labels: Object | None = None, kept: bool = False) -> Object:
-    meta = {"name": "v", "labels": labels or {}, "annotations": {RETAINED_ANNOTATION: "{}"} if kept else {}}
+def test_unsigned_restore_journal_is_trusted_only_if_the_user_accepts_it_or_no_key_exists() -> None:
+    config_map = journal.build_unsigned_config_map(WANTED)
+    assert get_rejection_reason(SIGNER, config_map) == "journal_unproven"
+    accepting = replace(SIGNER, accepted_unsigned_text=config_map["data"][JOURNAL_KEY])
+    assert (
+        accepting.read_and_verify_journal(config_map)
+        == WANTED
+        == JournalSigner("ns", "pc").read_and_verify_journal(config_map)
+    )
+    assert (
+        get_rejection_reason(accepting, journal.build_unsigned_config_map(replace(WANTED, back=True)))
+        == "journal_unproven"
+    ), "only the accepted text is trusted"
+    signed = {**config_map, "data": {**config_map["data"], **accepting.build_signed_config_map_data(WANTED)}}
+    assert SIGNER.read_and_verify_journal(signed) == WANTED, "the first write signs it"
+
+
+def test_journal_of_an_ended_restore_needs_no_signature() -> None:
+    ended = replace(WANTED, ended="done")
+    assert SIGNER.read_and_verify_journal(journal.build_unsigned_config_map(ended)) == ended
+
+
+def test_restore_journal_written_without_a_key_drops_its_old_signature() -> None:
+    keyless_signer = JournalSigner("ns", "pc")
+    assert (
+        keyless_signer.build_signed_config_map_data(WANTED)[SIGNATURE_KEY] is None
+        and SIGNATURE_KEY not in keyless_signer.build_signed_config_map(WANTED)["data"]
+    )
+
+
+def build_volume(
+    namespace: str, pvc_name: str, labels: Object | None = None, is_retained: bool = False
+) -> Object:
+    meta = {
+        "name": "v",
+        "labels": labels or {},
+        "annotations": {RETAINED_ANNOTATION: "{}"} if is_retained else {},
+    }
     spec: Object = {"persistentVolumeReclaimPolicy": "Retain"}
-    if claim:
-        spec["claimRef"] = {"namespace": namespace, "name": claim, "uid": "u"}
+    if pvc_name:
+        spec["claimRef"] = {"namespace": namespace, "name": pvc_name, "uid": "u"}
     return {"metadata": {**meta, "resourceVersion": "1"}, "spec": spec}
 
 
-# the volume, whether a restore may touch it, and whether it may delete it
-VOLUMES: list[tuple[str, Object, bool, bool]] = [
-    ("another team's", volume("team-b", "data-pc-0"), False, False),
-    ("another application's here", volume("ns", "data-shop-0"), False, False),
-    ("of a member that there is not", volume("ns", "data-pc-3"), False, False),
-    ("nobody's", volume("", ""), False, False),
-    ("a member's", volume("ns", "data-pc-0"), True, False),
-    ("that of a copy's claim", volume("ns", WANTED.staging_pvc_name(1)), True, True),
-    ("a member's that lives on a copy", volume("ns", "data-pc-0", LABELS), True, True),
-    ("one that was kept", volume("ns", "data-pc-0", LABELS, kept=True), True, False),
-    ("one that was kept and is somebody else's now", volume("b", "look", LABELS, kept=True), False, False),
+# the volume, whether a restore may change it, and whether a restore may delete it
+VOLUME_CASES: list[tuple[str, Object, bool, bool]] = [
+    ("in another namespace", build_volume("team-b", "data-pc-0"), False, False),
+    ("of another application in this namespace", build_volume("ns", "data-shop-0"), False, False),
+    ("of an ordinal outside the cluster", build_volume("ns", "data-pc-3"), False, False),
+    ("unbound", build_volume("", ""), False, False),
+    ("a member's original volume", build_volume("ns", "data-pc-0"), True, False),
+    ("bound to a staging PVC", build_volume("ns", WANTED.staging_pvc_name(1)), True, True),
+    ("a member's restored volume", build_volume("ns", "data-pc-0", LABELS), True, True),
+    ("retained", build_volume("ns", "data-pc-0", LABELS, is_retained=True), True, False),
     (
-        "the copy of another backup",
-        volume("ns", "data-pc-0", journal.build_restore_labels("pc", "x")),
+        "retained and now bound in another namespace",
+        build_volume("b", "look", LABELS, is_retained=True),
+        False,
+        False,
+    ),
+    (
+        "restored from another backup",
+        build_volume("ns", "data-pc-0", journal.build_restore_labels("pc", "x")),
         True,
         False,
     ),
 ]
 
 
-@pytest.mark.parametrize("found, ours, copy", [v[1:] for v in VOLUMES], ids=[v[0] for v in VOLUMES])
-def test_a_volume_says_itself_whose_it_is(found: Object, ours: bool, copy: bool) -> None:
+@pytest.mark.parametrize(
+    "persistent_volume, is_owned, is_deletable",
+    [v[1:] for v in VOLUME_CASES],
+    ids=[v[0] for v in VOLUME_CASES],
+)
+def test_volumes_own_claim_ref_and_metadata_decide_whether_a_restore_may_change_or_delete_it(
+    persistent_volume: Object, is_owned: bool, is_deletable: bool
+) -> None:
     assert (
-        journal.is_volume_owned_by_cluster(WANTED, found),
-        journal.is_volume_safe_to_delete(WANTED, found),
+        journal.is_volume_owned_by_cluster(WANTED, persistent_volume),
+        journal.is_volume_safe_to_delete(WANTED, persistent_volume),
     ) == (
-        ours,
-        copy,
+        is_owned,
+        is_deletable,
     )
 
 
-class Found(t.NamedTuple):
+class FakeObjectList(t.NamedTuple):
     items: list[Object]
 
 
-class Kube:
-    """A namespace with a journal, and the volumes of everybody."""
+class FakeKube:
+    """A fake API server with a journal ConfigMap and the PersistentVolumes of all namespaces."""
 
-    def __init__(self, planted: RestoreJournal, volumes: t.Mapping[str, Object]) -> None:
-        self.note = journal.build_unsigned_config_map(planted)
+    def __init__(self, forged_journal: RestoreJournal, volumes: t.Mapping[str, Object]) -> None:
+        self.config_map = journal.build_unsigned_config_map(forged_journal)
         self.volumes = [{**v, "metadata": {**v["metadata"], "name": name}} for name, v in volumes.items()]
 
     def get(self, kind: str, _name: str, _namespace: str) -> Object | None:
-        return self.note if kind == "ConfigMap" else None
+        return self.config_map if kind == "ConfigMap" else None
 
-    def list_objects(self, kind: str, *_where: str) -> Found:
-        return Found(self.volumes if kind == "PersistentVolume" else [])
+    def list_objects(self, kind: str, *_args: str) -> FakeObjectList:
+        return FakeObjectList(self.volumes if kind == "PersistentVolume" else [])
 
 
-class Cluster:
+class FakeClusterObserver:
     namespace, name = "ns", "pc"
 
 
-def look(planted: RestoreJournal, volumes: t.Mapping[str, Object]) -> RestoreState:
+def observe_restore(forged_journal: RestoreJournal, volumes: t.Mapping[str, Object]) -> RestoreState:
     parts: dict[str, t.Any] = {
-        "kube": Kube(planted, volumes),
-        "cluster_observer": Cluster(),
+        "kube": FakeKube(forged_journal, volumes),
+        "cluster_observer": FakeClusterObserver(),
         "kv_client": None,
     }
     return observe.RestoreObserver(
@@ -198,32 +228,36 @@ def look(planted: RestoreJournal, volumes: t.Mapping[str, Object]) -> RestoreSta
     ).observe()
 
 
-TEAM_B = {"pv-team-b": volume("team-b", "data-shop-0")}
-OLD = OriginalPvc({"uid": "u", "spec": {}}, "pv-team-b")
+TEAM_B = {"pv-team-b": build_volume("team-b", "data-shop-0")}
+FOREIGN_PVC = OriginalPvc({"uid": "u", "spec": {}}, "pv-team-b")
 
 
-@pytest.mark.parametrize("back", [False, True], ids=["on the way back", "already on it"])
+@pytest.mark.parametrize("is_rolling_back", [False, True], ids=["rollback requested", "rollback in progress"])
 @pytest.mark.parametrize(
-    "planted", [{"new": {0: "pv-team-b"}}, {"old": {0: OLD}}], ids=["to delete", "to take"]
+    "overrides", [{"new": {0: "pv-team-b"}}, {"old": {0: FOREIGN_PVC}}], ids=["to delete", "to take over"]
 )
-def test_a_planted_journal_moves_no_volume_of_another_team(planted: Object, back: bool) -> None:
-    seen = look(replace(WANTED, stopped=True, back=back, **planted), TEAM_B)
-    held = decide(seen, RestoreRunOptions("new", rollback=True))
-    assert isinstance(held, Hold) and held.reasons[0].code == "volume_foreign"
-    assert "pv-team-b" in held.reasons[0].message and not seen.volumes
+def test_restore_rollback_stops_when_a_forged_journal_names_another_namespaces_volume(
+    overrides: Object, is_rolling_back: bool
+) -> None:
+    state = observe_restore(replace(WANTED, stopped=True, back=is_rolling_back, **overrides), TEAM_B)
+    hold = decide(state, RestoreRunOptions("new", rollback=True))
+    assert isinstance(hold, Hold) and hold.reasons[0].code == "volume_foreign"
+    assert "pv-team-b" in hold.reasons[0].message and not state.volumes
 
 
-def test_the_way_back_says_what_is_deleted_and_what_stays() -> None:
-    mine = {
-        "copy": volume("ns", "data-pc-0", LABELS),
-        "half": volume("ns", WANTED.staging_pvc_name(1)),
-        "live": volume("ns", "data-pc-2"),
+def test_restore_rollback_plan_distinguishes_deleted_volumes_from_kept_volumes() -> None:
+    own_volumes = {
+        "copy": build_volume("ns", "data-pc-0", LABELS),
+        "half": build_volume("ns", WANTED.staging_pvc_name(1)),
+        "live": build_volume("ns", "data-pc-2"),
     }
-    under_way = replace(
+    in_progress = replace(
         WANTED, new={0: "copy", 2: "live"}, old={0: OriginalPvc({"uid": "u", "spec": {}}, "before")}
     )
-    lines = "\n".join(plan.format_rollback_plan(look(under_way, mine), under_way))
+    lines = "\n".join(plan.format_rollback_plan(observe_restore(in_progress, own_volumes), in_progress))
     _heading, restored, *volumes = lines.splitlines()
     assert mentions(restored, "data-pc-0", "before")
-    copy, half, live = (line.replace(name, "NAME", 1) for line, name in zip(volumes, mine, strict=True))
+    copy, half, live = (
+        line.replace(name, "NAME", 1) for line, name in zip(volumes, own_volumes, strict=True)
+    )
     assert copy == half != live and all("NAME" in line for line in (copy, live)), "both copies are deleted"

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Restored members are held against the records that the manifest tells of, where it tells of any."""
+"""The records of restored members are compared with the manifest's record summary, if it has one."""
 
 from __future__ import annotations
 
@@ -31,60 +31,73 @@ from ..cluster.test_evaluation import LIMITS, view
 from ..restore_world import WANTED
 from .test_plan import PAPER
 
-COPY = {**lists(w="abc", x="de"), "/": lists(o="op")["o"]}
+BACKUP_RECORDS = {**lists(w="abc", x="de"), "/": lists(o="op")["o"]}
 
 
-def paper(applied: int = 100) -> dict[str, t.Any]:
-    """That of a copy whose log ends at 100."""
-    content = commit_index.summarize_records_in_copy("g", view(3, applied=applied), COPY)
+def build_manifest(applied: int = 100) -> dict[str, t.Any]:
+    """Return the manifest of a copy whose raft log ends at index 100."""
+    content = commit_index.summarize_records_in_copy("g", view(3, applied=applied), BACKUP_RECORDS)
     return t.cast("dict[str, t.Any]", json.loads(json.dumps({**PAPER, "content": content})))
 
 
-# what a member holds; how far the copy had applied its log; what it lacks while others may write, and while
-# nobody can
-MEMBERS: list[tuple[str, RecordLists, int, int, int]] = [
-    ("the same", COPY, 100, 0, 0),
+# a member's records; the copy's applied index; the number of missing records if clients may have written
+# since the restore, and if no client can have written
+MEMBER_CASES: list[tuple[str, RecordLists, int, int, int]] = [
+    ("the same", BACKUP_RECORDS, 100, 0, 0),
     ("the same in another order", lists(w="cab", x="de"), 100, 0, 0),
     ("two records fewer", lists(w="a", x="de"), 100, 2, 2),
-    ("a kind is gone", lists(w="abc"), 100, 2, 2),
-    ("none", {}, 100, 5, 5),
+    ("all records of one prefix are missing", lists(w="abc"), 100, 2, 2),
+    ("no records", {}, 100, 5, 5),
     ("more, as clients have written", lists(w="abcf", x="deg", y="h"), 100, 0, 2),
-    ("as many, and another", lists(w="abf", x="de"), 100, 0, 1),
-    ("other records of the server's own", {**COPY, "/": lists(o="q")["o"]}, 100, 0, 0),
+    ("the same count but a different record", lists(w="abf", x="de"), 100, 0, 1),
+    ("different internal records", {**BACKUP_RECORDS, "/": lists(o="q")["o"]}, 100, 0, 0),
     ("two fewer, which the copy's log deletes", lists(w="a", x="de"), 98, 0, 0),
-    ("three fewer, and its log has two entries", lists(x="de"), 98, 3, 3),
+    ("three fewer, but only two unapplied log entries", lists(x="de"), 98, 3, 3),
 ]
 
 
-@pytest.mark.parametrize("held, applied, open_, alone", [c[1:] for c in MEMBERS], ids=[c[0] for c in MEMBERS])
-def test_a_restored_member_must_have_what_the_copy_had(
-    held: RecordLists, applied: int, open_: int, alone: int
+@pytest.mark.parametrize(
+    "records, applied, missing_with_writes, missing_without_writes",
+    [c[1:] for c in MEMBER_CASES],
+    ids=[c[0] for c in MEMBER_CASES],
+)
+def test_restored_member_must_have_the_records_of_the_backup(
+    records: RecordLists, applied: int, missing_with_writes: int, missing_without_writes: int
 ) -> None:
-    for missing, nobody in ((open_, False), (alone, True)):
-        found = verify.check_for_missing_records(paper(applied), {0: COPY, 1: held}, no_writes_since=nobody)
-        assert [(r.code, r.member) for r in found] == ([("content_lost", 1)] if missing else [])
-        assert not missing or mentions(found[0].message, missing, 5)
-
-
-def test_a_member_that_does_not_list_its_records_is_not_proven() -> None:
-    (found,) = verify.check_for_missing_records(paper(), {1: "it is silent"}, no_writes_since=False)
-    assert (found.code, found.member) == ("content_unknown", 1) and "it is silent" in found.message
-
-
-@pytest.mark.parametrize("older", [PAPER, {**PAPER, "content": None}], ids=["before there was any", "none"])
-def test_a_manifest_without_content_is_read_and_says_so_once(older: dict[str, t.Any]) -> None:
-    def lines(of: dict[str, t.Any]) -> int:
-        told = plan.format_restore_plan(
-            {**of, "level": 2, "method": "snapshot", "grade": "B", "created": ""}, WANTED, (), (), ""
+    for missing, no_writes in ((missing_with_writes, False), (missing_without_writes, True)):
+        failures = verify.check_for_missing_records(
+            build_manifest(applied), {0: BACKUP_RECORDS, 1: records}, no_writes_since=no_writes
         )
-        return sum(verify.CONTENT_NOT_RECORDED_MESSAGE in line for line in told)
-
-    assert (manifests.read_record_digest(older), lines(older)) == ({}, 1)
-    assert (set(manifests.read_record_digest(paper())), lines(paper())) == ({"w", "x"}, 0)
+        assert [(r.code, r.member) for r in failures] == ([("content_lost", 1)] if missing else [])
+        assert not missing or mentions(failures[0].message, missing, 5)
 
 
-class Marker:
-    """Members that have the canary, and take a write."""
+def test_restored_member_that_cannot_list_its_records_fails_verification() -> None:
+    (failure,) = verify.check_for_missing_records(
+        build_manifest(), {1: "it is silent"}, no_writes_since=False
+    )
+    assert (failure.code, failure.member) == ("content_unknown", 1) and "it is silent" in failure.message
+
+
+@pytest.mark.parametrize(
+    "older", [PAPER, {**PAPER, "content": None}], ids=["no content field", "content is null"]
+)
+def test_restore_plan_mentions_once_that_a_manifest_has_no_record_summary(older: dict[str, t.Any]) -> None:
+    def count_notices(manifest: dict[str, t.Any]) -> int:
+        plan_lines = plan.format_restore_plan(
+            {**manifest, "level": 2, "method": "snapshot", "grade": "B", "created": ""}, WANTED, (), (), ""
+        )
+        return sum(verify.CONTENT_NOT_RECORDED_MESSAGE in line for line in plan_lines)
+
+    assert (manifests.read_record_digest(older), count_notices(older)) == ({}, 1)
+    assert (set(manifests.read_record_digest(build_manifest())), count_notices(build_manifest())) == (
+        {"w", "x"},
+        0,
+    )
+
+
+class FakeKvClient:
+    """A fake key-value client for members that have the backup's test value and accept writes."""
 
     def __init__(self) -> None:
         self.written: dict[str, str] = {"canary": "b"}
@@ -96,42 +109,42 @@ class Marker:
         return self.written.get(key, "")
 
 
-def restored(
-    monkeypatch: pytest.MonkeyPatch, held: RecordLists, of: dict[str, t.Any]
-) -> tuple[list[str], Marker]:
-    """Why the members are not proven, each of which holds this, and what was written to them."""
-    monkeypatch.setattr(observe, "read_member_records", lambda *_who: held)
-    paper = {**of, "fence": {"g": 100}, "canary": {"key": "canary", "value": "b"}}
-    marker = Marker()
-    parts: dict[str, t.Any] = {"kube": None, "cluster_observer": Observed(), "kv_client": marker}
-    eye = observe.RestoreObserver(
-        **parts, health_limits=LIMITS, manifest=paper, signer=JournalSigner("ns", "pc")
+def verify_restored_members(
+    monkeypatch: pytest.MonkeyPatch, records: RecordLists, manifest: dict[str, t.Any]
+) -> tuple[list[str], FakeKvClient]:
+    """Verify restored members that all have these records. Return the failure codes and the client."""
+    monkeypatch.setattr(observe, "read_member_records", lambda *_args: records)
+    full_manifest = {**manifest, "fence": {"g": 100}, "canary": {"key": "canary", "value": "b"}}
+    kv_client = FakeKvClient()
+    parts: dict[str, t.Any] = {"kube": None, "cluster_observer": Observed(), "kv_client": kv_client}
+    observer = observe.RestoreObserver(
+        **parts, health_limits=LIMITS, manifest=full_manifest, signer=JournalSigner("ns", "pc")
     )
-    return [r.code for r in eye._find_verification_failures(WANTED)], marker
+    return [r.code for r in observer._find_verification_failures(WANTED)], kv_client
 
 
-def test_nothing_is_written_to_members_before_their_records_were_compared(
+def test_restore_sends_its_test_write_only_after_the_record_comparison_passes(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    lost, before = restored(monkeypatch, lists(w="abc"), paper())
-    assert (lost, before.written.keys()) == (["content_lost"] * 3, {"canary"})
-    whole, after = restored(monkeypatch, COPY, paper())
-    assert (whole, after.written[observe.TEST_WRITE_KEY]) == ([], WANTED.run)
-    older, _written = restored(monkeypatch, {}, PAPER)
-    assert older == [], "a manifest that tells of none demands none"
+    lost_codes, before = verify_restored_members(monkeypatch, lists(w="abc"), build_manifest())
+    assert (lost_codes, before.written.keys()) == (["content_lost"] * 3, {"canary"})
+    intact_codes, after = verify_restored_members(monkeypatch, BACKUP_RECORDS, build_manifest())
+    assert (intact_codes, after.written[observe.TEST_WRITE_KEY]) == ([], WANTED.run)
+    old_manifest_codes, _client = verify_restored_members(monkeypatch, {}, PAPER)
+    assert old_manifest_codes == [], "a manifest without a record summary requires no records"
 
 
-def test_a_drill_demands_exactly_what_the_copy_had_and_asks_until_it_is_there(
+def test_drill_repeats_the_record_check_until_members_have_exactly_the_backups_records(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    readings = [{**COPY, **lists(w="abcf")}] * 3 + [COPY] * 3
-    monkeypatch.setattr(drill_members, "read_member_records", lambda *_who: readings.pop(0))
+    readings = [{**BACKUP_RECORDS, **lists(w="abcf")}] * 3 + [BACKUP_RECORDS] * 3
+    monkeypatch.setattr(drill_members, "read_member_records", lambda *_args: readings.pop(0))
     journal = objects.DrillJournal(**{f.name: getattr(WANTED, f.name) for f in fields(WANTED)})
     parts: dict[str, t.Any] = dict.fromkeys(("kube", "profile", "volume_restorer", "log", "waiter"))
-    driller = drill_members.RestoreTester(
-        **parts, manifest=paper(), journal=journal, health_limits=LIMITS, stable_seconds=1.0
+    tester = drill_members.RestoreTester(
+        **parts, manifest=build_manifest(), journal=journal, health_limits=LIMITS, stable_seconds=1.0
     )
-    assert [[r.code for r in driller._check_for_missing_records()] for _look in range(3)] == [
+    assert [[r.code for r in tester._check_for_missing_records()] for _attempt in range(3)] == [
         ["content_lost"] * 3,
         [],
         [],
@@ -139,12 +152,12 @@ def test_a_drill_demands_exactly_what_the_copy_had_and_asks_until_it_is_there(
 
 
 def test_a_restored_member_that_is_missing_sessions_of_the_backup_is_named() -> None:
-    copy = {**COPY, "sessions": lists(s="abc")["s"], APPLIED_ENTRIES_KEY: lists(a="a")["a"]}
+    copy = {**BACKUP_RECORDS, "sessions": lists(s="abc")["s"], APPLIED_ENTRIES_KEY: lists(a="a")["a"]}
     with_sessions = {
         **PAPER,
         "content": commit_index.summarize_records_in_copy("g", view(3, applied=100), copy),
     }
-    found = verify.check_for_missing_records(
+    failures = verify.check_for_missing_records(
         with_sessions, {0: copy, 1: {**copy, "sessions": lists(s="a")["s"]}}, no_writes_since=True
     )
-    assert [(r.code, r.member) for r in found] == [("content_lost", 1)]
+    assert [(r.code, r.member) for r in failures] == [("content_lost", 1)]

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A manifest makes nothing that no backup of this cluster has, and no pod that may do more than members."""
+"""A restore creates only this cluster's own objects, and no pod with more privileges than the members."""
 
 from __future__ import annotations
 
@@ -28,40 +28,42 @@ STS: Object = {
 }
 
 
-def obj(kind: str, name: str, version: str = "v1") -> Object:
+def build_object(kind: str, name: str, version: str = "v1") -> Object:
     return {"apiVersion": version, "kind": kind, "metadata": {"name": name, "namespace": "kube-system"}}
 
 
-OWN = [
+OWN_OBJECTS = [
     STS,
-    obj("ConfigMap", "pc-config"),
-    obj("ConfigMap", "pc-config-0123456789"),
-    obj("Service", "pc"),
-    obj("Service", "pc-headless"),
-    obj("PodDisruptionBudget", "pc", "policy/v1"),
-    obj("NetworkPolicy", "pc", "networking.k8s.io/v1"),
+    build_object("ConfigMap", "pc-config"),
+    build_object("ConfigMap", "pc-config-0123456789"),
+    build_object("Service", "pc"),
+    build_object("Service", "pc-headless"),
+    build_object("PodDisruptionBudget", "pc", "policy/v1"),
+    build_object("NetworkPolicy", "pc", "networking.k8s.io/v1"),
 ]
-FOREIGN = [
-    obj("Pod", "pc"),
-    obj("Secret", "pc-admin"),
-    obj("Namespace", "pc"),
-    obj("Job", "pc", "batch/v1"),
-    obj("ConfigMap", "shop"),
-    obj("Service", "shop"),
-    obj("NetworkPolicy", "default-deny", "networking.k8s.io/v1"),
-    obj("StatefulSet", "pc", "v1"),
+FOREIGN_OBJECTS = [
+    build_object("Pod", "pc"),
+    build_object("Secret", "pc-admin"),
+    build_object("Namespace", "pc"),
+    build_object("Job", "pc", "batch/v1"),
+    build_object("ConfigMap", "shop"),
+    build_object("Service", "shop"),
+    build_object("NetworkPolicy", "default-deny", "networking.k8s.io/v1"),
+    build_object("StatefulSet", "pc", "v1"),
     {**STS, "metadata": {"name": "shop"}},
 ]
 
 
-def test_a_backup_has_the_set_and_what_it_stands_on() -> None:
-    assert manifest_objects.check_for_unexpected_objects({"objects": OWN}, "pc") == []
+def test_manifest_may_contain_the_statefulset_and_its_supporting_objects() -> None:
+    assert manifest_objects.check_for_unexpected_objects({"objects": OWN_OBJECTS}, "pc") == []
 
 
-@pytest.mark.parametrize("planted", FOREIGN, ids=lambda o: f"{o['kind']} {o['metadata']['name']}")
-def test_what_no_backup_of_it_has_is_refused(planted: Object) -> None:
-    found = manifest_objects.check_for_unexpected_objects({"objects": [*OWN, planted]}, "pc")
-    assert [refused.reason for refused in found] == ["object_foreign"]
+@pytest.mark.parametrize(
+    "foreign_object", FOREIGN_OBJECTS, ids=lambda o: f"{o['kind']} {o['metadata']['name']}"
+)
+def test_manifest_with_an_object_of_an_unexpected_kind_or_name_is_refused(foreign_object: Object) -> None:
+    errors = manifest_objects.check_for_unexpected_objects({"objects": [*OWN_OBJECTS, foreign_object]}, "pc")
+    assert [error.reason for error in errors] == ["object_foreign"]
 
 
 @pytest.mark.parametrize(
@@ -75,23 +77,23 @@ def test_what_no_backup_of_it_has_is_refused(planted: Object) -> None:
         {**STS, "spec": {"template": {"spec": {"volumes": ["x"]}}}},
     ],
 )
-def test_what_is_no_object_is_refused(damage: t.Any) -> None:
-    found = manifest_objects.check_for_unexpected_objects({"objects": [*OWN, damage]}, "pc")
-    assert [refused.reason for refused in found] == ["object_foreign"]
+def test_manifest_with_a_malformed_object_is_refused(damage: t.Any) -> None:
+    errors = manifest_objects.check_for_unexpected_objects({"objects": [*OWN_OBJECTS, damage]}, "pc")
+    assert [error.reason for error in errors] == ["object_foreign"]
 
 
-def test_it_is_made_in_the_restores_namespace_whatever_the_manifest_says() -> None:
-    made = manifest_objects.prepare_object_to_be_recreated(obj("Service", "pc"), WANTED)
-    assert made["metadata"]["namespace"] == WANTED.namespace
+def test_object_is_recreated_in_the_restores_namespace_regardless_of_the_manifest() -> None:
+    prepared = manifest_objects.prepare_object_to_be_recreated(build_object("Service", "pc"), WANTED)
+    assert prepared["metadata"]["namespace"] == WANTED.namespace
 
 
-def with_pod(**changes: t.Any) -> Object:
-    found = copy.deepcopy(STS)
-    found["spec"]["template"]["spec"] |= changes
-    return found
+def build_statefulset(**changes: t.Any) -> Object:
+    statefulset = copy.deepcopy(STS)
+    statefulset["spec"]["template"]["spec"] |= changes
+    return statefulset
 
 
-def container(**security: t.Any) -> Object:
+def build_containers(**security: t.Any) -> Object:
     return {"containers": [{"name": "x", "image": "x", "securityContext": security}]}
 
 
@@ -102,23 +104,27 @@ PRIVILEGED: list[tuple[Object, str]] = [
     ({"serviceAccountName": "operator"}, "operator"),
     ({"serviceAccount": "operator"}, "operator"),
     ({"volumes": [{"name": "h", "hostPath": {"path": "/etc"}}]}, "hostPath /etc"),
-    (container(privileged=True), "privileged"),
-    (container(capabilities={"add": ["SYS_ADMIN"]}), "SYS_ADMIN"),
-    (container(procMount="Unmasked"), "/proc"),
+    (build_containers(privileged=True), "privileged"),
+    (build_containers(capabilities={"add": ["SYS_ADMIN"]}), "SYS_ADMIN"),
+    (build_containers(procMount="Unmasked"), "/proc"),
 ]
 
 
 @pytest.mark.parametrize("changes, word", PRIVILEGED, ids=[word for _changes, word in PRIVILEGED])
-def test_a_pod_gets_no_privilege_that_the_members_have_not(changes: Object, word: str) -> None:
-    wanted = with_pod(**changes)
+def test_restore_refuses_a_pod_template_with_a_privilege_that_the_members_do_not_have(
+    changes: Object, word: str
+) -> None:
+    desired = build_statefulset(**changes)
     for live in (None, STS):
-        (refused,) = manifest_objects.check_for_added_privileges(wanted, live)
-        assert refused.reason == "pod_privileged" and word in str(refused)
-    assert manifest_objects.check_for_added_privileges(wanted, wanted) == []
+        (error,) = manifest_objects.check_for_added_privileges(desired, live)
+        assert error.reason == "pod_privileged" and word in str(error)
+    assert manifest_objects.check_for_added_privileges(desired, desired) == []
 
 
-def test_an_ordinary_pod_has_none() -> None:
-    plain = with_pod(serviceAccountName="default", hostNetwork=False, **container(privileged=False))
+def test_ordinary_pod_template_has_no_added_privileges() -> None:
+    plain = build_statefulset(
+        serviceAccountName="default", hostNetwork=False, **build_containers(privileged=False)
+    )
     assert (
         manifest_objects.check_for_added_privileges(plain)
         == []
@@ -126,17 +132,21 @@ def test_an_ordinary_pod_has_none() -> None:
     )
 
 
-@pytest.mark.parametrize("ours, made", [(True, ["pc-headless", "pc"]), (False, ["pc-headless"])])
-def test_a_service_that_was_gone_when_the_backup_was_made_is_made_with_a_set_of_ours(
-    ours: bool, made: list[str]
+@pytest.mark.parametrize(
+    "is_managed, expected_services", [(True, ["pc-headless", "pc"]), (False, ["pc-headless"])]
+)
+def test_service_missing_from_a_backup_is_added_only_if_the_collection_deployed_the_cluster(
+    is_managed: bool, expected_services: list[str]
 ) -> None:
-    notes = {names.PROFILE_ANNOTATION: "contract"} if ours else {}
-    deployed = {**STS, "metadata": {**STS["metadata"], "annotations": notes}}
-    paper = {"objects": [deployed, obj("Service", "pc-headless")]}
-    where = ClusterSpec("ns", "pc", 3, "cluster.local", PROFILES["contract"])
-    found = manifest_objects.add_missing_services(paper, where)
-    assert [each["metadata"]["name"] for each in found["objects"] if each["kind"] == "Service"] == made
+    annotations = {names.PROFILE_ANNOTATION: "contract"} if is_managed else {}
+    deployed = {**STS, "metadata": {**STS["metadata"], "annotations": annotations}}
+    manifest = {"objects": [deployed, build_object("Service", "pc-headless")]}
+    cluster_spec = ClusterSpec("ns", "pc", 3, "cluster.local", PROFILES["contract"])
+    completed = manifest_objects.add_missing_services(manifest, cluster_spec)
+    assert [
+        each["metadata"]["name"] for each in completed["objects"] if each["kind"] == "Service"
+    ] == expected_services
     assert (
-        manifest_objects.check_for_unexpected_objects(found, "pc") == []
-        and manifest_objects.add_missing_services(found, where) is found
+        manifest_objects.check_for_unexpected_objects(completed, "pc") == []
+        and manifest_objects.add_missing_services(completed, cluster_spec) is completed
     )

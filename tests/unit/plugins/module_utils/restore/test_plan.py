@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Why a backup may not be restored, what is lost by it, what restored members must be, and the objects of a
-restore.
-"""
+"""Restore planning: preconditions, lost log entries, checks of restored members, and the created objects."""
 
 from __future__ import annotations
 
@@ -118,76 +116,101 @@ PAPER: Object = {
     "objects": [STS, POLICY],
     "files": [],
 }
-FACTS = TargetClusterState(
+TARGET = TargetClusterState(
     "ns", "pc", "here", statefulset=STS, storage_class={"provisioner": "kubernetes.io/aws-ebs"}
 )
-WISH = RestoreOptions(PROFILES["contract"])
+OPTIONS = RestoreOptions(PROFILES["contract"])
 
 
-def sts(**changes: t.Any) -> Object:
-    found = copy.deepcopy(STS)
+def build_statefulset(**changes: t.Any) -> Object:
+    statefulset = copy.deepcopy(STS)
     for path, value in changes.items():
-        where = found
+        parent = statefulset
         *parts, last = path.split("__")
         for part in parts:
-            where = where.setdefault(part, {})
-        where[last] = value
-    return found
+            parent = parent.setdefault(part, {})
+        parent[last] = value
+    return statefulset
 
 
-def says(profile: str) -> Object:
+def build_profile_override(profile: str) -> Object:
     return {"metadata__annotations": {PROFILE_ANNOTATION: profile}}
 
 
-DELETES = {"whenScaled": "Delete"}
+DELETE_WHEN_SCALED = {"whenScaled": "Delete"}
 QUOTA = {
     "metadata": {"name": "q"},
     "status": {"hard": {"requests.storage": "8Gi"}, "used": {"requests.storage": "3Gi"}},
 }
-CANNOT: list[tuple[str, TargetClusterState, RestoreOptions, list[str]]] = [
-    ("nothing speaks against it", FACTS, WISH, []),
-    ("under another name", replace(FACTS, name="other"), WISH, ["other_names"]),
-    ("in another cluster", replace(FACTS, cluster_uid="there"), WISH, ["other_cluster"]),
-    ("unless that is said", replace(FACTS, cluster_uid="there"), replace(WISH, allow_other_cluster=True), []),
+PRECONDITION_CASES: list[tuple[str, TargetClusterState, RestoreOptions, list[str]]] = [
+    ("all preconditions are met", TARGET, OPTIONS, []),
+    ("under another name", replace(TARGET, name="other"), OPTIONS, ["other_names"]),
+    ("in another cluster", replace(TARGET, cluster_uid="there"), OPTIONS, ["other_cluster"]),
+    (
+        "in another cluster, with allow_other_cluster",
+        replace(TARGET, cluster_uid="there"),
+        replace(OPTIONS, allow_other_cluster=True),
+        [],
+    ),
     (
         "with another profile",
-        FACTS,
+        TARGET,
         RestoreOptions(replace(PROFILES["contract"], name="v0_1")),
         ["other_profile"],
     ),
-    ("into a set of its own profile", replace(FACTS, statefulset=sts(**says("contract"))), WISH, []),
     (
-        "into a set of another profile",
-        replace(FACTS, statefulset=sts(**says("v0_4"))),
-        WISH,
+        "into a StatefulSet with the same profile",
+        replace(TARGET, statefulset=build_statefulset(**build_profile_override("contract"))),
+        OPTIONS,
+        [],
+    ),
+    (
+        "into a StatefulSet with another profile",
+        replace(TARGET, statefulset=build_statefulset(**build_profile_override("v0_4"))),
+        OPTIONS,
         ["other_profile"],
     ),
     (
-        "in a namespace that ends",
-        replace(FACTS, is_namespace_terminating=True),
-        WISH,
+        "in a terminating namespace",
+        replace(TARGET, is_namespace_terminating=True),
+        OPTIONS,
         ["namespace_terminating"],
     ),
-    ("into a set of five", replace(FACTS, statefulset=sts(spec__replicas=5)), WISH, ["replicas_differ"]),
-    ("into a set that stands still", replace(FACTS, statefulset=sts(spec__replicas=0)), WISH, []),
-    ("into none", replace(FACTS, statefulset=None), WISH, []),
     (
-        "claims that go with a scale-in",
-        replace(FACTS, statefulset=sts(spec__persistentVolumeClaimRetentionPolicy=DELETES)),
-        WISH,
+        "into a StatefulSet with five replicas",
+        replace(TARGET, statefulset=build_statefulset(spec__replicas=5)),
+        OPTIONS,
+        ["replicas_differ"],
+    ),
+    (
+        "into a StatefulSet that is scaled to zero",
+        replace(TARGET, statefulset=build_statefulset(spec__replicas=0)),
+        OPTIONS,
+        [],
+    ),
+    ("without a StatefulSet", replace(TARGET, statefulset=None), OPTIONS, []),
+    (
+        "PVCs are deleted on scale-in",
+        replace(
+            TARGET,
+            statefulset=build_statefulset(spec__persistentVolumeClaimRetentionPolicy=DELETE_WHEN_SCALED),
+        ),
+        OPTIONS,
         ["retention_delete"],
     ),
     (
         "in the middle of an update",
-        replace(FACTS, statefulset=sts(status={"currentRevision": "a", "updateRevision": "b"})),
-        WISH,
+        replace(
+            TARGET, statefulset=build_statefulset(status={"currentRevision": "a", "updateRevision": "b"})
+        ),
+        OPTIONS,
         [],
     ),
     (
-        "onto an image of another time",
+        "onto an image of an incompatible version",
         replace(
-            FACTS,
-            statefulset=sts(
+            TARGET,
+            statefulset=build_statefulset(
                 spec__template={
                     "spec": {
                         "containers": [
@@ -197,23 +220,34 @@ CANNOT: list[tuple[str, TargetClusterState, RestoreOptions, list[str]]] = [
                 }
             ),
         ),
-        WISH,
+        OPTIONS,
         ["version_skew"],
     ),
-    ("without its class", replace(FACTS, storage_class=None), WISH, ["class_missing"]),
-    ("on another driver", replace(FACTS, storage_class={"provisioner": "other"}), WISH, ["driver_differs"]),
-    ("three claims too many", replace(FACTS, quotas=(QUOTA,)), WISH, ["quota_exceeded"]),
-    ("a snapshot that is gone", replace(FACTS, snapshot_problem="it is gone"), WISH, ["snapshot_gone"]),
+    ("without the StorageClass", replace(TARGET, storage_class=None), OPTIONS, ["class_missing"]),
+    (
+        "on another driver",
+        replace(TARGET, storage_class={"provisioner": "other"}),
+        OPTIONS,
+        ["driver_differs"],
+    ),
+    ("three more PVCs exceed the quota", replace(TARGET, quotas=(QUOTA,)), OPTIONS, ["quota_exceeded"]),
+    ("a snapshot that is gone", replace(TARGET, snapshot_problem="it is gone"), OPTIONS, ["snapshot_gone"]),
 ]
 
 
-@pytest.mark.parametrize("facts, wish, codes", [row[1:] for row in CANNOT], ids=[row[0] for row in CANNOT])
-def test_what_speaks_against_it(facts: TargetClusterState, wish: RestoreOptions, codes: list[str]) -> None:
-    assert [r.reason for r in check_preconditions(PAPER, facts, wish)] == codes
+@pytest.mark.parametrize(
+    "target, options, codes",
+    [row[1:] for row in PRECONDITION_CASES],
+    ids=[row[0] for row in PRECONDITION_CASES],
+)
+def test_restore_preconditions_report_each_problem_of_the_target_cluster_by_reason_code(
+    target: TargetClusterState, options: RestoreOptions, codes: list[str]
+) -> None:
+    assert [r.reason for r in check_preconditions(PAPER, target, options)] == codes
 
 
 @pytest.mark.parametrize(
-    "own, asked, wanted, refused",
+    "backup_profile, requested, expected, codes",
     [
         ("v0_4", "auto", "v0_4", []),
         ("v0_4", "v0_4", "v0_4", []),
@@ -221,35 +255,39 @@ def test_what_speaks_against_it(facts: TargetClusterState, wish: RestoreOptions,
         ("v0_5", "auto", "contract", ["other_profile"]),
     ],
 )
-def test_the_manifest_knows_the_profile(own: str, asked: str, wanted: str, refused: list[str]) -> None:
-    paper = {"cluster": {"profile": own}}
-    found = resolve_server_profile(paper, asked)
+def test_restore_takes_the_server_profile_from_the_manifest_and_refuses_a_mismatch(
+    backup_profile: str, requested: str, expected: str, codes: list[str]
+) -> None:
+    manifest = {"cluster": {"profile": backup_profile}}
+    profile = resolve_server_profile(manifest, requested)
     assert (
-        found.name == wanted
-        and [r.reason for r in check_server_profile_matches_backup(paper, found)] == refused
+        profile.name == expected
+        and [r.reason for r in check_server_profile_matches_backup(manifest, profile)] == codes
     )
     assert resolve_server_profile({}, "auto").name == "contract", (
         "a damaged manifest is refused for that, and not here"
     )
 
 
-def test_a_repository_needs_its_secret_and_a_manifest_its_signature() -> None:
+def test_restore_requires_the_repository_secret_and_a_valid_or_explicitly_waived_signature() -> None:
     restic = {**PAPER, "data": {"restic": {"repository": "r", "snapshot": "s"}}}
     assert [
-        r.reason for r in check_preconditions(restic, replace(FACTS, mover_secret_exists=False), WISH)
+        r.reason for r in check_preconditions(restic, replace(TARGET, mover_secret_exists=False), OPTIONS)
     ] == ["secret_missing"]
     assert [
-        r.reason for r in check_manifest_usable("b", "signature_bad", replace(WISH, accept_unsigned=True))
+        r.reason for r in check_manifest_usable("b", "signature_bad", replace(OPTIONS, accept_unsigned=True))
     ] == ["signature_bad"]
-    assert [r.reason for r in check_manifest_usable("b", "signature_unknown", WISH)] == ["signature_unknown"]
+    assert [r.reason for r in check_manifest_usable("b", "signature_unknown", OPTIONS)] == [
+        "signature_unknown"
+    ]
     assert (
-        check_manifest_usable("b", "signature_unknown", replace(WISH, accept_unsigned=True))
+        check_manifest_usable("b", "signature_unknown", replace(OPTIONS, accept_unsigned=True))
         == []
-        == check_manifest_usable("b", "", WISH)
+        == check_manifest_usable("b", "", OPTIONS)
     )
 
 
-def test_what_is_lost_is_said_to_the_entry() -> None:
+def test_restore_plan_reports_the_exact_range_of_lost_log_entries() -> None:
     (some,), (unknown,), (none,) = (
         list_lost_log_entries(PAPER, {"g": 1040}),
         list_lost_log_entries(PAPER, {}),
@@ -261,8 +299,8 @@ def test_what_is_lost_is_said_to_the_entry() -> None:
     assert mentions(format_lost_log_entries(unknown), "g", 831) and "None" not in format_lost_log_entries(
         unknown
     )
-    (fence,) = list_lost_log_entries({**PAPER, "opened": None}, {"g": 1040})
-    assert fence["first"] == 813, "where the copy was not opened, only the fence is certain"
+    (unopened,) = list_lost_log_entries({**PAPER, "opened": None}, {"g": 1040})
+    assert unopened["first"] == 813, "for an unopened copy, only the commit index at backup start is certain"
 
 
 def test_the_confirmation_prompt_gives_the_playbook_variables_and_module_options_with_values() -> None:
@@ -271,32 +309,34 @@ def test_the_confirmation_prompt_gives_the_playbook_variables_and_module_options
     assert mentions(prompt, "confirm_name=pc", f"confirm_id={WANTED.backup}")
 
 
-def test_only_peers_and_addresses_get_in_meanwhile() -> None:
+def test_blocking_clients_allows_only_peers_and_ip_blocks_and_unblocking_restores_the_rules() -> None:
     patch = client_access.build_patch_to_block_clients(POLICY, "b")
     assert patch["spec"]["ingress"] == [{"from": [PEERS, SERVER], "ports": [{"port": 1228}]}]
-    everybody = {**POLICY, "spec": {**POLICY["spec"], "ingress": [{}]}}
-    assert client_access.build_patch_to_block_clients(everybody, "b")["spec"]["ingress"] == [
+    allow_all = {**POLICY, "spec": {**POLICY["spec"], "ingress": [{}]}}
+    assert client_access.build_patch_to_block_clients(allow_all, "b")["spec"]["ingress"] == [
         {"from": [{"podSelector": POLICY["spec"]["podSelector"]}]}
     ]
-    made = manifest_objects.prepare_object_to_be_recreated(POLICY, WANTED)
-    assert client_access.is_blocking_clients(made) and not client_access.is_blocking_clients(POLICY)
+    recreated = manifest_objects.prepare_object_to_be_recreated(POLICY, WANTED)
+    assert client_access.is_blocking_clients(recreated) and not client_access.is_blocking_clients(POLICY)
     assert (
-        client_access.build_patch_to_unblock_clients(made, {"spec": {"ingress": [{}]}})["spec"]["ingress"]
+        client_access.build_patch_to_unblock_clients(recreated, {"spec": {"ingress": [{}]}})["spec"][
+            "ingress"
+        ]
         == POLICY["spec"]["ingress"]
-    ), "whatever a journal says"
-    made["metadata"]["annotations"].pop(client_access.ORIGINAL_INGRESS_ANNOTATION)
+    ), "the annotation takes precedence over the journal"
+    recreated["metadata"]["annotations"].pop(client_access.ORIGINAL_INGRESS_ANNOTATION)
     assert (
-        client_access.build_patch_to_unblock_clients(made, POLICY)["spec"]["ingress"]
+        client_access.build_patch_to_unblock_clients(recreated, POLICY)["spec"]["ingress"]
         == POLICY["spec"]["ingress"]
-    ), "narrowed before"
-    made["metadata"]["annotations"][client_access.ORIGINAL_INGRESS_ANNOTATION] = "["
+    ), "the journal is used if the annotation is missing"
+    recreated["metadata"]["annotations"][client_access.ORIGINAL_INGRESS_ANNOTATION] = "["
     assert (
-        client_access.build_patch_to_unblock_clients(made, POLICY)["spec"]["ingress"]
+        client_access.build_patch_to_unblock_clients(recreated, POLICY)["spec"]["ingress"]
         == POLICY["spec"]["ingress"]
-    ), "written over"
+    ), "the journal is used if the annotation is damaged"
 
 
-def test_objects_are_made_in_their_order_and_without_members() -> None:
+def test_restore_recreates_required_objects_in_order_and_the_statefulset_with_zero_replicas() -> None:
     assert list(manifest_objects.index_objects_by_kind_and_name(PAPER)) == [
         "NetworkPolicy/pc",
         "StatefulSet/pc",
@@ -306,21 +346,24 @@ def test_objects_are_made_in_their_order_and_without_members() -> None:
         and STS["spec"]["replicas"] == 3
     )
     config = {"kind": "ConfigMap", "metadata": {"name": "old-config"}}
-    paper = {**PAPER, "objects": [STS, config]}
-    assert manifest_objects.list_required_objects(paper, STS) == ["StatefulSet/pc"], (
-        "a set that is there mounts another configuration"
+    manifest = {**PAPER, "objects": [STS, config]}
+    assert manifest_objects.list_required_objects(manifest, STS) == ["StatefulSet/pc"], (
+        "the existing StatefulSet does not mount this ConfigMap"
     )
-    assert manifest_objects.list_required_objects(paper, None) == ["ConfigMap/old-config", "StatefulSet/pc"]
+    assert manifest_objects.list_required_objects(manifest, None) == [
+        "ConfigMap/old-config",
+        "StatefulSet/pc",
+    ]
 
 
-def test_a_claim_asks_for_as_much_as_the_copy_needs() -> None:
+def test_restored_pvc_fits_the_backup_and_a_rolled_back_pvc_gets_its_original_settings() -> None:
     assert objects.build_pvc_settings(PAPER, STS, "data") == {
         "size": "2Gi",
         "class": "ssd",
         "mode": "ReadWriteOnce",
         "labels": {"app": "robustmq"},
     }
-    back = replace(
+    journal = replace(
         WANTED,
         old={
             0: OriginalPvc(
@@ -333,31 +376,34 @@ def test_a_claim_asks_for_as_much_as_the_copy_needs() -> None:
             )
         },
     )
-    claim = objects.build_pvc_for_volume(back, 0, "old")
-    assert claim["spec"] == {"storageClassName": "x", "volumeName": "old"} and claim["metadata"][
-        "labels"
-    ] == {"a": "b"}
-    assert objects.build_pvc_for_volume(back, 0, "new")["spec"]["volumeName"] == "new"
-    assert [row["volume"] for row in list_retained_volumes(back, {"old"})] == [
+    pvc = objects.build_pvc_for_volume(journal, 0, "old")
+    assert pvc["spec"] == {"storageClassName": "x", "volumeName": "old"} and pvc["metadata"]["labels"] == {
+        "a": "b"
+    }
+    assert objects.build_pvc_for_volume(journal, 0, "new")["spec"]["volumeName"] == "new"
+    assert [row["volume"] for row in list_retained_volumes(journal, {"old"})] == [
         "old"
-    ] and list_retained_volumes(back, set()) == []
+    ] and list_retained_volumes(journal, set()) == []
 
 
-def test_a_copy_names_the_member_whose_it_is_and_keeps_its_vote() -> None:
-    who = verify.read_member_identities(PAPER)
+def test_member_id_rewrite_changes_the_id_and_address_but_not_the_raft_vote() -> None:
+    identities = verify.read_member_identities(PAPER)
     vote = {"leader_id": {"term": 3, "node_id": 2}, "committed": True}
     text = json.dumps({"node_id": 2, "groups": {"g": {"vote": vote}}})
-    said = json.loads(verify.replace_member_id_in_file(text, who[2], who[3]) or "")
-    assert said == {"node_id": 3, "groups": {"g": {"vote": vote}}}, "raft's own state is never touched"
+    rewritten = json.loads(verify.replace_member_id_in_file(text, identities[2], identities[3]) or "")
+    assert rewritten == {"node_id": 3, "groups": {"g": {"vote": vote}}}, "raft's own state is never touched"
     lines = 'node_id = 2\nrpc_addr = "pc-1:1228"\n'
-    assert verify.replace_member_id_in_file(lines, who[2], who[3]) == 'node_id = 3\nrpc_addr = "pc-2:1228"\n'
     assert (
-        verify.replace_member_id_in_file('{"node_id": 1}', who[2], who[3]) is None
-        and verify.replace_member_id_in_file("what", who[2], MemberIdentity(3, "")) is None
+        verify.replace_member_id_in_file(lines, identities[2], identities[3])
+        == 'node_id = 3\nrpc_addr = "pc-2:1228"\n'
+    )
+    assert (
+        verify.replace_member_id_in_file('{"node_id": 1}', identities[2], identities[3]) is None
+        and verify.replace_member_id_in_file("what", identities[2], MemberIdentity(3, "")) is None
     )
 
 
-def test_files_that_were_read_together_are_told_apart_by_their_hashes() -> None:
+def test_files_in_one_job_log_are_identified_by_their_hashes() -> None:
     texts = {"a/b": "one\n", "c": "two"}
     rows = [{"path": p, "size": 0, "sha256": verify._compute_sha256(text)} for p, text in texts.items()]
     log = "two\n--\none\n\n--\n"
@@ -366,7 +412,7 @@ def test_files_that_were_read_together_are_told_apart_by_their_hashes() -> None:
     assert verify.build_config_map_data_for_member_id_files(texts, {}) == {"a.b": "one\n", "c": "two"}
 
 
-def test_a_member_without_the_canary_is_named() -> None:
+def test_restored_member_that_does_not_return_the_test_value_is_reported() -> None:
     (missing,) = verify.check_members_return_test_value({"key": "k", "value": "v"}, {0: "v", 1: "", 2: "v"})
     assert missing.code == "canary_missing" and missing.member == 1 and mentions(missing.message, "k", "v")
     (silent,) = verify.check_members_return_test_value({"key": "k", "value": "v"}, {1: None})

@@ -28,7 +28,9 @@ def build_template(image):
         pytest.param(1, 3, {}, OLD, "other", NEW, id="another StatefulSet's revision"),
     ],
 )
-def test_which_template_the_restored_members_get(updated, ready, annotations, backup_image, owner, image):
+def test_restore_reverts_an_unfinished_upgrade_unless_the_backup_needs_the_new_image(
+    updated, ready, annotations, backup_image, owner, image
+):
     statefulset = {
         "metadata": {"name": "pc", "uid": "own", "annotations": annotations},
         "spec": {"replicas": 3, "template": build_template(NEW)},

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A restore writes the volumes of its own claims, whatever a journal names."""
+"""A restore changes only the volumes of its own PVCs, regardless of which volumes the journal names."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ ID = "20261125-070501-4f3a"
 JOURNAL = RestoreJournal(ID, "run", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, 3, {})
 
 
-class Volumes:
-    """One volume, which goes when it may."""
+class FakeKube:
+    """A fake API server with one PersistentVolume. It records the patches to that volume."""
 
-    def __init__(self, namespace: str, claim: str) -> None:
-        ref = {"namespace": namespace, "name": claim, "uid": "u1"}
+    def __init__(self, namespace: str, pvc_name: str) -> None:
+        ref = {"namespace": namespace, "name": pvc_name, "uid": "u1"}
         meta = {"name": "pv-1", "resourceVersion": "7"}
         spec = {"claimRef": ref, "persistentVolumeReclaimPolicy": "Retain"}
         self.live: Object = {"kind": "PersistentVolume", "metadata": meta, "spec": spec}
@@ -42,48 +42,54 @@ class Volumes:
         self.patches.append(patch)
 
 
-def discarded(kube: Volumes) -> None:
-    """A restore that is undone lets go what its journal names as new."""
-    look = SimpleNamespace(journal=JOURNAL, volumes={"pv-1": parse_persistent_volume(kube.live)})
-    parts = t.cast(t.Any, None)
-    executor = RestoreExecutor(t.cast(Kube, kube), parts, parts, JOURNAL, (), {}, parts)
-    executor.act(model.DeleteRestoredVolume("pv-1"), t.cast(t.Any, look))
+def delete_restored_volume(kube: FakeKube) -> None:
+    """Carry out the rollback action that deletes a volume which the journal lists as restored."""
+    state = SimpleNamespace(journal=JOURNAL, volumes={"pv-1": parse_persistent_volume(kube.live)})
+    unused = t.cast(t.Any, None)
+    executor = RestoreExecutor(t.cast(Kube, kube), unused, unused, JOURNAL, (), {}, unused)
+    executor.act(model.DeleteRestoredVolume("pv-1"), t.cast(t.Any, state))
 
 
-OWN = [("ns", "data-pc-0"), ("ns", f"pc-b-{ID}-r2")]
-OTHERS = [("team-b", "data-pc-0"), ("ns", "data-other-0"), ("ns", "data-pc-3")]
+OWN_PVCS = [("ns", "data-pc-0"), ("ns", f"pc-b-{ID}-r2")]
+FOREIGN_PVCS = [("team-b", "data-pc-0"), ("ns", "data-other-0"), ("ns", "data-pc-3")]
 
 
-@pytest.mark.parametrize("namespace, claim", OWN)
-def test_a_volume_of_its_own_goes(namespace: str, claim: str) -> None:
-    kube = Volumes(namespace, claim)
-    discarded(kube)
+@pytest.mark.parametrize("namespace, pvc_name", OWN_PVCS)
+def test_restore_rollback_sets_the_delete_reclaim_policy_on_a_volume_of_its_own_pvc(
+    namespace: str, pvc_name: str
+) -> None:
+    kube = FakeKube(namespace, pvc_name)
+    delete_restored_volume(kube)
     assert [patch["spec"]["persistentVolumeReclaimPolicy"] for patch in kube.patches] == ["Delete"]
 
 
-@pytest.mark.parametrize("namespace, claim", OTHERS)
-def test_anothers_volume_is_refused(namespace: str, claim: str) -> None:
-    kube = Volumes(namespace, claim)
-    with pytest.raises(Refused) as refused:
-        discarded(kube)
-    assert refused.value.reason == "volume_foreign" and kube.patches == []
+@pytest.mark.parametrize("namespace, pvc_name", FOREIGN_PVCS)
+def test_restore_rollback_refuses_to_delete_the_volume_of_a_foreign_pvc(
+    namespace: str, pvc_name: str
+) -> None:
+    kube = FakeKube(namespace, pvc_name)
+    with pytest.raises(Refused) as caught:
+        delete_restored_volume(kube)
+    assert caught.value.reason == "volume_foreign" and kube.patches == []
 
 
-SET = StatefulSetView("pc", "u", 3, 0, True, 0, "r", "r", "img:1")
+STATEFULSET = StatefulSetView("pc", "u", 3, 0, True, 0, "r", "r", "img:1")
 
 
 @pytest.mark.parametrize(
-    "live, ordinals, there",
+    "statefulset, ordinals, exists",
     [
-        (SET, range(3), True),
-        (SET, range(4), True),
-        (SET, range(2), False),
-        (replace(SET, terminating=True), range(3), False),
+        (STATEFULSET, range(3), True),
+        (STATEFULSET, range(4), True),
+        (STATEFULSET, range(2), False),
+        (replace(STATEFULSET, terminating=True), range(3), False),
         (None, range(3), False),
     ],
 )
-def test_a_restore_is_not_done_once_what_it_made_is_gone(
-    live: StatefulSetView | None, ordinals: t.Iterable[int], there: bool
+def test_restored_cluster_exists_only_while_its_statefulset_and_all_pvcs_exist(
+    statefulset: StatefulSetView | None, ordinals: t.Iterable[int], exists: bool
 ) -> None:
-    claims = t.cast(t.Any, {f"data-pc-{ordinal}": None for ordinal in ordinals})
-    assert model.restored_cluster_exists(model.RestoreState(0.0, JOURNAL, live, claims), JOURNAL) is there
+    pvcs = t.cast(t.Any, {f"data-pc-{ordinal}": None for ordinal in ordinals})
+    assert (
+        model.restored_cluster_exists(model.RestoreState(0.0, JOURNAL, statefulset, pvcs), JOURNAL) is exists
+    )
