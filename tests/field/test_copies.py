@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What happened to others who bring data from one place to another in Jobs."""
+"""Problems that other projects reported with Jobs that copy data."""
 
 from __future__ import annotations
 
@@ -16,24 +16,31 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.secu
 )
 
 
-def test_a_line_end_in_a_key_is_found_before_the_storage_says_invalid_header() -> None:
-    """https://github.com/argoproj/argo-workflows/issues/981: a Secret's value with a line end behind it."""
+def test_trailing_newline_in_a_storage_credential_is_detected() -> None:
+    """A Secret value with a trailing newline made the storage report an invalid header.
+
+    https://github.com/argoproj/argo-workflows/issues/981
+    """
     data = {"AWS_ACCESS_KEY_ID": "AKIA\n", "AWS_SECRET_ACCESS_KEY": "s3cr3t"}
     encoded = {name: base64.b64encode(value.encode()).decode() for name, value in data.items()}
     assert find_keys_with_trailing_newline(encoded) == ["AWS_ACCESS_KEY_ID"]
 
 
-def test_a_copy_has_ended_though_the_proxy_beside_it_runs_on() -> None:
-    """https://github.com/istio/istio/issues/11045: a sidecar of a mesh keeps the pod of a Job running."""
+def test_copy_container_counts_as_finished_while_a_sidecar_still_runs() -> None:
+    """A service mesh sidecar keeps the pod of a Job running.
+
+    https://github.com/istio/istio/issues/11045
+    """
     proxy = {"name": "istio-proxy", "state": {"running": {}}}
-    program = {"name": "restic", "state": {"terminated": {"exitCode": 0}}}
-    pod = {"status": {"phase": "Running", "containerStatuses": [proxy, program]}}
+    restic = {"name": "restic", "state": {"terminated": {"exitCode": 0}}}
+    pod = {"status": {"phase": "Running", "containerStatuses": [proxy, restic]}}
     assert get_exit_code(pod, "restic") == 0
 
 
-def test_a_volume_that_is_read_beside_its_server_keeps_its_label_of_selinux() -> None:
-    """https://github.com/mariadb-operator/mariadb-operator/issues/1592: the backup's pod gave every file its
-    own label, and the database could not read them any more.
+def test_copy_job_mounts_the_member_volume_read_only_to_keep_its_selinux_label() -> None:
+    """A backup pod gave every file its own SELinux label, and the database could no longer read the files.
+
+    https://github.com/mariadb-operator/mariadb-operator/issues/1592
     """
     mover = jobs.DataMoverConfig("n", {}, {}, {"rclone": "r"})
     pod = jobs.build_job(mover, jobs.build_file_hashing_task("h", "data-pc-0", "node"))["spec"]["template"][
@@ -43,20 +50,24 @@ def test_a_volume_that_is_read_beside_its_server_keeps_its_label_of_selinux() ->
     assert data["persistentVolumeClaim"]["readOnly"]
 
 
-def test_no_autoscaler_takes_a_copy_away_from_its_node() -> None:
-    """https://github.com/kubernetes-sigs/karpenter/issues/701: the node of a lone Job looks empty, and
-    it begins again elsewhere.
+def test_copy_job_pod_has_the_karpenter_do_not_disrupt_annotation() -> None:
+    """A node that runs only a Job looks empty to the autoscaler, and the Job then restarts on another node.
+
+    https://github.com/kubernetes-sigs/karpenter/issues/701
     """
-    made = jobs.build_job(
+    job = jobs.build_job(
         jobs.DataMoverConfig("n", {}, {}, {"rclone": "r"}), jobs.build_file_hashing_task("h", "data-pc-0")
     )
-    notes = made["spec"]["template"]["metadata"]["annotations"]
-    assert notes["karpenter.sh/do-not-disrupt"] == "true"
+    pod_annotations = job["spec"]["template"]["metadata"]["annotations"]
+    assert pod_annotations["karpenter.sh/do-not-disrupt"] == "true"
 
 
-def test_a_restore_writes_as_the_user_that_the_servers_container_names() -> None:
-    """https://github.com/pando85/kaniop/issues/1005: the volume is of user 389, the restore's pod of none."""
-    found = build_helper_pod_security_context(
+def test_restore_pod_runs_as_the_user_of_the_server_container() -> None:
+    """The volume belonged to user 389, but the restore pod set no user.
+
+    https://github.com/pando85/kaniop/issues/1005
+    """
+    security_context = build_helper_pod_security_context(
         {"securityContext": {"fsGroup": 389}}, {"securityContext": {"runAsUser": 389}}
     )
-    assert (found["runAsUser"], found["fsGroup"]) == (389, 389)
+    assert (security_context["runAsUser"], security_context["fsGroup"]) == (389, 389)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Cases from outside about values that YAML reads as something else than a text."""
+"""Problems that other projects reported with values that YAML does not parse as strings."""
 
 from __future__ import annotations
 
@@ -11,14 +11,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 
 
 @pytest.mark.parametrize("value, text", [(True, "true"), (1, "1"), ("true", "true")])
-def test_a_toleration_is_what_the_taint_is(value: t.Any, text: str) -> None:
-    """https://github.com/istio/istio/issues/16661: ``kubectl taint`` takes ``dedicated=true``, and Kubernetes
-    refuses the truth value that YAML makes of the same words.
+def test_toleration_value_is_converted_to_a_string_like_the_taint_value(value: t.Any, text: str) -> None:
+    """``kubectl taint`` accepts ``dedicated=true``, but Kubernetes rejects the boolean that YAML parses.
+
+    https://github.com/istio/istio/issues/16661
     """
-    told = object_defaults.parse_object_default_options(
+    defaults = object_defaults.parse_object_default_options(
         {"tolerations": [{"key": "dedicated", "value": value}, {"operator": "Exists"}]}
     )
-    assert told.configured_pod_spec["tolerations"] == [
+    assert defaults.configured_pod_spec["tolerations"] == [
         {"key": "dedicated", "value": text},
         {"operator": "Exists"},
     ]

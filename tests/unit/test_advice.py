@@ -177,26 +177,25 @@ TEXTS_WITH_SETTINGS = [
 TEXTS_WITH_COMMANDS = [said for said in ALL_TEXTS if "kubectl " in said.text]
 
 
-def test_the_texts_are_found() -> None:
-    """The scan of the source must find every hint of the table."""
+def test_source_scan_finds_every_hint_and_many_texts_with_names_settings_and_commands() -> None:
     assert {rule.hint for rule in RULES.values() if " " in rule.hint} <= {said.text for said in ALL_TEXTS}
     assert len(TEXTS_WITH_NAMES) > 80 and len(TEXTS_WITH_SETTINGS) > 10 and len(TEXTS_WITH_COMMANDS) > 5
 
 
 @for_each_text(TEXTS_WITH_NAMES)
-def test_every_name_in_a_text_exists(said: MessageText) -> None:
+def test_every_variable_option_and_playbook_named_in_a_message_exists(said: MessageText) -> None:
     assert find_names(said.text) - KNOWN == set()
 
 
 @for_each_text(TEXTS_WITH_NAMES)
 def test_a_text_that_names_an_option_also_names_its_playbook_variable(said: MessageText) -> None:
     names = find_names(said.text)
-    wanted = [VARIABLES_BY_OPTION[name] for name in names - PLAYBOOKS if VARIABLES_BY_OPTION.get(name)]
-    assert [variables for variables in wanted if not variables & names] == []
+    variable_sets = [VARIABLES_BY_OPTION[name] for name in names - PLAYBOOKS if VARIABLES_BY_OPTION.get(name)]
+    assert [variables for variables in variable_sets if not variables & names] == []
 
 
 @for_each_text(TEXTS_WITH_SETTINGS)
-def test_a_value_fits_its_variable(said: MessageText) -> None:
+def test_value_suggested_in_a_message_is_valid_for_its_variable(said: MessageText) -> None:
     for name, value in SETTING.findall(said.text):
         if name in VARIABLES and value not in (PLACEHOLDER, "ORDINAL"):
             spec = {key: VARIABLES[name][key] for key in ("type", "choices") if key in VARIABLES[name]}
@@ -204,12 +203,12 @@ def test_a_value_fits_its_variable(said: MessageText) -> None:
 
 
 @for_each_text(TEXTS_WITH_COMMANDS)
-def test_a_kubectl_command_is_valid_and_has_a_namespace(said: MessageText) -> None:
+def test_kubectl_command_in_a_message_is_valid_and_has_a_namespace(said: MessageText) -> None:
     for command in re.findall(r"kubectl ([^`;]+)", said.text):
-        verb, kind, *more = command.split()
+        verb, kind, *arguments = command.split()
         assert (verb, kind) in KUBECTL, command
         assert KUBECTL_COMMAND_PATTERN.match(f"kubectl {command}"), "the connection flags must be added to it"
-        assert "-n" in more or PLACEHOLDER not in more or not KUBECTL[verb, kind], command
+        assert "-n" in arguments or PLACEHOLDER not in arguments or not KUBECTL[verb, kind], command
 
 
 def has_risky_command(text):
@@ -220,14 +219,14 @@ def has_risky_command(text):
     return any(map(risky.search, offered))
 
 
-def test_only_these_hints_offer_a_command_that_deletes_or_reverts() -> None:
-    """Such a step is offered for pasting only if it is the one way out, never as an alternative."""
+def test_only_the_listed_hints_offer_a_command_that_deletes_or_reverts() -> None:
+    """Such a step is offered for pasting only if it is the only remedy, never as an alternative."""
     codes = {code for code, rule in RULES.items() if has_risky_command(rule.hint)}
     failed_restore = {"rollback_unfinished", "volume_gone", "index_behind", "content_lost", "canary_missing"}
     assert codes == {"founded_apart", *failed_restore}
 
 
-def test_only_these_other_texts_name_a_command_that_deletes_or_reverts():
+def test_only_the_listed_other_messages_name_a_command_that_deletes_or_reverts():
     paths = [each.path.partition("/")[2] for each in ALL_TEXTS if has_risky_command(each.text)]
     assert [path for path in paths if path != "reasons.py"] == [
         "deploy/startup/bootstrap_run.py",  # the first start never finished
@@ -265,7 +264,7 @@ def test_the_suggested_command_removes_windows_line_endings(tmp_path: pathlib.Pa
 def test_the_suggested_command_generates_an_accepted_secret(code: str) -> None:
     packages.install_missing("openssl")
     value = base64.b64encode(run_shell(find_command(code, "openssl")).encode()).decode()
-    login = admin_credentials.parse_credentials(
+    credentials = admin_credentials.parse_credentials(
         {"metadata": {"name": "admin"}, "data": dict.fromkeys(admin_credentials.SECRET_KEYS, value)}
     )
-    assert len(login.jwt_secret) == 64
+    assert len(credentials.jwt_secret) == 64

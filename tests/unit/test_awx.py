@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files for AWX: its own client imports them, twice as well as once, and what they ask and run is what
-the playbooks know.
-"""
+"""The AWX asset files: AWX's client imports them repeatedly, and their surveys match the playbooks."""
 
 from __future__ import annotations
 
@@ -42,12 +40,12 @@ NIGHTLY = "placement-center backup every night"
 
 @pytest.fixture(scope="module")
 def server() -> FakeAwx:
-    made = create_awx()
-    assert import_assets(made, ASSETS, SCHEDULES), made.validation_errors
-    return made
+    awx = create_awx()
+    assert import_assets(awx, ASSETS, SCHEDULES), awx.validation_errors
+    return awx
 
 
-def test_the_client_imports_all_of_it(server: FakeAwx) -> None:
+def test_awx_client_imports_all_templates_projects_inventories_and_schedules(server: FakeAwx) -> None:
     assert server.validation_errors == []
     for kind, name in (
         ("job_templates", "job_templates"),
@@ -64,19 +62,21 @@ def test_the_client_imports_all_of_it(server: FakeAwx) -> None:
     assert [len(server.objects[kind]) for kind in ("schedules", "execution_environments")] == [3, 1]
 
 
-def test_the_guide_makes_the_credential_that_the_templates_name() -> None:
-    wanted = DATA["shared"]["credential"]
+def test_awx_guide_creates_the_credential_that_the_job_templates_use() -> None:
+    credential = DATA["shared"]["credential"]
     assert (parse_create_options()["name"], parse_create_options()["organization"]) == (
-        wanted["name"],
-        wanted["organization"]["name"],
+        credential["name"],
+        credential["organization"]["name"],
     )
-    assert parse_create_options()["credential_type"] == wanted["credential_type"]["name"] == BEARER["name"]
+    assert (
+        parse_create_options()["credential_type"] == credential["credential_type"]["name"] == BEARER["name"]
+    )
     inputs = yaml.safe_load(parse_create_options()["inputs"])
     assert inputs.keys() == {"host", "bearer_token", "verify_ssl", "ssl_ca_cert"} and inputs["verify_ssl"]
-    assert inputs["bearer_token"].startswith("@"), "a file, so that no list of processes has it"
+    assert inputs["bearer_token"].startswith("@"), "read from a file, so the process list does not show it"
 
 
-def test_without_the_credential_the_import_says_so_and_once_it_is_there_adds_it() -> None:
+def test_awx_import_fails_without_the_credential_and_attaches_it_once_it_exists() -> None:
     server = create_awx(has_credential=False)
     assert not import_assets(server)
     kind, fields = build_credential()
@@ -87,7 +87,7 @@ def test_without_the_credential_the_import_says_so_and_once_it_is_there_adds_it(
     }
 
 
-def test_imported_again_it_makes_nothing_twice_and_leaves_what_lives_in_awx() -> None:
+def test_second_awx_import_creates_no_duplicates_and_keeps_credentials_and_schedules() -> None:
     server = create_awx()
     import_assets(server, ASSETS, SCHEDULES)
     moved = {"rrule": "DTSTART:20260101T030000Z RRULE:FREQ=DAILY;INTERVAL=1", "enabled": False}
@@ -99,7 +99,7 @@ def test_imported_again_it_makes_nothing_twice_and_leaves_what_lives_in_awx() ->
     assert server.find_by_name("schedules", NIGHTLY).items() >= moved.items()
 
 
-def test_the_notification_is_attached_once_and_no_import_changes_its_address() -> None:
+def test_awx_notification_is_attached_once_and_no_import_changes_its_address() -> None:
     server, options = create_awx(), parse_create_options("notification_templates")
     with_notification = ASSETS.replace("  notifications: &notifications []\n  # ", "  ")
     assert not import_assets(server, with_notification), "the notification template does not exist yet"
@@ -133,19 +133,22 @@ def test_the_status_schedule_fails_on_an_unhealthy_cluster(server: FakeAwx) -> N
     assert answers == {"pc_must_pass": "true"} and "true" in choices
 
 
-def test_a_credential_in_the_file_would_be_emptied_as_awx_does_it() -> None:
-    server, wanted = create_awx(), DATA["shared"]["credential"]
-    listed = {"credentials": [{**wanted, "natural_key": wanted}]}
+def test_awx_import_would_empty_a_credential_that_is_listed_in_the_file() -> None:
+    server, credential = create_awx(), DATA["shared"]["credential"]
+    listed = {"credentials": [{**credential, "natural_key": credential}]}
     assert import_assets(server, yaml.safe_dump(listed))
     assert server.find_by_name("credentials", CREDENTIAL)["inputs"] == {}, (
-        "what is not sent returns to its default"
+        "a field that is not sent is reset to its default"
     )
 
 
-def test_a_variable_lasts_where_the_file_has_it_and_not_where_somebody_has_set_it_in_awx() -> None:
-    server, mine = create_awx(), ASSETS.replace('pc_backup_secret: ""', "pc_backup_secret: restic-key")
+def test_awx_import_keeps_variables_from_the_file_and_resets_variables_set_in_awx() -> None:
+    server, edited_assets = (
+        create_awx(),
+        ASSETS.replace('pc_backup_secret: ""', "pc_backup_secret: restic-key"),
+    )
     for _time in range(2):
-        assert import_assets(server, mine)
+        assert import_assets(server, edited_assets)
         variables = yaml.safe_load(server.find_by_name("inventories", "placement-center")["variables"])
         assert variables["pc_backup_secret"] == "restic-key"
         template = server.find_by_name("job_templates", "placement-center backup")
@@ -153,14 +156,14 @@ def test_a_variable_lasts_where_the_file_has_it_and_not_where_somebody_has_set_i
         template["extra_vars"] = "pc_backup_secret: by-hand"
 
 
-def test_the_schedules_can_be_imported_again_and_are_then_as_written() -> None:
+def test_importing_the_awx_schedules_again_resets_them_to_the_file() -> None:
     server = create_awx()
     import_assets(server, ASSETS, SCHEDULES)
     server.find_by_name("schedules", NIGHTLY)["enabled"] = False
     assert import_assets(server, SCHEDULES) and server.find_by_name("schedules", NIGHTLY)["enabled"]
 
 
-def test_the_kubeconfig_setting_attaches_that_credential_to_every_template() -> None:
+def test_awx_kubeconfig_setting_attaches_the_kubeconfig_credential_to_every_template() -> None:
     server = create_awx(has_credential=False)
     assets = re.sub(r"  credential_type: &credential_type .*\n  # ", "  ", ASSETS)
     assert not import_assets(server, assets), "the first import creates the type, but finds no credential"
@@ -184,31 +187,37 @@ def test_a_survey_asks_for_the_hosts_and_sends_nothing_by_default(template: Obje
 @pytest.mark.parametrize(
     "variable", ["pc_force", "pc_allow_unknown_version", "pc_allow_small", "pc_accept_unsigned"]
 )
-def test_an_override_can_be_set_for_one_job(variable: str) -> None:
+def test_every_playbook_that_uses_an_override_variable_offers_it_in_its_awx_survey(variable: str) -> None:
     asking = {playbook for _job, playbook, question in QUESTIONS if question["variable"] == variable}
-    using = {each for each in PLAYBOOKS.values() if any(depends(name, variable) for name in known(each))}
+    using = {
+        each
+        for each in PLAYBOOKS.values()
+        if any(depends(name, variable) for name in list_playbook_expressions(each))
+    }
     assert asking and asking == using - {"schedule"}, "schedule would store the override in its CronJobs"
 
 
-def test_a_variable_for_every_job_is_known_and_no_survey_overrides_it() -> None:
+def test_shared_awx_inventory_variables_exist_and_no_survey_overrides_them() -> None:
     given = yaml.safe_load(DATA["shared"]["variables"])
     surveys = [job["related"]["survey_spec"]["spec"] for job in (*JOBS, WORKFLOW)]
     assert given.keys() <= set(VARIABLES) and set(given.values()) == {""}
     assert given.keys().isdisjoint(q["variable"] for survey in surveys for q in survey)
 
 
-def test_the_workflow_goes_in_this_order(server: FakeAwx) -> None:
-    def after(name: str, when: str) -> list[str]:
+def test_awx_upgrade_workflow_runs_its_jobs_in_order_and_rolls_back_on_failure(server: FakeAwx) -> None:
+    def list_next_nodes(name: str, when: str) -> list[str]:
         return t.cast(list[str], server.list_related("workflow_job_template_nodes", name, f"{when}_nodes"))
 
-    way, names = ["status"], {n["id"]: n["name"] for n in server.objects["job_templates"]}
-    while following := after(way[-1], "success"):
-        way += following
-    assert way == ["status", "backup", "canary", "approval", "upgrade", "drill"]
-    assert [n for n in way if after(n, "failure") == ["evidence"]] == ["canary", "approval", "upgrade"], (
-        "before that nothing was changed"
-    )
-    assert after("evidence", "always") == ["rollback"], "taken back whatever becomes of the evidence"
+    path, names = ["status"], {n["id"]: n["name"] for n in server.objects["job_templates"]}
+    while following := list_next_nodes(path[-1], "success"):
+        path += following
+    assert path == ["status", "backup", "canary", "approval", "upgrade", "drill"]
+    assert [n for n in path if list_next_nodes(n, "failure") == ["evidence"]] == [
+        "canary",
+        "approval",
+        "upgrade",
+    ], "the earlier steps change nothing"
+    assert list_next_nodes("evidence", "always") == ["rollback"], "the rollback runs even if evidence fails"
     runs = {
         n["identifier"]: names.get(n.get("unified_job_template"))
         for n in server.objects["workflow_job_template_nodes"]
@@ -234,12 +243,12 @@ def test_the_workflow_goes_in_this_order(server: FakeAwx) -> None:
     assert yaml.safe_load(canary["extra_vars"]) == {"pc_canary": True}
 
 
-def test_every_playbook_has_a_template_and_none_runs_beside_itself() -> None:
+def test_every_playbook_has_an_awx_template_and_no_template_allows_simultaneous_jobs() -> None:
     assert {PLAYBOOKS[job["playbook"]] for job in JOBS} == set(PLAYBOOKS.values())
     assert [job["name"] for job in (*JOBS, WORKFLOW) if job["allow_simultaneous"]] == []
 
 
-# Roles that run by their own variables
+# Prefixes of the variables of other roles that a playbook also runs
 INCLUDED = {
     "deploy": ("upgrade_",),
     "fleet": ("pc_shared_fleet_health", "status_format"),
@@ -249,8 +258,8 @@ INCLUDED = {
 }
 
 
-def known(playbook: str) -> list[str]:
-    """The expressions that a playbook depends on: its own, and those of its roles' variables."""
+def list_playbook_expressions(playbook: str) -> list[str]:
+    """Return the names of the expressions of a playbook and of its roles' variables."""
     (play,) = yaml.safe_load((ROOT / f"playbooks/{playbook}.yml").read_text())
     entry = (
         play["roles"][0]["role"]
@@ -279,29 +288,31 @@ QUESTIONS = [
 @pytest.mark.parametrize(
     "playbook, question", [q[1:] for q in QUESTIONS], ids=[f"{q[0]}-{q[2]['variable']}" for q in QUESTIONS]
 )
-def test_a_question_is_about_a_variable_and_its_default_is_the_playbooks_own(
+def test_survey_question_sets_a_playbook_variable_and_states_the_playbooks_default(
     playbook: str, question: Object
 ) -> None:
-    concerned = [name for name in known(playbook) if depends(name, question["variable"])]
-    assert concerned, "the playbook does not know it"
+    dependents = [name for name in list_playbook_expressions(playbook) if depends(name, question["variable"])]
+    assert dependents, "the playbook does not use this variable"
     default = "".join(re.findall(r"The default is (\w+)\.$", question["question_description"]))
-    assert as_text(values(concerned, **{question["variable"]: default})) == as_text(values(concerned))
+    assert convert_to_strings(values(dependents, **{question["variable"]: default})) == convert_to_strings(
+        values(dependents)
+    )
     assert not question["required"] or default == ""
     if question["type"] == "multiplechoice":
         assert default in question["choices"] or "Empty keeps" in question["question_description"]
-        known_choices = [CHOICES[name] for name in concerned if name in CHOICES]
+        known_choices = [CHOICES[name] for name in dependents if name in CHOICES]
         assert all(set(question["choices"]) <= choices for choices in known_choices)
     elif default != "":
         size = int(default) if question["type"] == "integer" else len(default)
         assert question["min"] <= size <= question["max"]
 
 
-def as_text(found: Object) -> dict[str, str]:
-    """Numbers and flags as what they are read from: a survey's answer is often a text."""
-    return {name: str(value).lower() for name, value in found.items()}
+def convert_to_strings(variables: Object) -> dict[str, str]:
+    """Return the values as lowercase strings, because a survey often sends numbers and flags as text."""
+    return {name: str(value).lower() for name, value in variables.items()}
 
 
-def test_the_workflow_asks_what_one_of_its_jobs_knows_and_leaves_out_what_differs_between_them() -> None:
+def test_workflow_survey_asks_only_for_variables_of_its_jobs_and_not_for_pc_canary() -> None:
     asked = {q["variable"] for q in WORKFLOW["related"]["survey_spec"]["spec"]}
     jobs = {
         n["unified_job_template"]["name"]
@@ -310,16 +321,18 @@ def test_the_workflow_asks_what_one_of_its_jobs_knows_and_leaves_out_what_differ
     }
     playbooks = [PLAYBOOKS[job["playbook"]] for job in JOBS if job["name"] in jobs]
     for variable in asked - {"pc_hosts"} | yaml.safe_load(WORKFLOW["extra_vars"]).keys():
-        assert any(depends(name, variable) for playbook in playbooks for name in known(playbook)), variable
+        assert any(
+            depends(name, variable) for playbook in playbooks for name in list_playbook_expressions(playbook)
+        ), variable
     assert "pc_canary" not in asked and "pc_image" in asked
 
 
-def test_a_question_about_the_profile_knows_every_profile() -> None:
+def test_survey_question_for_the_profile_offers_every_profile() -> None:
     asked = [set(q["choices"]) for _job, _playbook, q in QUESTIONS if q["variable"] == "pc_profile"]
     assert asked and all(choices == CHOICES["status_profile"] for choices in asked)
 
 
-def test_a_schedule_has_a_next_time() -> None:
+def test_every_awx_schedule_has_a_rule_that_recurs() -> None:
     schedules = parse_assets(SCHEDULES)["schedules"]
     assert [s["natural_key"]["unified_job_template"]["name"] for s in schedules] == [
         "placement-center backup",
@@ -342,5 +355,5 @@ def test_the_project_and_image_come_from_the_settings_and_no_secret_is_imported(
         (field,) = kind["inputs"]["fields"]
         assert field["secret"]
         assert kind["injectors"]["file"] == {f"template.{field['id']}": "{{ " + field["id"] + " }}"}, (
-            "a file, so that no command line and no result has it"
+            "a file, so that no command line or result contains the secret"
         )

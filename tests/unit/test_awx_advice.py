@@ -90,7 +90,7 @@ def find_choices(variable: str) -> set[str]:
     return choices - {"openmetrics"} if variable == "pc_history_format" else choices  # history has no metrics
 
 
-def test_the_messages_are_found() -> None:
+def test_message_scan_finds_advised_variables_and_advised_runs() -> None:
     assert {"pc_status_probe", "pc_broker_storage_size", "pc_adopt"} <= set(ADVISED)
     assert {("broker", "pc_broker_action", "move_topics"), ("status", "pc_status_probe", "true")} <= set(
         list_advised_runs()
@@ -99,12 +99,12 @@ def test_the_messages_are_found() -> None:
 
 @pytest.mark.parametrize("variable", ADVISED)
 def test_an_advised_variable_is_in_each_survey_or_is_a_documented_inventory_variable(variable: str) -> None:
-    lacking = [
+    playbooks_without_question = [
         playbook
         for playbook, used in USED_BY_PLAYBOOK.items()
         if variable in used - NOT_ASKED.get(playbook, set()) and not can_launch(playbook, variable)
     ]
-    assert not lacking or variable in INVENTORY_VARIABLES
+    assert not playbooks_without_question or variable in INVENTORY_VARIABLES
 
 
 def test_no_inventory_variable_is_unknown_or_decides_a_single_run() -> None:
@@ -113,7 +113,9 @@ def test_no_inventory_variable_is_unknown_or_decides_a_single_run() -> None:
 
 
 @pytest.mark.parametrize("playbook, variable, value", list_advised_runs())
-def test_an_advised_run_can_be_launched(playbook: str, variable: str, value: str) -> None:
+def test_every_run_that_a_message_advises_can_be_launched_from_awx(
+    playbook: str, variable: str, value: str
+) -> None:
     is_default = (playbook, variable, value) == ("backup", "pc_list_kept", "false")
     assert is_default or can_launch(playbook, variable, value)
 
@@ -130,12 +132,12 @@ def test_every_survey_accepts_the_values_that_messages_name() -> None:
 
 
 @pytest.mark.parametrize("variable", sorted({each["variable"] for each in QUESTIONS if each["choices"]}))
-def test_a_question_offers_every_choice_of_its_variable(variable: str) -> None:
+def test_survey_question_offers_every_choice_of_its_variable(variable: str) -> None:
     offered = {frozenset(each["choices"]) for each in QUESTIONS if each["variable"] == variable}
     assert offered == {frozenset(find_choices(variable) or ("false", "true"))}
 
 
-def test_the_name_of_a_question_shows_its_variable() -> None:
+def test_survey_question_name_ends_with_its_variable() -> None:
     assert [each for each in QUESTIONS if not each["question_name"].endswith(f" ({each['variable']})")] == []
 
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The built collection holds what a user needs, and nothing of the workshop."""
+"""The built collection contains the files that a user needs, and no development files."""
 
 import shutil
 import subprocess
@@ -15,14 +15,14 @@ ROOT = Path(__file__).resolve().parents[2]
 
 
 @pytest.fixture(scope="module")
-def shipped(tmp_path_factory: pytest.TempPathFactory) -> list[str]:
+def archive_files(tmp_path_factory: pytest.TempPathFactory) -> list[str]:
     """Build the collection; return the files in the archive."""
     return package.list_archive_files(package.build_archive(tmp_path_factory.mktemp("build")))
 
 
-def test_only_what_a_user_needs(shipped: list[str]) -> None:
-    """Anything new at the top level is shipped knowingly, or named in galaxy.yml's build_ignore."""
-    assert package.find_unexpected_files(shipped) == []
+def test_collection_archive_contains_no_unexpected_files(archive_files: list[str]) -> None:
+    """A new top-level file must be shipped on purpose or be listed in galaxy.yml's build_ignore."""
+    assert package.find_unexpected_files(archive_files) == []
 
 
 def test_a_signing_key_in_the_clone_is_not_shipped_or_committed(tmp_path):
@@ -49,13 +49,13 @@ def test_a_signing_key_in_the_clone_is_not_shipped_or_committed(tmp_path):
         "roles/status/.cache",
     ],
 )
-def test_what_belongs_to_the_workshop_is_strange(name: str) -> None:
-    """The look at the archive would see it."""
+def test_development_file_in_the_archive_is_reported_as_unexpected(name: str) -> None:
     assert package.find_unexpected_files(["README.md", name]) == [name]
 
 
-def test_modules_roles_and_playbooks_are_in(shipped: list[str]) -> None:
-    """Everything that git tracks in the rooms of the collection is in the archive."""
+def test_collection_archive_contains_every_tracked_plugin_role_playbook_and_meta_file(
+    archive_files: list[str],
+) -> None:
     tracked = subprocess.run(
         ["git", "ls-files", "plugins", "roles", "playbooks", "meta", ":!playbooks/collections"],
         cwd=ROOT,
@@ -63,9 +63,8 @@ def test_modules_roles_and_playbooks_are_in(shipped: list[str]) -> None:
         text=True,
         check=True,
     )
-    assert set(tracked.stdout.split()) <= set(shipped)
+    assert set(tracked.stdout.split()) <= set(archive_files)
 
 
-def test_licence_of_galaxy_is_a_file_that_is_shipped(shipped: list[str]) -> None:
-    """The licence that galaxy.yml names has its text in the archive."""
-    assert "LICENSES/GPL-3.0-or-later.txt" in shipped
+def test_collection_archive_contains_the_license_that_galaxy_yml_names(archive_files: list[str]) -> None:
+    assert "LICENSES/GPL-3.0-or-later.txt" in archive_files

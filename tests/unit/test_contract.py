@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is written twice says the same: specification and documentation, defaults and argument specs, codes
-and their page.
+"""Facts that are stated twice must agree.
+
+This covers argument specs and documentation, role defaults and argument specs, and reason codes and their
+page.
 """
 
 from __future__ import annotations
@@ -35,10 +37,10 @@ from tools.interface import merge_options
 from tools.package import YAML_EXAMPLE_PATTERN
 
 ROOT = pathlib.Path(__file__).parents[2]
-AT_HOME = {"pc_summary", "pc_variables"}  # action plugins that ask no cluster
-MODULES = sorted(p.stem for p in (ROOT / "plugins/modules").glob("pc_*.py") if p.stem not in AT_HOME)
+LOCAL_ACTIONS = {"pc_summary", "pc_variables"}  # action plugins that contact no cluster
+MODULES = sorted(p.stem for p in (ROOT / "plugins/modules").glob("pc_*.py") if p.stem not in LOCAL_ACTIONS)
 ROLES = sorted(p.name for p in (ROOT / "roles").iterdir() if p.is_dir())
-# Those that go beside a module's own options.
+# The documentation fragments that add to a module's own options.
 FRAGMENTS = {  # with options that a module has to name in its own specification
     path.stem: importlib.import_module(f"{auth.__package__}.{path.stem}")
     for path in (ROOT / "plugins/doc_fragments").glob("*.py")
@@ -48,12 +50,12 @@ PAGE = ROOT / "docs/docsite/rst/reason_codes.rst"
 Spec = dict[str, t.Any]
 
 
-def load(path: pathlib.Path) -> t.Any:
+def load_yaml(path: pathlib.Path) -> t.Any:
     return yaml.load(path.read_text(), yaml.CSafeLoader)
 
 
-def test_connection_options_are_kubernetes_cores_own() -> None:
-    # Whether a whole kubeconfig is censored differs by version; we censor its secrets.
+def test_connection_options_equal_those_of_kubernetes_core() -> None:
+    # no_log of kubeconfig differs between versions. This collection censors the secrets in a kubeconfig.
     theirs = {
         name: {k: v for k, v in option.items() if name != "kubeconfig" or k != "no_log"}
         for name, option in AUTH_ARG_SPEC.items()
@@ -61,51 +63,57 @@ def test_connection_options_are_kubernetes_cores_own() -> None:
     assert theirs == connection.AUTH_SPEC
 
 
-def agree(spec: Spec, documented: Spec) -> None:
+def assert_spec_is_documented(spec: Spec, documented: Spec) -> None:
     assert set(spec) == set(documented)
     for name, option in spec.items():
-        said = documented[name]
-        assert said["type"] == option.get("type", "str"), name
-        assert said.get("default") == option.get("default"), name
-        assert said.get("choices") == option.get("choices") or sorted(said["choices"]) == sorted(
-            option["choices"]
-        ), name
-        assert said.get("aliases") == option.get("aliases"), name
+        documented_option = documented[name]
+        assert documented_option["type"] == option.get("type", "str"), name
+        assert documented_option.get("default") == option.get("default"), name
+        assert documented_option.get("choices") == option.get("choices") or sorted(
+            documented_option["choices"]
+        ) == sorted(option["choices"]), name
+        assert documented_option.get("aliases") == option.get("aliases"), name
         if "options" in option:
-            agree(option["options"], said["suboptions"])
+            assert_spec_is_documented(option["options"], documented_option["suboptions"])
 
 
 @pytest.mark.parametrize("module", MODULES)
 def test_a_module_documents_exactly_its_options(module: str) -> None:
-    found = importlib.import_module(f"ansible_collections.robustmq.placement_center.plugins.modules.{module}")
-    said = yaml.safe_load(found.DOCUMENTATION)
+    plugin = importlib.import_module(
+        f"ansible_collections.robustmq.placement_center.plugins.modules.{module}"
+    )
+    documentation = yaml.safe_load(plugin.DOCUMENTATION)
     fragments = []
-    for reference in said["extends_documentation_fragment"]:
+    for reference in documentation["extends_documentation_fragment"]:
         name, _dot, section = reference.removeprefix("robustmq.placement_center.").partition(".")
         if name in FRAGMENTS:
             text = getattr(FRAGMENTS[name].ModuleDocFragment, section.upper() or "DOCUMENTATION")
             fragments.append(yaml.safe_load(text))
-    agree(found.SPEC, merge_options(said, fragments))
+    assert_spec_is_documented(plugin.SPEC, merge_options(documentation, fragments))
 
 
-@pytest.mark.parametrize("action", sorted(AT_HOME))
+@pytest.mark.parametrize("action", sorted(LOCAL_ACTIONS))
 def test_an_action_documents_exactly_its_options(action: str) -> None:
-    told, plugin = (
+    module, plugin = (
         importlib.import_module(f"ansible_collections.robustmq.placement_center.plugins.{kind}.{action}")
         for kind in ("modules", "action")
     )
-    agree(plugin.SPEC, yaml.safe_load(told.DOCUMENTATION)["options"])
+    assert_spec_is_documented(plugin.SPEC, yaml.safe_load(module.DOCUMENTATION)["options"])
 
 
 def test_the_fragments_document_exactly_the_shared_options() -> None:
-    agree(connection.AUTH_SPEC, yaml.safe_load(auth.ModuleDocFragment.DOCUMENTATION)["options"])
-    agree(context.CLUSTER_SPEC, yaml.safe_load(cluster.ModuleDocFragment.DOCUMENTATION)["options"])
+    assert_spec_is_documented(
+        connection.AUTH_SPEC, yaml.safe_load(auth.ModuleDocFragment.DOCUMENTATION)["options"]
+    )
+    assert_spec_is_documented(
+        context.CLUSTER_SPEC, yaml.safe_load(cluster.ModuleDocFragment.DOCUMENTATION)["options"]
+    )
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_a_roles_defaults_are_those_of_its_specification(role: str) -> None:
-    options = load(ROOT / f"roles/{role}/meta/argument_specs.yml")["argument_specs"]["main"]["options"]
-    defaults = load(ROOT / f"roles/{role}/defaults/main.yml")
+def test_role_defaults_equal_the_defaults_in_the_argument_spec(role: str) -> None:
+    options = load_yaml(ROOT / f"roles/{role}/meta/argument_specs.yml")["argument_specs"]["main"]["options"]
+    defaults = load_yaml(ROOT / f"roles/{role}/defaults/main.yml")
     assert {name: o["default"] for name, o in options.items() if "default" in o} == defaults
     assert not [name for name, o in options.items() if o.get("required") and "default" in o]
 
@@ -113,14 +121,16 @@ def test_a_roles_defaults_are_those_of_its_specification(role: str) -> None:
 @pytest.mark.parametrize("role", ROLES)
 def test_a_roles_readme_names_every_variable(role: str) -> None:
     text = (ROOT / f"roles/{role}/README.md").read_text()
-    for name in load(ROOT / f"roles/{role}/meta/argument_specs.yml")["argument_specs"]["main"]["options"]:
+    for name in load_yaml(ROOT / f"roles/{role}/meta/argument_specs.yml")["argument_specs"]["main"][
+        "options"
+    ]:
         assert f"`{name}`" in text, name
 
 
 def test_the_example_with_three_roles_is_the_play_that_molecule_runs() -> None:
     (text,) = YAML_EXAMPLE_PATTERN.findall((ROOT / "roles/statefulset/README.md").read_text())
     (play,) = yaml.safe_load(text)
-    assert [play] == load(ROOT / "molecule/own_play/converge.yml")
+    assert [play] == load_yaml(ROOT / "molecule/own_play/converge.yml")
     assert play["vars"] == {"statefulset_image": PUBLISHED_IMAGE}
     assert play["roles"] == [
         {"role": f"robustmq.placement_center.{role}"} for role in ("storage", "config", "statefulset")
@@ -128,7 +138,7 @@ def test_the_example_with_three_roles_is_the_play_that_molecule_runs() -> None:
 
 
 @pytest.mark.parametrize("role", [role for role in ROLES if role != "statefulset"])
-def test_a_roles_example_is_a_whole_playbook_that_its_specification_takes(role: str) -> None:
+def test_role_readme_example_is_a_complete_play_that_passes_the_argument_spec(role: str) -> None:
     (text,) = YAML_EXAMPLE_PATTERN.findall((ROOT / f"roles/{role}/README.md").read_text())
     (play,) = yaml.safe_load(text)
     (used,) = play.pop("roles")
@@ -137,38 +147,38 @@ def test_a_roles_example_is_a_whole_playbook_that_its_specification_takes(role: 
         and used.pop("role") == f"robustmq.placement_center.{role}"
     )
     given = used.pop("vars", {})
-    options = load(ROOT / f"roles/{role}/meta/argument_specs.yml")["argument_specs"]["main"]["options"]
+    options = load_yaml(ROOT / f"roles/{role}/meta/argument_specs.yml")["argument_specs"]["main"]["options"]
     assert used == {} and ArgumentSpecValidator(options).validate(given).error_messages == []
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_a_role_has_a_scenario_in_which_it_runs_by_itself(role: str) -> None:
-    (play,) = load(ROOT / f"molecule/{role}/converge.yml")
+def test_every_role_has_a_molecule_scenario_that_runs_only_that_role(role: str) -> None:
+    (play,) = load_yaml(ROOT / f"molecule/{role}/converge.yml")
     assert [used["role"] for used in play["roles"]] == [f"robustmq.placement_center.{role}"]
     assert (ROOT / f"molecule/{role}/verify.yml").exists()
 
 
-def test_each_refusal_that_is_asked_for_names_a_role_and_a_known_code() -> None:
-    making, asking = load(ROOT / "molecule/refusals/converge.yml")
-    requests = making["vars"]["requests"]
+def test_each_request_of_the_refusals_scenario_names_a_role_and_a_documented_reason_code() -> None:
+    setup_play, request_play = load_yaml(ROOT / "molecule/refusals/converge.yml")
+    requests = setup_play["vars"]["requests"]
     assert len({request["name"] for request in requests}) == len(requests) >= 28
     assert {request["asked"] for request in requests} <= set(ROLES)
-    assert {request["refused"] for request in requests} <= codes_on_page()
+    assert {request["refused"] for request in requests} <= find_codes_on_page()
     given = {name for request in requests for name in request}
-    assert not given & asking["vars"].keys(), "a play's variable hides a host's"
+    assert not given & request_play["vars"].keys(), "a play's variable hides a host's"
 
 
 def test_module_defaults_reach_every_module() -> None:
-    group = load(ROOT / "meta/runtime.yml")["action_groups"]["all"]
+    group = load_yaml(ROOT / "meta/runtime.yml")["action_groups"]["all"]
     assert [m for m in group if isinstance(m, str)] == MODULES
 
 
 # The functions that return a reason code.
-RETURNING = {("manifests", "find_signature_problem"), ("catalog", "find_problem_code")}
+CODE_RETURNING_FUNCTIONS = {("manifests", "find_signature_problem"), ("catalog", "find_problem_code")}
 
 
-def returned(function: ast.FunctionDef) -> set[str]:
-    """The strings that a function may return."""
+def list_returned_strings(function: ast.FunctionDef) -> set[str]:
+    """Return the string literals in a function's return statements."""
     values = [node.value for node in ast.walk(function) if isinstance(node, ast.Return) and node.value]
     return {
         node.value
@@ -179,9 +189,9 @@ def returned(function: ast.FunctionDef) -> set[str]:
 
 
 @functools.cache
-def codes_in_source() -> set[str]:
+def find_codes_in_source() -> set[str]:
     """Return the reason codes that the source spells out, in calls, assignments and return values."""
-    found = (
+    codes = (
         set(pod_diagnosis.CODE_BY_WAITING_REASON.values())
         | {code for code, rule in reasons.RULES.items() if rule.is_stuck}
         | set(mover_output.REASON_BY_EXIT_CODE.values())
@@ -191,7 +201,7 @@ def codes_in_source() -> set[str]:
         for node in ast.walk(ast.parse(path.read_text())):
             if isinstance(node, ast.Call):
                 name = getattr(node.func, "id", getattr(node.func, "attr", ""))
-                places = {
+                code_positions = {
                     "Reason": 0,
                     "Refused": 0,
                     "MoverFailure": 0,
@@ -199,77 +209,80 @@ def codes_in_source() -> set[str]:
                     "build_pvc_finding": 1,
                     "BadInput": 4,
                 }
-                at = places.get(name)
-                found |= {
+                position = code_positions.get(name)
+                codes |= {
                     k.value.value
                     for k in node.keywords
                     if (k.arg == "problem_code" or (name, k.arg) == ("BadInput", "reason"))
                     and isinstance(k.value, ast.Constant)
                 }
-                if at is not None and len(node.args) > at:
-                    argument = node.args[at]
+                if position is not None and len(node.args) > position:
+                    argument = node.args[position]
                     alternatives = argument.values if isinstance(argument, ast.BoolOp) else [argument]
-                    found |= {code.value for code in alternatives if isinstance(code, ast.Constant)}
+                    codes |= {code.value for code in alternatives if isinstance(code, ast.Constant)}
             elif (
                 isinstance(node, ast.Assign)
                 and getattr(node.targets[0], "id", "") == "reason"
                 and isinstance(node.value, ast.Constant)
             ):
-                found.add(str(node.value.value))
-            elif isinstance(node, ast.FunctionDef) and (path.stem, node.name) in RETURNING:
-                found |= {c for c in returned(node) if re.fullmatch("[a-z]+(_[a-z]+)+", c)}
+                codes.add(str(node.value.value))
+            elif isinstance(node, ast.FunctionDef) and (path.stem, node.name) in CODE_RETURNING_FUNCTIONS:
+                codes |= {c for c in list_returned_strings(node) if re.fullmatch("[a-z]+(_[a-z]+)+", c)}
     text = "".join(
         (ROOT / f"plugins/module_utils/server/{name}.py").read_text() for name in ("calls", "metrics")
     )
-    found |= set(re.findall(r'return "([a-z_]+)"', text))
-    found |= {
+    codes |= set(re.findall(r'return "([a-z_]+)"', text))
+    codes |= {
         "raft_not_ready",
         "cluster_disconnected",
         "storage_error",
         "process_unresponsive",
         "critical_threads_dead",
     }
-    return {c for c in found if isinstance(c, str) and c}
+    return {c for c in codes if isinstance(c, str) and c}
 
 
-def codes_on_page() -> set[str]:
+def find_codes_on_page() -> set[str]:
     return set(re.findall(r"^``([a-z_]+)``$", PAGE.read_text(), re.MULTILINE))
 
 
 def test_every_reason_code_has_a_hint_in_the_table() -> None:
-    assert {code for code in codes_in_source() if not reasons.get_hint(code)} == set()
+    assert {code for code in find_codes_in_source() if not reasons.get_hint(code)} == set()
 
 
-def test_every_code_of_the_table_is_one_that_the_source_says() -> None:
-    assert reasons.RULES.keys() - codes_in_source() == set()
+def test_every_reason_code_in_the_hint_table_is_used_in_the_source() -> None:
+    assert reasons.RULES.keys() - find_codes_in_source() == set()
 
 
 def test_every_reason_code_is_explained_and_every_explained_code_exists() -> None:
-    assert codes_in_source() - codes_on_page() == set(), "not on the page"
-    assert codes_on_page() - codes_in_source() == set(), "on the page, but nothing says it"
+    assert find_codes_in_source() - find_codes_on_page() == set(), "not on the page"
+    assert find_codes_on_page() - find_codes_in_source() == set(), "on the page, but not in the source"
 
 
-def granted(file: str) -> set[Permission]:
-    found: set[Permission] = set()
-    said = load(ROOT / f"docs/permissions/{file}.yml")
-    for role in said.get("items", [said]):
+def read_granted_permissions(file: str) -> set[Permission]:
+    permissions: set[Permission] = set()
+    manifest = load_yaml(ROOT / f"docs/permissions/{file}.yml")
+    for role in manifest.get("items", [manifest]):
         for rule in role["rules"]:
-            everywhere = role["kind"] == "ClusterRole"
-            found |= {
-                Permission(v, r, g, everywhere)
+            is_cluster_wide = role["kind"] == "ClusterRole"
+            permissions |= {
+                Permission(v, r, g, is_cluster_wide)
                 for g in rule["apiGroups"]
                 for r in rule["resources"]
                 for v in rule["verbs"]
             }
-    return found
+    return permissions
 
 
-def test_the_documented_roles_grant_what_looking_needs_and_nothing_else() -> None:
-    for_claims = {
+def test_documented_observe_and_evidence_roles_grant_exactly_the_required_permissions() -> None:
+    for_pvcs = {
         Permission("get", "persistentvolumes", "", True),
         Permission("get", "storageclasses", "storage.k8s.io", True),
         Permission("list", "volumesnapshotclasses", "snapshot.storage.k8s.io", True),
     }
     for_brokers = Permission("get", "networkpolicies", "networking.k8s.io")
-    assert granted("observe") == {*HEALTH_PERMISSIONS, *HISTORY_PERMISSIONS, for_brokers} | for_claims
-    assert granted("evidence") == set(EVIDENCE_PERMISSIONS)
+    assert (
+        read_granted_permissions("observe")
+        == {*HEALTH_PERMISSIONS, *HISTORY_PERMISSIONS, for_brokers} | for_pvcs
+    )
+    assert read_granted_permissions("evidence") == set(EVIDENCE_PERMISSIONS)

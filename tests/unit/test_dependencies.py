@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the plugins import beyond the standard library is what the page of dependencies names, each with its
-reason.
-"""
+"""The dependencies page lists every package that the plugins import, each with a reason."""
 
 from __future__ import annotations
 
@@ -16,9 +14,9 @@ from .test_layers import imports
 
 ROOT = pathlib.Path(__file__).parents[2]
 PAGE = (ROOT / "docs/docsite/rst/dependencies.rst").read_text()
-OURS = "ansible_collections.robustmq.placement_center"
-# What is imported -> what the page calls it.
-CALLED = {
+COLLECTION_PACKAGE = "ansible_collections.robustmq.placement_center"
+# The imported name -> its name on the page.
+NAMES_ON_PAGE = {
     "ansible": "``ansible-core``",
     "ansible_collections.kubernetes": "the collection ``kubernetes.core``",
     "drawsvg": "the package ``drawsvg``",
@@ -35,44 +33,48 @@ CALLED = {
 }
 
 
-def outside() -> set[str]:
-    """Names of what is imported from outside, collections by two parts."""
-    found = {
+def list_third_party_imports() -> set[str]:
+    """Return the third-party packages that the plugins import. A collection's name has two parts."""
+    imported = {
         name
         for path in (ROOT / "plugins").rglob("*.py")
         for name in imports(path)
-        if not name.startswith((":", OURS))
+        if not name.startswith((":", COLLECTION_PACKAGE))
     }
-    short = {
-        ".".join(name.split(".")[: 2 if name.startswith("ansible_collections.") else 1]) for name in found
+    top_level = {
+        ".".join(name.split(".")[: 2 if name.startswith("ansible_collections.") else 1]) for name in imported
     }
-    return short - sys.stdlib_module_names
+    return top_level - sys.stdlib_module_names
 
 
 def test_every_import_is_explained_and_every_explained_package_is_imported() -> None:
-    assert outside() == CALLED.keys()
+    assert list_third_party_imports() == NAMES_ON_PAGE.keys()
     listed = re.findall(
         r"^   \* - (the (?:collection|package) ``\S+``|``ansible-core``)$", PAGE, re.MULTILINE
     )
-    assert sorted(listed) == sorted(CALLED.values())
+    assert sorted(listed) == sorted(NAMES_ON_PAGE.values())
 
 
-def test_each_row_has_a_version_a_reason_and_what_is_lost_without_it() -> None:
+def test_each_dependency_row_has_a_version_a_reason_and_the_effect_of_its_absence() -> None:
     table = PAGE.partition("Where playbooks run")[2].partition("In the cluster")[0]
     rows = re.findall(r"^   \* - .*\n((?:     - .+\n)+)", table, re.MULTILINE)
-    assert len(rows) == len(CALLED) + 3  # the head, Python, oc or kubectl
+    assert len(rows) == len(NAMES_ON_PAGE) + 3  # the header, Python, oc or kubectl
     assert {row.count("     - ") for row in rows} == {3}
 
 
-def test_an_execution_environment_gets_what_ansible_does_not_bring() -> None:
+def test_execution_environment_requires_every_package_that_ansible_core_does_not_install() -> None:
     named = set(re.findall(r"^([\w-]+)>=", (ROOT / "meta/ee-requirements.txt").read_text(), re.MULTILINE))
-    packages = {called.split("``")[1] for called in CALLED.values() if called.startswith("the package")}
-    assert named == packages - {"Jinja2", "MarkupSafe", "cryptography"}  # which ansible-core brings along
+    packages = {
+        page_name.split("``")[1]
+        for page_name in NAMES_ON_PAGE.values()
+        if page_name.startswith("the package")
+    }
+    assert named == packages - {"Jinja2", "MarkupSafe", "cryptography"}  # ansible-core installs these
 
 
-def test_what_is_tried_lies_within_the_bounds() -> None:
-    """An unknown release of what is called here may mean something else by the same call."""
-    tried = dict(
+def test_upper_bound_of_each_requirement_is_the_major_version_after_the_tested_one() -> None:
+    """The same call may behave differently in an untested major release."""
+    tested = dict(
         re.findall(r"^([\w-]+)==(\d+)", (ROOT / "requirements/python312.txt").read_text(), re.MULTILINE)
     )
     bounds = re.findall(
@@ -81,10 +83,10 @@ def test_what_is_tried_lies_within_the_bounds() -> None:
     assert {name for name, _below in bounds} == set(
         re.findall(r"^([\w-]+)>=", (ROOT / "meta/ee-requirements.txt").read_text(), re.MULTILINE)
     )
-    assert all(int(tried[name.lower()]) == int(below) - 1 for name, below in bounds)
+    assert all(int(tested[name.lower()]) == int(below) - 1 for name, below in bounds)
 
 
-def test_the_rows_of_the_matrix_are_on_the_page() -> None:
+def test_dependencies_page_lists_every_row_of_the_test_matrix() -> None:
     table = PAGE.partition("Supported together")[2]
     pattern = r"(?m)^   \* - (2\.\d+)\n     - 3\.(\d+)\n     - (oldest|newest)\n     - (yes|no)$"
     assert [

@@ -34,12 +34,12 @@ def find_blocks_used_by_tests() -> set[str]:
     }
 
 
-def test_a_test_uses_every_block_that_is_not_sample_output() -> None:
+def test_every_command_block_of_the_disaster_runbook_is_used_by_a_cluster_test() -> None:
     names = [block["name"] for block in CODE_BLOCK.finditer(TEXT) if block["language"] != "text"]
     assert None not in names, "give each block a :name:, and pass that name to runbook.run in a test"
     assert sorted(names) == sorted(find_blocks_used_by_tests())
 
 
-def test_every_command_is_in_a_named_block() -> None:
+def test_every_command_in_the_disaster_runbook_is_in_a_named_block() -> None:
     other_text = CODE_BLOCK.sub(lambda block: "" if block["name"] else block[0], TEXT)
     assert COMMAND.findall(other_text) == [] and not re.search(r"(?m)^ *\$ ", other_text)

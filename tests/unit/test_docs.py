@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The documentation names only what is there: playbooks, variables, reason codes, files, and what the code
-prints.
-"""
+"""Every playbook, variable, reason code, file and sample output in the documentation matches the code."""
 
 from __future__ import annotations
 
@@ -25,9 +23,9 @@ from tools.role_options import read_argument_spec, read_module_options
 from .plugins.module_utils.cluster.test_evaluation import LIMITS, recorded
 
 PLAYBOOKS = {p.stem for p in (ROOT / "playbooks").glob("*.yml")}
-READ = checking.find_known_variables(p.read_text() for p in (ROOT / "playbooks").rglob("*.yml"))
+KNOWN_VARIABLES = checking.find_known_variables(p.read_text() for p in (ROOT / "playbooks").rglob("*.yml"))
 MODULES = {p.stem for p in (ROOT / "plugins/modules").glob("pc_*.py")}
-VARIABLES = {name for name in READ if not name.startswith(checking.INTERNAL_PREFIX)}
+VARIABLES = {name for name in KNOWN_VARIABLES if not name.startswith(checking.INTERNAL_PREFIX)}
 GENERATED = reference.render_generated_files()
 RUNBOOKS = [RST / f"{name}.rst" for name in sorted(PLAYBOOKS)]
 SCREENS = [("screen-whole", "whole-leaders-split"), ("screen-leaderless", "leader-dead-3s")]
@@ -46,7 +44,7 @@ def test_a_link_to_a_playbook_to_run_shows_its_name_and_not_the_page_title() -> 
     assert found == [], "write :doc:`NAME <NAME>`"
 
 
-def test_the_menu_lists_every_page_once() -> None:
+def test_docs_menu_lists_every_page_once() -> None:
     listed = re.findall(r"^   collection/docsite/(\w+)$", docs.build_menu(), re.MULTILINE)
     assert sorted(listed) == sorted(p.stem for p in RST.glob("*.rst"))
 
@@ -119,11 +117,11 @@ def test_every_option_of_a_module_is_on_the_page_of_options() -> None:
 
 
 @pytest.mark.parametrize("path", GENERATED, ids=lambda path: str(path.relative_to(ROOT)))
-def test_what_is_generated_is_what_make_docs_writes(path: pathlib.Path) -> None:
+def test_generated_files_match_the_output_of_make_docs(path: pathlib.Path) -> None:
     assert path.read_text() == GENERATED[path], "run make docs"
 
 
-def test_every_playbook_looks_at_its_variables_first() -> None:
+def test_every_playbook_checks_its_variables_first() -> None:
     first = {
         p.stem: yaml.safe_load(p.read_text())[0]["pre_tasks"][0]
         for p in (ROOT / "playbooks").glob("*.yml")
@@ -139,7 +137,7 @@ def test_every_playbook_looks_at_its_variables_first() -> None:
     assert "when" not in task
 
 
-def test_what_takes_clusters_in_waves_begins_none_after_a_failure() -> None:
+def test_playbooks_that_run_in_waves_start_no_wave_after_a_failure() -> None:
     plays = {p.stem: yaml.safe_load(p.read_text())[0] for p in (ROOT / "playbooks").glob("*.yml")}
     waves = {name for name, play in plays.items() if "serial" in play}
     guarded = {name for name, play in plays.items() if "wave_guard" in str(play.get("pre_tasks", [])[1:2])}
@@ -148,14 +146,14 @@ def test_what_takes_clusters_in_waves_begins_none_after_a_failure() -> None:
     assert guard["ansible.builtin.meta"] == "end_play"
 
 
-def test_a_code_under_what_can_go_wrong_is_on_the_page_of_reason_codes() -> None:
+def test_every_reason_code_in_a_runbook_is_on_the_reason_codes_page() -> None:
     known = set(re.findall(r"^``([a-z_]+)``$", (RST / "reason_codes.rst").read_text(), re.MULTILINE))
     for page in (*RUNBOOKS, RST / "troubleshooting.rst"):
         lines = re.findall(r"^``[a-z_]+``(?:, ``[a-z_]+``)*$", page.read_text(), re.MULTILINE)
         assert lines and {code for line in lines for code in re.findall(r"[a-z_]+", line)} <= known, page.name
 
 
-def test_every_role_of_permissions_is_shown_once() -> None:
+def test_permissions_page_includes_every_permissions_file_once() -> None:
     shown = re.findall(
         r"literalinclude:: \.\./\.\./permissions/([a-z_-]+)\.yml", (RST / "permissions.rst").read_text()
     )
@@ -171,11 +169,11 @@ def test_the_permissions_page_shows_the_comment_that_explains_each_file() -> Non
 
 
 @pytest.mark.parametrize("name, state", SCREENS)
-def test_a_screen_of_status_is_what_the_code_prints(name: str, state: str) -> None:
+def test_status_screen_in_the_docs_matches_the_printed_screen(name: str, state: str) -> None:
     block = re.search(rf":name: {name}\n\n((?:    .*\n)+)", (RST / "status.rst").read_text())
-    seen = recorded(state)
+    observed = recorded(state)
     printed = [
         strip_backticks(line["text"])
-        for line in report.build_status_screen(seen, evaluation.evaluate_health(seen, LIMITS))
+        for line in report.build_status_screen(observed, evaluation.evaluate_health(observed, LIMITS))
     ]
     assert block and [line.removeprefix("    ") for line in block[1].splitlines()] == printed

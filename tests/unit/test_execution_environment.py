@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""ansible-builder finds what the collection needs, and takes the definition of an execution environment that
-the guide shows.
-"""
+"""ansible-builder finds the collection's requirements and accepts the guide's environment definition."""
 
 from __future__ import annotations
 
@@ -19,35 +17,37 @@ ROOT = pathlib.Path(__file__).parents[2]
 DEFINITION = ROOT / "docs/awx/execution-environment.yml"
 GALAXY = yaml.safe_load((ROOT / "galaxy.yml").read_text())
 ARCHIVE = f"{GALAXY['namespace']}-{GALAXY['name']}.tar.gz"
-BUILDERS_OWN = {"PyYAML"}  # ansible-core brings it to every environment, so ansible-builder leaves it out
+OMITTED_BY_BUILDER = {"PyYAML"}  # ansible-core installs it in every environment, so ansible-builder omits it
 
 
-def build(*words: str, folder: pathlib.Path) -> str:
-    done = subprocess.run(
-        ["ansible-builder", *words], cwd=folder, capture_output=True, text=True, check=False
+def run_ansible_builder(*arguments: str, folder: pathlib.Path) -> str:
+    process = subprocess.run(
+        ["ansible-builder", *arguments], cwd=folder, capture_output=True, text=True, check=False
     )
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
+    assert process.returncode == 0, process.stdout + process.stderr
+    return process.stdout
 
 
-def test_it_finds_what_the_collection_needs(tmp_path: pathlib.Path) -> None:
-    told: dict[str, t.Any] = yaml.safe_load(
-        build("introspect", str(ensure_collections_folder()), folder=tmp_path)
+def test_ansible_builder_finds_the_python_requirements_of_the_collection(tmp_path: pathlib.Path) -> None:
+    requirements: dict[str, t.Any] = yaml.safe_load(
+        run_ansible_builder("introspect", str(ensure_collections_folder()), folder=tmp_path)
     )
-    wanted = [
+    expected = [
         line
         for line in (ROOT / "meta/ee-requirements.txt").read_text().splitlines()
         if not line.startswith("#")
     ]
-    found = [line.split("#")[0].strip() for line in told["python"] if "robustmq.placement_center" in line]
-    assert found == [line for line in wanted if line.partition(">")[0] not in BUILDERS_OWN]
-    assert [line for line in told["system"] if "robustmq" in line] == []
+    found = [
+        line.split("#")[0].strip() for line in requirements["python"] if "robustmq.placement_center" in line
+    ]
+    assert found == [line for line in expected if line.partition(">")[0] not in OMITTED_BY_BUILDER]
+    assert [line for line in requirements["system"] if "robustmq" in line] == []
 
 
-def test_it_takes_the_definition(tmp_path: pathlib.Path) -> None:
+def test_ansible_builder_accepts_the_documented_execution_environment(tmp_path: pathlib.Path) -> None:
     shutil.copy2(DEFINITION, tmp_path)
     (tmp_path / ARCHIVE).write_bytes(b"")
-    build(
+    run_ansible_builder(
         "create",
         "-f",
         DEFINITION.name,

@@ -12,17 +12,17 @@ MESSAGE = "PVC data-pc-1 of pc-20 has 3.5 GiB free; waited 40s. Set pc_replicas=
 
 
 @pytest.mark.parametrize("fact", ["data-pc-1", "pc-20", 3.5, 40, "pc_replicas", "pc_replicas=5", "GiB free;"])
-def test_a_complete_name_or_number_is_found(fact):
+def test_mentions_finds_a_complete_name_or_number(fact):
     assert mentions(MESSAGE, fact)
     assert not mentions(MESSAGE, fact, "absent")
 
 
 @pytest.mark.parametrize("fact", ["pc-1", "pc-2", "data", 1, 20, 3, 4, 0, "replicas", "pc_replica", "3.."])
-def test_a_part_of_a_name_or_number_is_not_found(fact):
+def test_mentions_does_not_match_a_part_of_a_name_or_number(fact):
     assert not mentions(MESSAGE, fact)
 
 
-def test_an_empty_fact_is_rejected():
+def test_mentions_rejects_an_empty_fact():
     with pytest.raises(ValueError):
         mentions(MESSAGE, "")
 

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The shared variables reach the roles: an empty string is unset, a zero and a false are values, and the way
-in which a variable is given makes no difference.
+"""The shared ``pc_*`` variables reach the roles.
+
+An empty string means unset, zero and false are values, and every way of setting a variable has the same
+effect.
 """
 
 from __future__ import annotations
@@ -33,7 +35,7 @@ ROOT = pathlib.Path(__file__).parents[2]
 FIRST = yaml.safe_load((ROOT / "playbooks/tasks/first.yml").read_text())
 DEFAULTS = {name: value for role in ROLES for name, value in read_role_defaults(role).items()}
 NAMES: dict[str, t.Any] = yaml.safe_load((ROOT / "playbooks/vars/names.yml").read_text())
-BESIDE = {
+OTHER_VARIABLES = {
     "storage_options": "the class",
     "config_options": "the text",
     "statefulset_options": "the set",
@@ -41,38 +43,38 @@ BESIDE = {
 }
 
 
-def expressions() -> dict[str, t.Any]:
-    """Whatever depends on a variable: what names.yml maps, and what the plays themselves ask."""
-    found: dict[str, t.Any] = dict(NAMES)
+def collect_expressions() -> dict[str, t.Any]:
+    """Return every expression that depends on a variable, from names.yml and from the plays themselves."""
+    by_name: dict[str, t.Any] = dict(NAMES)
     for path in (ROOT / "playbooks").glob("*.yml"):
         (play,) = yaml.safe_load(path.read_text())
-        found |= {f"{path.stem} {key}": play[key] for key in ("hosts", "serial") if key in play}
+        by_name |= {f"{path.stem} {key}": play[key] for key in ("hosts", "serial") if key in play}
         is_per_host = path.stem == "fleet"  # the action plugin reads each host's connection
-        found[f"{path.stem} connection"] = (
+        by_name[f"{path.stem} connection"] = (
             "{{ pc_shared_connection }}" if is_per_host else play["module_defaults"]
         )
-        found[f"{path.stem} own"] = FIRST[0]["robustmq.placement_center.pc_variables"]
+        by_name[f"{path.stem} own"] = FIRST[0]["robustmq.placement_center.pc_variables"]
         if is_per_host:
-            found["fleet must_pass"] = NAMES["status_must_pass"]
+            by_name["fleet must_pass"] = NAMES["status_must_pass"]
         for task in play.get("tasks", ()):
-            found |= {f"{path.stem} {key}": value for key, value in task.get("vars", {}).items()}
-    return found
+            by_name |= {f"{path.stem} {key}": value for key, value in task.get("vars", {}).items()}
+    return by_name
 
 
-EXPRESSIONS = expressions()
+EXPRESSIONS = collect_expressions()
 VARIABLES = sorted(
     {name for text in EXPRESSIONS.values() for name in re.findall(r"\bpc_(?!shared_)\w+", str(text))}
 )
-MEANT = [name for name in EXPRESSIONS if not name.startswith("pc_shared_")]
+PUBLIC_EXPRESSIONS = [name for name in EXPRESSIONS if not name.startswith("pc_shared_")]
 FLAG = re.compile(
     r"(pc_(?!shared_)\w+) \| default\(''\) \| robustmq\.placement_center\.given\((?:true|false)\)"
 )
 FLAGS = sorted({name for text in EXPRESSIONS.values() for name in FLAG.findall(str(text))})
 
 
-def trusted(value: t.Any) -> t.Any:
+def mark_as_trusted(value: t.Any) -> t.Any:
     if isinstance(value, dict):
-        return {key: trusted(inner) for key, inner in value.items()}
+        return {key: mark_as_trusted(inner) for key, inner in value.items()}
     return trust_as_template(value) if isinstance(value, str) else value
 
 
@@ -87,7 +89,7 @@ def depends(expression: str, variable: str) -> bool:
     return variable in list_words(expression)
 
 
-TRUSTED_NAMES = trusted(NAMES)
+TRUSTED_NAMES = mark_as_trusted(NAMES)
 
 
 @pytest.fixture(autouse=True, scope="module")
@@ -108,32 +110,32 @@ def compile_each_template_once() -> t.Iterator[None]:
 
 
 def values(names: list[str], **given: t.Any) -> dict[str, t.Any]:
-    """What they are with these variables; one that is omitted has the module's default, or is not there."""
+    """Evaluate the named expressions with these variables. An omitted value gets its default or is absent."""
     # Ansible copies all variables for each template, so it gets only those that are used.
     used = {word: TRUSTED_NAMES[word] for name in names for word in list_words(name) if word in NAMES}
-    templar = Templar(loader=DataLoader(), variables={**used, **BESIDE, **given})
-    mapped = templar.template({name: trusted(EXPRESSIONS[name]) for name in names})
+    templar = Templar(loader=DataLoader(), variables={**used, **OTHER_VARIABLES, **given})
+    mapped = templar.template({name: mark_as_trusted(EXPRESSIONS[name]) for name in names})
     omitted = {name: DEFAULTS[name] for name in names if name not in mapped and name in DEFAULTS}
     return {**mapped, **omitted}
 
 
 @pytest.mark.parametrize("variable", VARIABLES)
-def test_an_empty_string_and_null_are_unset(variable: str) -> None:
-    concerned = [name for name in MEANT if depends(name, variable)]
-    assert concerned, "it reaches nothing"
-    unset = values(concerned)
-    for nothing in ("", None):
-        assert values(concerned, **{variable: nothing}) == unset
+def test_empty_string_and_null_leave_a_playbook_variable_unset(variable: str) -> None:
+    dependents = [name for name in PUBLIC_EXPRESSIONS if depends(name, variable)]
+    assert dependents, "no expression uses this variable"
+    unset = values(dependents)
+    for empty in ("", None):
+        assert values(dependents, **{variable: empty}) == unset
 
 
 @pytest.mark.parametrize("variable", FLAGS)
-@pytest.mark.parametrize("true", [False, True])
-def test_a_flag_is_what_was_said(variable: str, true: bool) -> None:
-    concerned = [name for name in MEANT if depends(name, variable)]
-    wanted = values(concerned, **{variable: true})
-    for said in (str(true), str(true).lower(), int(true), "ny"[true]):
-        assert values(concerned, **{variable: said}) == wanted
-    assert values(concerned, **{variable: not true}) != wanted
+@pytest.mark.parametrize("flag", [False, True])
+def test_every_spelling_of_a_boolean_variable_has_the_same_effect(variable: str, flag: bool) -> None:
+    dependents = [name for name in PUBLIC_EXPRESSIONS if depends(name, variable)]
+    expected = values(dependents, **{variable: flag})
+    for spelling in (str(flag), str(flag).lower(), int(flag), "ny"[flag]):
+        assert values(dependents, **{variable: spelling}) == expected
+    assert values(dependents, **{variable: not flag}) != expected
 
 
 NUMBERS = [
@@ -145,15 +147,17 @@ NUMBERS = [
 
 
 @pytest.mark.parametrize("role_variable, shared, default", NUMBERS, ids=[n[1] for n in NUMBERS])
-def test_a_number(role_variable: str, shared: str, default: str) -> None:
-    found = [
+def test_numeric_variable_gets_its_default_if_empty_and_keeps_zero(
+    role_variable: str, shared: str, default: str
+) -> None:
+    results = [
         values([role_variable], **given)[role_variable]
         for given in ({}, {shared: ""}, {shared: 0}, {shared: "7"})
     ]
-    assert list(map(str, found)) == [default, default, "0", "7"]
+    assert list(map(str, results)) == [default, default, "0", "7"]
 
 
-# What a variable is given in each way, by the type that the roles want.
+# Sample values for a variable, by the type that the roles expect.
 SAMPLES: dict[str, list[t.Any]] = {
     "str": ["7"],
     "name": ["a"],
@@ -168,8 +172,8 @@ SAMPLES: dict[str, list[t.Any]] = {
     "list of dict": [[{"a": "b", "c": 1}]],
     "list of raw": [["a", {"b": {"c": "d"}}]],
 }
-# What no role's specification describes: plays ask for it, and the connection.
-OF_PLAYS = {
+# The types of variables that no role specifies, because the plays or the connection use them.
+PLAY_VARIABLE_TYPES = {
     "pc_hosts": "name",
     "pc_serial": "list of str",
     "pc_own_variables": "list of str",
@@ -180,15 +184,15 @@ OF_PLAYS = {
     "pc_annotations": "dict",
 }
 TABLE = OptionTable()
-SPECIFIED = {name: option for role in ROLES for name, option in read_role_options(role).items()}
+ROLE_OPTIONS = {name: option for role in ROLES for name, option in read_role_options(role).items()}
 
 
-def samples(variable: str) -> list[t.Any]:
-    """Values that fit it; where there are only a few, all of them."""
+def list_samples(variable: str) -> list[t.Any]:
+    """Return valid values for the variable: all of them, if it has only a few choices."""
     if variable in FLAGS:
         return SAMPLES["bool"]
-    if variable in OF_PLAYS:
-        return SAMPLES[OF_PLAYS[variable]]
+    if variable in PLAY_VARIABLE_TYPES:
+        return SAMPLES[PLAY_VARIABLE_TYPES[variable]]
     option = TABLE.variables[variable]
     kind = option["type"] + (f" of {option['elements']}" if option["type"] == "list" else "")
     name = variable.removeprefix("pc_")
@@ -197,54 +201,58 @@ def samples(variable: str) -> list[t.Any]:
     return list(CHOICES.get(name) or SAMPLES[kind])
 
 
-def understood(names: list[str], **given: t.Any) -> ValidationResult:
-    """The values as modules get them: of the types that are specified."""
-    found = values(names, **given)
-    spec = {name: typed(SPECIFIED[name]) for name in found if name in SPECIFIED}
-    return ArgumentSpecValidator({**{name: {"type": "raw"} for name in found}, **spec}).validate(found)
+def evaluate_and_validate(names: list[str], **given: t.Any) -> ValidationResult:
+    """Return the values as modules receive them, converted to the specified types."""
+    evaluated = values(names, **given)
+    spec = {name: select_type_keys(ROLE_OPTIONS[name]) for name in evaluated if name in ROLE_OPTIONS}
+    return ArgumentSpecValidator({**{name: {"type": "raw"} for name in evaluated}, **spec}).validate(
+        evaluated
+    )
 
 
-def typed(option: dict[str, t.Any]) -> dict[str, t.Any]:
-    """Of an option's specification what converts a value."""
+def select_type_keys(option: dict[str, t.Any]) -> dict[str, t.Any]:
+    """Return the keys of an option's specification that control type conversion."""
     return {key: option[key] for key in ("type", "elements") if key in option}
 
 
-def as_text(value: t.Any) -> str:
+def convert_to_text(value: t.Any) -> str:
     return value if isinstance(value, str) else json.dumps(value)
 
 
-def by_key_and_value(name: str, value: t.Any, _folder: pathlib.Path) -> t.Any:
-    return parse_kv(trust_as_template(f"{name}={shlex.quote(as_text(value))}"))[name]
+def pass_as_key_value(name: str, value: t.Any, _folder: pathlib.Path) -> t.Any:
+    return parse_kv(trust_as_template(f"{name}={shlex.quote(convert_to_text(value))}"))[name]
 
 
-def by_an_ini_inventory(name: str, value: t.Any, folder: pathlib.Path) -> t.Any:
+def pass_in_ini_inventory(name: str, value: t.Any, folder: pathlib.Path) -> t.Any:
     path = folder / "hosts.ini"
-    path.write_text(f"one {name}={shlex.quote(as_text(value))}\n")
+    path.write_text(f"one {name}={shlex.quote(convert_to_text(value))}\n")
     return InventoryManager(DataLoader(), [str(path)]).get_host("one").vars[name]
 
 
-def by_a_survey(_name: str, value: t.Any, _folder: pathlib.Path) -> t.Any:
-    """A number is one there; a choice is text, and so are the lines of a text area."""
+def pass_in_survey(_name: str, value: t.Any, _folder: pathlib.Path) -> t.Any:
+    """Return the value as an AWX survey sends it: numbers stay numbers, choices and text areas are text."""
     if isinstance(value, (dict, list)):
         return yaml.safe_dump(value)
-    return as_text(value) if isinstance(value, bool) else value
+    return convert_to_text(value) if isinstance(value, bool) else value
 
 
-def as_yaml(variable: str) -> tuple[list[str], list[t.Any]]:
-    """What depends on a variable, and what that is with each of its samples."""
-    concerned = [name for name in MEANT if depends(name, variable)]
-    found = [understood(concerned, **{variable: value}) for value in samples(variable)]
-    assert not any(each.error_messages for each in found)
+def evaluate_yaml_samples(variable: str) -> tuple[list[str], list[t.Any]]:
+    """Return the expressions that depend on a variable, and their values for each sample passed as YAML."""
+    dependents = [name for name in PUBLIC_EXPRESSIONS if depends(name, variable)]
+    results = [evaluate_and_validate(dependents, **{variable: value}) for value in list_samples(variable)]
+    assert not any(each.error_messages for each in results)
 
-    unset = understood(concerned).validated_parameters
-    assert any(each.validated_parameters != unset for each in found), "it reaches nothing"
-    return concerned, [each.validated_parameters for each in found]
+    unset = evaluate_and_validate(dependents).validated_parameters
+    assert any(each.validated_parameters != unset for each in results), "the variable has no effect"
+    return dependents, [each.validated_parameters for each in results]
 
 
 @pytest.mark.parametrize("variable", VARIABLES)
-def test_every_way_of_giving_a_variable_means_the_same(variable: str, tmp_path: pathlib.Path) -> None:
-    concerned, meant = as_yaml(variable)
-    for value, wanted in zip(samples(variable), meant):
-        for way in (by_key_and_value, by_an_ini_inventory, by_a_survey):
-            found = understood(concerned, **{variable: way(variable, value, tmp_path)})
-            assert found.validated_parameters == wanted, way.__name__
+def test_variable_means_the_same_from_yaml_key_value_an_ini_inventory_or_a_survey(
+    variable: str, tmp_path: pathlib.Path
+) -> None:
+    dependents, expected_values = evaluate_yaml_samples(variable)
+    for value, expected in zip(list_samples(variable), expected_values):
+        for pass_value in (pass_as_key_value, pass_in_ini_inventory, pass_in_survey):
+            result = evaluate_and_validate(dependents, **{variable: pass_value(variable, value, tmp_path)})
+            assert result.validated_parameters == expected, pass_value.__name__

@@ -22,7 +22,7 @@ def test_a_docstring_is_not_a_message():
     assert list_messages('"""Old words."""\nprint(f"{name} stops")') == [" stops"]
 
 
-def test_every_phrase_is_part_of_a_message():
+def test_every_phrase_that_cluster_tests_use_is_part_of_a_message():
     files = (ROOT / "plugins").rglob("*.py")
     messages = [message for path in files for message in list_messages(path.read_text())]
     messages += [path.read_text() for path in ROOT.glob("roles/*/tasks/*.yml")]

@@ -118,7 +118,7 @@ def test_a_spelling_with_one_meaning_is_accepted(name: str, written: t.Any, cano
         ("on_failure", "rolback", "bad_input", "hold rollback"),
     ],
 )
-def test_any_other_spelling_is_rejected_with_the_alternatives(
+def test_ambiguous_or_invalid_spelling_is_rejected_with_the_alternatives(
     name: str, written: t.Any, reason: str, facts: str
 ) -> None:
     with pytest.raises(BadInput) as caught:
@@ -185,7 +185,7 @@ def test_a_dictionary_that_is_given_as_text_is_converted_too(capsys: pytest.Capt
         ("pc_stage", {"config": json.loads('{"a":' * 150 + "1" + "}" * 150)}, "bad_input", "config nested"),
     ],
 )
-def test_a_module_fails_before_its_work(
+def test_module_rejects_an_invalid_spelling_before_it_starts_its_work(
     name: str, params: dict[str, t.Any], reason: str, facts: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     result = run_module(capsys, name, params)

@@ -13,7 +13,7 @@ OFFLINE_ACTIONS = (
 )
 
 
-def test_only_the_collections_modules_connect() -> None:
+def test_only_modules_of_the_collection_connect_to_kubernetes() -> None:
     """This covers the tasks after a playbook's first write, which ``test_every_playbook.py`` cannot reach."""
     patterns = ("playbooks/*.yml", "playbooks/tasks/*.yml", "roles/*/tasks/*.yml")
     text = "".join(path.read_text() for pattern in patterns for path in ROOT.glob(pattern))

@@ -11,13 +11,13 @@ import pytest
 from tests.tutorial import PAGE, Commands, find_missing_lines, parse_steps
 
 
-def test_every_prompt_on_the_page_is_in_a_parsed_script() -> None:
+def test_every_prompt_in_the_tutorial_is_in_a_parsed_script() -> None:
     page = PAGE.read_text()
     scripts = [step.script for step in parse_steps(page) if isinstance(step, Commands)]
     assert "\n".join(scripts).splitlines() == re.findall(r"^ *[$>] (.*)", page, re.MULTILINE)
 
 
-def test_a_command_in_a_list_item_is_parsed() -> None:
+def test_tutorial_command_in_a_list_item_is_parsed() -> None:
     addition = "\n1. Look:\n\n   .. code-block:: console\n\n       $ ls \\\n       > -l\n\n2. Done.\n"
     assert parse_steps(PAGE.read_text() + addition)[-1] == Commands("ls \\\n-l")
 
@@ -35,7 +35,7 @@ def test_a_command_in_a_list_item_is_parsed() -> None:
         "Run ``kubectl get pods``.\n",
     ],
 )
-def test_a_command_in_any_other_form_is_rejected(addition: str) -> None:
+def test_tutorial_command_outside_a_plain_console_block_is_rejected(addition: str) -> None:
     with pytest.raises(ValueError, match="No test would run"):
         parse_steps(f"{PAGE.read_text()}\n{addition}")
 

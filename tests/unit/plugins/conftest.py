@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The plugins' unit tests see no cluster, whoever runs them."""
+"""Hide the user's cluster connection settings from the plugins' unit tests."""
 
 from __future__ import annotations
 

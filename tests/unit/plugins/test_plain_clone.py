@@ -11,7 +11,7 @@ from .test_surroundings import ROOT, play
 
 
 @pytest.mark.parametrize("path", ["deploy.yml", "playbooks/status.yml"])
-def test_a_playbook_reaches_its_first_module(tmp_path, path):
+def test_playbook_in_a_plain_clone_runs_until_its_first_module(tmp_path, path):
     run = play(
         tmp_path, "-e", "pc_keep_last=1", playbook=str(ROOT / path), ANSIBLE_COLLECTIONS_PATH=str(tmp_path)
     )

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One action plugin reads the progress of many modules, and each of them remains itself.
+"""Many modules share the action plugin that prints progress, and each keeps its own name and defaults.
 
-ansible-core is asked in a process of its own: its loader of collections has to come before any import.
+ansible-core runs in a separate process, because its collection loader must be set up before any import.
 """
 
 from __future__ import annotations
@@ -17,15 +17,15 @@ import typing as t
 import pytest
 
 COLLECTION = "robustmq.placement_center"
-SHARED = f"{COLLECTION}.pc_partition_step"
+PROGRESS_ACTION = f"{COLLECTION}.pc_partition_step"
 ROUTED = [
     *("apply", "backup", "drill", "partition_step", "pvc_grow", "replace_member"),
     *("restart", "restore", "rollback", "stage"),
 ]
-OWN = ["health", "history", "summary", "variables"]
+WITH_OWN_ACTION = ["health", "history", "summary", "variables"]
 NO_PROGRESS = ["destroy", "evidence", "pause", "protect", "report", "schedule", "backup_info", "pvc_check"]
 
-ASKING = """
+RESOLVE_SCRIPT = """
 import json, sys
 from ansible.plugins.loader import action_loader, init_plugin_loader, module_loader
 from ansible.playbook.base import Base
@@ -43,47 +43,52 @@ print(json.dumps({name: ask(name) for name in sys.argv[1:]}))
 """
 
 
-def run(*words: str, temp: pathlib.Path) -> str:
-    """What a Python of its own prints."""
-    ended = subprocess.run(
-        [sys.executable, *words],
+def run_python(*arguments: str, temp: pathlib.Path) -> str:
+    """Run a separate Python process, and return its standard output."""
+    process = subprocess.run(
+        [sys.executable, *arguments],
         env={**os.environ, "ANSIBLE_LOCAL_TEMP": str(temp)},
         capture_output=True,
         text=True,
         check=False,
         timeout=120,
     )
-    assert ended.returncode == 0, ended.stdout + ended.stderr
-    return ended.stdout
+    assert process.returncode == 0, process.stdout + process.stderr
+    return process.stdout
 
 
 @pytest.fixture(name="found", scope="module")
 def _found(tmp_path_factory: pytest.TempPathFactory) -> dict[str, dict[str, t.Any]]:
-    """For each module: what it resolves to, which action plugin runs it, whose module_defaults it gets."""
-    names = [f"{COLLECTION}.pc_{short}" for short in (*ROUTED, *OWN, *NO_PROGRESS)]
-    printed = run("-c", ASKING, *names, temp=tmp_path_factory.mktemp("ansible"))
+    """Return each module's resolved name, action plugin, and the name that selects its module_defaults."""
+    names = [f"{COLLECTION}.pc_{short_name}" for short_name in (*ROUTED, *WITH_OWN_ACTION, *NO_PROGRESS)]
+    printed = run_python("-c", RESOLVE_SCRIPT, *names, temp=tmp_path_factory.mktemp("ansible"))
     return t.cast(dict[str, dict[str, t.Any]], json.loads(printed.splitlines()[-1]))
 
 
-def test_every_module_is_found_under_its_own_name_and_so_are_its_defaults(
+def test_every_module_and_its_module_defaults_resolve_to_the_modules_own_name(
     found: dict[str, dict[str, t.Any]],
 ) -> None:
-    assert [(said["module"], said["defaults"]) for said in found.values()] == [(name, name) for name in found]
+    assert [(resolved["module"], resolved["defaults"]) for resolved in found.values()] == [
+        (name, name) for name in found
+    ]
 
 
 def test_modules_with_progress_use_the_progress_action(
     found: dict[str, dict[str, t.Any]],
 ) -> None:
-    for short in ROUTED:
-        said = found[f"{COLLECTION}.pc_{short}"]
-        assert said["action"] == SHARED and "ProgressAction" in said["kinds"], short
+    for short_name in ROUTED:
+        resolved = found[f"{COLLECTION}.pc_{short_name}"]
+        assert resolved["action"] == PROGRESS_ACTION and "ProgressAction" in resolved["kinds"], short_name
 
 
 def test_modules_without_progress_have_the_expected_action_plugin(
     found: dict[str, dict[str, t.Any]],
 ) -> None:
-    assert {short: found[f"{COLLECTION}.pc_{short}"]["action"] for short in (*OWN, *NO_PROGRESS)} == {
-        **{short: f"{COLLECTION}.pc_{short}" for short in OWN},
+    assert {
+        short_name: found[f"{COLLECTION}.pc_{short_name}"]["action"]
+        for short_name in (*WITH_OWN_ACTION, *NO_PROGRESS)
+    } == {
+        **{short_name: f"{COLLECTION}.pc_{short_name}" for short_name in WITH_OWN_ACTION},
         **dict.fromkeys(NO_PROGRESS, f"{COLLECTION}.pc_history"),
     }
 
@@ -105,15 +110,15 @@ PLAY = [
 ]
 
 
-def test_the_module_that_a_task_names_is_what_runs_with_the_defaults_of_its_name(
+def test_task_runs_the_named_module_with_the_module_defaults_of_that_module(
     tmp_path: pathlib.Path,
 ) -> None:
-    # A module refuses options that it does not have by its own name, and tells each of them.
+    # A module's error about unsupported options names the module and each of those options.
     play, dest = tmp_path / "play.yml", tmp_path / "results.json"
     play.write_text(json.dumps(PLAY))
     inventory = ["-i", "localhost,", "-c", "local"]
-    given = ["-e", f"dest={dest}", "-e", f"ansible_python_interpreter={sys.executable}"]
-    run("-m", "ansible", "playbook", *inventory, *given, str(play), temp=tmp_path / "temp")
+    extra_vars = ["-e", f"dest={dest}", "-e", f"ansible_python_interpreter={sys.executable}"]
+    run_python("-m", "ansible", "playbook", *inventory, *extra_vars, str(play), temp=tmp_path / "temp")
     stage, backup = json.loads(dest.read_text())
     assert (
         f"Unsupported parameters for ({COLLECTION}.pc_stage) module: of_the_group, of_the_task."
@@ -124,6 +129,8 @@ def test_the_module_that_a_task_names_is_what_runs_with_the_defaults_of_its_name
 
 def test_every_module_has_an_action_plugin_that_can_print_its_waits(tmp_path: pathlib.Path) -> None:
     modules = (pathlib.Path(__file__).parents[4] / "plugins/modules").glob("pc_*.py")
-    printed = run("-c", ASKING, *(f"{COLLECTION}.{path.stem}" for path in modules), temp=tmp_path)
+    printed = run_python(
+        "-c", RESOLVE_SCRIPT, *(f"{COLLECTION}.{path.stem}" for path in modules), temp=tmp_path
+    )
     actions = {name: each["action"] for name, each in json.loads(printed.splitlines()[-1]).items()}
     assert actions and all(actions.values()), actions

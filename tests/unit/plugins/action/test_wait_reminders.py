@@ -13,7 +13,7 @@ import sys
 from tests.phrases import Phrase
 
 
-def test_each_action_plugin_prints_the_reminder(tmp_path):
+def test_each_action_plugin_prints_a_reminder_while_an_api_request_hangs(tmp_path):
     modules = {"pc_stage": {}, "pc_health": {}, "pc_pvc_check": {}, "pc_fleet": {"clusters": [{"host": "a"}]}}
     with socket.create_server(("127.0.0.1", 0)) as server:  # never answers
         kubeconfig = {

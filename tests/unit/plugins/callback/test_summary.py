@@ -13,18 +13,18 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.fleet im
 
 from tests.messages import mentions
 
-OURS = "robustmq.placement_center.pc_health"
-THEIRS = "ansible.builtin.command"
+COLLECTION_ACTION = "robustmq.placement_center.pc_health"
+OTHER_ACTION = "ansible.builtin.command"
 
 
-def play(*hosts: str) -> t.Any:
-    found = [types.SimpleNamespace(name=name) for name in hosts]
-    inventory = types.SimpleNamespace(get_hosts=lambda *_said, **_more: found)
+def build_play(*hosts: str) -> t.Any:
+    host_objects = [types.SimpleNamespace(name=name) for name in hosts]
+    inventory = types.SimpleNamespace(get_hosts=lambda *_args, **_kwargs: host_objects)
     manager = types.SimpleNamespace(_inventory=inventory)
     return types.SimpleNamespace(hosts="all", get_variable_manager=lambda: manager)
 
 
-def result(host: str, action: str) -> t.Any:
+def build_result(host: str, action: str) -> t.Any:
     return types.SimpleNamespace(
         _host=types.SimpleNamespace(get_name=lambda: host),
         _task=types.SimpleNamespace(resolved_action=action, action=action),
@@ -32,19 +32,21 @@ def result(host: str, action: str) -> t.Any:
     )
 
 
-def test_unrelated_plays_are_not_reported(monkeypatch: pytest.MonkeyPatch) -> None:
-    said: list[str] = []
-    screen = types.SimpleNamespace(banner=said.append, display=said.append)
-    for mixed in (False, True):
+def test_summary_callback_does_not_report_plays_that_do_not_use_the_collection(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    printed: list[str] = []
+    screen = types.SimpleNamespace(banner=printed.append, display=printed.append)
+    for uses_collection in (False, True):
         callback = CallbackModule()
         monkeypatch.setattr(callback, "_display", screen, raising=False)
-        if mixed:
-            callback.v2_playbook_on_play_start(play("c01", "c02"))
-            callback.v2_runner_on_ok(result("c01", OURS))
-        callback.v2_playbook_on_play_start(play("web"))
-        callback.v2_runner_on_ok(result("web", THEIRS))
-        callback.v2_runner_on_unreachable(result("web", THEIRS))
+        if uses_collection:
+            callback.v2_playbook_on_play_start(build_play("c01", "c02"))
+            callback.v2_runner_on_ok(build_result("c01", COLLECTION_ACTION))
+        callback.v2_playbook_on_play_start(build_play("web"))
+        callback.v2_runner_on_ok(build_result("web", OTHER_ACTION))
+        callback.v2_runner_on_unreachable(build_result("web", OTHER_ACTION))
         callback.v2_playbook_on_stats(None)
-        assert bool(said) is mixed and "web" not in str(said)
-    _banner, total, unreached, _reached = said
+        assert bool(printed) is uses_collection and "web" not in str(printed)
+    _banner, total, unreached, _reached = printed
     assert mentions(total, 1, 2) and mentions(unreached, "c02", NOT_REACHED)

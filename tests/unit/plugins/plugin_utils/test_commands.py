@@ -28,17 +28,17 @@ def build_target(stored=(), **typed):
     )
 
 
-def derive(hint, target=TARGET, current="upgrade"):
-    found = commands.build_commands_from_hint(
+def derive_commands(hint, target=TARGET, current="upgrade"):
+    built = commands.build_commands_from_hint(
         kubectl_commands.strip_backticks(hint),
         kubectl_commands.list_backticked_texts(hint),
         target,
         current,
     )
-    return [command.removeprefix("ansible-playbook robustmq.placement_center.") for command in found]
+    return [command.removeprefix("ansible-playbook robustmq.placement_center.") for command in built]
 
 
-def test_every_playbook_is_known():
+def test_list_of_playbooks_for_commands_matches_the_playbooks_folder():
     folder = pathlib.Path(__file__).parents[4] / "playbooks"
     assert set(commands.PLAYBOOKS) == {path.stem for path in folder.glob("*.yml")}
 
@@ -75,7 +75,7 @@ def test_every_playbook_is_known():
     ],
 )
 def test_a_hint_yields_the_commands_that_it_names(hint, expected):
-    assert derive(hint) == expected
+    assert derive_commands(hint) == expected
 
 
 @pytest.mark.parametrize("setting, count", [("pc_gather=true", 0), ("pc_min_free_percent=0", 1)])
@@ -97,7 +97,9 @@ def test_a_repeated_run_sets_a_changed_variable_only_once():
 
 
 def test_a_placeholder_does_not_replace_a_value_of_the_repeated_run():
-    offered = derive("Run ``fence`` with ``pc_ordinal=ORDINAL``.", build_target(pc_ordinal="2"), "fence")
+    offered = derive_commands(
+        "Run ``fence`` with ``pc_ordinal=ORDINAL``.", build_target(pc_ordinal="2"), "fence"
+    )
     assert offered == ["fence -e @vars.yml -e pc_ordinal=2"]
 
 
@@ -106,7 +108,7 @@ def test_a_date_in_a_variable_is_repeated_as_text():
     assert variable.argument == '{"pc_labels": {"release": "2026-01-01"}}'
 
 
-def test_a_value_is_neither_shell_syntax_nor_a_template():
+def test_suggested_command_escapes_shell_syntax_and_templates_in_values():
     target = commands.ClusterArguments(
         {"pc_context": "a b;'c", "pc_name": "{{ x }}"}, inventories=["my hosts"]
     )
@@ -127,33 +129,38 @@ def test_a_value_is_neither_shell_syntax_nor_a_template():
 )
 def test_a_variable_that_may_be_secret_is_named_without_its_value(name, value):
     target = build_target(**{name: value})
-    assert derive("Set ``pc_force=true``.", target) == ["Repeat this run and add: -e pc_force=true"]
-    offered = derive("Run the drill playbook.", target)
+    assert derive_commands("Set ``pc_force=true``.", target) == ["Repeat this run and add: -e pc_force=true"]
+    offered = derive_commands("Run the drill playbook.", target)
     assert offered == ["drill -e @vars.yml"]
     assert commands.describe_omitted_settings(target, offered).endswith(f"-e {name}.")
 
 
 def test_an_instruction_to_repeat_a_run_confirms_only_one_host():
-    assert derive("Set ``pc_confirm=pc``.", commands.ClusterArguments({"pc_hosts": "eu"})) == [
+    assert derive_commands("Set ``pc_confirm=pc``.", commands.ClusterArguments({"pc_hosts": "eu"})) == [
         "Repeat this run and add: -e pc_hosts=eu -e pc_confirm=pc"
     ]
 
 
 def test_a_confirmation_never_reaches_a_different_playbook():
     target = build_target(["pc_confirm"], pc_discard_messages="pc-1")
-    assert derive("Run the recover playbook.", target) == [
+    assert derive_commands("Run the recover playbook.", target) == [
         "recover -e @vars.yml -e pc_confirm= -e pc_discard_messages="
     ]
 
 
 def test_only_a_repeated_run_keeps_the_tuning_of_the_run():
     target = build_target(pc_stable_seconds="1", pc_receipt_dest="/r", pc_keep_last="90")
-    assert derive("Run the backup playbook.", target) == ["backup -e @vars.yml -e pc_keep_last=90"]
-    assert "-e pc_stable_seconds=1 -e pc_receipt_dest=/r " in derive("Set ``pc_force=true``.", target)[0]
+    assert derive_commands("Run the backup playbook.", target) == ["backup -e @vars.yml -e pc_keep_last=90"]
+    assert (
+        "-e pc_stable_seconds=1 -e pc_receipt_dest=/r "
+        in derive_commands("Set ``pc_force=true``.", target)[0]
+    )
 
 
-def test_advice_can_set_a_tuning_variable():
-    offered = derive("Run the status playbook with pc_status_probe=true.", build_target(pc_must_pass="true"))
+def test_hint_can_add_a_tuning_variable_to_the_suggested_command():
+    offered = derive_commands(
+        "Run the status playbook with pc_status_probe=true.", build_target(pc_must_pass="true")
+    )
     assert offered == ["status -e @vars.yml -e pc_status_probe=true"]
 
 
@@ -174,14 +181,16 @@ def test_an_implied_variable_is_set_only_to_confirm_or_if_arguments_are_missing(
     target = dataclasses.replace(
         build_target(**typed), variables={"pc_namespace": "ns"}, implied_names={"pc_namespace"}
     )
-    (command,) = derive(hint, target)
+    (command,) = derive_commands(hint, target)
     assert ("-e pc_namespace=ns" in command) == names_namespace
 
 
 @pytest.mark.parametrize("name", run_arguments.REFERENCE_VARIABLES)
 def test_the_name_of_a_secret_or_key_file_is_passed_on(name):
     target = build_target(**{name: "production-key"})
-    assert derive("Run the drill playbook.", target) == [f"drill -e @vars.yml -e {name}=production-key"]
+    assert derive_commands("Run the drill playbook.", target) == [
+        f"drill -e @vars.yml -e {name}=production-key"
+    ]
 
 
 @pytest.mark.parametrize(
@@ -194,19 +203,19 @@ def test_the_name_of_a_secret_or_key_file_is_passed_on(name):
 )
 def test_deploy_asks_for_its_variables_unless_the_files_have_them(target, is_known):
     placeholder = "" if is_known else f" -e {commands.DEPLOY_VARIABLES_PLACEHOLDER}"
-    assert derive("Run the deploy playbook.", target) == [f"deploy -e @vars.yml{placeholder}"]
+    assert derive_commands("Run the deploy playbook.", target) == [f"deploy -e @vars.yml{placeholder}"]
 
 
 @pytest.mark.parametrize("current, count", [("deploy", "5"), ("status", "COUNT")])
-def test_scale_gets_the_count_that_deploy_was_asked_for(current, count):
-    offered = derive("Run the scale playbook.", build_target(pc_replicas="5"), current)
+def test_suggested_scale_command_gets_the_replica_count_of_a_deploy_run(current, count):
+    offered = derive_commands("Run the scale playbook.", build_target(pc_replicas="5"), current)
     assert offered == [f"scale -e @vars.yml -e pc_replicas={count}"]
 
 
 def test_recover_gets_the_typed_image_of_a_deployment_but_not_of_an_upgrade():
     hint, target = "Run the recover playbook.", build_target(pc_image="pc:2")
-    assert derive(hint, target, "deploy") == ["recover -e @vars.yml -e pc_image=pc:2"]
-    assert derive(hint, target, "upgrade") == ["recover -e @vars.yml"]
+    assert derive_commands(hint, target, "deploy") == ["recover -e @vars.yml -e pc_image=pc:2"]
+    assert derive_commands(hint, target, "upgrade") == ["recover -e @vars.yml"]
 
 
 @pytest.mark.parametrize(
@@ -215,7 +224,7 @@ def test_recover_gets_the_typed_image_of_a_deployment_but_not_of_an_upgrade():
 )
 def test_an_offered_playbook_gets_the_kubeconfig_from_the_environment_of_the_run(env):
     target = dataclasses.replace(TARGET, connection=run_arguments.describe_connection({}, env))
-    offered = derive("Run the status playbook.", target)
+    offered = derive_commands("Run the status playbook.", target)
     assert offered == ["status -e @vars.yml -e pc_namespace=ns -e pc_kubeconfig=/right.yml"]
 
 

@@ -10,57 +10,60 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import fleet
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.fleet import ClusterResultLine
 
-MOVED = "robustmq.placement_center.pc_partition_step"
-LOOKED = "robustmq.placement_center.pc_health"
+STEP_ACTION = "robustmq.placement_center.pc_partition_step"
+HEALTH_ACTION = "robustmq.placement_center.pc_health"
 
 
 @pytest.mark.parametrize(
-    "what, results, line",
+    "description, results, expected",
     [
         (
             "a state and its summary",
-            [(MOVED, {"state": "done", "summary": "healthy"}, False)],
+            [(STEP_ACTION, {"state": "done", "summary": "healthy"}, False)],
             ClusterResultLine("a", True, "done", "healthy"),
         ),
         (
-            "a failure by its code",
-            [(MOVED, {"reason": "pod_crashing", "msg": "it\nends"}, True)],
+            "a failure shows its reason code",
+            [(STEP_ACTION, {"reason": "pod_crashing", "msg": "it\nends"}, True)],
             ClusterResultLine("a", False, "pod_crashing", "it ends"),
         ),
         (
-            "a failure stays",
-            [(MOVED, {"reason": "x", "msg": "y"}, True), (LOOKED, {"summary": "healthy"}, False)],
+            "a later success does not replace a failure",
+            [
+                (STEP_ACTION, {"reason": "x", "msg": "y"}, True),
+                (HEALTH_ACTION, {"summary": "healthy"}, False),
+            ],
             ClusterResultLine("a", False, "x", "y"),
         ),
         (
-            "ill is not good",
-            [(LOOKED, {"healthy": False, "reasons": [{"code": "lagging"}], "summary": "s"}, False)],
+            "an unhealthy cluster is not OK",
+            [(HEALTH_ACTION, {"healthy": False, "reasons": [{"code": "lagging"}], "summary": "s"}, False)],
             ClusterResultLine("a", False, "lagging", "s"),
         ),
-        ("others say nothing", [("ansible.builtin.debug", {"msg": "x"}, False)], None),
-        ("names that are right are no word of the cluster", [(fleet.VARIABLES_ACTION, {}, False)], None),
+        ("other modules add no line", [("ansible.builtin.debug", {"msg": "x"}, False)], None),
+        ("a passed variable check adds no line", [(fleet.VARIABLES_ACTION, {}, False)], None),
         (
-            "names that are wrong are",
+            "a failed variable check adds a line",
             [(fleet.VARIABLES_ACTION, {"reason": "variable_unknown", "msg": "m"}, True)],
             ClusterResultLine("a", False, "variable_unknown", "m"),
         ),
         (
-            "nor take anything back",
-            [(MOVED, {"state": "done"}, False), ("ansible.builtin.fail", {"msg": "x"}, True)],
+            "a failure of another module does not replace a result",
+            [(STEP_ACTION, {"state": "done"}, False), ("ansible.builtin.fail", {"msg": "x"}, True)],
             ClusterResultLine("a", True, "done", ""),
         ),
     ],
 )
-def test_a_line_shows_the_latest_result(
-    what: str, results: list[tuple[str, dict[str, t.Any], bool]], line: ClusterResultLine | None
+def test_fleet_line_shows_the_latest_result_of_a_cluster_unless_an_earlier_task_failed(
+    description: str, results: list[tuple[str, dict[str, t.Any], bool]], expected: ClusterResultLine | None
 ) -> None:
-    found = None
+    line = None
     for action, result, failed in results:
-        found = fleet.update_cluster_line("a", action, result, failed, found)
-    assert found == line, what
+        line = fleet.update_cluster_line("a", action, result, failed, line)
+    assert line == expected, description
 
 
-def test_screen_layout_of_the_fleet_table_has_failures_first_and_every_cluster() -> None:
+def test_fleet_table_lists_every_cluster_with_failures_first() -> None:
     lines = [
         ClusterResultLine("a", True, "done", "healthy"),
         ClusterResultLine("c", False, "held", "no quorum"),

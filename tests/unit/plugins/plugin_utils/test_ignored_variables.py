@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A variable that was set, and that Ansible does not read, is told, since its default would count.
+"""A variable that is set but that Ansible does not read is reported, because its default would apply.
 
 https://github.com/ansible/ansible/issues/76983
 """
@@ -16,22 +16,28 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import i
 
 from tests.messages import mentions
 
-LATE: list[tuple[str, dict[str, t.Any], set[str], bool, list[str]]] = [
+HOST_SELECTOR_CASES: list[tuple[str, dict[str, t.Any], set[str], bool, list[str]]] = [
     ("an extra variable", {"pc_hosts": "mq", "pc_serial": 1}, {"pc_hosts", "pc_serial"}, True, []),
-    ("an inventory's", {"pc_hosts": "mq", "pc_serial": 1}, {"pc_hosts"}, True, ["pc_serial"]),
-    ("an inventory's, of one cluster", {"pc_serial": 1}, set(), False, []),
-    ("hosts of an inventory", {"pc_hosts": "mq"}, set(), False, ["pc_hosts"]),
+    ("pc_serial in an inventory", {"pc_hosts": "mq", "pc_serial": 1}, {"pc_hosts"}, True, ["pc_serial"]),
+    ("pc_serial in an inventory, without waves", {"pc_serial": 1}, set(), False, []),
+    ("pc_hosts in an inventory", {"pc_hosts": "mq"}, set(), False, ["pc_hosts"]),
     ("unset", {"pc_hosts": ""}, set(), False, []),
 ]
 
 
-@pytest.mark.parametrize("variables, early, waves, expected", [c[1:] for c in LATE], ids=[c[0] for c in LATE])
+@pytest.mark.parametrize(
+    "variables, extra_var_names, runs_in_waves, expected",
+    [c[1:] for c in HOST_SELECTOR_CASES],
+    ids=[c[0] for c in HOST_SELECTOR_CASES],
+)
 def test_host_selection_in_an_inventory_is_rejected(
-    variables: dict[str, t.Any], early: set[str], waves: bool, expected: list[str]
+    variables: dict[str, t.Any], extra_var_names: set[str], runs_in_waves: bool, expected: list[str]
 ) -> None:
     assert [
         str(each).split()[0]
-        for each in ignored_variables.check_host_selectors_in_inventory(variables, early, waves)
+        for each in ignored_variables.check_host_selectors_in_inventory(
+            variables, extra_var_names, runs_in_waves
+        )
     ] == expected
 
 
@@ -51,11 +57,11 @@ def test_ignored_variable_files_are_reported(tmp_path: pathlib.Path, name: str, 
     file = tmp_path / name
     file.parent.mkdir(parents=True)
     file.write_text("pc_namespace: mq\npc_ticket: 7\nother:\n  pc_name: x\npc_image: a:1\n")
-    found = ignored_variables.check_ignored_vars_files(
+    errors = ignored_variables.check_ignored_vars_files(
         DataLoader(), [tmp_path], "c01", ["europe"], {"pc_namespace", "pc_name"}
     )
-    assert [mentions(each, file, "pc_namespace") for each in found] == ([True] if expected else [])
-    assert not any(mentions(each, name) for each in found for name in ("pc_name", "pc_ticket", "pc_image"))
+    assert [mentions(each, file, "pc_namespace") for each in errors] == ([True] if expected else [])
+    assert not any(mentions(each, name) for each in errors for name in ("pc_name", "pc_ticket", "pc_image"))
 
 
 def test_an_ignored_file_with_invalid_yaml_is_reported(tmp_path):

@@ -70,7 +70,7 @@ CASES: dict[str, tuple[dict[str, str], str, str]] = {
 
 
 @pytest.mark.parametrize("stored, arguments, expected", CASES.values(), ids=CASES)
-def test_the_shortest_command_reaches_the_same_cluster(
+def test_suggested_command_has_only_the_needed_options_and_reaches_the_same_cluster(
     tmp_path: pathlib.Path, requested_paths: list[str], stored: dict[str, str], arguments: str, expected: str
 ) -> None:
     def fill(text: str) -> str:
@@ -83,8 +83,8 @@ def test_the_shortest_command_reaches_the_same_cluster(
 
     (tmp_path / "vars.yml").write_text(fill(json.dumps(stored)))
     (tmp_path / "hosts.yml").write_text(fill(json.dumps({"all": {"hosts": {"eu": stored}}})))
-    words = [f"{COLLECTION}.pause", *shlex.split(fill(arguments))]
-    output = run_playbook(tmp_path, words, {"KUBECONFIG": fill("FOLDER/right"), "SITE": "eu"}).stdout
+    run_arguments = [f"{COLLECTION}.pause", *shlex.split(fill(arguments))]
+    output = run_playbook(tmp_path, run_arguments, {"KUBECONFIG": fill("FOLDER/right"), "SITE": "eu"}).stdout
     path = take_statefulset_path()
     (command,) = re.findall(r"(?m)^ +ansible-playbook (\S+\.status .*)$", output)
     assert command == fill(f"{COLLECTION}.status {expected}")
@@ -105,7 +105,7 @@ def test_the_shortest_command_reaches_the_same_cluster(
         ("$ANSIBLE_VAULT;1.1;AES256\n", 0o644, False),
     ],
 )
-def test_a_script_or_plugin_is_not_static(
+def test_inventory_is_not_static_if_it_is_a_script_a_plugin_or_encrypted(
     tmp_path: pathlib.Path, text: str, mode: int, is_static: bool
 ) -> None:
     (tmp_path / "hosts").write_text(text)
@@ -113,7 +113,7 @@ def test_a_script_or_plugin_is_not_static(
     assert is_static_inventory(str(tmp_path / "hosts")) == is_static_inventory(str(tmp_path)) == is_static
 
 
-def test_the_default_names_are_those_of_every_playbook() -> None:
+def test_default_namespace_and_cluster_name_match_the_variable_mapping() -> None:
     templates = [str(value) for value in yaml.safe_load(MAPPING_FILE.read_text()).values()]
     for name, default in cluster_choice.DEFAULT_NAMES.items():
         users = [template for template in templates if re.search(rf"\b{name}\b", template)]

@@ -14,44 +14,46 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_va
     parse_list_or_dict,
 )
 
-ANSWERS: list[tuple[str, t.Any, t.Any, t.Any]] = [
-    ("nobody answered", "", "usual", "usual"),
+SCALARS: list[tuple[str, t.Any, t.Any, t.Any]] = [
+    ("an empty string", "", "usual", "usual"),
     ("a line of YAML without a value", None, "usual", "usual"),
     ("a space", " ", "usual", "usual"),
     ("a flag without a value", None, True, True),
     ("a zero", 0, 10, "0"),
-    ("a text with its line's end", "robustmq\n", "", "robustmq"),
-    ("a space that a chat has made", "\u00a0robustmq", "", "robustmq"),
+    ("text with a trailing newline", "robustmq\n", "", "robustmq"),
+    ("a no-break space pasted from a chat", "\u00a0robustmq", "", "robustmq"),
     ("a word for true", "y", False, True),
-    ("another, with a space", "True ", False, True),
+    ("a word for true with a trailing space", "True ", False, True),
     ("a word for false", "off", True, False),
     ("a number for false", 0, True, False),
 ]
 
 
-@pytest.mark.parametrize("value, otherwise, meant", [a[1:] for a in ANSWERS], ids=[a[0] for a in ANSWERS])
-def test_a_scalar_is_converted(value: t.Any, otherwise: t.Any, meant: t.Any) -> None:
-    found = convert_to_string_or_bool(value, otherwise)
-    assert found == meant and type(found) is type(meant)
+@pytest.mark.parametrize("value, default, expected", [a[1:] for a in SCALARS], ids=[a[0] for a in SCALARS])
+def test_scalar_input_is_converted_to_a_string_or_boolean_or_gets_the_default(
+    value: t.Any, default: t.Any, expected: t.Any
+) -> None:
+    converted = convert_to_string_or_bool(value, default)
+    assert converted == expected and type(converted) is type(expected)
 
 
-@pytest.mark.parametrize("value, otherwise", [("ture", False), ("2", True), ([], False), (False, "usual")])
-def test_an_invalid_scalar_is_rejected(value: t.Any, otherwise: t.Any) -> None:
+@pytest.mark.parametrize("value, default", [("ture", False), ("2", True), ([], False), (False, "usual")])
+def test_an_invalid_scalar_is_rejected(value: t.Any, default: t.Any) -> None:
     with pytest.raises(ValueError):
-        convert_to_string_or_bool(value, otherwise)
+        convert_to_string_or_bool(value, default)
 
 
 STRUCTURES: list[tuple[str, t.Any, t.Any, t.Any]] = [
-    ("nobody answered", "", {"a": 1}, {"a": 1}),
-    ("an empty list is an answer", [], ["usual"], []),
-    ("an empty table is one too", "{}", {"a": 1}, {}),
+    ("an empty string", "", {"a": 1}, {"a": 1}),
+    ("an empty list is a value", [], ["usual"], []),
+    ("an empty dictionary is a value", "{}", {"a": 1}, {}),
     ("a name for a preset", "basic", "", "basic"),
-    ("one for a list", "regcred", [], ["regcred"]),
-    ("more with commas", "a, b,", [], ["a", "b"]),
+    ("one item for a list", "regcred", [], ["regcred"]),
+    ("comma-separated items", "a, b,", [], ["a", "b"]),
     ("a list as text", '["a", "7"]', [], ["a", "7"]),
-    ("numbers that lose nothing", "{a: 7, b: 0.5, c: true}", {}, {"a": 7, "b": 0.5, "c": True}),
+    ("numbers that YAML keeps", "{a: 7, b: 0.5, c: true}", {}, {"a": 7, "b": 0.5, "c": True}),
     (
-        "numbers that would lose something",
+        "numbers that YAML would change",
         "{mode: 0640, version: 1.10, at: 22:30, day: 2026-12-01, k: 1_0}",
         {},
         {"mode": "0640", "version": "1.10", "at": "22:30", "day": "2026-12-01", "k": "1_0"},
@@ -60,10 +62,12 @@ STRUCTURES: list[tuple[str, t.Any, t.Any, t.Any]] = [
 
 
 @pytest.mark.parametrize(
-    "value, otherwise, meant", [s[1:] for s in STRUCTURES], ids=[s[0] for s in STRUCTURES]
+    "value, default, expected", [s[1:] for s in STRUCTURES], ids=[s[0] for s in STRUCTURES]
 )
-def test_a_list_or_dictionary_is_parsed(value: t.Any, otherwise: t.Any, meant: t.Any) -> None:
-    assert parse_list_or_dict(value, otherwise) == meant
+def test_list_or_dictionary_input_is_parsed_from_text_or_gets_the_default(
+    value: t.Any, default: t.Any, expected: t.Any
+) -> None:
+    assert parse_list_or_dict(value, default) == expected
 
 
 def test_a_boolean_is_rejected_as_a_structure() -> None:
@@ -71,7 +75,7 @@ def test_a_boolean_is_rejected_as_a_structure() -> None:
         parse_list_or_dict(False, [])
 
 
-PLACES: list[tuple[str, t.Any, bool]] = [
+YAML_NUMBERS: list[tuple[str, t.Any, bool]] = [
     ("0640", 416, True),
     ("1.10", 1.1, True),
     ("22:30", 1350, True),
@@ -83,6 +87,6 @@ PLACES: list[tuple[str, t.Any, bool]] = [
 ]
 
 
-@pytest.mark.parametrize("line, value, misread", PLACES)
-def test_a_number_that_yaml_changes_is_detected(line: str, value: t.Any, misread: bool) -> None:
-    assert is_changed_by_yaml(f"a: {line}\n", 3, value) is misread
+@pytest.mark.parametrize("line, value, is_changed", YAML_NUMBERS)
+def test_a_number_that_yaml_changes_is_detected(line: str, value: t.Any, is_changed: bool) -> None:
+    assert is_changed_by_yaml(f"a: {line}\n", 3, value) is is_changed

@@ -14,27 +14,27 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.kube_con
     find_current_context,
 )
 
-A, B = "current-context: a@b\n", '{"current-context": "b"}'
-POD = {"KUBERNETES_SERVICE_HOST": "10.0.0.1", "KUBERNETES_SERVICE_PORT": "443"}
+CONFIG_A, CONFIG_B = "current-context: a@b\n", '{"current-context": "b"}'
+POD_ENV = {"KUBERNETES_SERVICE_HOST": "10.0.0.1", "KUBERNETES_SERVICE_PORT": "443"}
 
 CASES: list[tuple[str, t.Any, dict[str, str], str]] = [
     ("the default file", "", {}, "a@b"),
-    ("the environment's", "", {"KUBECONFIG": "~/two"}, "b"),
+    ("KUBECONFIG", "", {"KUBECONFIG": "~/two"}, "b"),
     (
-        "that of Ansible's modules goes before it",
+        "K8S_AUTH_KUBECONFIG takes precedence over KUBECONFIG",
         "",
         {"K8S_AUTH_KUBECONFIG": "~/two", "KUBECONFIG": "x"},
         "b",
     ),
-    ("one that is named", "~/two", {"KUBECONFIG": "x"}, "b"),
-    ("one of two has it", "~/two:~/none", {}, "b"),
+    ("a named file", "~/two", {"KUBECONFIG": "x"}, "b"),
+    ("only one of two files has a context", "~/two:~/none", {}, "b"),
     ("a host", "", {"K8S_AUTH_HOST": "https://h"}, ""),
     ("a context", "", {"K8S_AUTH_CONTEXT": "c"}, ""),
-    ("the account of a pod", "", POD, ""),
-    ("a file that is named, in a pod", "~/two", POD, "b"),
+    ("the service account of a pod", "", POD_ENV, ""),
+    ("a named file, in a pod", "~/two", POD_ENV, "b"),
     ("UTF-16 with a second document", "~/windows", {}, "a@b"),
-    ("a content, which stays as it is", {"current-context": "c"}, {}, ""),
-    ("no kubeconfig", "~/odd", {}, ""),
+    ("inline kubeconfig content, which cannot change", {"current-context": "c"}, {}, ""),
+    ("a file that is not a kubeconfig", "~/odd", {}, ""),
 ]
 
 
@@ -42,24 +42,26 @@ CASES: list[tuple[str, t.Any, dict[str, str], str]] = [
 def home(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HOME", str(tmp_path))
     (tmp_path / ".kube").mkdir()
-    for name, text in ((".kube/config", A), ("two", B), ("odd", "- ["), ("token", "t")):
+    for name, text in ((".kube/config", CONFIG_A), ("two", CONFIG_B), ("odd", "- ["), ("token", "t")):
         (tmp_path / name).write_text(text)
-    (tmp_path / "windows").write_text(f"{A}---\n{B}", encoding="utf-16")
+    (tmp_path / "windows").write_text(f"{CONFIG_A}---\n{CONFIG_B}", encoding="utf-16")
     monkeypatch.setattr(auth, "SERVICE_ACCOUNT_FOLDER", str(tmp_path))
 
 
 def test_a_pod_without_a_service_account_uses_the_kubeconfig(tmp_path: pathlib.Path) -> None:
     (tmp_path / "token").unlink()
-    assert find_current_context("", POD) == "a@b"
+    assert find_current_context("", POD_ENV) == "a@b"
 
 
 @pytest.mark.parametrize("config, env, context", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_the_current_context_is_found(config: t.Any, env: dict[str, str], context: str) -> None:
+def test_current_context_is_read_from_the_kubeconfig_that_the_modules_use(
+    config: t.Any, env: dict[str, str], context: str
+) -> None:
     assert find_current_context(config, env) == context
 
 
-def test_files_with_different_contexts_are_rejected(tmp_path: pathlib.Path) -> None:
-    """kubectl takes the first, and Ansible's modules the last."""
+def test_kubeconfig_files_with_different_current_contexts_are_rejected(tmp_path: pathlib.Path) -> None:
+    """kubectl would use the first file's context, and Ansible's modules would use the last file's."""
     with pytest.raises(Refused) as caught:
         find_current_context("", {"KUBECONFIG": "~/.kube/config:~/two"})
     assert f"a@b ({tmp_path}/.kube/config), b ({tmp_path}/two)" in str(caught.value)

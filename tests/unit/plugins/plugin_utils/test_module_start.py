@@ -103,7 +103,7 @@ def test_a_local_module_is_launched_with_the_tasks_environment(play, name):
     assert ("ansible_job_id" in results[name]) == (name == "background")
 
 
-def test_each_item_of_a_loop_is_launched(play):
+def test_module_is_launched_for_each_item_of_a_loop(play):
     first, second = play[0]["looped"]["results"]
     assert "/missing/a" in first["msg"] and "/missing/b" in second["msg"]
 
@@ -124,7 +124,7 @@ def test_another_python_user_or_host_gets_a_packaged_module(play, name, kubeconf
     assert "plugins/modules/pc_pause.py" in outputs[name] and "/pc_launch_" not in outputs[name]
 
 
-def test_the_options_leave_the_disk_before_the_module_runs(tmp_path):
+def test_launcher_deletes_the_options_file_before_the_module_runs(tmp_path):
     (tmp_path / "options").write_text("{}")
     arguments = {"module": "missing", "task_action": PAUSE, "packages": {}, "bytecode_folder": None}
     launcher = str(module_start.PLUGINS_FOLDER / "plugin_utils/launcher.py")
@@ -143,15 +143,18 @@ def test_a_read_only_collection_keeps_its_bytecode_in_a_private_folder(tmp_path,
     assert module_start._choose_bytecode_folder() is None
 
     monkeypatch.setattr(os, "access", lambda _path, _mode: False)  # root may write anywhere
-    lasting, temporary = pathlib.Path(module_start._choose_bytecode_folder()), f"{tmp_path}/tmp/run/bytecode"
-    assert lasting.parent == tmp_path / "tmp"
+    persistent, temporary = (
+        pathlib.Path(module_start._choose_bytecode_folder()),
+        f"{tmp_path}/tmp/run/bytecode",
+    )
+    assert persistent.parent == tmp_path / "tmp"
     with monkeypatch.context() as other_user:
-        other_user.setattr(os, "geteuid", lambda: lasting.stat().st_uid + 1)
+        other_user.setattr(os, "geteuid", lambda: persistent.stat().st_uid + 1)
         assert module_start._choose_bytecode_folder() == temporary
-    lasting.chmod(0o770)
+    persistent.chmod(0o770)
     assert module_start._choose_bytecode_folder() == temporary
-    lasting.rmdir()
-    lasting.symlink_to(tmp_path)
+    persistent.rmdir()
+    persistent.symlink_to(tmp_path)
     assert module_start._choose_bytecode_folder() == temporary
 
     (tmp_path / "plugins/modules/__pycache__").mkdir(parents=True)

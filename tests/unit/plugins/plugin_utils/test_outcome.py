@@ -61,22 +61,22 @@ BROKER: Object = {
 
 CASES: list[tuple[str, Object, Object]] = [
     (
-        "a good end",
+        "a successful run",
         {"results": [STAGED, DONE]},
         {"state": "done", "reason": "", "message": "healthy: 3 members", "healthy": True, "changed": True},
     ),
     (
-        "a refusal",
+        "a failed precondition",
         {"results": [{"failed": True, "reason": "downgrade", "msg": "older"}, {}]},
         {"state": "failed", "reason": "downgrade", "changed": False},
     ),
     (
-        "nobody looked",
+        "no health check ran",
         {"results": [{"id": "b1", "state": "done", "changed": True}]},
         {"healthy": None, "id": "b1"},
     ),
     (
-        "a hold",
+        "a held update",
         {"results": [STAGED, HELD]},
         {
             "state": "held",
@@ -85,26 +85,30 @@ CASES: list[tuple[str, Object, Object]] = [
             "healthy": False,
         },
     ),
-    ("its receipt", {"results": [STAGED, HELD]}, {"receipt": "20260101T000000.000Z-update-1a2b3c.json"}),
     (
-        "a receipt by its file",
+        "the receipt of a held update",
+        {"results": [STAGED, HELD]},
+        {"receipt": "20260101T000000.000Z-update-1a2b3c.json"},
+    ),
+    (
+        "a receipt from its file path",
         {"results": [{**DONE, "receipt": {}, "receipt_path": "/r/n/p/x.json"}]},
         {"receipt": "x.json"},
     ),
     (
-        "the way back",
+        "a rollback",
         {"results": [STAGED, HELD], "way_back": DONE, "evidence": ARCHIVE},
         {"reason": "pod_crashing", "way_back": "done", "healthy": True},
     ),
     (
-        "a way back that failed",
+        "a failed rollback",
         {"results": [HELD], "way_back": {"failed": True}},
         {"way_back": "failed", "healthy": False},
     ),
     ("evidence of a failure", {"results": [HELD], "evidence": ARCHIVE}, {"file": "/evidence/a.tar.gz"}),
-    ("an older archive is not told", {"results": [DONE], "evidence": ARCHIVE}, {"file": ""}),
-    ("evidence itself", {"results": [ARCHIVE]}, {"file": "/evidence/a.tar.gz", "state": "done"}),
-    ("what did not run", {"results": [DONE, SKIPPED, {}]}, {"state": "done"}),
+    ("an older archive is not reported", {"results": [DONE], "evidence": ARCHIVE}, {"file": ""}),
+    ("the evidence playbook", {"results": [ARCHIVE]}, {"file": "/evidence/a.tar.gz", "state": "done"}),
+    ("skipped tasks", {"results": [DONE, SKIPPED, {}]}, {"state": "done"}),
     (
         "nothing ran",
         {"results": [{}, {}]},
@@ -117,7 +121,7 @@ CASES: list[tuple[str, Object, Object]] = [
     ),
     ("a plan", {"results": [{"changed": True}], "otherwise": "planned"}, {"state": "planned"}),
     (
-        "lines",
+        "a summary of several lines",
         {"results": [{"summary": ["Update 0.3.0 -> 0.4.0: Done", "/r/a.html: written"]}]},
         {"message": "Update 0.3.0 -> 0.4.0: Done; /r/a.html: written"},
     ),
@@ -147,17 +151,17 @@ CASES: list[tuple[str, Object, Object]] = [
         {"message": " ".join([*[ADDRESS] * 5, SEE_OUTPUT, USERS["summary"]])},
     ),
     (
-        "ill",
+        "an unhealthy cluster",
         {"results": [{"healthy": False, "reasons": [{"code": "lagging"}], "summary": "s"}]},
         {"reason": "lagging", "state": "done", "healthy": False},
     ),
 ]
 
 
-@pytest.mark.parametrize("given, expected", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_the_outcome_reports_the_first_failure_or_last_result(given: Object, expected: Object) -> None:
-    found = build_job_artifact(host="a", **given)
-    assert {name: found[name] for name in expected} == expected and found["host"] == "a"
+@pytest.mark.parametrize("arguments, expected", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
+def test_the_outcome_reports_the_first_failure_or_last_result(arguments: Object, expected: Object) -> None:
+    artifact = build_job_artifact(host="a", **arguments)
+    assert {name: artifact[name] for name in expected} == expected and artifact["host"] == "a"
 
 
 def test_the_receipt_name_is_its_configmap_key() -> None:
@@ -167,7 +171,7 @@ def test_the_receipt_name_is_its_configmap_key() -> None:
     ] == operation_receipt.get_receipt_filename(receipt)
 
 
-def test_a_message_has_either_the_entire_hint_or_none_of_it() -> None:
+def test_artifact_message_has_either_the_entire_hint_or_none_of_it() -> None:
     error, endings = "Member 2 does not answer.", set()
     for hint in {rule.hint.replace("``", "") for rule in RULES.values()} - {""}:
         failure = {"failed": True, "msg": f"{error} {hint}", "hint": hint}
@@ -185,8 +189,8 @@ def test_long_texts_of_several_tasks_give_a_short_printable_message(text: str) -
     assert 0 < len(message) <= MAX_MESSAGE_LENGTH and message.isprintable()
 
 
-def test_the_outcome_is_small_and_printable() -> None:
-    found = build_job_artifact(
+def test_job_artifact_stays_small_with_a_long_message_and_a_large_receipt() -> None:
+    artifact = build_job_artifact(
         [{**HELD, "msg": "x" * 9999, "receipt": {**RECEIPT, "steps": ["y" * 9999]}}], "a"
     )
-    assert len(json.dumps(found)) < MAX_MESSAGE_LENGTH + 400
+    assert len(json.dumps(artifact)) < MAX_MESSAGE_LENGTH + 400

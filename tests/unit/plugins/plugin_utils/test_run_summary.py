@@ -18,7 +18,7 @@ def summarize(operation, *results, **options):
     return run_summary.build_summary_rows(run_summary.PlaybookRun(operation, results, TARGET, **options))
 
 
-def texts(rows, label):
+def list_row_texts(rows, label):
     return [row.text for row in rows if row.label == label]
 
 
@@ -29,24 +29,24 @@ def list_playbooks(rows):
 def test_warnings_of_every_form_are_shown_once():
     first = {"concerns": ["a", {"code": "b", "message": "c"}], "warnings": ["d"]}
     rows = summarize("upgrade", first, {"concerns": ["a"], "receipt": {"concerns": ["e"]}})
-    assert texts(rows, "Warning") == ["a", "b: c", "d", "e"]
+    assert list_row_texts(rows, "Warning") == ["a", "b: c", "d", "e"]
 
 
-def build_screen_result(*codes, **more):
+def build_screen_result(*codes, **fields):
     concerns = [{"code": code, "message": "Text."} for code in codes]
-    return {"concerns": concerns, "screen": [{"text": f"{code}: Text."} for code in codes], **more}
+    return {"concerns": concerns, "screen": [{"text": f"{code}: Text."} for code in codes], **fields}
 
 
 def test_warnings_of_a_printed_screen_are_counted_and_not_repeated():
     results = build_screen_result("a"), build_screen_result("b", warnings=["c"])
     rows = summarize("status", *results, screen_shown=True)
-    assert texts(rows, "Warning") == ["See the 2 warnings above, after the table of members.", "c"]
-    assert texts(rows, "Next") == ["Review the warnings."]
-    assert texts(summarize("status", *results), "Warning") == ["a: Text.", "b: Text.", "c"]
+    assert list_row_texts(rows, "Warning") == ["See the 2 warnings above, after the table of members.", "c"]
+    assert list_row_texts(rows, "Next") == ["Review the warnings."]
+    assert list_row_texts(summarize("status", *results), "Warning") == ["a: Text.", "b: Text.", "c"]
 
 
 def test_a_warning_of_a_result_without_a_screen_is_in_the_summary():
-    assert texts(summarize("status", {"concerns": ["a"]}, screen_shown=True), "Warning") == ["a"]
+    assert list_row_texts(summarize("status", {"concerns": ["a"]}, screen_shown=True), "Warning") == ["a"]
 
 
 def test_an_urgent_warning_of_a_printed_screen_still_has_its_command():
@@ -64,7 +64,7 @@ def test_the_result_file_of_a_job_has_the_warnings_of_a_printed_screen(tmp_path,
 @pytest.mark.parametrize("level, warnings, playbook", [(0, 1, "backup"), (1, 1, "drill"), (2, 0, "drill")])
 def test_a_backup_has_a_warning_unless_it_is_fully_verified(level, warnings, playbook):
     rows = summarize("backup", {"id": "b", "state": "done", "level": level})
-    assert len(texts(rows, "Warning")) == warnings and list_playbooks(rows) == [playbook]
+    assert len(list_row_texts(rows, "Warning")) == warnings and list_playbooks(rows) == [playbook]
 
 
 @pytest.mark.parametrize(
@@ -112,17 +112,17 @@ def test_the_longest_label_is_followed_by_a_space():
     ],
 )
 def test_a_summary_has_one_duration_for_the_entire_run(results):
-    assert texts(summarize("restore", *results, duration_seconds=9), "Duration") == ["9.0 s"]
+    assert list_row_texts(summarize("restore", *results, duration_seconds=9), "Duration") == ["9.0 s"]
 
 
-def test_the_cost_is_shown():
+def test_summary_shows_the_duration_write_gap_lost_data_and_kept_volumes():
     receipt = {"totals": {"longest_write_gap_ms": 850}, "writer": {"lost": 2}}
     result = {"receipt": receipt, "kept": [{"volume": "pv-1"}], "lost": [{"group": "g", "entries": 7}]}
     rows = summarize("restore", result, duration_seconds=12.34)
-    assert texts(rows, "Duration") == ["12.3 s"] and "850" in texts(rows, "Write gap")[0]
-    assert [text.split()[0] for text in texts(rows, "Data lost")] == ["2", "7"]
-    assert "pv-1" in texts(rows, "Kept")[0]
-    assert not texts(summarize("restore", {"lost": result["lost"]}, check_mode=True), "Data lost")
+    assert list_row_texts(rows, "Duration") == ["12.3 s"] and "850" in list_row_texts(rows, "Write gap")[0]
+    assert [text.split()[0] for text in list_row_texts(rows, "Data lost")] == ["2", "7"]
+    assert "pv-1" in list_row_texts(rows, "Kept")[0]
+    assert not list_row_texts(summarize("restore", {"lost": result["lost"]}, check_mode=True), "Data lost")
 
 
 @pytest.mark.parametrize(
@@ -140,7 +140,7 @@ def test_a_failure_offers_only_a_command_that_can_help(operation, reason, hint, 
     failure = {"failed": True, "reason": reason, "msg": f"Broken. {hint}", "hint": hint}
     rows = summarize(operation, {"summary": "fine"}, failure, {"skipped": True})
     assert list_playbooks(rows) == expected
-    assert texts(rows, "Error") == ["Broken."] and reason in texts(rows, "Result")[0]
+    assert list_row_texts(rows, "Error") == ["Broken."] and reason in list_row_texts(rows, "Result")[0]
 
 
 def test_every_failed_precondition_is_shown_once():
@@ -149,27 +149,27 @@ def test_every_failed_precondition_is_shown_once():
         {"reason": "b", "message": "Two.", "hint": ""},
     ]
     rows = summarize("deploy", {"failed": True, "reason": "a", "msg": "One. 1 more.", "refusals": refusals})
-    assert texts(rows, "Error") + texts(rows, "Also") == ["One.", "b: Two."]
+    assert list_row_texts(rows, "Error") + list_row_texts(rows, "Also") == ["One.", "b: Two."]
 
 
 def test_a_second_check_that_quotes_the_error_is_not_shown():
     refusals = [{"reason": "a", "message": "One."}, {"reason": "a", "message": "Cannot restart: One."}]
     rows = summarize("restart", {"failed": True, "reason": "a", "msg": "One. 1 more.", "refusals": refusals})
-    assert texts(rows, "Error") + texts(rows, "Also") == ["One."]
+    assert list_row_texts(rows, "Error") + list_row_texts(rows, "Also") == ["One."]
 
 
-def test_a_failure_shows_what_was_done_before_it_and_nothing_from_an_earlier_run():
+def test_failure_summary_shows_the_completed_steps_and_nothing_from_an_earlier_run():
     restored = {"changed": True, "summary": "Restored."}
     stale = {"changed": True, "receipt_path": "/old.json", "concerns": ["Old."]}
     rows = summarize("restore", restored, {"failed": True, "reason": "a", "msg": "No backup."}, stale)
-    assert (texts(rows, "Done"), texts(rows, "Error")) == (["Restored."], ["No backup."])
-    assert texts(rows, "Receipt") == texts(rows, "Warning") == []
+    assert (list_row_texts(rows, "Done"), list_row_texts(rows, "Error")) == (["Restored."], ["No backup."])
+    assert list_row_texts(rows, "Receipt") == list_row_texts(rows, "Warning") == []
 
 
-def test_a_stopped_restore_has_not_lost_anything_yet():
+def test_summary_of_a_stopped_restore_reports_possible_loss_and_not_lost_data():
     lost = [{"group": "g", "entries": 3}]
     rows = summarize("restore", {"failed": True, "reason": "a", "msg": "No.", "state": "held", "lost": lost})
-    assert texts(rows, "Would lose") and not texts(rows, "Data lost")
+    assert list_row_texts(rows, "Would lose") and not list_row_texts(rows, "Data lost")
 
 
 def test_a_planned_restore_offers_the_confirmation_of_that_backup():
@@ -177,8 +177,8 @@ def test_a_planned_restore_offers_the_confirmation_of_that_backup():
     assert command.endswith("-e pc_confirm=pc -e pc_backup_id=b1 -e pc_confirm_backup=b1")
 
 
-def test_a_run_without_results_has_failed():
-    assert texts(summarize("backup", {}), "Result") == ["FAILED"]
+def test_summary_reports_a_run_without_results_as_failed():
+    assert list_row_texts(summarize("backup", {}), "Result") == ["FAILED"]
 
 
 def test_cluster_text_cannot_control_the_terminal():
@@ -188,8 +188,10 @@ def test_cluster_text_cannot_control_the_terminal():
 
 def test_only_a_restore_that_changed_the_cluster_asks_to_restart_the_brokers():
     rows = summarize("restore", {"state": "done", "changed": True})
-    assert "broker" in texts(rows, "Next")[0] and ".status " in rows[-1].text
-    assert "broker" not in texts(summarize("restore", {"state": "done", "changed": False}), "Next")[0]
+    assert "broker" in list_row_texts(rows, "Next")[0] and ".status " in rows[-1].text
+    assert (
+        "broker" not in list_row_texts(summarize("restore", {"state": "done", "changed": False}), "Next")[0]
+    )
 
 
 @pytest.mark.parametrize(
@@ -200,9 +202,9 @@ def test_no_loss_is_claimed_only_if_the_broker_counted_no_failed_write(update, r
     result = {"receipt": {"writer": {"lost": 0}}, "receipt_path": ""}
     failure = {**result, "failed": True, "broker_failed_writes": update}
     rows = summarize("upgrade", failure, {**result, "broker_failed_writes": rollback})
-    assert word in texts(rows, "Messages")[0].split()
-    assert bool(texts(rows, "Data lost")) == (word == "no")
+    assert word in list_row_texts(rows, "Messages")[0].split()
+    assert bool(list_row_texts(rows, "Data lost")) == (word == "no")
 
 
-def test_the_count_of_a_health_check_is_not_that_of_an_operation():
-    assert not texts(summarize("deploy", {"broker_failed_writes": None}), "Messages")
+def test_summary_has_no_messages_row_for_the_failed_write_count_of_a_health_check():
+    assert not list_row_texts(summarize("deploy", {"broker_failed_writes": None}), "Messages")

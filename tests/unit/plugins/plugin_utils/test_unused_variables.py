@@ -83,7 +83,7 @@ def test_a_variable_of_another_playbook_is_reported(playbook: str, unused: str, 
     assert unused_variables.warn_about_unused_variables(playbook, [used], MAPPED) == []
 
 
-def test_a_variable_that_another_one_turns_off_is_reported() -> None:
+def test_variable_that_another_variable_turns_off_is_reported() -> None:
     names = {"pc_protect_users", "pc_clients"}
     (warning,) = unused_variables.warn_about_switched_off_variables(
         names, lambda switch: switch != "statefulset_protect"
@@ -102,5 +102,7 @@ def test_a_variable_that_another_one_turns_off_is_reported() -> None:
         (["robustmq.placement_center.deploy", "robustmq.placement_center.backup"], ""),
     ],
 )
-def test_only_a_single_playbook_of_the_collection_is_checked(arguments: list[str], expected: str) -> None:
+def test_unused_variables_are_checked_only_for_a_single_playbook_of_the_collection(
+    arguments: list[str], expected: str
+) -> None:
     assert find_started_playbook(arguments).name == expected

@@ -28,15 +28,15 @@ KNOWN = {
 RESULT = {"changed": False, "failed": False}
 
 CASES: list[tuple[str, dict[str, t.Any], list[tuple[str, str]]]] = [
-    ("all are right", {"pc_image": "a:1", "pc_checks": [{"that": "x"}]}, []),
+    ("all names are correct", {"pc_image": "a:1", "pc_checks": [{"that": "x"}]}, []),
     (
-        "a slip",
+        "a misspelled name",
         {"pc_imag": "a:1"},
         [("variable_unknown", "pc_imag pc_image")],
     ),
-    ("nothing is near", {"pc_zzz": 1}, [("variable_unknown", "pc_zzz")]),
+    ("no similar name", {"pc_zzz": 1}, [("variable_unknown", "pc_zzz")]),
     (
-        "nobody is told to set an inner one",
+        "an internal variable is not suggested",
         {"pc_shared_imag": 1},
         [("variable_unknown", "pc_shared_imag")],
     ),
@@ -56,10 +56,10 @@ CASES: list[tuple[str, dict[str, t.Any], list[tuple[str, str]]]] = [
         {"PC_IMAGE": "a:2", "pc_image": "a:1"},
         [("variable_unknown", "pc_image")],
     ),
-    ("somebody's own", {"pc_ticket": 1}, []),
+    ("a user's own variable", {"pc_ticket": 1}, []),
     ("a registered result", {"pc_found": RESULT}, []),
     (
-        "a table of the operator's is no result",
+        "a user's dictionary is not a registered result",
         {"pc_found": {"changed": 1}},
         [("variable_unknown", "pc_found")],
     ),
@@ -68,28 +68,28 @@ CASES: list[tuple[str, dict[str, t.Any], list[tuple[str, str]]]] = [
         {"pc_image": "a:1\r"},
         [("line_end", "pc_image")],
     ),
-    ("an inner one is made of the others", {"pc_shared_image": "a\r"}, []),
+    ("an internal variable is not checked", {"pc_shared_image": "a\r"}, []),
     (
-        "deep inside",
+        "a nested line end",
         {"pc_checks": [{"that": "x", "says": "y\r\nz"}]},
         [("line_end", "pc_checks")],
     ),
     ("a word for true", {"pc_canary": "Y"}, []),
-    ("a flag that nobody answered", {"pc_canary": ""}, []),
+    ("an empty flag", {"pc_canary": ""}, []),
     ("a flag without a value", {"pc_canary": None}, []),
-    ("a template makes it", {"pc_canary": "{{ mine }}"}, []),
+    ("a flag from a template", {"pc_canary": "{{ mine }}"}, []),
     (
-        "a slip in a flag",
+        "a misspelled flag value",
         {"pc_canary": "ture"},
         [("bad_input", "pc_canary 'ture' true false")],
     ),
     (
-        "Norway",
+        "a string that YAML read as false",
         {"pc_storage_class": False},
         [("bad_input", "pc_storage_class false YAML")],
     ),
     (
-        "the name is told first",
+        "the name is reported before the value",
         {"pc_imag": "a\r"},
         [("variable_unknown", "pc_imag pc_image")],
     ),
@@ -108,14 +108,14 @@ def test_invalid_variables_are_reported(variables: dict[str, t.Any], expected: l
         )
 
 
-def test_an_error_names_the_file_and_line() -> None:
+def test_unknown_variable_error_names_the_file_and_line() -> None:
     (refusal,) = variable_checks.check_names_and_values(
         {"pc_imag": 1}, KNOWN, {"pc_imag": "/srv/cluster.yml:3:10"}
     )
     assert refusal.reason == "variable_unknown" and mentions(refusal, "pc_imag", "/srv/cluster.yml:3:10")
 
 
-def test_names_are_those_that_playbooks_read() -> None:
+def test_known_variables_and_flags_are_found_in_the_text_of_playbooks() -> None:
     text = (
         'x: "{{ pc_image | default(pc_storage_class) }}"\nrobustmq.placement_center.pc_health:'
         " {}\nnot_pc_this: 1"
@@ -135,32 +135,50 @@ MAPPED = {
     "backup_name": "{{ pc_shared_name }}",
     "backup_keep_last": "{{ pc_keep_last | default(omit) }}",
 }
-OVERRULED: list[tuple[str, dict[str, t.Any], list[str]]] = [
-    ("as the playbooks make them", MAPPED, []),
-    ("as another release makes them", {"backup_name": "{{ pc_name }}"}, []),
-    ("Ansible's own", {"ansible_connection": "ssh"}, []),
-    ("another program's", {"backup_keep_last": 3, "backup_name": "db"}, ["pc_name", "pc_keep_last"]),
+OVERRIDE_CASES: list[tuple[str, dict[str, t.Any], list[str]]] = [
+    ("as the playbooks map them", MAPPED, []),
+    ("as another release maps them", {"backup_name": "{{ pc_name }}"}, []),
+    ("an Ansible variable", {"ansible_connection": "ssh"}, []),
+    (
+        "variables of another project",
+        {"backup_keep_last": 3, "backup_name": "db"},
+        ["pc_name", "pc_keep_last"],
+    ),
 ]
 
 
-@pytest.mark.parametrize("variables, meant", [o[1:] for o in OVERRULED], ids=[o[0] for o in OVERRULED])
-def test_an_overridden_role_variable_is_rejected(variables: dict[str, t.Any], meant: list[str]) -> None:
-    found = variable_checks.check_overridden_role_variables(variables, MAPPED)
-    assert all(mentions(refusal.hint, name) for refusal, name in zip(found, meant, strict=True))
+@pytest.mark.parametrize(
+    "variables, suggested_names", [o[1:] for o in OVERRIDE_CASES], ids=[o[0] for o in OVERRIDE_CASES]
+)
+def test_an_overridden_role_variable_is_rejected(
+    variables: dict[str, t.Any], suggested_names: list[str]
+) -> None:
+    errors = variable_checks.check_overridden_role_variables(variables, MAPPED)
+    assert all(mentions(refusal.hint, name) for refusal, name in zip(errors, suggested_names, strict=True))
 
 
-def play(folder: pathlib.Path, *words: str) -> subprocess.CompletedProcess[str]:
-    """The playbook that needs the least, without a cluster: what comes after our task is another failure."""
+def run_pause(folder: pathlib.Path, *arguments: str) -> subprocess.CompletedProcess[str]:
+    """Run the simplest playbook without a cluster. A run that passes the variable check fails afterwards."""
     env = {"K8S_AUTH_KUBECONFIG": str(folder / "none")}
-    return run_playbook(folder, ["robustmq.placement_center.pause", *words], env)
+    return run_playbook(folder, ["robustmq.placement_center.pause", *arguments], env)
 
 
 RUNS: list[tuple[str, str, str, str]] = [
-    ("a slip in a file", "pc_namespace: a\npc_imag: b\n", "variable_unknown", "mine.yml:2:10 pc_image"),
+    (
+        "a misspelled name in a file",
+        "pc_namespace: a\npc_imag: b\n",
+        "variable_unknown",
+        "mine.yml:2:10 pc_image",
+    ),
     ("wrapped in vars", "vars:\n  pc_namespace: a\n", "variable_unread", "pc_namespace vars"),
-    ("two slips", "pc_imag: a\npc_namespac: b\n", "variable_unknown", "refusals pc_imag pc_namespac"),
+    (
+        "two misspelled names",
+        "pc_imag: a\npc_namespac: b\n",
+        "variable_unknown",
+        "refusals pc_imag pc_namespac",
+    ),
     ("a carriage return", 'pc_name: "a\\r"\n', "line_end", "mine.yml:1:10"),
-    ("a slip in a flag", "pc_paused: flase\n", "bad_input", "mine.yml:1:12 'flase'"),
+    ("a misspelled flag value", "pc_paused: flase\n", "bad_input", "mine.yml:1:12 'flase'"),
     ("an octal number", "pc_env: {A: 7, MODE: 0640}\n", "bad_input", "pc_env.MODE"),
     ("a no-break space", "\xa0pc_replicas: 5\n", "variable_unknown", "mine.yml:1:15 pc_replicas"),
     (
@@ -193,13 +211,13 @@ RUNS: list[tuple[str, str, str, str]] = [
 
 
 @pytest.mark.parametrize("text, code, facts", [r[1:] for r in RUNS], ids=[r[0] for r in RUNS])
-def test_a_playbook_ends_before_it_has_done_anything(
+def test_invalid_variable_file_stops_the_playbook_at_its_first_task(
     tmp_path: pathlib.Path, text: str, code: str, facts: str
 ) -> None:
     (tmp_path / "mine.yml").write_text(text)
-    done = play(tmp_path, "-v", "--check", "-e", "@mine.yml")  # -v prints the result of a failure
-    assert done.returncode == 2 and done.stdout.count("TASK [") == 1, done.stdout + done.stderr
-    (failure,) = find_failures(done.stdout)
+    process = run_pause(tmp_path, "-v", "--check", "-e", "@mine.yml")  # -v prints the result of a failure
+    assert process.returncode == 2 and process.stdout.count("TASK [") == 1, process.stdout + process.stderr
+    (failure,) = find_failures(process.stdout)
     assert failure["reason"] == code and mentions(failure, *facts.split())
 
 
@@ -207,41 +225,44 @@ def test_an_octal_number_in_a_vault_file_is_rejected_and_not_shown(tmp_path):
     (tmp_path / "password").write_text("marlin77")
     (tmp_path / "mine.yml").write_bytes(VaultLib().encrypt("pc_user: 01000\n", VaultSecret(b"marlin77")))
     (failure,) = find_failures(
-        play(tmp_path, "-v", "-e", "@mine.yml", "--vault-password-file", "password").stdout
+        run_pause(tmp_path, "-v", "-e", "@mine.yml", "--vault-password-file", "password").stdout
     )
     assert failure["reason"] == "bad_input" and mentions(failure, "pc_user", "octal")
     assert not {"01000", "1000", "512"} & set(re.findall(r"\d+", failure["msg"].replace(str(tmp_path), "")))
 
 
-def test_own_variables_of_the_operator_and_of_other_hosts_pass(tmp_path: pathlib.Path) -> None:
+def test_declared_own_variables_and_variables_of_other_hosts_are_accepted(tmp_path: pathlib.Path) -> None:
     hosts = {"here": {"ansible_connection": "local", "pc_ticket": 7}, "there": {"pc_imag": "x"}}
     (tmp_path / "hosts.json").write_text(json.dumps({"all": {"hosts": hosts}}))
     given = {"pc_hosts": "here", "pc_own_variables": ["pc_ticket"]}
-    done = play(tmp_path, "-v", "-i", "hosts.json", "-e", json.dumps(given))
-    (failure,) = find_failures(done.stdout)
+    process = run_pause(tmp_path, "-v", "-i", "hosts.json", "-e", json.dumps(given))
+    (failure,) = find_failures(process.stdout)
     assert failure["reason"] == "unreachable" and mentions(failure["msg"], tmp_path / "none")
 
 
 @pytest.mark.parametrize(
-    "typed, read, lost",
+    "typed, parsed, is_changed",
     [
         ("{pc_env: {UMASK: 0022}}", 18, True),
         ('{"pc_env": {"UMASK": 1.10}}', 1.1, True),
         ('{"pc_env": {"UMASK": "0022"}}', "0022", False),
         ('{"pc_env": {"UMASK": 22}}', 22, False),
-        ("{pc_env: {UMASK: 0022}}", "0077", False),  # another -e after it
+        ("{pc_env: {UMASK: 0022}}", "0077", False),  # overridden by a later -e
         ("pc_env={UMASK: 0022}", "0022", False),
-        ("@vars.yml", 18, False),  # where its line and place are known
+        ("@vars.yml", 18, False),  # a file is checked separately, by line and column
     ],
 )
-def test_a_number_on_the_command_line_is_what_was_typed(typed: str, read: t.Any, lost: bool) -> None:
+def test_number_on_the_command_line_is_rejected_if_yaml_changed_it(
+    typed: str, parsed: t.Any, is_changed: bool
+) -> None:
     assert (
-        bool(variable_checks.check_extra_vars_altered_by_yaml([typed], {"pc_env": {"UMASK": read}})) is lost
+        bool(variable_checks.check_extra_vars_altered_by_yaml([typed], {"pc_env": {"UMASK": parsed}}))
+        is is_changed
     )
 
 
 @pytest.mark.parametrize(
-    "typed, read, is_rejected",
+    "typed, parsed, is_rejected",
     [
         ("{pc_user: 01000}", 512, True),
         ("{pc_user: 512}", 512, False),
@@ -250,9 +271,11 @@ def test_a_number_on_the_command_line_is_what_was_typed(typed: str, read: t.Any,
         ("pc_user=01000", "01000", False),
     ],
 )
-def test_an_octal_number_on_the_command_line_is_rejected(typed: str, read: t.Any, is_rejected: bool) -> None:
+def test_an_octal_number_on_the_command_line_is_rejected(
+    typed: str, parsed: t.Any, is_rejected: bool
+) -> None:
     assert (
-        bool(variable_checks.check_extra_vars_with_leading_zeros([typed], {"pc_user": read})) is is_rejected
+        bool(variable_checks.check_extra_vars_with_leading_zeros([typed], {"pc_user": parsed})) is is_rejected
     )
 
 
@@ -269,7 +292,7 @@ def test_a_role_rejects_the_values_of_its_later_steps_before_its_first_step(tmp_
         "      upgrade_grace_period: 060\n"
     )
     env = {**os.environ, "ANSIBLE_NOCOLOR": "1", "K8S_AUTH_KUBECONFIG": str(tmp_path / "none")}
-    done = subprocess.run(
+    process = subprocess.run(
         ["ansible-playbook", "-v", "play.yml"],
         cwd=tmp_path,
         env=env,
@@ -278,6 +301,6 @@ def test_a_role_rejects_the_values_of_its_later_steps_before_its_first_step(tmp_
         check=False,
         timeout=120,
     )
-    (failure,) = find_failures(done.stdout)
+    (failure,) = find_failures(process.stdout)
     assert failure["reason"] == "bad_input" and len(failure["refusals"]) == 3
     assert mentions(failure, "upgrade_step_timeout", "upgrade_on_failure", "upgrade_grace_period")

@@ -17,13 +17,13 @@ MISSING = "{{ vault_door }}"
 MAPPED = load_yaml("playbooks/vars/names.yml")
 
 
-def declare(password):
+def build_users(password):
     return [{"name": "gate", "password": "first-password"}, {"name": "door", "password": password}]
 
 
 # The variables, and the words that the error must contain.
 BROKEN = {
-    "users": (Case({"pc_broker_users": declare(MISSING)}), "pc_broker_users.1.password vault_door"),
+    "users": (Case({"pc_broker_users": build_users(MISSING)}), "pc_broker_users.1.password vault_door"),
     "ranges": (
         Case({"pc_broker_expose": {"source_ranges": [MISSING]}}),
         "pc_broker_expose.source_ranges.0 vault_door",
@@ -32,15 +32,17 @@ BROKEN = {
     "part_of_text": (Case({"pc_namespace": "mq-{{ site }}"}), "pc_namespace site"),
     "labels": (Case({"pc_labels": {"team": MISSING}}), "pc_labels.team vault_door"),
     "indirect": (
-        Case({"pc_broker_users": "{{ devices }}", "devices": declare(MISSING)}),
+        Case({"pc_broker_users": "{{ devices }}", "devices": build_users(MISSING)}),
         "pc_broker_users devices.1.password vault_door",
     ),
     "missing_key": (
-        Case({"pc_broker_users": declare("{{ passwords.door }}"), "passwords": {"gate": "first-password"}}),
+        Case(
+            {"pc_broker_users": build_users("{{ passwords.door }}"), "passwords": {"gate": "first-password"}}
+        ),
         "pc_broker_users.1.password undefined",
     ),
     "syntax": (
-        Case({"pc_broker_users": declare(MISSING)}, {"vault_door": "second{#password"}),
+        Case({"pc_broker_users": build_users(MISSING)}, {"vault_door": "second{#password"}),
         "pc_broker_users.1.password vault_door vault.yml !unsafe",
     ),
     "kubeconfig": (Case({"pc_kubeconfig": {"users": [{"token": "a{%b"}]}}), "pc_kubeconfig.users.0.token"),
@@ -67,13 +69,13 @@ def test_a_value_that_cannot_be_evaluated_stops_the_playbook_and_is_named(broken
 
 @pytest.mark.parametrize("password", [None, "wrong"])
 def test_an_inline_vault_value_needs_the_right_vault_password(tmp_path, password):
-    cases = {"door": Case({"pc_broker_users": declare(Inline("second-password"))})}
+    cases = {"door": Case({"pc_broker_users": build_users(Inline("second-password"))})}
     run = run_cases(tmp_path, "broker", cases, "-vvv", password=password)
     assert run.failures["door"]["reason"] == "bad_input" and "first-password" not in run.output
     assert mentions(run.failures["door"]["msg"], "pc_broker_users.1.password", "--ask-vault-pass")
 
 
-def test_every_variable_of_deploy_stops_it_if_it_reads_an_undefined_variable(tmp_path):
+def test_deploy_reports_each_of_its_variables_that_refers_to_an_undefined_variable(tmp_path):
     names = unused_variables.list_used_variables("deploy", MAPPED) - {"pc_hosts", "pc_own_variables"}
     run = run_cases(tmp_path, "deploy", {"all_of_them": Case(dict.fromkeys(names, MISSING))}, "--check")
     messages = [refusal["message"] for refusal in run.failures["all_of_them"]["refusals"]]
@@ -81,8 +83,8 @@ def test_every_variable_of_deploy_stops_it_if_it_reads_an_undefined_variable(tmp
 
 
 NEEDS_THE_VAULT = {
-    "file": Case({"pc_broker_users": declare(MISSING), "pc_broker_config": {"llm": {"token": MISSING}}}),
-    "inline": Case({"pc_broker_users": declare(Inline("x")), "pc_broker_config": Inline("{}")}),
+    "file": Case({"pc_broker_users": build_users(MISSING), "pc_broker_config": {"llm": {"token": MISSING}}}),
+    "inline": Case({"pc_broker_users": build_users(Inline("x")), "pc_broker_config": Inline("{}")}),
 }
 
 
@@ -114,13 +116,13 @@ def test_fleet_reports_only_the_host_with_the_undefined_variable(tmp_path):
     assert reasons == {"good": "unreachable", "bad": "bad_input"}
 
 
-def test_the_advised_ways_pass_a_password_with_braces_unchanged(tmp_path):
+def test_unsafe_and_inline_vault_values_pass_a_password_with_braces_unchanged(tmp_path):
     password = "a{{b}}c{%d{#e"
     cases = {
-        "tagged": Case({"pc_broker_users": declare(Unsafe(password))}),
-        "tagged_in_vault": Case({"pc_broker_users": declare(MISSING)}, {"vault_door": Unsafe(password)}),
-        "inline": Case({"pc_broker_users": declare(Inline(password))}),
-        "from_json": Case({"pc_broker_users": declare("{{ from_json }}")}),
+        "tagged": Case({"pc_broker_users": build_users(Unsafe(password))}),
+        "tagged_in_vault": Case({"pc_broker_users": build_users(MISSING)}, {"vault_door": Unsafe(password)}),
+        "inline": Case({"pc_broker_users": build_users(Inline(password))}),
+        "from_json": Case({"pc_broker_users": build_users("{{ from_json }}")}),
     }
     (tmp_path / "more.json").write_text(json.dumps({"from_json": {"__ansible_unsafe": password}}))
     tasks = [
@@ -159,9 +161,13 @@ def test_every_role_checks_its_variables_before_ansibles_validation(tmp_path):
         ("statefulset", {"upgrade_image_timeout": MISSING}, "upgrade_image_timeout"),
     ],
 )
-def test_a_role_without_ansibles_validation_also_stops(tmp_path, role, variables, name):
+def test_role_stops_at_an_undefined_variable_even_without_argument_validation(
+    tmp_path, role, variables, name
+):
     task = {"include_role": {"name": f"{COLLECTION}.{role}", "rolespec_validate": False}, "vars": variables}
-    run = run_cases(tmp_path, build_play(tasks=[task]), {"own": Case({"pc_broker_users": declare(MISSING)})})
+    run = run_cases(
+        tmp_path, build_play(tasks=[task]), {"own": Case({"pc_broker_users": build_users(MISSING)})}
+    )
     assert run.failures["own"]["reason"] == "bad_input" and name in run.failures["own"]["msg"]
 
 
