@@ -23,11 +23,11 @@ from tests.integration.support.playbooks.backup_runs import (
 )
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, wait_for_condition
 
-DATA = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
+DATA_PVCS = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
 
 
 @pytest.mark.core
-def test_a_snapshot_is_kept_and_proven_while_the_cluster_is_written_to(cluster: Cluster) -> None:
+def test_snapshot_backup_is_stored_and_verified_while_clients_write(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
     before = cluster.read_resource_versions()
@@ -48,32 +48,30 @@ def test_a_snapshot_is_kept_and_proven_while_the_cluster_is_written_to(cluster: 
         second = create_backup(cluster, pc_keep_last=1, **UNFROZEN_SNAPSHOTS)
     assert (first["grade"], first["level"]) == ("B", 2) and 0 < first["fence"]["metadata_0"] <= applied
     assert second["removed"] == [first["id"]] and second["fence"]["metadata_0"] > first["fence"]["metadata_0"]
-    found = read_verified_manifest(cluster, second["id"])
-    assert found["opened"]["metadata_0"]["last_log"] >= second["fence"]["metadata_0"]
-    assert found["bytes"] == sum(f["size"] for f in found["files"]) and "raft/metadata" in {
-        f["path"] for f in found["files"]
+    manifest = read_verified_manifest(cluster, second["id"])
+    assert manifest["opened"]["metadata_0"]["last_log"] >= second["fence"]["metadata_0"]
+    assert manifest["bytes"] == sum(f["size"] for f in manifest["files"]) and "raft/metadata" in {
+        f["path"] for f in manifest["files"]
     }
-    apart = cluster.get("networkpolicy", f"{NAME}-copies")["spec"]
-    assert apart["policyTypes"] == ["Ingress", "Egress"] and "egress" not in apart, "copies reach nobody"
-    sources = [source for rule in apart["ingress"] for source in rule["from"]]
-    assert all("ipBlock" in source or "namespaceSelector" in source for source in sources)
-    wait_for_condition(
-        lambda: len(list_snapshot_contents(cluster)) == 1, "the storage has let the first one go"
+    copy_policy = cluster.get("networkpolicy", f"{NAME}-copies")["spec"]
+    assert copy_policy["policyTypes"] == ["Ingress", "Egress"] and "egress" not in copy_policy, (
+        "copies have no egress"
     )
-    kept = list_snapshot_contents(cluster)[0]
+    sources = [source for rule in copy_policy["ingress"] for source in rule["from"]]
+    assert all("ipBlock" in source or "namespaceSelector" in source for source in sources)
+    wait_for_condition(lambda: len(list_snapshot_contents(cluster)) == 1, "the first snapshot is deleted")
+    content = list_snapshot_contents(cluster)[0]
     assert (
-        kept["spec"]["deletionPolicy"] == "Retain"
-        and kept["metadata"]["name"] == found["data"]["snapshot"]["content"]
+        content["spec"]["deletionPolicy"] == "Retain"
+        and content["metadata"]["name"] == manifest["data"]["snapshot"]["content"]
     )
     assert list_backup_leftovers(cluster) == []
-    wait_for_condition(
-        lambda: list_pv_claim_names(cluster) == DATA, "the volumes that were made for a moment are gone"
-    )
+    wait_for_condition(lambda: list_pv_claim_names(cluster) == DATA_PVCS, "the temporary volumes are deleted")
     assert writer.find_lost_writes() == []
 
 
 @pytest.mark.core
-def test_restic_stores_a_snapshot_or_a_stopped_member_and_gives_every_file_back(cluster: Cluster) -> None:
+def test_restic_backup_of_a_snapshot_or_a_stopped_member_is_stored_and_verified(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
     create_repository(cluster)
@@ -82,14 +80,14 @@ def test_restic_stores_a_snapshot_or_a_stopped_member_and_gives_every_file_back(
         cold = create_backup(cluster, **RESTIC, pc_backup_source="cold")
         wait_healthy(cluster)
         apply_restic_secret(cluster, RESTIC_PASSWORD="another one")
-        wrong = expect_backup_failure(cluster, **RESTIC)
-        assert wrong["reason"] == "repository_password", wrong
-        assert "another one" not in str(wrong)
+        failure = expect_backup_failure(cluster, **RESTIC)
+        assert failure["reason"] == "repository_password", failure
+        assert "another one" not in str(failure)
     assert ((warm["grade"], warm["level"]), (cold["grade"], cold["level"])) == (("B", 2), ("A", 2))
     assert read_verified_manifest(cluster, cold["id"])["source"]["ordinal"] == 2
     assert list_backup_leftovers(cluster) == [] and list_snapshot_contents(cluster) == []
     wait_for_condition(
-        lambda: list_pv_claim_names(cluster) == [*DATA, "repository"],
-        "the volumes that were made for a moment are gone",
+        lambda: list_pv_claim_names(cluster) == [*DATA_PVCS, "repository"],
+        "the temporary volumes are deleted",
     )
     assert writer.find_lost_writes() == []

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What somebody with rights in the namespace alone leaves for the next backup to sweep destroys nothing."""
+"""A backup's cleanup destroys no data, whatever a user with access only to the namespace forges."""
 
 from __future__ import annotations
 
@@ -17,27 +17,27 @@ from tests.integration.support.playbooks.backup_runs import (
 )
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
 
-VOLUME = "pc-volume-of-team-b"
+FOREIGN_PV = "pc-volume-of-team-b"
 
 
-def check_edited_configmaps_delete_no_snapshot(cluster: Cluster, labelled: str) -> None:
-    emptied = create_backup(cluster)["id"]
+def check_edited_configmaps_delete_no_snapshot(cluster: Cluster, relabelled_id: str) -> None:
+    emptied_id = create_backup(cluster)["id"]
     before = {o["metadata"]["uid"] for o in list_snapshot_contents(cluster)}
     assert len(before) == 2
 
-    space = ("-n", cluster.namespace)
+    namespace_flags = ("-n", cluster.namespace)
     kubectl(
         "label",
         "cm",
-        f"{NAME}-b-{labelled}",
+        f"{NAME}-b-{relabelled_id}",
         f"{LABEL_PREFIX}/backup-state=unfinished",
         "--overwrite",
-        *space,
+        *namespace_flags,
     )
-    told = cluster.get("configmap", f"{NAME}-b-{emptied}")["data"]
-    paper = {**json.loads(told["manifest.json"]), "data": {}}
-    patch = json.dumps({"data": {"manifest.json": json.dumps(paper)}})
-    kubectl("patch", "cm", f"{NAME}-b-{emptied}", "--type=merge", "-p", patch, *space)
+    data = cluster.get("configmap", f"{NAME}-b-{emptied_id}")["data"]
+    manifest = {**json.loads(data["manifest.json"]), "data": {}}
+    patch = json.dumps({"data": {"manifest.json": json.dumps(manifest)}})
+    kubectl("patch", "cm", f"{NAME}-b-{emptied_id}", "--type=merge", "-p", patch, *namespace_flags)
 
     assert create_backup(cluster)["cleaned"] == []
     after = {o["metadata"]["uid"]: o["spec"]["deletionPolicy"] for o in list_snapshot_contents(cluster)}
@@ -45,25 +45,25 @@ def check_edited_configmaps_delete_no_snapshot(cluster: Cluster, labelled: str) 
     assert len(cluster.get("volumesnapshot")["items"]) == 3
 
 
-def planted(cluster: Cluster, name: str) -> None:
-    """A claim that looks like a killed backup's, and names that volume."""
-    found = attacks.build_forged_pvc(
-        name, VOLUME, {f"{LABEL_PREFIX}/set": NAME, f"{LABEL_PREFIX}/backup": attacks.FAKE_BACKUP_ID}
+def create_forged_pvc(cluster: Cluster, name: str) -> None:
+    """Create a PVC that looks like the leftover of a killed backup, and that names the foreign PV."""
+    pvc = attacks.build_forged_pvc(
+        name, FOREIGN_PV, {f"{LABEL_PREFIX}/set": NAME, f"{LABEL_PREFIX}/backup": attacks.FAKE_BACKUP_ID}
     )
-    kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(found))
+    kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(pvc))
 
 
 def check_forged_pvc_deletes_no_foreign_volume(cluster: Cluster) -> str:
     """Return the ID of the backup that deleted the forged PVC."""
-    like_ours = f"{NAME}-b-{attacks.FAKE_BACKUP_ID}-source"
-    with another_team.temporary_released_pv(VOLUME):
-        planted(cluster, like_ours)
-        planted(cluster, "x")
+    forged_name = f"{NAME}-b-{attacks.FAKE_BACKUP_ID}-source"
+    with another_team.temporary_released_pv(FOREIGN_PV):
+        create_forged_pvc(cluster, forged_name)
+        create_forged_pvc(cluster, "x")
         backup = create_backup(cluster)
-        assert backup["cleaned"] == [f"PersistentVolumeClaim/{like_ours}"]
-        assert another_team.read_pv_spec(VOLUME)["persistentVolumeReclaimPolicy"] == "Retain"
-        claims = [o["metadata"]["name"] for o in cluster.get("pvc")["items"]]
-        assert "x" in claims and like_ours not in claims
+        assert backup["cleaned"] == [f"PersistentVolumeClaim/{forged_name}"]
+        assert another_team.read_pv_spec(FOREIGN_PV)["persistentVolumeReclaimPolicy"] == "Retain"
+        pvc_names = [o["metadata"]["name"] for o in cluster.get("pvc")["items"]]
+        assert "x" in pvc_names and forged_name not in pvc_names
     kubectl("delete", "pvc", "x", "-n", cluster.namespace)
     return str(backup["id"])
 

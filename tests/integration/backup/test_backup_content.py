@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member lacks records, and raft says of it what it says of the others: its copy is no backup, and one that
-was made all the same is restored to nobody.
+"""A member is missing records, although its raft state equals that of the others.
+
+Its copy is rejected as a backup. If such a backup was created anyway, it is not restored.
 """
 
 from __future__ import annotations
@@ -29,44 +30,45 @@ from tests.integration.support.playbooks.restore_runs import read_bound_pv_names
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
 from tests.messages import mentions
 
-# Its snapshots bring nothing, which the profile does not know: so nobody compares the members.
-UNKNOWN: Object = {
+# The server sends empty raft snapshots. The profile does not expect that, so the members are not compared.
+EMPTY_SNAPSHOTS: Object = {
     "REFERENCE_SNAPSHOTS": "empty",
     "REFERENCE_SNAPSHOT_EVERY": "50",
     "REFERENCE_LOG_KEPT": "50",
 }
-MANY = 400  # values; whoever is more than 50 entries behind is filled by a snapshot
+VALUE_COUNT = 400  # a member that lags by more than 50 entries installs a snapshot
 
 
-def write(address: str, word: str) -> None:
-    """So many values, each acknowledged by the leader."""
-    line = MemberConnection(address)
-    for number in range(MANY):
-        line.put(f"{word}/{number}", f"{word} {number}")
-    line.close()
+def write_values(address: str, prefix: str) -> None:
+    """Write ``VALUE_COUNT`` values to the leader, and wait for each acknowledgement."""
+    connection = MemberConnection(address)
+    for number in range(VALUE_COUNT):
+        connection.put(f"{prefix}/{number}", f"{prefix} {number}")
+    connection.close()
 
 
 def make_follower_miss_records(cluster: Cluster) -> tuple[int, int]:
-    """A follower that lacks values, though raft calls it whole; and one that has them."""
-    found = find_roles(wait_healthy(cluster))
-    missed, other = found[1], found[2]
-    with suspend_until_log_is_purged(cluster, missed, found[0]):
-        write(read_member_ip(cluster, found[0]), "missed")
-    address = read_member_ip(cluster, missed)
+    """Return a follower that is missing values although raft shows no lag, and a follower that has them."""
+    roles = find_roles(wait_healthy(cluster))
+    incomplete, complete = roles[1], roles[2]
+    with suspend_until_log_is_purged(cluster, incomplete, roles[0]):
+        write_values(read_member_ip(cluster, roles[0]), "missed")
+    address = read_member_ip(cluster, incomplete)
     leader = find_roles(wait_healthy(cluster))[0]
-    write(
-        read_member_ip(cluster, leader), "had"
-    )  # a member starts again only once it has made a snapshot of its own
-    wait_until(lambda: get_key(address, f"had/{MANY - 1}") != "", message="it follows again")
+    # A member can restart only after it has built a snapshot of its own.
+    write_values(read_member_ip(cluster, leader), "had")
+    wait_until(
+        lambda: get_key(address, f"had/{VALUE_COUNT - 1}") != "", message="the follower does not catch up"
+    )
     assert (
         get_key(address, "missed/100") == ""
-        and get_key(read_member_ip(cluster, other), "missed/100") == "missed 100"
+        and get_key(read_member_ip(cluster, complete), "missed/100") == "missed 100"
     )
-    return missed, other
+    return incomplete, complete
 
 
-def with_content(cluster: Cluster, backup: str, content: t.Any) -> None:
-    """The manifest of a backup, signed anew with the records of another."""
+def replace_manifest_content(cluster: Cluster, backup: str, content: t.Any) -> None:
+    """Replace the record summary in a backup's manifest, and sign the manifest again."""
     text = json.dumps(
         {**read_verified_manifest(cluster, backup), "content": content}, sort_keys=True, separators=(",", ":")
     )
@@ -76,32 +78,33 @@ def with_content(cluster: Cluster, backup: str, content: t.Any) -> None:
 
 
 @pytest.mark.long
-def test_a_copy_of_a_member_that_lacks_records_is_no_backup_and_is_not_restored(cluster: Cluster) -> None:
-    deploy_cluster(cluster, pc_env=UNKNOWN)
-    missed, other = make_follower_miss_records(cluster)
-    lacks = MANY - len(
-        list_values(read_member_ip(cluster, missed), "missed/")
-    )  # a few may have waited in its socket
-    why = expect_backup_failure(cluster, pc_ordinal=missed)
-    assert why["reason"] == "content_missing" and mentions(why["msg"], f"member {missed}"), why
+def test_copy_of_a_member_with_missing_records_fails_both_backup_and_restore(cluster: Cluster) -> None:
+    deploy_cluster(cluster, pc_env=EMPTY_SNAPSHOTS)
+    incomplete, complete = make_follower_miss_records(cluster)
+    # A few writes may have waited in the member's socket and still arrived.
+    missing_count = VALUE_COUNT - len(list_values(read_member_ip(cluster, incomplete), "missed/"))
+    backup_failure = expect_backup_failure(cluster, pc_ordinal=incomplete)
+    assert backup_failure["reason"] == "content_missing" and mentions(
+        backup_failure["msg"], f"member {incomplete}"
+    ), backup_failure
 
-    whole = create_backup(cluster, pc_ordinal=other)["id"]
-    content = read_verified_manifest(cluster, whole)["content"]
-    assert content["records"]["m"][0] == MANY and content["unapplied"] == 0
+    complete_id = create_backup(cluster, pc_ordinal=complete)["id"]
+    content = read_verified_manifest(cluster, complete_id)["content"]
+    assert content["records"]["m"][0] == VALUE_COUNT and content["unapplied"] == 0
 
-    unproven = create_backup(cluster, pc_ordinal=missed, pc_backup_verify=False)["id"]
-    plan = run_restore(cluster, unproven, "--check", confirm=False)
+    unverified_id = create_backup(cluster, pc_ordinal=incomplete, pc_backup_verify=False)["id"]
+    plan = run_restore(cluster, unverified_id, "--check", confirm=False)
     assert plan.output.count(CONTENT_NOT_RECORDED_MESSAGE) == 1, plan.output
 
     before = read_bound_pv_names(cluster)
-    with_content(cluster, unproven, content)
-    failure = run_restore(cluster, unproven, pc_on_failure="rollback").failure()
-    assert failure["reason"] == "content_lost" and mentions(failure["msg"], lacks), failure
+    replace_manifest_content(cluster, unverified_id, content)
+    failure = run_restore(cluster, unverified_id, pc_on_failure="rollback").failure()
+    assert failure["reason"] == "content_lost" and mentions(failure["msg"], missing_count), failure
     assert read_journal(cluster)["ended"] == "rolled_back" and read_bound_pv_names(cluster) == before
     wait_healthy(cluster)
 
-    restored = run_restore(cluster, whole)
+    restored = run_restore(cluster, complete_id)
     assert restored.exit_code == 0, restored.output
-    assert get_key(read_member_ip(cluster, missed), "missed/100") == "missed 100", (
-        "every member has what the whole one had"
+    assert get_key(read_member_ip(cluster, incomplete), "missed/100") == "missed 100", (
+        "every member has the records of the complete member"
     )

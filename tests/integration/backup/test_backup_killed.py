@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Backups that are killed, or whose pods are: the next run puts things right, and what was left is gone."""
+"""After a backup or its pods are killed, the next run repairs the cluster and deletes the leftovers."""
 
 from __future__ import annotations
 
@@ -38,121 +38,126 @@ from tests.phrases import Phrase
 
 KILLS = int(os.environ.get("KILLS", "4"))
 COLD: Object = {**RESTIC, "pc_backup_source": "cold"}
-DATA = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
+DATA_PVCS = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
 
-Seen = t.Callable[[Cluster, PlaybookProcess, t.Collection[str]], t.Any]  # given what was there before the run
-
-
-def says(words: str) -> Seen:
-    """It has told this."""
-    return lambda _cluster, run, _old: words in run.output
+# Decides when to kill a run. The last argument has the names of the objects that existed before the run.
+Trigger = t.Callable[[Cluster, PlaybookProcess, t.Collection[str]], t.Any]
 
 
-def there(kind: str, part: str) -> Seen:
-    """It has made this."""
-    return lambda cluster, _run, old: any(o.endswith(part) and o not in old for o in names(cluster, kind))
+def when_printed(text: str) -> Trigger:
+    """Return a trigger that fires when the run has printed this text."""
+    return lambda _cluster, run, _old_names: text in run.output
 
 
-def names(cluster: Cluster, kind: str) -> list[str]:
-    """What there is of a kind."""
+def when_created(kind: str, suffix: str) -> Trigger:
+    """Return a trigger that fires when the run has created an object whose name has this suffix."""
+    return lambda cluster, _run, old_names: any(
+        o.endswith(suffix) and o not in old_names for o in list_names(cluster, kind)
+    )
+
+
+def list_names(cluster: Cluster, kind: str) -> list[str]:
+    """Return the names of the objects of this kind."""
     return [o["metadata"]["name"] for o in cluster.get(kind)["items"]]
 
 
-def reads(part: str) -> Seen:
-    """A pod of this Job runs now."""
-    return lambda cluster, _run, old: set(list_running_job_pods(cluster, part)) - set(old)
+def when_job_runs(suffix: str) -> Trigger:
+    """Return a trigger that fires while a new pod of the Job with this name suffix is running."""
+    return lambda cluster, _run, old_names: set(list_running_job_pods(cluster, suffix)) - set(old_names)
 
 
-SNAPSHOT_MOMENTS: tuple[tuple[str, Seen], ...] = (
-    ("the fence", says(f"  {Phrase.COMMIT_INDEX_READ}")),
-    ("a snapshot is asked for", there("volumesnapshot", "-s1")),
-    ("it is ready", says(Phrase.SNAPSHOT_READY)),
-    ("a claim is made of it", there("pvc", "-source")),
-    ("its files are hashed", there("job", "-hash")),
-    ("they are listed", says(Phrase.FILES_HASHED)),
-    ("the server opens it", there("pod", "-open")),
-    ("it was opened", says(Phrase.COPY_OPENED)),
+SNAPSHOT_KILL_POINTS: tuple[tuple[str, Trigger], ...] = (
+    ("the commit index is read", when_printed(f"  {Phrase.COMMIT_INDEX_READ}")),
+    ("a snapshot is requested", when_created("volumesnapshot", "-s1")),
+    ("the snapshot is ready", when_printed(Phrase.SNAPSHOT_READY)),
+    ("a PVC is created from the snapshot", when_created("pvc", "-source")),
+    ("the files are being hashed", when_created("job", "-hash")),
+    ("the files are listed", when_printed(Phrase.FILES_HASHED)),
+    ("the server opens the copy", when_created("pod", "-open")),
+    ("the copy was opened", when_printed(Phrase.COPY_OPENED)),
 )
-RESTIC_MOMENTS: tuple[tuple[str, Seen], ...] = (
-    ("the repository is asked", there("job", "-repo")),
-    ("a snapshot is ready", says(Phrase.SNAPSHOT_READY)),
-    ("its files are listed", says(Phrase.FILES_HASHED)),
-    ("restic stores", reads("-store")),
-    ("restic has stored", says(Phrase.RESTIC_STORED)),
-    ("restic gives back", reads("-fill")),
-    ("all is back", says(Phrase.RESTIC_READ_BACK)),
-    ("it was opened", says(Phrase.COPY_OPENED)),
-    ("the manifest is stored", there("job", "-papers")),
+RESTIC_KILL_POINTS: tuple[tuple[str, Trigger], ...] = (
+    ("the repository is checked", when_created("job", "-repo")),
+    ("a snapshot is ready", when_printed(Phrase.SNAPSHOT_READY)),
+    ("the files are listed", when_printed(Phrase.FILES_HASHED)),
+    ("restic uploads", when_job_runs("-store")),
+    ("restic has uploaded", when_printed(Phrase.RESTIC_STORED)),
+    ("restic reads the files back", when_job_runs("-fill")),
+    ("all files are read back", when_printed(Phrase.RESTIC_READ_BACK)),
+    ("the copy was opened", when_printed(Phrase.COPY_OPENED)),
+    ("the manifest is stored", when_created("job", "-papers")),
 )
-COLD_MOMENTS: tuple[tuple[str, Seen], ...] = (
-    ("the member stops", says(Phrase.COLD_COPY_STOPS_MEMBER)),
+COLD_KILL_POINTS: tuple[tuple[str, Trigger], ...] = (
+    ("the member stops", when_printed(Phrase.COLD_COPY_STOPS_MEMBER)),
     (
-        "its pod is gone",
-        lambda cluster, run, _old: (
-            Phrase.COLD_COPY_STOPS_MEMBER in run.output and f"{NAME}-2" not in names(cluster, "pod")
+        "the member's pod is deleted",
+        lambda cluster, run, _old_names: (
+            Phrase.COLD_COPY_STOPS_MEMBER in run.output and f"{NAME}-2" not in list_names(cluster, "pod")
         ),
     ),
-    ("its files are listed", says(Phrase.FILES_HASHED)),
-    ("restic stores", reads("-store")),
-    ("the member is called back", says(Phrase.COLD_COPY_STARTS_MEMBER)),
-    ("all is back", says(Phrase.RESTIC_READ_BACK)),
+    ("the files are listed", when_printed(Phrase.FILES_HASHED)),
+    ("restic uploads", when_job_runs("-store")),
+    ("the member is started again", when_printed(Phrase.COLD_COPY_STARTS_MEMBER)),
+    ("all files are read back", when_printed(Phrase.RESTIC_READ_BACK)),
 )
 
 
-def killed(cluster: Cluster, moment: tuple[str, Seen], **variables: t.Any) -> None:
-    """Start it, and kill it with all that it has started when that is seen."""
-    what, seen = moment
-    old = [name for kind in ("pod", "job", "pvc", "volumesnapshot") for name in names(cluster, kind)]
+def kill_backup_at(cluster: Cluster, kill_point: tuple[str, Trigger], **variables: t.Any) -> None:
+    """Start a backup, and kill it with all its child processes when the trigger fires."""
+    description, trigger = kill_point
+    old_names = [
+        name for kind in ("pod", "job", "pvc", "volumesnapshot") for name in list_names(cluster, kind)
+    ]
     run = start_upgrade(cluster, playbook="backup", **variables)
     try:
-        run.wait_until(lambda: seen(cluster, run, old), what, 300)
+        run.wait_until(lambda: trigger(cluster, run, old_names), description, 300)
     finally:
         run.kill()
-    print(f"killed when {what}: {list_backup_leftovers(cluster)}")
+    print(f"killed when {description}: {list_backup_leftovers(cluster)}")
 
 
-def right(cluster: Cluster, **variables: t.Any) -> Object:
-    """The next run ends right, the cluster has three members, and nothing is left that is no backup."""
-    found = create_backup(cluster, **variables)
-    assert found["level"] == 2 and read_verified_manifest(cluster, found["id"])["level"] == 2
+def check_next_backup_succeeds(cluster: Cluster, **variables: t.Any) -> Object:
+    """Run a backup and return its result. Assert that three members serve and only backups remain."""
+    backup = create_backup(cluster, **variables)
+    assert backup["level"] == 2 and read_verified_manifest(cluster, backup["id"])["level"] == 2
     assert list_backup_leftovers(cluster) == []
     wait_for_condition(lambda: not list_unready_members(cluster), "three members serve")
-    claims = sorted([*DATA, *(c for c in names(cluster, "pvc") if c == "repository")])
+    pvc_names = sorted([*DATA_PVCS, *(c for c in list_names(cluster, "pvc") if c == "repository")])
+    wait_for_condition(lambda: list_pv_claim_names(cluster) == pvc_names, "the temporary volumes are deleted")
     wait_for_condition(
-        lambda: list_pv_claim_names(cluster) == claims, "the volumes that were made for a moment are gone"
+        lambda: len(list_snapshot_contents(cluster)) == len(list_names(cluster, "volumesnapshot")),
+        "only the backups' snapshots are left",
     )
-    wait_for_condition(
-        lambda: len(list_snapshot_contents(cluster)) == len(names(cluster, "volumesnapshot")),
-        "the storage keeps no snapshot that is no backup",
-    )
-    return found
+    return backup
 
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    "method, moments",
-    [({}, SNAPSHOT_MOMENTS), (RESTIC, RESTIC_MOMENTS), (COLD, COLD_MOMENTS)],
+    "method, kill_points",
+    [({}, SNAPSHOT_KILL_POINTS), (RESTIC, RESTIC_KILL_POINTS), (COLD, COLD_KILL_POINTS)],
     ids=["snapshot", "restic", "cold"],
 )
-def test_killed_at_every_action(
-    cluster: Cluster, method: Object, moments: tuple[tuple[str, Seen], ...]
+def test_backup_killed_at_any_step_is_cleaned_up_by_the_next_run(
+    cluster: Cluster, method: Object, kill_points: tuple[tuple[str, Trigger], ...]
 ) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
-    if method:  # a claim that nobody ever uses has no volume
+    if method:  # only restic needs it, and a PVC that is never used gets no volume
         create_repository(cluster)
     with Writer(cluster) as writer:
-        for moment in moments:
-            killed(cluster, moment, **method)
+        for kill_point in kill_points:
+            kill_backup_at(cluster, kill_point, **method)
             assert list_unready_members(cluster) in ([], [f"{NAME}-2"]) and (
                 method is COLD or not list_unready_members(cluster)
             )
-        right(cluster, **method, pc_keep_last=1)
+        check_next_backup_succeeds(cluster, **method, pc_keep_last=1)
     assert writer.find_lost_writes() == []
 
 
 @pytest.mark.long
-def test_restics_pod_killed_while_it_stores(cluster: Cluster) -> None:
+def test_backup_whose_restic_pod_is_killed_succeeds_or_reports_mover_killed_and_cleans_up(
+    cluster: Cluster,
+) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
     create_repository(cluster, "2Gi")
@@ -160,10 +165,10 @@ def test_restics_pod_killed_while_it_stores(cluster: Cluster) -> None:
         for number in range(KILLS):
             add_random_data(cluster, 64)  # without new data, restic would end before it can be killed
             run = start_upgrade(cluster, playbook="backup", **RESTIC, **SLOW_MOVER)
-            run.wait_until(lambda: list_running_job_pods(cluster, "-store"), "restic stores")
+            run.wait_until(lambda: list_running_job_pods(cluster, "-store"), "restic uploads")
             time.sleep(random.uniform(0, 10))
             victims = list_running_job_pods(cluster, "-store")
-            with contextlib.suppress(AssertionError):  # it may just have ended
+            with contextlib.suppress(AssertionError):  # the pod may just have ended
                 kubectl(
                     "delete",
                     "pod",
@@ -173,21 +178,21 @@ def test_restics_pod_killed_while_it_stores(cluster: Cluster) -> None:
                     f"--grace-period={(0, 30)[number % 2]}",
                     "--wait=false",
                 )
-            code = run.wait_for_exit()
+            exit_code = run.wait_for_exit()
             print(
                 f"{number + 1}/{KILLS}: {len(victims)} pods killed,"
-                f" {'ended right' if code == 0 else run.lines[-8:]}"
+                f" {'succeeded' if exit_code == 0 else run.lines[-8:]}"
             )
-            assert code == 0 or "reason code mover_killed" in run.output, run.output
+            assert exit_code == 0 or "reason code mover_killed" in run.output, run.output
             assert list_backup_leftovers(cluster) == []
-        right(cluster, **RESTIC)
+        check_next_backup_succeeds(cluster, **RESTIC)
     assert writer.find_lost_writes() == []
 
 
 def check_backup_continues_after_restics_pod_is_evicted(cluster: Cluster) -> None:
     add_random_data(cluster, 64)
     run = start_upgrade(cluster, playbook="backup", **RESTIC, **SLOW_MOVER)
-    run.wait_for_output(" of 64 MiB")  # restic has begun to store
+    run.wait_for_output(" of 64 MiB")  # restic has started to upload
     (victim,) = list_running_job_pods(cluster, "-store")
     assert try_to_evict(cluster, victim) == ""
     assert run.wait_for_exit() == 0, run.output
@@ -196,10 +201,10 @@ def check_backup_continues_after_restics_pod_is_evicted(cluster: Cluster) -> Non
 
 def check_snapshot_backup_repairs_a_killed_cold_backup(cluster: Cluster) -> None:
     with Writer(cluster) as writer:
-        killed(cluster, ("restic stores", reads("-store")), **COLD, **SLOW_MOVER)
+        kill_backup_at(cluster, ("restic uploads", when_job_runs("-store")), **COLD, **SLOW_MOVER)
         assert list_unready_members(cluster) == [f"{NAME}-2"]
         blocked = cluster.get("pdb", NAME)
-        right(cluster)
+        check_next_backup_succeeds(cluster)
     assert writer.find_lost_writes() == []
     restored = cluster.get("pdb", NAME)
     assert (blocked["spec"]["maxUnavailable"], restored["spec"]["maxUnavailable"]) == (0, 1)
@@ -207,7 +212,7 @@ def check_snapshot_backup_repairs_a_killed_cold_backup(cluster: Cluster) -> None
 
 
 def check_refused_runs_keep_a_killed_backups_block_and_deploy_lifts_it(cluster: Cluster) -> None:
-    killed(cluster, COLD_MOMENTS[1], **COLD, **SLOW_MOVER)
+    kill_backup_at(cluster, COLD_KILL_POINTS[1], **COLD, **SLOW_MOVER)
     generation = cluster.get("pdb", NAME)["metadata"]["generation"]
     assert cluster.play("restart").failure()["reason"] != "operation_running"
     assert cluster.get("pdb", NAME)["spec"]["maxUnavailable"] == 0

@@ -28,7 +28,9 @@ def read_member_ip(cluster: Cluster) -> str:
     return str(cluster.get("pod", f"{NAME}-1")["status"]["podIP"])
 
 
-def test_a_backup_of_the_recreated_cluster_keeps_the_backup_with_the_data(cluster: Cluster) -> None:
+def test_retention_keeps_the_backups_from_before_a_cluster_was_recreated_or_restored(
+    cluster: Cluster,
+) -> None:
     """https://github.com/backube/volsync/issues/627"""
     cluster.profile, cluster.ordinals = PROFILE, (1, 2, 3)
     deploy_cluster(cluster, pc_profile=PROFILE, pc_image=IMAGE)

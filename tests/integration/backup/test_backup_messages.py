@@ -72,11 +72,11 @@ def move_leadership_to_last_member(cluster: Cluster) -> None:
     raise AssertionError("member 3 never became the leader")
 
 
-def codes(result) -> list[str]:
+def list_warning_codes(result) -> list[str]:
     return [concern["code"] for concern in result["concerns"]]
 
 
-def topics(rows) -> set[str]:
+def collect_topics(rows) -> set[str]:
     return {topic for row in rows for topic in row["topics"]}
 
 
@@ -102,14 +102,14 @@ def test_every_message_survives_a_backup_under_writes_with_the_leader_on_the_las
 
     assert (result["members"], result["complete"], result["level"]) == ([1, 2, 3], True, 2)
     assert result["concerns"] == []
-    assert topics(result["shards"]["covered"]) >= {topic for topic, _shard in messages.acknowledged}
+    assert collect_topics(result["shards"]["covered"]) >= {topic for topic, _shard in messages.acknowledged}
     assert read_verified_manifest(cluster, result["id"])["layout"]["start_first"] == [2, 3]
     assert len(list_snapshot_contents(cluster)) == 3 and list_backup_leftovers(cluster) == []
 
     plan = cluster.play("restore", quick=False, pc_backup_id=result["id"]).last_result("pc_restore")
     assert plan["state"] == "planned" and "Messages" in plan["summary"]
     restore_runs.destroy_members_and_data(cluster)
-    assert codes(restore_and_check(cluster, result["id"])) == []
+    assert list_warning_codes(restore_and_check(cluster, result["id"])) == []
     assert messages.count_lost() == {}
     writer.acknowledged = before_backup
     assert writer.find_lost_writes() == []
@@ -161,13 +161,13 @@ def test_copies_that_cannot_be_verified_are_stored_and_never_displace_a_complete
     with faults.suspend_members(cluster, 2):
         partial = create_backup(cluster, pc_keep_last=1, pc_backup_verify=False)
     assert (partial["members"], partial["complete"], partial["removed"]) == ([1, 2, 3], False, [])
-    assert codes(partial) == ["copies_inconsistent", "messages_not_covered"]
-    announced = topics(partial["shards"]["not_covered"])
+    assert list_warning_codes(partial) == ["copies_inconsistent", "messages_not_covered"]
+    announced = collect_topics(partial["shards"]["not_covered"])
     assert announced == {shard.topic for shard in messages.list_shards() if shard.leader == 2}
 
     planned = run_restore(cluster, "latest", confirm=False)
     assert complete["id"] in planned.output
-    assert codes(restore_and_check(cluster, partial["id"])) == codes(partial)
+    assert list_warning_codes(restore_and_check(cluster, partial["id"])) == list_warning_codes(partial)
     assert set(messages.count_lost()) == announced
 
 
@@ -186,7 +186,7 @@ def check_quota_for_one_more_pvc_is_enough(cluster: Cluster) -> Object:
 def test_a_backup_fits_a_tight_quota_and_its_restore_needs_every_member_and_volume(cluster: Cluster):
     deploy_with_messages(cluster)
     planned = run_backup(cluster, "--check").last_result("pc_backup")
-    assert planned["members"] == [1, 2, 3] and RETAINED_TOPIC in topics(planned["shards"]["covered"])
+    assert planned["members"] == [1, 2, 3] and RETAINED_TOPIC in collect_topics(planned["shards"]["covered"])
     result = check_quota_for_one_more_pvc_is_enough(cluster)
 
     kubectl("scale", "statefulset", NAME, "-n", cluster.namespace, "--replicas=1")
@@ -194,25 +194,25 @@ def test_a_backup_fits_a_tight_quota_and_its_restore_needs_every_member_and_volu
     assert run_restore(cluster, result["id"]).failure()["reason"] == "replicas_differ"
     kubectl("scale", "statefulset", NAME, "-n", cluster.namespace, "--replicas=3")
 
-    lost = read_verified_manifest(cluster, result["id"])["others"][0]["data"]["snapshot"]
+    snapshot = read_verified_manifest(cluster, result["id"])["others"][0]["data"]["snapshot"]
     policy = json.dumps({"spec": {"deletionPolicy": "Delete"}})
-    kubectl("patch", "volumesnapshotcontent", lost["content"], "--type=merge", "-p", policy)
-    kubectl("delete", "volumesnapshot", lost["name"], "-n", cluster.namespace)
+    kubectl("patch", "volumesnapshotcontent", snapshot["content"], "--type=merge", "-p", policy)
+    kubectl("delete", "volumesnapshot", snapshot["name"], "-n", cluster.namespace)
     wait_for_condition(lambda: len(list_snapshot_contents(cluster)) == 2, "the snapshot is gone")
     for run in (run_restore(cluster, result["id"]), cluster.play("drill", pc_backup_id=result["id"])):
         assert run.failure()["reason"] == "snapshot_gone" and not run.changed
     assert restore_runs.read_bound_pv_names(cluster) == volumes and restore_runs.read_journal(cluster) == {}
 
 
-def test_a_backup_of_one_volume_from_an_earlier_release_restores_and_names_what_it_lacks(cluster, tmp_path):
+def test_single_volume_backup_of_an_earlier_release_restores_and_names_the_missing_topics(cluster, tmp_path):
     cluster.env = releases.install_release(releases.SINGLE_VOLUME_BACKUP_COMMIT, tmp_path)
     messages = deploy_with_messages(cluster)
     old = create_backup(cluster)
     assert read_verified_manifest(cluster, old["id"])["schema"] == 1
 
     cluster.env = {}
-    elsewhere = {shard.topic for shard in messages.list_shards() if shard.leader != old["member"]}
+    uncovered_topics = {shard.topic for shard in messages.list_shards() if shard.leader != old["member"]}
     result = restore_and_check(cluster, old["id"])
-    assert set(codes(result)) == {"messages_not_covered"}
-    assert all(topic in "\n".join(result["plan"]) for topic in elsewhere)
-    assert RETAINED_TOPIC in messages.count_lost() and set(messages.count_lost()) <= elsewhere
+    assert set(list_warning_codes(result)) == {"messages_not_covered"}
+    assert all(topic in "\n".join(result["plan"]) for topic in uncovered_topics)
+    assert RETAINED_TOPIC in messages.count_lost() and set(messages.count_lost()) <= uncovered_topics

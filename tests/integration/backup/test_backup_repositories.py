@@ -118,7 +118,7 @@ def test_restic_authenticates_with_the_named_service_account_or_with_files_in_th
         check_restic_reads_credentials_from_files(cluster, s3, gateway)
 
 
-def test_retention_changes_nothing_until_the_storage_allows_deletions(cluster: Cluster) -> None:
+def test_backup_retention_changes_nothing_until_the_storage_allows_deletions(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     s3 = S3(cluster)
     with s3.route_through_gateway() as gateway:
@@ -144,7 +144,9 @@ def test_retention_changes_nothing_until_the_storage_allows_deletions(cluster: C
         assert len(s3.list_repository_files("snapshots")) == 4
 
 
-def test_a_protected_backup_keeps_its_data_while_another_is_pruned(cluster: Cluster, space: str) -> None:
+def test_undeletable_backup_keeps_its_data_while_another_backup_is_pruned(
+    cluster: Cluster, space: str
+) -> None:
     assert not cluster.run_module("pc_apply", storage={}).get("failed")
     s3 = S3(cluster)
 

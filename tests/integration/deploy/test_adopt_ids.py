@@ -21,16 +21,16 @@ from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Ob
 from tests.integration.support.members.elections import QUICK_ELECTIONS
 
 IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
-GITOPS = {"app.kubernetes.io/managed-by": "Helm", "argocd.argoproj.io/instance": "mq"}
+GITOPS_LABELS = {"app.kubernetes.io/managed-by": "Helm", "argocd.argoproj.io/instance": "mq"}
 
 
 def apply_by_hand(cluster: Cluster) -> None:
     """Give each pod a file of its own, start the image's entry point, and leave ordinals at their default."""
     profile = dataclasses.replace(PROFILES["v0_4"], first_ordinal=0)
-    where = settings.ClusterSpec(cluster.namespace, NAME, 3, "cluster.local", profile)
-    files = config.render_config_files(where, {}, "", None, uses_dns_names=False)
+    cluster_spec = settings.ClusterSpec(cluster.namespace, NAME, 3, "cluster.local", profile)
+    files = config.render_config_files(cluster_spec, {}, "", None, uses_dns_names=False)
     shared = {key: value for key, value in toml.parse(files.pop("server.toml")).items() if key != "admin"}
-    files |= {f"{NAME}-{o}.toml": toml.render({**shared, "broker_id": o + 1}) for o in where.ordinals}
+    files |= {f"{NAME}-{o}.toml": toml.render({**shared, "broker_id": o + 1}) for o in cluster_spec.ordinals}
 
     options = {name: spec.get("default") for name, spec in settings.STATEFULSET_SPEC.items()}
     options |= {
@@ -40,14 +40,18 @@ def apply_by_hand(cluster: Cluster) -> None:
         "env": QUICK_ELECTIONS,
     }
     options["probes"] = {"preset": "tcp", "readiness": {"initialDelaySeconds": 8, "periodSeconds": 1}}
-    statefulset = render.build_statefulset(where, options, where.config_map_name, {})
-    statefulset["metadata"] |= {"annotations": {}, "labels": {**where.labels, **GITOPS}}
+    statefulset = render.build_statefulset(cluster_spec, options, cluster_spec.config_map_name, {})
+    statefulset["metadata"] |= {"annotations": {}, "labels": {**cluster_spec.labels, **GITOPS_LABELS}}
     (server,) = statefulset["spec"]["template"]["spec"]["containers"]
     del server["command"]
     server["args"] = ["--conf=/robustmq/config/$(POD).toml"]
     server["env"][-1] = {"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}
 
-    items = [*render.build_config_maps(where, files, False), *network.build_services(where), statefulset]
+    items = [
+        *render.build_config_maps(cluster_spec, files, False),
+        *network.build_services(cluster_spec),
+        statefulset,
+    ]
     assert not cluster.run_module("pc_apply", storage={}).get("failed")
     kubectl("apply", "-f", "-", text=json.dumps({"apiVersion": "v1", "kind": "List", "items": items}))
 
@@ -57,11 +61,11 @@ def set_owners(cluster: Cluster, owners: list[Object] | None) -> None:
     kubectl("patch", "statefulset", NAME, "-n", cluster.namespace, "--type=merge", "-p", patch)
 
 
-def ids(cluster: Cluster) -> list[int]:
+def read_raft_ids(cluster: Cluster) -> list[int]:
     return [cluster.read_raft_metrics(ordinal)["metadata_0"]["id"] for ordinal in range(3)]
 
 
-def test_raft_ids_stay_through_adoption_hibernation_and_an_update(cluster: Cluster, space: str) -> None:
+def test_raft_ids_are_unchanged_by_hibernation_adoption_and_an_upgrade(cluster: Cluster, space: str) -> None:
     apply_by_hand(cluster)
     assert list(wait_healthy(cluster)["broker"]["meta_addrs"]) == ["1", "2", "3"]
     for playbook in ("hibernate", "wake"):
@@ -76,10 +80,10 @@ def test_raft_ids_stay_through_adoption_hibernation_and_an_update(cluster: Clust
     assert [each["metadata"]["uid"] for each in cluster.get("pod")["items"]] == pods
 
     run = cluster.play("upgrade", quick=False, pc_env={"A": "b"}, pc_stable_seconds=1)
-    assert run.exit_code == 0 and ids(cluster) == [1, 2, 3], run.output
+    assert run.exit_code == 0 and read_raft_ids(cluster) == [1, 2, 3], run.output
 
 
-WRITERS: dict[str, Object] = {
+WRITING_MODULES: dict[str, Object] = {
     "pc_apply": {"statefulset": {}, "adopt": True},
     "pc_backup": {"method": "restic", "source": "cold", "repository": "pvc:backups/pc", "secret": "restic"},
     "pc_destroy": {"confirm": NAME},
@@ -110,7 +114,7 @@ def test_no_module_writes_to_a_statefulset_that_a_controller_owns(cluster: Clust
     assert not cluster.run_module("pc_health").get("failed")
 
     before = cluster.read_resource_versions()
-    results = {name: cluster.run_module(name, **options) for name, options in WRITERS.items()}
+    results = {name: cluster.run_module(name, **options) for name, options in WRITING_MODULES.items()}
     assert {name: each for name, each in results.items() if each.get("reason") != "set_controlled"} == {}
     assert cluster.read_resource_versions() == before
 

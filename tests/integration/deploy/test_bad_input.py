@@ -15,12 +15,12 @@ from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Ob
 from tests.integration.support.eventually import wait_until
 from tests.messages import mentions
 
-BIG = {"requests": {"memory": "500Gi", "cpu": "20m"}, "limits": {"memory": "500Gi"}}
+HUGE_RESOURCES = {"requests": {"memory": "500Gi", "cpu": "20m"}, "limits": {"memory": "500Gi"}}
 
-# name, variables, reason, words in the message
-REFUSED: list[tuple[str, Object, str, str]] = [
+# Case id, variables, reason code, and text that the message must contain.
+BAD_INPUTS: list[tuple[str, Object, str, str]] = [
     (
-        "a slip in a name",
+        "a misspelled variable name",
         {"pc_imag": "robustmq/placement-center:0.3.0"},
         "variable_unknown",
         "pc_image",
@@ -41,9 +41,9 @@ REFUSED: list[tuple[str, Object, str, str]] = [
         "-e pc_storage_class_managed=false",
     ),
     ("another cluster's domain", {"pc_cluster_domain": "corp.internal"}, "domain_differs", "cluster.local"),
-    ("no node is large enough", {"pc_resources": BIG}, "node_too_small", "500Gi"),
+    ("no node is large enough", {"pc_resources": HUGE_RESOURCES}, "node_too_small", "500Gi"),
     (
-        "a probe's key that is none",
+        "an unknown probe key",
         {"pc_probes": {"preset": "basic", "readiness": {"periodSecond": 1}}},
         "invalid_object",
         "periodSecond",
@@ -51,18 +51,20 @@ REFUSED: list[tuple[str, Object, str, str]] = [
 ]
 
 
-@pytest.mark.parametrize("variables, reason, words", [c[1:] for c in REFUSED], ids=[c[0] for c in REFUSED])
-def test_refused_before_anything_is_made(
-    cluster: Cluster, variables: Object, reason: str, words: str
+@pytest.mark.parametrize(
+    "variables, reason, message_part", [c[1:] for c in BAD_INPUTS], ids=[c[0] for c in BAD_INPUTS]
+)
+def test_deploy_rejects_bad_input_before_creating_the_namespace(
+    cluster: Cluster, variables: Object, reason: str, message_part: str
 ) -> None:
     failure = cluster.play("deploy", **variables).failure()
-    assert failure["reason"] == reason and words in failure["msg"], failure["msg"]
+    assert failure["reason"] == reason and message_part in failure["msg"], failure["msg"]
     assert failure["hint"]
     assert kubectl("get", "namespace", cluster.namespace, "--ignore-not-found") == ""
 
 
 @pytest.mark.core
-def test_no_cluster_behind_the_kubeconfig(cluster: Cluster) -> None:
+def test_deploy_fails_within_a_minute_when_the_api_server_is_unreachable(cluster: Cluster) -> None:
     cluster.env = {
         "K8S_AUTH_KUBECONFIG": "",
         "KUBECONFIG": "",
@@ -76,7 +78,9 @@ def test_no_cluster_behind_the_kubeconfig(cluster: Cluster) -> None:
 
 
 @pytest.mark.core
-def test_rbac_names_verb_and_resource(cluster: Cluster, tmp_path: t.Any) -> None:
+def test_deploy_without_permissions_names_the_missing_verb_and_resource(
+    cluster: Cluster, tmp_path: t.Any
+) -> None:
     kubectl("create", "namespace", cluster.namespace)
     kubectl("create", "serviceaccount", "reader", "-n", cluster.namespace)
     kubectl(
@@ -99,12 +103,12 @@ def test_rbac_names_verb_and_resource(cluster: Cluster, tmp_path: t.Any) -> None
     assert "storageclasses" in failure["msg"] or "pods/proxy" in failure["msg"]
     assert any(verb in failure["msg"] for verb in ("get", "list", "patch", "create"))
     assert Cluster(cluster.namespace).read_resource_versions() == before
-    told = cluster.run_module("pc_health")
-    assert told["reasons"][0]["code"] == "set_missing"
+    health = cluster.run_module("pc_health")
+    assert health["reasons"][0]["code"] == "set_missing"
 
 
-def test_rbac_is_asked_before_a_namespace_is_made(cluster: Cluster) -> None:
-    """A user who could make the class and the namespace, but not the members: neither is made."""
+def test_deploy_checks_permissions_before_creating_the_namespace_or_storage_class(cluster: Cluster) -> None:
+    """The user may create the StorageClass and the namespace, but not the members. Neither is created."""
     user = f"half-{cluster.namespace[-6:]}"
     rules = [
         {
@@ -139,15 +143,15 @@ def test_rbac_is_asked_before_a_namespace_is_made(cluster: Cluster) -> None:
         kubectl("delete", "clusterrole,clusterrolebinding", user)
 
 
-def test_a_class_with_other_parameters_is_not_replaced(cluster: Cluster) -> None:
+def test_deploy_does_not_replace_a_storage_class_with_other_parameters(cluster: Cluster) -> None:
     name = f"other-{cluster.namespace[-6:]}"
-    wanted = {
+    storage_class = {
         "apiVersion": "storage.k8s.io/v1",
         "kind": "StorageClass",
         "metadata": {"name": name},
         "provisioner": "ebs.csi.aws.com",
     }
-    kubectl("apply", "-f", "-", text=json.dumps({**wanted, "parameters": {"type": "gp2"}}))
+    kubectl("apply", "-f", "-", text=json.dumps({**storage_class, "parameters": {"type": "gp2"}}))
     try:
         failure = cluster.play("deploy", pc_storage_class=name).failure()
         assert failure["reason"] == "class_differs" and "gp2" in json.dumps(failure["refusals"])
@@ -156,9 +160,9 @@ def test_a_class_with_other_parameters_is_not_replaced(cluster: Cluster) -> None
         kubectl("delete", "storageclass", name)
 
 
-def test_a_claim_of_another_size_is_not_taken(cluster: Cluster) -> None:
+def test_deploy_rejects_an_existing_pvc_of_another_size(cluster: Cluster) -> None:
     kubectl("create", "namespace", cluster.namespace)
-    claim = {
+    pvc = {
         "apiVersion": "v1",
         "kind": "PersistentVolumeClaim",
         "metadata": {"name": f"data-{NAME}-1"},
@@ -168,14 +172,14 @@ def test_a_claim_of_another_size_is_not_taken(cluster: Cluster) -> None:
             "resources": {"requests": {"storage": "3Gi"}},
         },
     }
-    kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(claim))
+    kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(pvc))
     before = cluster.read_resource_versions()
     failure = cluster.play("deploy").failure()
     assert failure["reason"] == "claim_taken" and "3Gi" in failure["msg"] and "1Gi" in failure["msg"]
     assert cluster.read_resource_versions() == before
 
 
-def test_a_namespace_that_is_being_deleted(cluster: Cluster) -> None:
+def test_deploy_rejects_a_terminating_namespace(cluster: Cluster) -> None:
     kubectl("create", "namespace", cluster.namespace)
     kubectl("create", "configmap", "stays", "-n", cluster.namespace)
     kubectl(
@@ -204,7 +208,7 @@ def test_a_namespace_that_is_being_deleted(cluster: Cluster) -> None:
         )
 
 
-def test_a_quota_without_room(cluster: Cluster) -> None:
+def test_deploy_rejects_a_resource_quota_that_allows_too_few_pods(cluster: Cluster) -> None:
     kubectl("create", "namespace", cluster.namespace)
     kubectl("create", "quota", "small", "--hard=pods=2", "-n", cluster.namespace)
     wait_until(lambda: cluster.get("resourcequota", "small").get("status", {}).get("hard"))
@@ -214,10 +218,10 @@ def test_a_quota_without_room(cluster: Cluster) -> None:
     assert cluster.read_resource_versions() == before
 
 
-def test_a_node_without_room_is_told_in_the_schedulers_words(cluster: Cluster) -> None:
+def test_deploy_reports_the_scheduler_message_when_a_pod_does_not_fit_on_the_node(cluster: Cluster) -> None:
     node = json.loads(kubectl("get", "nodes", "-o", "json"))["items"][0]
-    half = f"{int(node['status']['allocatable']['memory'].removesuffix('Ki')) * 6 // 10}Ki"
-    resources = {"requests": {"cpu": "10m", "memory": half}, "limits": {"memory": half}}
+    memory = f"{int(node['status']['allocatable']['memory'].removesuffix('Ki')) * 6 // 10}Ki"
+    resources = {"requests": {"cpu": "10m", "memory": memory}, "limits": {"memory": memory}}
     started = time.monotonic()
     run = cluster.play("deploy", **{**QUICK_VARIABLES, "pc_resources": resources})
     failure = run.failure()

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Deployed with no variable but the namespace's, the live objects are the contract's, field by field."""
+"""With only the namespace set, the deployed objects match the contract field by field."""
 
 from __future__ import annotations
 
@@ -37,32 +37,33 @@ DEFAULTED = {
 }
 
 
-def differences(path: str, want: t.Any, live: t.Any) -> t.Iterator[str]:
-    """Every place where the live object is not the wanted one; a field of its own must be one that the server
-    defaults.
+def find_differences(path: str, expected: t.Any, live: t.Any) -> t.Iterator[str]:
+    """Yield each difference between the live object and the expected object.
+
+    The live object may have an additional field only if the API server defaults that field.
     """
-    if isinstance(want, dict) and isinstance(live, dict):
-        for key in want.keys() - live.keys():
+    if isinstance(expected, dict) and isinstance(live, dict):
+        for key in expected.keys() - live.keys():
             yield f"{path}.{key} is missing"
-        for key in live.keys() - want.keys() - DEFAULTED:
-            yield f"{path}.{key} is more than the contract: {live[key]!r}"
-        for key in want.keys() & live.keys():
-            yield from differences(f"{path}.{key}", want[key], live[key])
-    elif isinstance(want, list) and isinstance(live, list) and len(want) == len(live):
-        for index, (a, b) in enumerate(zip(want, live)):
-            yield from differences(f"{path}[{index}]", a, b)
-    elif normal(want) != normal(live):
-        yield f"{path}: {live!r}, the contract says {want!r}"
+        for key in live.keys() - expected.keys() - DEFAULTED:
+            yield f"{path}.{key} is not in the contract: {live[key]!r}"
+        for key in expected.keys() & live.keys():
+            yield from find_differences(f"{path}.{key}", expected[key], live[key])
+    elif isinstance(expected, list) and isinstance(live, list) and len(expected) == len(live):
+        for index, (a, b) in enumerate(zip(expected, live)):
+            yield from find_differences(f"{path}[{index}]", a, b)
+    elif normalize_quantity(expected) != normalize_quantity(live):
+        yield f"{path}: {live!r}, the contract has {expected!r}"
 
 
-def normal(value: t.Any) -> t.Any:
-    """1000m and 1 are one quantity; the API server writes the shorter."""
+def normalize_quantity(value: t.Any) -> t.Any:
+    """Return "1" for "1000m". They are the same quantity, and the API server stores the shorter form."""
     return "1" if value == "1000m" else value
 
 
 @pytest.mark.core
 @pytest.mark.usefixtures("default_requests")
-def test_the_live_set_and_class_are_the_contract(cluster: Cluster) -> None:
+def test_default_deploy_creates_the_statefulset_and_storage_class_of_the_contract(cluster: Cluster) -> None:
     cluster.namespace = "robustmq"
     run = cluster.play("deploy", quick=False)
     assert run.exit_code == 0, run.output
@@ -70,21 +71,21 @@ def test_the_live_set_and_class_are_the_contract(cluster: Cluster) -> None:
     config = live["spec"]["template"]["spec"]["volumes"][0]["configMap"]["name"]
     copy, plain = cluster.get("configmap", config), cluster.get("configmap", f"{NAME}-config")
     assert config.startswith(f"{NAME}-config-") and copy["immutable"] and copy["data"] == plain["data"]
-    want: Object = overlay(CONTRACT_SET, ADDED)
-    want["spec"]["template"]["spec"]["volumes"][0]["configMap"]["name"] = config
-    assert list(differences("spec", want["spec"], live["spec"])) == []
-    assert live["metadata"]["labels"] == want["metadata"]["labels"]
-    kind = json.loads(kubectl("get", "storageclass", "ssd", "-o", "json"))
-    kind.pop("metadata")
-    wanted_class = {k: v for k, v in CONTRACT_CLASS.items() if k != "metadata"} | {
+    expected: Object = overlay(CONTRACT_SET, ADDED)
+    expected["spec"]["template"]["spec"]["volumes"][0]["configMap"]["name"] = config
+    assert list(find_differences("spec", expected["spec"], live["spec"])) == []
+    assert live["metadata"]["labels"] == expected["metadata"]["labels"]
+    storage_class = json.loads(kubectl("get", "storageclass", "ssd", "-o", "json"))
+    storage_class.pop("metadata")
+    expected_class = {k: v for k, v in CONTRACT_CLASS.items() if k != "metadata"} | {
         "volumeBindingMode": "WaitForFirstConsumer"
     }
-    assert list(differences("class", wanted_class, kind)) == []
-    for claim in cluster.get("pvc")["items"]:
-        assert claim["status"]["capacity"]["storage"] == "20Gi" and claim["spec"]["accessModes"] == [
+    assert list(find_differences("class", expected_class, storage_class)) == []
+    for pvc in cluster.get("pvc")["items"]:
+        assert pvc["status"]["capacity"]["storage"] == "20Gi" and pvc["spec"]["accessModes"] == [
             "ReadWriteOnce"
         ]
-        volume = json.loads(kubectl("get", "pv", claim["spec"]["volumeName"], "-o", "json"))
+        volume = json.loads(kubectl("get", "pv", pvc["spec"]["volumeName"], "-o", "json"))
         assert volume["spec"]["persistentVolumeReclaimPolicy"] == "Retain"
     headless, client = cluster.get("service", f"{NAME}-headless"), cluster.get("service", NAME)
     assert headless["spec"]["clusterIP"] == "None" and headless["spec"]["publishNotReadyAddresses"]

@@ -42,7 +42,7 @@ EXTRAS: Object = {
 }
 
 
-def run(cluster: Cluster, playbook: str, *flags: str, **variables: t.Any) -> PlaybookResult:
+def run_playbook(cluster: Cluster, playbook: str, *flags: str, **variables: t.Any) -> PlaybookResult:
     result = cluster.play(playbook, *flags, **variables)
     assert result.exit_code == 0, result.output
     return result
@@ -66,14 +66,14 @@ def list_marked_objects(cluster: Cluster) -> list[str]:
     )
 
 
-def test_a_deployment_removes_what_deploy_upgrade_and_rollback_have_added(cluster: Cluster) -> None:
-    run(cluster, "deploy")
+def test_deploy_removes_undeclared_settings_that_deploy_upgrade_or_rollback_added(cluster: Cluster) -> None:
+    run_playbook(cluster, "deploy")
     original = read_template(cluster)
-    run(cluster, "deploy", **EXTRAS)
+    run_playbook(cluster, "deploy", **EXTRAS)
     assert {f"Pod/{NAME}-0", f"Service/{NAME}", f"StatefulSet/{NAME}"} <= set(list_marked_objects(cluster))
     assert MARK not in kubectl("get", "storageclass", "ssd", "-o", "json")
     for playbook in ("deploy", "upgrade"):
-        assert run(cluster, playbook, **EXTRAS).changed == 0, playbook
+        assert run_playbook(cluster, playbook, **EXTRAS).changed == 0, playbook
 
     # Another manager adds an annotation and a label. The size is omitted from here on.
     foreign = {"metadata": {"annotations": {"mesh": "on"}}}
@@ -85,36 +85,38 @@ def test_a_deployment_removes_what_deploy_upgrade_and_rollback_have_added(cluste
     original["metadata"] |= foreign["metadata"]
 
     versions = cluster.read_resource_versions()
-    planned = run(cluster, "deploy", "--check", pc_storage_size="").last_result("pc_apply")
+    planned = run_playbook(cluster, "deploy", "--check", pc_storage_size="").last_result("pc_apply")
     assert planned["template"] == original and cluster.read_resource_versions() == versions
-    run(cluster, "deploy", pc_storage_size="")
+    run_playbook(cluster, "deploy", pc_storage_size="")
     assert read_template(cluster) == original and list_marked_objects(cluster) == []
     assert cluster.get("service", NAME)["metadata"]["labels"]["owner"] == "platform"
-    assert run(cluster, "deploy").changed == 0
+    assert run_playbook(cluster, "deploy").changed == 0
 
-    run(cluster, "rollback")
-    assert run(cluster, "deploy", "--check").last_result("pc_apply")["template"] == original
+    run_playbook(cluster, "rollback")
+    assert run_playbook(cluster, "deploy", "--check").last_result("pc_apply")["template"] == original
 
-    run(cluster, "upgrade", pc_annotations={"from": "upgrade"}, pc_env={"FROM": "upgrade"})
+    run_playbook(cluster, "upgrade", pc_annotations={"from": "upgrade"}, pc_env={"FROM": "upgrade"})
     assert all(pod["metadata"]["annotations"]["from"] == "upgrade" for pod in cluster.get("pod")["items"])
-    assert run(cluster, "deploy", "--check").last_result("pc_apply")["template"] == original
+    assert run_playbook(cluster, "deploy", "--check").last_result("pc_apply")["template"] == original
 
 
-def test_a_deployment_after_a_restore_removes_only_what_was_declared(cluster: Cluster) -> None:
-    run(cluster, "deploy", pc_replicas=1, **METADATA)
+def test_deploy_after_a_restore_removes_only_settings_that_the_variables_had_declared(
+    cluster: Cluster,
+) -> None:
+    run_playbook(cluster, "deploy", pc_replicas=1, **METADATA)
     patch = json.dumps({"spec": {"template": {"metadata": {"annotations": {"mesh": "on"}}}}})
     kubectl("patch", "statefulset", NAME, "-n", cluster.namespace, "--type=merge", "-p", patch)
     kubectl("rollout", "status", f"statefulset/{NAME}", "-n", cluster.namespace, "--timeout=110s")
     wait_healthy(cluster)
     backup_id = create_backup(cluster)["id"]
-    run(cluster, "destroy", pc_confirm=NAME)
-    run(cluster, "restore", pc_backup_id=backup_id, pc_confirm=NAME, pc_confirm_backup=backup_id)
+    run_playbook(cluster, "destroy", pc_confirm=NAME)
+    run_playbook(cluster, "restore", pc_backup_id=backup_id, pc_confirm=NAME, pc_confirm_backup=backup_id)
 
     pods = read_pod_uids(cluster)
-    unchanged = run(cluster, "deploy", pc_network_policy=False, **METADATA)
+    unchanged = run_playbook(cluster, "deploy", pc_network_policy=False, **METADATA)
     assert read_pod_uids(cluster) == pods and "annotations.mesh" in unchanged.output
     assert not cluster.find("networkpolicy", NAME)
-    planned = run(cluster, "deploy", "--check", pc_network_policy=False).last_result("pc_apply")
+    planned = run_playbook(cluster, "deploy", "--check", pc_network_policy=False).last_result("pc_apply")
     assert MARK not in json.dumps(planned["template"]) and planned["template"]
     assert {"action": "change", "kind": "Service", "name": NAME} in planned["actions"]
 
@@ -136,20 +138,22 @@ def test_unchanged_variables_of_an_earlier_release_restart_no_member(
 ) -> None:
     variables = {**VARIABLES_BY_RELEASE[commit], "pc_env": {"DEBUG": True}}
     cluster.env = releases.install_release(commit, tmp_path)
-    run(cluster, "deploy", **variables)
-    run(cluster, "deploy", **{**variables, "pc_tolerations": TOLERATIONS})
+    run_playbook(cluster, "deploy", **variables)
+    run_playbook(cluster, "deploy", **{**variables, "pc_tolerations": TOLERATIONS})
     cluster.env = {}
     pods, template = read_pod_uids(cluster), read_template(cluster)
 
-    assert not run(cluster, "upgrade", **variables).last_result("pc_stage")["changed"]
-    refusal = cluster.play("upgrade", **variables, pc_annotations={"a": "b"}).failure()
-    assert refusal["reason"] == "template_changed" and "annotations.a" in refusal["msg"]
-    assert "tolerations" in run(cluster, "deploy", **variables).output
-    assert run(cluster, "deploy", **variables).changed == 0
+    assert not run_playbook(cluster, "upgrade", **variables).last_result("pc_stage")["changed"]
+    failure = cluster.play("upgrade", **variables, pc_annotations={"a": "b"}).failure()
+    assert failure["reason"] == "template_changed" and "annotations.a" in failure["msg"]
+    assert "tolerations" in run_playbook(cluster, "deploy", **variables).output
+    assert run_playbook(cluster, "deploy", **variables).changed == 0
     assert (read_pod_uids(cluster), read_template(cluster)) == (pods, template)
 
-    planned = run(cluster, "deploy", "--check", **variables, pc_grace_period=20).last_result("pc_apply")
+    planned = run_playbook(cluster, "deploy", "--check", **variables, pc_grace_period=20).last_result(
+        "pc_apply"
+    )
     assert "tolerations" not in planned["template"]["spec"]
-    run(cluster, "upgrade", **variables, pc_grace_period=20)
+    run_playbook(cluster, "upgrade", **variables, pc_grace_period=20)
     assert list_marked_objects(cluster) == []
-    assert not run(cluster, "deploy", "--check", **variables, pc_grace_period=20).changed
+    assert not run_playbook(cluster, "deploy", "--check", **variables, pc_grace_period=20).changed

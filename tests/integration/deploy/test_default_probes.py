@@ -17,7 +17,7 @@ VARIABLES = {
 
 
 @pytest.mark.parametrize(
-    "first, delay_seconds",
+    "first_variables, delay_seconds",
     [
         pytest.param({}, 0, id="new"),
         pytest.param(
@@ -25,8 +25,8 @@ VARIABLES = {
         ),
     ],
 )
-def test_a_cluster_keeps_the_probes_of_its_first_deployment(cluster, first, delay_seconds):
-    cluster.play_successfully("deploy", quick=False, **VARIABLES, **first)
+def test_a_cluster_keeps_the_probes_of_its_first_deployment(cluster, first_variables, delay_seconds):
+    cluster.play_successfully("deploy", quick=False, **VARIABLES, **first_variables)
     pod = cluster.get("pod", f"{NAME}-1")
     assert pod["spec"]["containers"][0]["readinessProbe"].get("initialDelaySeconds", 0) == delay_seconds
     assert cluster.play_successfully("deploy", quick=False, **VARIABLES).changed == 0

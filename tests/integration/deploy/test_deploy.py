@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The main job, on a real cluster: in order, proven, repeatable; data that outlives pods."""
+"""deploy starts the members in order, checks their health and is idempotent. Data outlives the pods."""
 
 from __future__ import annotations
 
@@ -22,33 +22,31 @@ PODS = [f"{NAME}-{i}" for i in range(3)]
 
 
 class LeaderWatch(threading.Thread):
-    """Asks every member every 100 ms whether it leads a group, and keeps the moments when more than one said
-    so.
-    """
+    """Polls every member every 100 ms, and records each time that a raft group has more than one leader."""
 
     def __init__(self, cluster: Cluster) -> None:
         super().__init__(daemon=True)
-        self.cluster, self.ended = cluster, threading.Event()
+        self.cluster, self.stop_event = cluster, threading.Event()
         self.addresses: dict[int, str] = {}
-        self.samples, self.doubled = 0, list[str]()
+        self.samples, self.double_leaders = 0, list[str]()
 
     def run(self) -> None:
-        next_look = 0.0
-        while not self.ended.wait(0.1):
-            # A look costs as much as ten samples, and no pod is replaced during a first start.
-            if len(self.addresses) < 3 and time.monotonic() > next_look:
-                self._look()
-                next_look = time.monotonic() + 1
-            leading: dict[str, list[int]] = {}
+        next_refresh = 0.0
+        while not self.stop_event.wait(0.1):
+            # Listing the pods costs as much as ten samples, and no pod is replaced during a first start.
+            if len(self.addresses) < 3 and time.monotonic() > next_refresh:
+                self._refresh_addresses()
+                next_refresh = time.monotonic() + 1
+            leaders_by_group: dict[str, list[int]] = {}
             for address in self.addresses.values():
                 with contextlib.suppress(OSError, ValueError):
-                    for group, said in read_metrics(address).items():
-                        if said["state"] == "Leader":
-                            leading.setdefault(group, []).append(said["id"])
-            self.samples += bool(leading)
-            self.doubled += [f"{g}: {ids}" for g, ids in leading.items() if len(ids) > 1]
+                    for group, metrics in read_metrics(address).items():
+                        if metrics["state"] == "Leader":
+                            leaders_by_group.setdefault(group, []).append(metrics["id"])
+            self.samples += bool(leaders_by_group)
+            self.double_leaders += [f"{g}: {ids}" for g, ids in leaders_by_group.items() if len(ids) > 1]
 
-    def _look(self) -> None:
+    def _refresh_addresses(self) -> None:
         with contextlib.suppress(AssertionError):
             for ordinal, pod in enumerate(self.cluster.get("pod")["items"]):
                 if "podIP" in pod["status"]:
@@ -66,13 +64,13 @@ def test_members_start_in_order_as_planned_and_a_second_deploy_writes_nothing(cl
     watch = LeaderWatch(cluster)
     watch.start()
     run = cluster.play("deploy", **own_class)
-    watch.ended.set()
+    watch.stop_event.set()
     watch.join()
     assert run.exit_code == 0, run.output
     pods = [cluster.get("pod", name) for name in PODS]
     for earlier, later in pairwise(pods):
         assert datetime.fromisoformat(later["metadata"]["creationTimestamp"]) >= ready_since(earlier)
-    assert watch.samples > 10 and watch.doubled == [], "no raft group ever has two leaders"
+    assert watch.samples > 10 and watch.double_leaders == [], "no raft group ever has two leaders"
     health = run.last_result("pc_health")
     assert health["healthy"] and health["restart_safe"] == [0, 1, 2]
     assert [m["claim"] for m in health["members"]] == [f"data-{name}" for name in PODS]
@@ -89,58 +87,62 @@ def test_members_start_in_order_as_planned_and_a_second_deploy_writes_nothing(cl
     assert cluster.play("deploy", "--check", **own_class).changed == 0
 
 
-def written(cluster: Cluster, ordinal: int) -> dict[str, int]:
+def read_applied_indexes(cluster: Cluster, ordinal: int) -> dict[str, int]:
     return {
         group: metrics["last_applied"]["index"]
         for group, metrics in cluster.read_raft_metrics(ordinal).items()
     }
 
 
-def volumes(cluster: Cluster) -> dict[str, str]:
+def read_pv_names(cluster: Cluster) -> dict[str, str]:
     return {c["metadata"]["name"]: c["spec"]["volumeName"] for c in cluster.get("pvc")["items"]}
 
 
-def test_a_deleted_pod_meets_its_claim_again_and_follows(running: Cluster) -> None:
-    before, index, bound = wait_healthy(running), written(running, 2), volumes(running)
-    lead = before["groups"][0]["leader"]
-    victim = next(o for o in (2, 1) if o != lead)
+def test_deleted_pod_reuses_its_pvc_and_rejoins_as_a_follower(running: Cluster) -> None:
+    before, applied_indexes, pv_names = (
+        wait_healthy(running),
+        read_applied_indexes(running, 2),
+        read_pv_names(running),
+    )
+    leader = before["groups"][0]["leader"]
+    victim = next(o for o in (2, 1) if o != leader)
     kubectl("delete", "pod", f"{NAME}-{victim}", "-n", running.namespace)
     after = wait_healthy(running)
-    assert volumes(running) == bound
+    assert read_pv_names(running) == pv_names
     assert after["members"][victim]["uid"] != before["members"][victim]["uid"]
-    assert after["members"][victim]["roles"] == dict.fromkeys(index, "Follower")
-    assert all(written(running, victim)[g] >= i for g, i in index.items())
+    assert after["members"][victim]["roles"] == dict.fromkeys(applied_indexes, "Follower")
+    assert all(read_applied_indexes(running, victim)[g] >= i for g, i in applied_indexes.items())
 
 
 @pytest.mark.core
 @pytest.mark.gate
 def test_all_pods_deleted_at_once_come_back_with_their_data_and_one_leader(running: Cluster) -> None:
-    key = write(running, "all-at-once")
-    bound = volumes(running)
+    key = write_value(running, "all-at-once")
+    pv_names = read_pv_names(running)
     kubectl("delete", "pod", *PODS, "-n", running.namespace)
     after = wait_healthy(running)
-    assert volumes(running) == bound
+    assert read_pv_names(running) == pv_names
     assert all(g["leader"] is not None for g in after["groups"]) and after["restart_safe"] == [0, 1, 2]
     for ordinal in range(3):
-        assert read(running, ordinal, key) == "all-at-once"
+        assert read_value(running, ordinal, key) == "all-at-once"
 
 
-def write(cluster: Cluster, value: str) -> str:
-    """One acknowledged write through the member itself; the key."""
-    lead = next(o for o in range(3) if cluster.read_raft_metrics(o)["metadata_0"]["state"] == "Leader")
-    put_key(cluster.get("pod", f"{NAME}-{lead}")["status"]["podIP"], "test", value)
+def write_value(cluster: Cluster, value: str) -> str:
+    """Write the value directly to the leader, wait for the acknowledgement, and return the key."""
+    leader = next(o for o in range(3) if cluster.read_raft_metrics(o)["metadata_0"]["state"] == "Leader")
+    put_key(cluster.get("pod", f"{NAME}-{leader}")["status"]["podIP"], "test", value)
     return "test"
 
 
-def read(cluster: Cluster, ordinal: int, key: str) -> str:
-    end = time.monotonic() + 5
-    found = ""
-    while not found and time.monotonic() < end:  # a follower answers for itself and may be a moment behind
-        found = get_key(cluster.get("pod", f"{NAME}-{ordinal}")["status"]["podIP"], key)
-    return found
+def read_value(cluster: Cluster, ordinal: int, key: str) -> str:
+    deadline = time.monotonic() + 5
+    value = ""
+    while not value and time.monotonic() < deadline:  # a follower reads locally and may lag briefly
+        value = get_key(cluster.get("pod", f"{NAME}-{ordinal}")["status"]["podIP"], key)
+    return value
 
 
-def test_destroy_requires_the_cluster_name(cluster: Cluster) -> None:
+def test_destroy_requires_the_cluster_name_as_confirmation(cluster: Cluster) -> None:
     assert cluster.play("destroy", pc_confirm="").failure()["reason"] == "not_confirmed"
 
 
@@ -175,8 +177,8 @@ def check_changed_template_is_rolled_out_once(cluster: Cluster) -> None:
 def check_labels_are_added_once(cluster: Cluster) -> None:
     cluster.play_successfully("deploy", **CHANGE, **LABELS_AND_PULL_SECRET)
     pod_uids = [read_pod_uid(cluster, ordinal) for ordinal in range(3)]
-    again = cluster.play_successfully("deploy", **CHANGE, **LABELS_AND_PULL_SECRET)
-    assert again.changed == 0, again.output
+    second_deploy = cluster.play_successfully("deploy", **CHANGE, **LABELS_AND_PULL_SECRET)
+    assert second_deploy.changed == 0, second_deploy.output
     assert [read_pod_uid(cluster, ordinal) for ordinal in range(3)] == pod_uids
     statefulset = cluster.get("statefulset", NAME)
     for metadata in (statefulset["metadata"], statefulset["spec"]["template"]["metadata"]):
@@ -185,15 +187,15 @@ def check_labels_are_added_once(cluster: Cluster) -> None:
 
 def check_larger_storage_size_is_rejected(cluster: Cluster) -> None:
     before = cluster.read_resource_versions()
-    grown = cluster.play("deploy", pc_storage_size="2Gi", **CHANGE).failure()
-    assert grown["reason"] == "claim_template_changed" and "expand" in grown["msg"]
+    failure = cluster.play("deploy", pc_storage_size="2Gi", **CHANGE).failure()
+    assert failure["reason"] == "claim_template_changed" and "expand" in failure["msg"]
     assert cluster.read_resource_versions() == before
 
 
 def test_destroy_keeps_data_for_the_next_deployment(cluster: Cluster) -> None:
     cluster.play_successfully("deploy")
-    key = write(cluster, "kept")
-    bound = volumes(cluster)
+    key = write_value(cluster, "kept")
+    pv_names = read_pv_names(cluster)
     planned = cluster.play("destroy", "--check", pc_confirm=NAME)
     assert planned.exit_code == 0 and cluster.get("statefulset")["items"], planned.output
     run = cluster.play("destroy", pc_confirm=NAME)
@@ -202,10 +204,12 @@ def test_destroy_keeps_data_for_the_next_deployment(cluster: Cluster) -> None:
         a["name"] for a in planned.last_result("pc_destroy")["actions"]
     ]
     assert cluster.get("statefulset,service,pdb,networkpolicy")["items"] == []
-    assert volumes(cluster) == bound
+    assert read_pv_names(cluster) == pv_names
     assert cluster.play("destroy", pc_confirm=NAME).changed == 0
     cluster.play_successfully("deploy")
-    assert volumes(cluster) == bound and read(cluster, 0, key) == "kept"
+    assert read_pv_names(cluster) == pv_names and read_value(cluster, 0, key) == "kept"
     assert cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True).exit_code == 0
-    gone: t.Any = kubectl("get", "pvc", "-n", cluster.namespace, "--no-headers", "--ignore-not-found")
-    assert gone == "" or "Terminating" in gone
+    remaining_pvcs: t.Any = kubectl(
+        "get", "pvc", "-n", cluster.namespace, "--no-headers", "--ignore-not-found"
+    )
+    assert remaining_pvcs == "" or "Terminating" in remaining_pvcs

@@ -20,25 +20,27 @@ IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
 OPTIONS: Object = {"pc_image": IMAGE, "pc_env": QUICK_ELECTIONS}
 
 
-def engine_ports(cluster: Cluster) -> list[int]:
+def read_engine_ports(cluster: Cluster) -> list[int]:
     return [each["port"] for each in cluster.get("networkpolicy", NAME)["spec"]["ingress"][-1]["ports"]]
 
 
-def server_config(cluster: Cluster) -> Object:
+def read_server_config(cluster: Cluster) -> Object:
     (volume,) = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"]
     return tomllib.loads(cluster.get("configmap", volume["configMap"]["name"])["data"]["server.toml"])
 
 
-def succeed(cluster: Cluster, playbook: str, **variables: t.Any) -> None:
+def run_playbook(cluster: Cluster, playbook: str, **variables: t.Any) -> None:
     run = cluster.play(playbook, quick=playbook == "deploy", **{"pc_stable_seconds": 1, **variables})
     assert run.exit_code == 0, run.output
 
 
 def deploy_with_implicit_settings(cluster: Cluster) -> None:
     """Create what earlier releases created: no explicit settings, and a policy for port 1778."""
-    where = settings.ClusterSpec(cluster.namespace, NAME, 3, "cluster.local", PROFILES["v0_4"])
-    maps = render.build_config_maps(where, config.render_config_files(where, {}, "", None, settings={}), True)
-    text = json.dumps({"apiVersion": "v1", "kind": "List", "items": maps})
+    cluster_spec = settings.ClusterSpec(cluster.namespace, NAME, 3, "cluster.local", PROFILES["v0_4"])
+    config_maps = render.build_config_maps(
+        cluster_spec, config.render_config_files(cluster_spec, {}, "", None, settings={}), True
+    )
+    text = json.dumps({"apiVersion": "v1", "kind": "List", "items": config_maps})
     kubectl("apply", "--server-side", f"--field-manager={FIELD_MANAGER}", "-f", "-", text=text)
     members = {
         "image": IMAGE,
@@ -55,12 +57,12 @@ def deploy_with_implicit_settings(cluster: Cluster) -> None:
 
 
 @pytest.mark.core
-def test_deploy_corrects_the_policy_of_an_existing_cluster_without_a_restart(
+def test_deploy_corrects_the_engine_port_in_an_existing_network_policy_without_a_restart(
     cluster: Cluster, space: str
 ) -> None:
     deploy_with_implicit_settings(cluster)
 
-    def untouched() -> list[t.Any]:
+    def read_pods_and_config() -> list[t.Any]:
         pods = [each["metadata"]["uid"] for each in cluster.get("pod")["items"]]
         versions = {
             name: each
@@ -69,33 +71,38 @@ def test_deploy_corrects_the_policy_of_an_existing_cluster_without_a_restart(
         }
         return [pods, versions, cluster.get("statefulset", NAME)["spec"]]
 
-    before = untouched()
-    succeed(cluster, "deploy", **OPTIONS)
-    assert engine_ports(cluster) == [1779] and untouched() == before
+    before = read_pods_and_config()
+    run_playbook(cluster, "deploy", **OPTIONS)
+    assert read_engine_ports(cluster) == [1779] and read_pods_and_config() == before
 
     groups = {"meta_runtime": {"data_raft_group_num": 2}}
     for playbook in ("deploy", "upgrade"):
         assert (
             cluster.play(playbook, **OPTIONS, pc_config=groups).failure()["reason"] == "raft_groups_changed"
         )
-    assert untouched() == before
+    assert read_pods_and_config() == before
 
 
-def test_the_policy_follows_a_changed_port_and_the_cluster_keeps_it(cluster: Cluster) -> None:
-    succeed(cluster, "deploy", **OPTIONS)
-    assert engine_ports(cluster) == [1779] and server_config(cluster)["storage_runtime"]["tcp_port"] == 1779
+def test_network_policy_follows_a_changed_engine_port_and_later_deploys_keep_the_port(
+    cluster: Cluster,
+) -> None:
+    run_playbook(cluster, "deploy", **OPTIONS)
+    assert (
+        read_engine_ports(cluster) == [1779]
+        and read_server_config(cluster)["storage_runtime"]["tcp_port"] == 1779
+    )
 
     change = {"storage_runtime": {"tcp_port": 2000}, "runtime": {"default_topic_partition_num": 4}}
-    succeed(cluster, "upgrade", pc_config=change, pc_canary=True)
-    assert engine_ports(cluster) == [1779, 2000]
-    succeed(cluster, "rollback")
-    assert engine_ports(cluster) == [1779]
+    run_playbook(cluster, "upgrade", pc_config=change, pc_canary=True)
+    assert read_engine_ports(cluster) == [1779, 2000]
+    run_playbook(cluster, "rollback")
+    assert read_engine_ports(cluster) == [1779]
 
-    succeed(cluster, "deploy", **OPTIONS, pc_config=change)
-    assert engine_ports(cluster) == [2000]
-    changed = server_config(cluster)
+    run_playbook(cluster, "deploy", **OPTIONS, pc_config=change)
+    assert read_engine_ports(cluster) == [2000]
+    changed = read_server_config(cluster)
     assert cluster.play("deploy", **OPTIONS).changed == 0
 
     assert cluster.play("destroy", pc_confirm=NAME).exit_code == 0
-    succeed(cluster, "deploy", **OPTIONS)
-    assert engine_ports(cluster) == [2000] and server_config(cluster) == changed
+    run_playbook(cluster, "deploy", **OPTIONS)
+    assert read_engine_ports(cluster) == [2000] and read_server_config(cluster) == changed

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A first deployment: one cluster whatever crashes, and a correction by ``deploy`` alone."""
+"""A first deployment forms only one raft cluster, whatever crashes, and ``deploy`` alone can correct it."""
 
 from __future__ import annotations
 
@@ -22,17 +22,17 @@ from tests.integration.support.members import member_processes
 from tests.integration.support.members.faults import reject_outgoing_connections, suspend_members
 from tests.integration.support.services.admission import build_json_patch, mutate_new_pods
 
-PUBLISHED = "ghcr.io/robustmq/robustmq:v0.4.11"
-DEFAULT = "robustmq/placement-center:0.3.0"
-BOOTSTRAP = "placement-center.robustmq.io/bootstrap"
+PUBLISHED_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
+DEFAULT_IMAGE = "robustmq/placement-center:0.3.0"
+BOOTSTRAP_ANNOTATION = "placement-center.robustmq.io/bootstrap"
 ROUNDS = int(os.environ.get("ROUNDS", "20"))
 
 
-def replicas(cluster: Cluster) -> int:
+def read_replicas(cluster: Cluster) -> int:
     return int(cluster.find("statefulset", NAME).get("spec", {}).get("replicas", 0))
 
 
-def voters(cluster: Cluster, ordinal: int) -> set[int]:
+def read_voters(cluster: Cluster, ordinal: int) -> set[int]:
     """Return the voters that a member knows in any group; empty if it does not answer."""
     with contextlib.suppress(OSError, ValueError, KeyError, AssertionError):
         configs = [
@@ -43,18 +43,21 @@ def voters(cluster: Cluster, ordinal: int) -> set[int]:
     return set()
 
 
-def assert_complete(cluster: Cluster, ordinals: t.Iterable[int]) -> None:
+def assert_bootstrap_complete(cluster: Cluster, ordinals: t.Iterable[int]) -> None:
     statefulset = cluster.get("statefulset", NAME)
-    assert BOOTSTRAP not in statefulset["metadata"]["annotations"] and statefulset["spec"]["replicas"] == 3
+    assert (
+        BOOTSTRAP_ANNOTATION not in statefulset["metadata"]["annotations"]
+        and statefulset["spec"]["replicas"] == 3
+    )
     (volume,) = statefulset["spec"]["template"]["spec"]["volumes"]
     mounted = cluster.get("configmap", volume["configMap"]["name"])
     assert mounted["immutable"] and mounted["data"] == cluster.get("configmap", f"{NAME}-config")["data"]
-    assert all(voters(cluster, ordinal) == {1, 2, 3} for ordinal in ordinals)
+    assert all(read_voters(cluster, ordinal) == {1, 2, 3} for ordinal in ordinals)
 
 
 @contextlib.contextmanager
-def unavailable(cluster: Cluster, image: str) -> t.Iterator[None]:
-    """Give this namespace's pods of an image one that the node lacks and may not pull."""
+def make_image_unavailable(cluster: Cluster, image: str) -> t.Iterator[None]:
+    """In this namespace's new pods, replace the image with an image that the node lacks and may not pull."""
     changes = {"image": "unavailable:1", "imagePullPolicy": "Never"}
     patches = ", ".join(
         f'JSONPatch{{op: "add", path: "/spec/containers/0/{key}", value: "{value}"}}'
@@ -68,14 +71,14 @@ def unavailable(cluster: Cluster, image: str) -> t.Iterator[None]:
 
 
 @pytest.mark.core
-def test_the_command_printed_for_the_default_image_corrects_the_deployment(
+def test_hint_for_an_unavailable_default_image_corrects_the_first_deployment(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    space = cluster.namespace
+    namespace = cluster.namespace
     cluster.env["K8S_AUTH_KUBECONFIG"] = operator(
         "observe", "deploy", "api-server", "administrator"
     ).kubeconfig
-    with unavailable(cluster, DEFAULT):
+    with make_image_unavailable(cluster, DEFAULT_IMAGE):
         failure = cluster.play("deploy", pc_wait_patience=600, pc_evidence=False).failure()
         assert failure["reason"] == "pod_image" and failure["waited_seconds"] < 60, failure
         old_pvc = cluster.get("pvc", f"data-{NAME}-0")["metadata"]["uid"]
@@ -85,10 +88,10 @@ def test_the_command_printed_for_the_default_image_corrects_the_deployment(
         assert cluster.play("deploy", pc_env={"A": "b"}, pc_evidence=False).failure()["reason"] == "pod_image"
 
         variables = dict(re.findall(r"-e (\w+)=(\S+\w)", failure["hint"]))
-        assert variables == {"pc_image": PUBLISHED}
-        before = Cluster(space).read_resource_versions()
+        assert variables == {"pc_image": PUBLISHED_IMAGE}
+        before = Cluster(namespace).read_resource_versions()
         plan = cluster.play("deploy", "--check", **variables)
-        assert plan.exit_code == 0 and Cluster(space).read_resource_versions() == before, plan.output
+        assert plan.exit_code == 0 and Cluster(namespace).read_resource_versions() == before, plan.output
         run = cluster.play("deploy", **variables)
 
     assert run.exit_code == 0, run.output
@@ -96,7 +99,7 @@ def test_the_command_printed_for_the_default_image_corrects_the_deployment(
         f"{NAME}-{i}" for i in (1, 2, 3)
     ]
     assert cluster.get("pvc", f"data-{NAME}-0")["metadata"]["uid"] == old_pvc
-    assert_complete(cluster, (1, 2, 3))
+    assert_bootstrap_complete(cluster, (1, 2, 3))
     assert cluster.play("deploy", **variables).changed == 0
 
     health = cluster.run_module("pc_health")
@@ -109,23 +112,25 @@ def test_the_command_printed_for_the_default_image_corrects_the_deployment(
     assert health["broker"]["summary"] in run.output
 
 
-def test_a_member_that_has_run_keeps_its_profile_but_its_template_can_be_corrected(cluster: Cluster) -> None:
+def test_deploy_corrects_the_template_of_a_crashing_first_member_but_rejects_another_profile(
+    cluster: Cluster,
+) -> None:
     crashing = {"REFERENCE_FAULT": "exit_at_start"}
     failure = cluster.play("deploy", pc_env=crashing, pc_wait_patience=3, pc_evidence=False).failure()
-    assert failure["reason"] == "pod_crashing" and replicas(cluster) == 1
+    assert failure["reason"] == "pod_crashing" and read_replicas(cluster) == 1
 
     template = cluster.get("statefulset", NAME)["spec"]["template"]
-    assert cluster.play("deploy", pc_image=PUBLISHED).failure()["reason"] == "profile_differs"
+    assert cluster.play("deploy", pc_image=PUBLISHED_IMAGE).failure()["reason"] == "profile_differs"
     assert cluster.get("statefulset", NAME)["spec"]["template"] == template
 
     run = cluster.play("deploy")
     assert run.exit_code == 0, run.output
-    assert_complete(cluster, (0, 1, 2))
+    assert_bootstrap_complete(cluster, (0, 1, 2))
 
 
 def apply_members(cluster: Cluster, env: Object, **options: t.Any) -> Object:
     members = {
-        "image": PUBLISHED,
+        "image": PUBLISHED_IMAGE,
         "env": env,
         "probes": QUICK_VARIABLES["pc_probes"],
         "resources": QUICK_VARIABLES["pc_resources"],
@@ -135,22 +140,26 @@ def apply_members(cluster: Cluster, env: Object, **options: t.Any) -> Object:
 
 
 @pytest.mark.core
-def test_a_member_that_reaches_no_peer_does_not_bootstrap_although_no_playbook_runs(cluster: Cluster) -> None:
+def test_joining_member_that_reaches_no_peer_does_not_bootstrap_even_with_no_playbook_running(
+    cluster: Cluster,
+) -> None:
     assert not cluster.run_module("pc_apply", profile="v0_4", storage={}, config={}).get("failed")
     slow = {"REFERENCE_FAULT": "slow_start=6"}
     assert apply_members(cluster, slow, wait_timeout=0)["bootstrapping"]
     wait_until(lambda: cluster.get("statefulset", NAME)["status"].get("readyReplicas"), seconds=90)
-    wait_until(lambda: voters(cluster, 1), seconds=30)
-    assert replicas(cluster) == 1
+    wait_until(lambda: read_voters(cluster, 1), seconds=30)
+    assert read_replicas(cluster) == 1
     assert "bootstrap_unfinished" in [each["code"] for each in cluster.run_module("pc_health")["reasons"]]
 
     # A run that ends early leaves what a killed run leaves.
-    wait_until(lambda: cluster.run_module("pc_apply", wait_timeout=1) and replicas(cluster) == 2, seconds=60)
+    wait_until(
+        lambda: cluster.run_module("pc_apply", wait_timeout=1) and read_replicas(cluster) == 2, seconds=60
+    )
     with suspend_members(cluster, 1):
-        assert voters(cluster, 2) == set(), "member 2 has joined before member 1 was stopped"
+        assert read_voters(cluster, 2) == set(), "member 2 has joined before member 1 was stopped"
 
         def has_exited() -> bool:
-            assert voters(cluster, 2) == set()
+            assert read_voters(cluster, 2) == set()
             statuses = cluster.find("pod", f"{NAME}-2").get("status", {}).get("containerStatuses", [])
             return any(each["restartCount"] for each in statuses)
 
@@ -158,34 +167,34 @@ def test_a_member_that_reaches_no_peer_does_not_bootstrap_although_no_playbook_r
 
     result = apply_members(cluster, slow, wait_timeout=180, wait_patience=60)
     assert not result.get("failed") and not result["bootstrapping"], result
-    assert_complete(cluster, (1, 2, 3))
+    assert_bootstrap_complete(cluster, (1, 2, 3))
 
 
-def test_a_join_that_cannot_be_repeated_is_reported_and_the_advice_works(cluster: Cluster) -> None:
+def test_interrupted_join_is_reported_as_join_blocked_and_the_hint_works(cluster: Cluster) -> None:
     assert apply_members(cluster, {}, storage={}, config={}, wait_timeout=0)["bootstrapping"]
-    wait_until(lambda: voters(cluster, 1), seconds=90)
+    wait_until(lambda: read_voters(cluster, 1), seconds=90)
     with reject_outgoing_connections(cluster, 1, 1228):  # so member 2 receives no data
         wait_until(
-            lambda: cluster.run_module("pc_apply", wait_timeout=1) and replicas(cluster) == 2, seconds=60
+            lambda: cluster.run_module("pc_apply", wait_timeout=1) and read_replicas(cluster) == 2, seconds=60
         )
-        wait_until(lambda: 2 in voters(cluster, 1), seconds=90)
+        wait_until(lambda: 2 in read_voters(cluster, 1), seconds=90)
         os.kill(member_processes.wait_for_server_pid(cluster, 2), signal.SIGKILL)
         blocked = apply_members(cluster, {}, wait_timeout=180, wait_patience=3)
     assert blocked["reason"] == "join_blocked" and "pc_destroy_claims" in blocked["hint"], blocked
 
     assert cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True).exit_code == 0
-    run = cluster.play("deploy", pc_image=PUBLISHED)
+    run = cluster.play("deploy", pc_image=PUBLISHED_IMAGE)
     assert run.exit_code == 0, run.output
-    assert_complete(cluster, (1, 2, 3))
+    assert_bootstrap_complete(cluster, (1, 2, 3))
 
 
-def test_a_first_start_continues_on_the_volumes_that_destroy_kept(cluster: Cluster) -> None:
+def test_unfinished_bootstrap_continues_on_the_volumes_that_destroy_kept(cluster: Cluster) -> None:
     assert apply_members(cluster, {}, storage={}, config={}, wait_timeout=0)["bootstrapping"]
-    wait_until(lambda: voters(cluster, 1), seconds=90)
+    wait_until(lambda: read_voters(cluster, 1), seconds=90)
     assert cluster.play("destroy", pc_confirm=NAME).exit_code == 0
-    run = cluster.play("deploy", pc_image=PUBLISHED)
+    run = cluster.play("deploy", pc_image=PUBLISHED_IMAGE)
     assert run.exit_code == 0, run.output
-    assert_complete(cluster, (1, 2, 3))
+    assert_bootstrap_complete(cluster, (1, 2, 3))
 
 
 @pytest.mark.long
@@ -193,38 +202,39 @@ def test_a_first_start_continues_on_the_volumes_that_destroy_kept(cluster: Clust
 def test_a_first_member_that_crashes_at_a_random_moment_never_leads_to_two_clusters(
     cluster: Cluster, seed: int
 ) -> None:
-    chance = random.Random(seed)
+    rng = random.Random(seed)
     # The delay counts from the start of one of the members, so that every phase is hit on any machine.
-    phase, delay_seconds = 1 + seed % 3, chance.uniform(0, 5)
+    phase, delay_seconds = 1 + seed % 3, rng.uniform(0, 5)
 
     def crash() -> None:
-        wait_until(lambda: replicas(cluster) >= phase and cluster.find("pod", f"{NAME}-{phase}"), seconds=180)
+        wait_until(
+            lambda: read_replicas(cluster) >= phase and cluster.find("pod", f"{NAME}-{phase}"), seconds=180
+        )
         member_processes.wait_for_server_pid(cluster, 1, seconds=120)
         time.sleep(delay_seconds)
         pid = None
-        for _crash in range(chance.choice((1, 2))):  # after a second crash the kubelet waits ten seconds
+        for _crash in range(rng.choice((1, 2))):  # after a second crash the kubelet waits ten seconds
             pid = member_processes.wait_for_server_pid(cluster, 1, other_than=pid, seconds=60)
             os.kill(pid, signal.SIGKILL)
 
-    options = {"pc_image": PUBLISHED, "pc_evidence": False, "pc_wait_patience": 45}
+    options = {"pc_image": PUBLISHED_IMAGE, "pc_evidence": False, "pc_wait_patience": 45}
     with ThreadPoolExecutor() as pool:
-        crashed = pool.submit(crash)
-        deployed = pool.submit(cluster.play, "deploy", **options)
-        while not deployed.done():
+        crash_future = pool.submit(crash)
+        deploy_future = pool.submit(cluster.play, "deploy", **options)
+        while not deploy_future.done():
             for ordinal in (2, 3):
-                known = voters(cluster, ordinal)
+                known = read_voters(cluster, ordinal)
                 assert not known or 1 in known, f"member {ordinal} has bootstrapped a second cluster: {known}"
             time.sleep(0.5)
-        crashed.result()
+        crash_future.result()
 
-    run = deployed.result()
-    if (
-        run.exit_code
-    ):  # a crash can leave the groups with different leaders, or a join that cannot be repeated
+    run = deploy_future.result()
+    # A crash can leave the groups with different leaders, or a join that cannot be repeated.
+    if run.exit_code:
         assert run.failure()["reason"] == "join_blocked", run.output
-        first, second = voters(cluster, 1), voters(cluster, 2)
+        first, second = read_voters(cluster, 1), read_voters(cluster, 2)
         assert 1 in first and (not second or first >= second >= {1})
         print("one cluster, but the first start is blocked")
     else:
-        wait_until(lambda: voters(cluster, 1), seconds=60)
-        assert_complete(cluster, (1, 2, 3))
+        wait_until(lambda: read_voters(cluster, 1), seconds=60)
+        assert_bootstrap_complete(cluster, (1, 2, 3))

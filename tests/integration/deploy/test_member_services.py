@@ -84,7 +84,7 @@ def test_new_cluster_keeps_its_addresses_through_killed_restarts_and_a_repair(cl
 
 @pytest.mark.long
 @pytest.mark.usefixtures("long_dns_cache")
-def test_existing_cluster_switches_on_request_although_killed_and_switches_back(cluster):
+def test_existing_cluster_switches_to_member_services_despite_killed_runs_and_switches_back(cluster):
     deploy(cluster, pc_member_services=False)
     assert deploy(cluster).changed == 0
     assert_names_resolve_to(cluster, "pod")
@@ -108,7 +108,7 @@ def test_existing_cluster_switches_on_request_although_killed_and_switches_back(
     assert list_member_services(cluster) == []
 
 
-def test_obstacle_is_a_warning_for_a_new_cluster_and_stops_a_requested_switch(cluster, space):
+def test_taken_service_name_warns_on_a_new_cluster_and_blocks_a_switch_to_member_services(cluster, space):
     kubectl("create", "service", "clusterip", f"{NAME}-member-2", "--tcp=80", "-n", space)
     output = deploy(cluster).output
     assert STALL in output and f"{NAME}-member-2" in output
@@ -127,12 +127,14 @@ def test_obstacle_is_a_warning_for_a_new_cluster_and_stops_a_requested_switch(cl
 
 
 @pytest.mark.long
-def test_account_without_the_optional_role_is_warned_and_the_role_is_enough(cluster, operator):
+def test_deploy_warns_without_the_member_services_role_and_creates_the_services_with_the_role(
+    cluster, operator
+):
     account = operator(*RELEASED_ROLES)
     limited = {"pc_kubeconfig": account.kubeconfig}
     assert STALL in deploy(cluster, **limited).output
-    notes = json.dumps(cluster.play_successfully("restart", **limited).last_result("pc_restart")["plan"])
-    assert "DNS caches" in notes and "stall MQTT clients" in notes
+    plan = json.dumps(cluster.play_successfully("restart", **limited).last_result("pc_restart")["plan"])
+    assert "DNS caches" in plan and "stall MQTT clients" in plan
     failure = cluster.play("deploy", **V0_4, **limited, pc_member_services=True).failure()
     assert (failure["reason"], failure["changed"]) == ("forbidden", False)
 
@@ -146,7 +148,7 @@ def test_account_without_the_optional_role_is_warned_and_the_role_is_enough(clus
 
 
 @pytest.mark.long
-def test_restore_gives_a_destroyed_cluster_new_services_or_else_pod_addresses(cluster):
+def test_restore_creates_member_services_or_uses_pod_addresses_if_a_quota_prevents_them(cluster):
     deploy(cluster)
     messages = Messages(cluster)
     messages.publish(topics=3)

@@ -58,7 +58,7 @@ def read_objects(members: RealCluster) -> dict[str, Object]:
             item["metadata"].pop(key, None)
         if item["kind"] == "Secret":
             item["data"] = sorted(item["data"])
-    text = re.sub(r"[\d.]{7,}", lambda found: "IP" if found[0] in addresses else found[0], json.dumps(items))
+    text = re.sub(r"[\d.]{7,}", lambda match: "IP" if match[0] in addresses else match[0], json.dumps(items))
     return {
         f"{item['kind']}/{item['metadata']['name']}": item for item in json.loads(RANDOM_TEXT.sub("X", text))
     }

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A protected cluster is deleted by its own account alone."""
+"""Only the account that deployed a protected cluster can delete it."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, list_unready_members
 
 
-def test_only_destroy_takes_a_protected_cluster_away(
+def test_protected_cluster_can_be_deleted_only_by_destroy_with_an_allowed_account(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     account = operator("observe", "deploy", "api-server")
@@ -34,14 +34,14 @@ def test_only_destroy_takes_a_protected_cluster_away(
     for users in ([], [f"system:serviceaccount:{cluster.namespace}:operator"]):
         assert not cluster.run_module("pc_protect", users=users)["changed"]
 
-    other = Cluster(cluster.namespace)
-    before = list_unready_members(other), restore_runs.read_bound_pv_names(other)
+    as_other_user = Cluster(cluster.namespace)
+    before = list_unready_members(as_other_user), restore_runs.read_bound_pv_names(as_other_user)
     for run in (
-        restore_runs.run_restore(other, create_backup(other)["id"]),
-        other.play("destroy", pc_confirm=NAME),
+        restore_runs.run_restore(as_other_user, create_backup(as_other_user)["id"]),
+        as_other_user.play("destroy", pc_confirm=NAME),
     ):
         assert "pc_protect_users" in run.failure()["msg"], run.output
-    assert (list_unready_members(other), restore_runs.read_bound_pv_names(other)) == before
+    assert (list_unready_members(as_other_user), restore_runs.read_bound_pv_names(as_other_user)) == before
 
     run = cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True)
     assert run.exit_code == 0, run.output

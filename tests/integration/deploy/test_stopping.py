@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member stops cleanly and soon in every generation; one that does not heed SIGTERM is sent what it
-heeds.
-"""
+"""A member of every generation stops cleanly and quickly. A server that ignores SIGTERM is sent SIGINT."""
 
 from __future__ import annotations
 
@@ -13,37 +11,37 @@ import pytest
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.members import shell_image
 
-SOON: Object = {"pc_stable_seconds": 1, "pc_step_timeout": 120}
+SHORT_WAITS: Object = {"pc_stable_seconds": 1, "pc_step_timeout": 120}
 
 
-def seconds_to_stop(cluster: Cluster, ordinal: int) -> float:
-    """How long the pod takes to go."""
+def measure_stop_seconds(cluster: Cluster, ordinal: int) -> float:
+    """Delete the member's pod, and return how many seconds that took."""
     start = time.monotonic()
     kubectl("delete", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace, "--wait=true")
     return time.monotonic() - start
 
 
-def template(cluster: Cluster) -> Object:
+def read_stop_settings(cluster: Cluster) -> Object:
     spec = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]
     return {"grace": spec["terminationGracePeriodSeconds"], "hooks": spec["containers"][0].get("lifecycle")}
 
 
 @pytest.mark.long
-def test_a_server_that_ignores_sigterm_stops_by_its_handler_and_the_handler_can_be_replaced(
+def test_pre_stop_handler_stops_a_server_that_ignores_sigterm_and_can_be_removed(
     cluster: Cluster,
 ) -> None:
-    given: Object = {"pc_profile": "v0_1", "pc_image": shell_image.load_shell_image()}
-    assert cluster.play("deploy", **given).exit_code == 0
-    assert template(cluster) == {
+    variables: Object = {"pc_profile": "v0_1", "pc_image": shell_image.load_shell_image()}
+    assert cluster.play("deploy", **variables).exit_code == 0
+    assert read_stop_settings(cluster) == {
         "grace": 30,
         "hooks": {"preStop": {"exec": {"command": ["/bin/sh", "-c", "kill -INT 1"]}}},
     }
-    assert seconds_to_stop(cluster, 3) < 20, "long before the grace period is over"
-    assert cluster.play("deploy", **given).changed == 0
+    assert measure_stop_seconds(cluster, 3) < 20, "long before the grace period is over"
+    assert cluster.play("deploy", **variables).changed == 0
     update = cluster.play(
-        "upgrade", quick=False, pc_profile="v0_1", pc_grace_period=5, pc_pre_stop={}, **SOON
+        "upgrade", quick=False, pc_profile="v0_1", pc_grace_period=5, pc_pre_stop={}, **SHORT_WAITS
     )
-    assert update.exit_code == 0 and template(cluster) == {"grace": 5, "hooks": None}, update.output
-    assert seconds_to_stop(cluster, 3) > 4, "without it the whole period is waited"
-    same = cluster.play("deploy", **given, pc_grace_period=5, pc_pre_stop={})
-    assert same.exit_code == 0 and same.changed == 0, "deploy can say the same"
+    assert update.exit_code == 0 and read_stop_settings(cluster) == {"grace": 5, "hooks": None}, update.output
+    assert measure_stop_seconds(cluster, 3) > 4, "without the handler, the entire grace period passes"
+    second_deploy = cluster.play("deploy", **variables, pc_grace_period=5, pc_pre_stop={})
+    assert second_deploy.exit_code == 0 and second_deploy.changed == 0, "deploy accepts the same settings"

@@ -14,22 +14,24 @@ from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.hint_follower import follow_hint
 
 
-def test_the_longest_name_passes_the_dry_run_for_a_new_namespace(cluster: Cluster) -> None:
+def test_longest_cluster_name_passes_the_dry_run_for_a_new_namespace(cluster: Cluster) -> None:
     run = cluster.play("deploy", "--check", pc_name="n" * 52)
     assert run.exit_code == 0, run.output
 
 
-def test_the_hint_for_a_missing_driver_selects_an_existing_class(cluster: Cluster, class_name: str) -> None:
+def test_hint_for_a_missing_csi_driver_selects_an_existing_storage_class(
+    cluster: Cluster, class_name: str
+) -> None:
     assert cluster.run_module("pc_apply", storage={}).get("actions")
-    given = {"pc_storage_class": class_name, "pc_storage_provisioner": "csi.example.com"}
-    refused = cluster.play("deploy", "--check", **given).failure()
-    assert refused["reason"] == "driver_missing" and "ssd (ebs.csi.aws.com" in refused["hint"]
-    followed = follow_hint(cluster, refused, "deploy", "--check", **given)
+    variables = {"pc_storage_class": class_name, "pc_storage_provisioner": "csi.example.com"}
+    failure = cluster.play("deploy", "--check", **variables).failure()
+    assert failure["reason"] == "driver_missing" and "ssd (ebs.csi.aws.com" in failure["hint"]
+    followed = follow_hint(cluster, failure, "deploy", "--check", **variables)
     assert followed.exit_code == 0, followed.output
 
 
 @pytest.mark.parametrize("creator", ["this release", "75543001"])
-def test_a_class_without_parameters_can_be_applied_again(
+def test_storage_class_without_parameters_can_be_applied_again(
     cluster: Cluster, class_name: str, tmp_path: pathlib.Path, creator: str
 ) -> None:
     storage = {"name": class_name, "provisioner": "loop.csi.testbed"}
@@ -44,10 +46,10 @@ def test_a_class_without_parameters_can_be_applied_again(
     assert cluster.get("storageclass", class_name)["allowVolumeExpansion"] is False
 
 
-def test_a_class_that_does_not_encrypt_can_be_recreated_as_the_hint_says(
+def test_storage_class_that_does_not_encrypt_can_be_recreated_as_the_hint_says(
     cluster: Cluster, class_name: str
 ) -> None:
-    earlier = {
+    old_storage_class = {
         "apiVersion": "storage.k8s.io/v1",
         "kind": "StorageClass",
         "metadata": {"name": class_name},
@@ -56,11 +58,11 @@ def test_a_class_that_does_not_encrypt_can_be_recreated_as_the_hint_says(
         "reclaimPolicy": "Retain",
         "volumeBindingMode": "WaitForFirstConsumer",
     }
-    kubectl("create", "-f", "-", text=json.dumps(earlier))
+    kubectl("create", "-f", "-", text=json.dumps(old_storage_class))
     options = {"storage": {"name": class_name, "parameters": {"encrypted": True}}, "labels": {"team": "a"}}
-    refused = cluster.run_module("pc_apply", **options)
-    assert refused["reason"] == "class_differs" and "not encrypted" in refused["msg"]
-    assert f"delete storageclass {class_name}" in refused["hint"]
+    failure = cluster.run_module("pc_apply", **options)
+    assert failure["reason"] == "class_differs" and "not encrypted" in failure["msg"]
+    assert f"delete storageclass {class_name}" in failure["hint"]
 
     kubectl("delete", "storageclass", class_name)
     assert cluster.run_module("pc_apply", **options)["changed"]
@@ -68,7 +70,7 @@ def test_a_class_that_does_not_encrypt_can_be_recreated_as_the_hint_says(
     assert recreated["parameters"] == {"encrypted": "true"} and "labels" not in recreated["metadata"]
 
 
-def test_the_upgrade_guide_corrects_the_class_of_a_running_cluster_without_a_restart(
+def test_upgrade_guide_corrects_the_storage_class_of_a_running_cluster_without_a_restart(
     cluster: Cluster, class_name: str, tmp_path: pathlib.Path
 ) -> None:
     def play(*arguments: str) -> str:

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a newer collection adds to a pod template: with the next change that is asked for, and never by
-itself; and what it is good for.
+"""A newer collection adds its pod template fields only with the next requested change, never on its own.
+
+One such field is the startup probe, which protects a member during a long log replay.
 """
 
 from __future__ import annotations
@@ -25,34 +26,38 @@ from tests.integration.support.eventually import wait_until
 DEFAULTS = {name: spec.get("default") for name, spec in settings.STATEFULSET_SPEC.items()}
 
 
-def of_the_first_release(cluster: Cluster) -> list[Object]:
-    """What release 0.1.0 applied; a unit test holds the renderer's first generation to its fields."""
-    where = settings.ClusterSpec(cluster.namespace, NAME, 3, "cluster.local", PROFILES["contract"])
-    data = config.render_config_files(where, {}, "", None, config.FIRST_GENERATION)
-    maps = render.build_config_maps(where, data, True)
-    own = {
+def build_first_release_objects(cluster: Cluster) -> list[Object]:
+    """Return the objects that release 0.1.0 applied. A unit test checks that the renderer reproduces them."""
+    cluster_spec = settings.ClusterSpec(cluster.namespace, NAME, 3, "cluster.local", PROFILES["contract"])
+    data = config.render_config_files(cluster_spec, {}, "", None, config.FIRST_GENERATION)
+    config_maps = render.build_config_maps(cluster_spec, data, True)
+    options = {
         "image": "robustmq/placement-center:0.3.0",
         "probes": QUICK_VARIABLES["pc_probes"],
         "resources": QUICK_VARIABLES["pc_resources"],
         "storage_size": QUICK_VARIABLES["pc_storage_size"],
     }
-    made = render.build_statefulset(
-        where, {**DEFAULTS, **own}, maps[-1]["metadata"]["name"], data, config.FIRST_GENERATION
+    statefulset = render.build_statefulset(
+        cluster_spec,
+        {**DEFAULTS, **options},
+        config_maps[-1]["metadata"]["name"],
+        data,
+        config.FIRST_GENERATION,
     )
-    del made["metadata"]["annotations"]  # it did not say its profile
-    return [*maps, *network.build_services(where), made]
+    del statefulset["metadata"]["annotations"]  # that release did not record the profile
+    return [*config_maps, *network.build_services(cluster_spec), statefulset]
 
 
-def startup_probes(cluster: Cluster) -> list[bool]:
+def list_startup_probe_presence(cluster: Cluster) -> list[bool]:
     return ["startupProbe" in pod["spec"]["containers"][0] for pod in cluster.get("pod")["items"]]
 
 
-def test_a_newer_collection_restarts_nobody_and_brings_what_it_adds_with_the_next_change(
+def test_newer_collection_restarts_no_member_and_adds_the_startup_probe_with_the_next_change(
     cluster: Cluster,
 ) -> None:
     kubectl("create", "namespace", cluster.namespace)
     assert cluster.run_module("pc_apply", storage={}).get("actions")
-    text = json.dumps({"apiVersion": "v1", "kind": "List", "items": of_the_first_release(cluster)})
+    text = json.dumps({"apiVersion": "v1", "kind": "List", "items": build_first_release_objects(cluster)})
     kubectl("apply", "--server-side", f"--field-manager={FIELD_MANAGER}", "-f", "-", text=text)
     wait_until(
         lambda: cluster.get("statefulset", NAME)["status"].get("readyReplicas"),
@@ -66,19 +71,19 @@ def test_a_newer_collection_restarts_nobody_and_brings_what_it_adds_with_the_nex
     assert {p["metadata"]["name"]: p["metadata"]["uid"] for p in cluster.get("pod")["items"]} == pods, (
         "a pod was replaced"
     )
-    assert startup_probes(cluster) == [False] * 3 and not run.last_result("pc_apply")["template"]
+    assert list_startup_probe_presence(cluster) == [False] * 3 and not run.last_result("pc_apply")["template"]
     assert cluster.play("deploy").changed == 0
 
-    asked: Object = {
+    new_resources: Object = {
         "pc_resources": {**QUICK_VARIABLES["pc_resources"], "requests": {"cpu": "10m", "memory": "32Mi"}}
     }
-    changed = cluster.play("deploy", **asked)
+    changed = cluster.play("deploy", **new_resources)
     assert changed.exit_code == 0, changed.output
-    assert startup_probes(cluster) == [True] * 3
-    assert cluster.play("deploy", **asked).changed == 0
+    assert list_startup_probe_presence(cluster) == [True] * 3
+    assert cluster.play("deploy", **new_resources).changed == 0
 
 
-# What a liveness probe would take for a dead process: a member that replays its log and does not listen yet.
+# A member that replays its log does not listen yet, so a liveness probe alone would consider it dead.
 REPLAYS: list[t.Any] = [
     pytest.param(
         30,
@@ -87,14 +92,16 @@ REPLAYS: list[t.Any] = [
             "readiness": {"initialDelaySeconds": 1},
             "liveness": {"initialDelaySeconds": 1, "periodSeconds": 1},
         },
-        id="a short one",
+        id="30 seconds",
     ),
     pytest.param(360, "tuned", id="six minutes", marks=pytest.mark.long),
 ]
 
 
 @pytest.mark.parametrize("seconds, probes", REPLAYS)
-def test_a_long_replay_of_the_log_is_not_killed(cluster: Cluster, seconds: int, probes: t.Any) -> None:
+def test_probes_do_not_kill_a_member_during_a_long_log_replay(
+    cluster: Cluster, seconds: int, probes: t.Any
+) -> None:
     fault = {"REFERENCE_FAULT": f"slow_start={seconds}"}
     run = cluster.play(
         "deploy",

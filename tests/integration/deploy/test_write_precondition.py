@@ -36,11 +36,11 @@ def deploy_by_patch(before, labels):
 
 @pytest.mark.usefixtures("stateful_set")
 @pytest.mark.parametrize("write", [stage, deploy, deploy_by_patch])
-def test_only_an_edit_stops_the_write(cluster, write):
+def test_statefulset_write_conflicts_with_a_concurrent_edit_but_not_with_a_status_change(cluster, write):
     def write_after(change, labels, *flags):
         before = wait_until(
             lambda: cluster.get("statefulset", NAME),
-            lambda found: found["status"].get("observedGeneration") == found["metadata"]["generation"],
+            lambda live: live["status"].get("observedGeneration") == live["metadata"]["generation"],
         )
         target = ("statefulset", NAME, "-n", cluster.namespace)
         kubectl("patch", *target, "--type=merge", "-p", json.dumps(change), *flags)

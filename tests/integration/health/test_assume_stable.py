@@ -29,7 +29,7 @@ def test_an_api_request_that_times_out_does_not_start_the_stability_wait(running
     assert health["waited_seconds"] < 200
 
 
-def test_a_pod_that_is_not_ready_at_first_starts_the_stability_wait(running: Cluster) -> None:
+def test_initially_unready_pod_starts_the_stability_wait(running: Cluster) -> None:
     has_edited = threading.Event()
 
     def mark_pod_unready_once(path: str, response: Object) -> None:

@@ -148,7 +148,7 @@ def check_playbooks_work_through_port_forwards(
 
 
 @pytest.mark.long
-def test_without_port_forwards_every_playbook_names_the_policy(
+def test_blocked_pod_proxy_without_port_forwards_makes_every_playbook_name_the_network_policy(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     account = operator(*EVERY_ROLE)
@@ -203,8 +203,10 @@ def check_deploy_renews_stale_addresses_without_a_restart(cluster: Cluster, tmp_
 
     # Write the policy as a deployment would have done when the API server had another address.
     metadata = {key: policy["metadata"][key] for key in ("name", "namespace", "labels", "annotations")}
-    earlier = json.dumps({**policy, "metadata": metadata}).replace(read_node_ip(), "192.0.2.1")
-    kubectl("apply", "--server-side", "--field-manager=robustmq.placement_center", "-f", "-", text=earlier)
+    stale_policy = json.dumps({**policy, "metadata": metadata}).replace(read_node_ip(), "192.0.2.1")
+    kubectl(
+        "apply", "--server-side", "--field-manager=robustmq.placement_center", "-f", "-", text=stale_policy
+    )
     status = cluster.play("status")
     assert status.exit_code == 0 and "policy_stale" in status.output, status.output
     assert read_node_ip() in find_warning(probe_health(cluster.namespace), "policy_stale")

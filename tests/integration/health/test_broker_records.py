@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The content checks see the records of brokers, and a snapshot install is remembered until the repair."""
+"""The content checks cover the brokers' records, and a snapshot install is recorded until the repair."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.replace_runs import find_member_pvc, run_replace
 
 LEADER, FOLLOWER = 1, 3
-MANY = 1300  # raft entries; a member that is more than 1,000 behind installs a snapshot
+ENTRY_COUNT = 1300  # a member that lags by more than 1,000 raft entries installs a snapshot
 # On a busy machine a frozen follower outlasts the usual election timeout, and then takes over idle groups.
 NO_ELECTIONS: Object = {"REFERENCE_ELECTION_MIN_MS": "300000", "REFERENCE_ELECTION_MAX_MS": "400000"}
 
@@ -37,7 +37,7 @@ def deploy(cluster: Cluster, **variables: t.Any) -> None:
     assert run.exit_code == 0, run.output
 
 
-def health(cluster: Cluster, **options: t.Any) -> Object:
+def probe_cluster_health(cluster: Cluster, **options: t.Any) -> Object:
     return probe_health(cluster.namespace, profile=cluster.profile, request_timeout=5, **options)
 
 
@@ -49,22 +49,22 @@ def write_many_entries(leader: str) -> None:
         broker_records.commit_offset(leader, "kafka-group", number)
 
     with ThreadPoolExecutor(max_workers=8) as pool:
-        list(pool.map(write, range(MANY)))
+        list(pool.map(write, range(ENTRY_COUNT)))
 
 
-def recorded_installs(cluster: Cluster) -> Object:
+def read_recorded_installs(cluster: Cluster) -> Object:
     annotations = cluster.get("statefulset", NAME)["metadata"]["annotations"]
     return t.cast(Object, json.loads(annotations.get(f"{LABEL_PREFIX}/snapshot-installs", "{}")))
 
 
-def test_missing_sessions_and_offsets_are_found_and_the_install_is_remembered(
+def test_health_finds_missing_sessions_and_offsets_and_the_snapshot_install_is_recorded(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    observer = str(operator("observe").kubeconfig)
+    observer_kubeconfig = str(operator("observe").kubeconfig)
     deploy(cluster, pc_env=NO_ELECTIONS, pc_log_hold=False)
     leader = read_member_ip(cluster, LEADER)
     broker_records.create_one_of_each(leader, "existing")
-    wait_until(lambda: health(cluster, content="full"), lambda found: bool(found["healthy"]))
+    wait_until(lambda: probe_cluster_health(cluster, content="full"), lambda result: bool(result["healthy"]))
     group = broker_records.subscribe(leader, "idle", "alarms")
 
     with suspend_until_log_is_purged(cluster, FOLLOWER, LEADER, ["data_0", "offset_0"]):
@@ -75,30 +75,36 @@ def test_missing_sessions_and_offsets_are_found_and_the_install_is_remembered(
         broker_records.commit_offset(leader, group, 5)
         write_many_entries(leader)
 
-    def is_missing_both(found: Object) -> bool:
-        missing = [(m["content"] or {}).get("missing") for m in found["members"]]
-        return missing == [0, 0, 2] and reason_codes_with_members(found) == {("content_missing", FOLLOWER)}
+    def is_missing_both(result: Object) -> bool:
+        missing = [(m["content"] or {}).get("missing") for m in result["members"]]
+        return missing == [0, 0, 2] and reason_codes_with_members(result) == {("content_missing", FOLLOWER)}
 
-    wait_until(lambda: health(cluster, kubeconfig=observer), is_missing_both)
+    wait_until(lambda: probe_cluster_health(cluster, kubeconfig=observer_kubeconfig), is_missing_both)
     run_backup(cluster, "--check", pc_ordinal=FOLLOWER)
-    assert recorded_installs(cluster) == {}, "neither status nor check mode writes"
+    assert read_recorded_installs(cluster) == {}, "neither status nor check mode writes"
 
     assert cluster.play("restart", pc_step_timeout=5).exit_code != 0
-    assert recorded_installs(cluster) == {
+    assert read_recorded_installs(cluster) == {
         find_member_pvc(cluster, FOLLOWER)["metadata"]["uid"]: ["data_0", "offset_0"]
     }
     write_many_entries(leader)
-    wait_until(lambda: all(g["snapshot"]["index"] - g["purged"]["index"] >= 1000 for g in cut_logs(cluster)))
-    later = health(cluster, kubeconfig=observer, content="off")
+    wait_until(
+        lambda: all(
+            g["snapshot"]["index"] - g["purged"]["index"] >= 1000 for g in read_written_group_metrics(cluster)
+        )
+    )
+    later = probe_cluster_health(cluster, kubeconfig=observer_kubeconfig, content="off")
     assert ("filled_by_snapshot", FOLLOWER) in {(r["code"], r["member"]) for r in later["concerns"]}
 
     repaired = run_replace(cluster, FOLLOWER, **UNFROZEN_SNAPSHOTS)
     assert repaired.exit_code == 0, repaired.output
-    healthy = wait_until(lambda: health(cluster, content="full"), lambda found: bool(found["healthy"]))
+    healthy = wait_until(
+        lambda: probe_cluster_health(cluster, content="full"), lambda result: bool(result["healthy"])
+    )
     assert "filled_by_snapshot" not in {r["code"] for r in healthy["concerns"]}
 
 
-def cut_logs(cluster: Cluster) -> list[Object]:
+def read_written_group_metrics(cluster: Cluster) -> list[Object]:
     """Return the follower's metrics of the two groups that were written to."""
     metrics = cluster.read_raft_metrics(FOLLOWER)
     return [metrics["data_0"], metrics["offset_0"]]

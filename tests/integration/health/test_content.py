@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member that lacks records is never healthy, though raft says of it what it says of the others; a copy of
-a whole member's volume heals it.
+"""A member with missing records is never healthy, although its raft state equals that of the others.
+
+A copy of a complete member's volume repairs it.
 """
 
 from __future__ import annotations
@@ -24,10 +25,10 @@ from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.replace_runs import find_member_pvc, run_replace
 from tests.integration.support.playbooks.upgrade_runs import read_pod_uid, run_upgrade
 
-MANY = 1300  # values; whoever is more than 1,000 entries behind is filled by a snapshot
-WRITERS = 8
-LABEL = "placement-center.robustmq.io/seed"
-NEXT = "ghcr.io/robustmq/robustmq:v0.4.12"
+VALUE_COUNT = 1300  # a member that lags by more than 1,000 entries installs a snapshot
+WRITER_COUNT = 8
+SEED_LABEL = "placement-center.robustmq.io/seed"
+NEXT_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.12"
 # On a busy machine a frozen follower outlasts the usual election timeout, and then takes over idle groups.
 NO_ELECTIONS: Object = {"REFERENCE_ELECTION_MIN_MS": "300000", "REFERENCE_ELECTION_MAX_MS": "400000"}
 QUICK_ELECTIONS: Object = {
@@ -37,35 +38,35 @@ QUICK_ELECTIONS: Object = {
 }
 
 
-def flood(address: str) -> None:
-    """Write so many values, and have each acknowledged."""
+def write_many_values(address: str) -> None:
+    """Write ``VALUE_COUNT`` values, and wait for each acknowledgement."""
 
     def write(writer: int) -> None:
-        line = MemberConnection(address)
-        for number in range(writer, MANY, WRITERS):
-            line.put(f"flood/{number}", str(number))
-        line.close()
+        connection = MemberConnection(address)
+        for number in range(writer, VALUE_COUNT, WRITER_COUNT):
+            connection.put(f"flood/{number}", str(number))
+        connection.close()
 
-    with ThreadPoolExecutor(max_workers=WRITERS) as pool:
-        list(pool.map(write, range(WRITERS)))
+    with ThreadPoolExecutor(max_workers=WRITER_COUNT) as pool:
+        list(pool.map(write, range(WRITER_COUNT)))
 
 
-def frozen(cluster: Cluster, first: Object) -> tuple[int, int]:
-    """A follower that stood still while all that was written, and who leads."""
-    leader = t.cast(int, led_by(first))
-    follower = max(o for o in first["restart_safe"] if o != leader)
+def make_follower_miss_records(cluster: Cluster, initial_health: Object) -> tuple[int, int]:
+    """Suspend a follower while many values are written. Return its ordinal and the leader's."""
+    leader = t.cast(int, find_leader(initial_health))
+    follower = max(o for o in initial_health["restart_safe"] if o != leader)
     with suspend_until_log_is_purged(cluster, follower, leader, ["metadata_0"]):
-        flood(read_member_ip(cluster, leader))
+        write_many_values(read_member_ip(cluster, leader))
     return follower, leader
 
 
-def led_by(found: Object) -> int | None:
-    """Who leads the group with the clients' keys."""
-    return next((g["leader"] for g in found["groups"] if g["name"] == "metadata_0"), None)
+def find_leader(health: Object) -> int | None:
+    """Return the leader of the raft group with the clients' keys, or None if there is no leader."""
+    return next((g["leader"] for g in health["groups"] if g["name"] == "metadata_0"), None)
 
 
 @pytest.mark.core
-def test_a_member_that_was_filled_by_an_empty_snapshot_is_told_and_healed(
+def test_member_with_records_missing_after_a_snapshot_install_is_reported_and_repaired(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("observe", "replace_member").kubeconfig
@@ -73,49 +74,53 @@ def test_a_member_that_was_filled_by_an_empty_snapshot_is_told_and_healed(
     run = cluster.play("deploy", pc_profile=profile, pc_image=image, pc_env=NO_ELECTIONS, pc_log_hold=False)
     assert run.exit_code == 0, run.output
 
-    def ask(**options: t.Any) -> Object:
+    def probe(**options: t.Any) -> Object:
         return probe_health(cluster.namespace, profile=profile, request_timeout=5, **options)
 
-    first = wait_until(ask, lambda found: bool(found["healthy"]))
-    assert {m["content"] for m in first["members"]} == {None}, (
-        "a log that reaches back to its beginning is whole"
+    initial_health = wait_until(probe, lambda health: bool(health["healthy"]))
+    assert {m["content"] for m in initial_health["members"]} == {None}, (
+        "no records are compared while the raft log is unpurged"
     )
-    incomplete, leader = frozen(cluster, first)
+    incomplete, leader = make_follower_miss_records(cluster, initial_health)
 
-    def whole_to_raft(found: Object) -> bool:
-        members = {m["ordinal"]: m for m in found["members"]}
-        return ("content_missing", incomplete) in reason_codes_with_members(found) and (
+    def is_incomplete_without_lag(health: Object) -> bool:
+        members = {m["ordinal"]: m for m in health["members"]}
+        return ("content_missing", incomplete) in reason_codes_with_members(health) and (
             members[incomplete]["lags"] == members[leader]["lags"]
         )
 
-    found = wait_until(ask, whole_to_raft)
+    health = wait_until(probe, is_incomplete_without_lag)
 
-    members = {m["ordinal"]: m for m in found["members"]}
+    members = {m["ordinal"]: m for m in health["members"]}
     assert members[incomplete]["content"]["missing"] > 100 and members[leader]["content"]["missing"] == 0
-    assert found["restart_safe"] == [incomplete], "nobody else may go while it is all that is left beside one"
-    assert "content_missing" not in {code for code, _member in reason_codes_with_members(ask(content="off"))}
+    assert health["restart_safe"] == [incomplete], "both complete members must keep running"
+    assert "content_missing" not in {
+        code for code, _member in reason_codes_with_members(probe(content="off"))
+    }
 
-    lost = find_member_pvc(cluster, incomplete)["spec"]["volumeName"]
+    old_pv = find_member_pvc(cluster, incomplete)["spec"]["volumeName"]
     cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
     with Writer(cluster, pause=0.1) as writer:  # at the default rate, the copy would need a write pause
-        healed = run_replace(cluster, incomplete, **UNFROZEN_SNAPSHOTS)
+        replacement = run_replace(cluster, incomplete, **UNFROZEN_SNAPSHOTS)
     cluster.env.clear()
-    assert healed.exit_code == 0, healed.output
-    result = healed.last_result("pc_replace_member")
+    assert replacement.exit_code == 0, replacement.output
+    result = replacement.last_result("pc_replace_member")
     assert [step["step"] for step in result["plan"]][-3:] == ["copy", "release", "start"]
-    assert [kept["volume"] for kept in result["kept"]] == [lost]
+    assert [kept["volume"] for kept in result["kept"]] == [old_pv]
 
-    whole = wait_until(lambda: ask(content="full"), lambda found: bool(found["healthy"]))
-    assert [m["content"]["missing"] for m in whole["members"]] == [0, 0, 0]
+    final_health = wait_until(lambda: probe(content="full"), lambda health: bool(health["healthy"]))
+    assert [m["content"]["missing"] for m in final_health["members"]] == [0, 0, 0]
     assert writer.acknowledged and writer.find_lost_writes() == []
-    left = kubectl("get", "pvc,pod,volumesnapshot", "-n", cluster.namespace, "-l", LABEL, "-o", "name")
-    assert left == "", "nothing of the copy's making is left"
+    leftovers = kubectl(
+        "get", "pvc,pod,volumesnapshot", "-n", cluster.namespace, "-l", SEED_LABEL, "-o", "name"
+    )
+    assert leftovers == "", "the copy's temporary objects are deleted"
     assert run_replace(cluster, incomplete).changed == 0, "a second run finds nothing to do"
 
 
 @pytest.mark.long
-def test_one_that_leads_without_them_is_the_odd_one_and_healed(cluster: Cluster) -> None:
-    """No side is right by its rank, and what only the others have is not lost by it."""
+def test_leader_with_missing_records_is_reported_blocks_operations_and_is_repaired(cluster: Cluster) -> None:
+    """Being the leader does not make a member's records right, and the other members' records are kept."""
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     run = cluster.play(
@@ -123,31 +128,42 @@ def test_one_that_leads_without_them_is_the_odd_one_and_healed(cluster: Cluster)
     )
     assert run.exit_code == 0, run.output
 
-    def ask(**options: t.Any) -> Object:
+    def probe(**options: t.Any) -> Object:
         return probe_health(cluster.namespace, profile=cluster.profile, request_timeout=5, **options)
 
-    incomplete, _leader = frozen(cluster, wait_until(ask, lambda found: bool(found["healthy"])))
-    wait_until(ask, lambda found: ("content_missing", incomplete) in reason_codes_with_members(found))
+    incomplete, _leader = make_follower_miss_records(
+        cluster, wait_until(probe, lambda health: bool(health["healthy"]))
+    )
+    wait_until(probe, lambda health: ("content_missing", incomplete) in reason_codes_with_members(health))
     make_leader(cluster, incomplete)
-    wait_until(ask, lambda found: led_by(found) == incomplete and all(m["content"] for m in found["members"]))
+    wait_until(
+        probe,
+        lambda health: find_leader(health) == incomplete and all(m["content"] for m in health["members"]),
+    )
     other = min(set(cluster.ordinals) - {incomplete})
 
-    told = wait_until(ask, lambda found: ("content_missing", incomplete) in reason_codes_with_members(found))
-    lacks = {m["ordinal"]: m["content"]["missing"] for m in told["members"]}
-    assert led_by(told) == incomplete and lacks.pop(incomplete) > 100 and set(lacks.values()) == {0}
+    report = wait_until(
+        probe, lambda health: ("content_missing", incomplete) in reason_codes_with_members(health)
+    )
+    missing_by_member = {m["ordinal"]: m["content"]["missing"] for m in report["members"]}
+    assert (
+        find_leader(report) == incomplete
+        and missing_by_member.pop(incomplete) > 100
+        and set(missing_by_member.values()) == {0}
+    )
 
-    pods = [read_pod_uid(cluster, o) for o in cluster.ordinals]
-    given_up = {"pc_discard": f"{NAME}-{other}", "pc_seed_from": incomplete}
+    pod_uids = [read_pod_uid(cluster, o) for o in cluster.ordinals]
+    seed_from_incomplete = {"pc_discard": f"{NAME}-{other}", "pc_seed_from": incomplete}
     for failure in (
         expect_backup_failure(cluster, pc_ordinal=incomplete),
-        run_replace(cluster, other, **given_up).failure(),
-        run_upgrade(cluster, pc_image=NEXT).failure(),
+        run_replace(cluster, other, **seed_from_incomplete).failure(),
+        run_upgrade(cluster, pc_image=NEXT_IMAGE).failure(),
     ):
         assert failure["reason"] in ("content_missing", "filled_by_snapshot"), failure
-    assert [read_pod_uid(cluster, o) for o in cluster.ordinals] == pods, "nobody went"
+    assert [read_pod_uid(cluster, o) for o in cluster.ordinals] == pod_uids, "no member was restarted"
 
-    healed = run_replace(cluster, incomplete, **UNFROZEN_SNAPSHOTS)
-    assert healed.exit_code == 0, healed.output
-    whole = wait_until(lambda: ask(content="full"), lambda found: bool(found["healthy"]))
-    assert [m["content"]["missing"] for m in whole["members"]] == [0, 0, 0]
-    assert get_key(read_member_ip(cluster, incomplete), f"flood/{MANY - 1}") == str(MANY - 1)
+    replacement = run_replace(cluster, incomplete, **UNFROZEN_SNAPSHOTS)
+    assert replacement.exit_code == 0, replacement.output
+    final_health = wait_until(lambda: probe(content="full"), lambda health: bool(health["healthy"]))
+    assert [m["content"]["missing"] for m in final_health["members"]] == [0, 0, 0]
+    assert get_key(read_member_ip(cluster, incomplete), f"flood/{VALUE_COUNT - 1}") == str(VALUE_COUNT - 1)

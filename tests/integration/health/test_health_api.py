@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""pc_health through an API server that is slow, fails, cuts, lies or refuses; and 500 times through a sound
-one.
+"""pc_health through an API server that is slow, fails, disconnects, edits responses or rejects credentials.
+
+One test also runs the check 500 times through a working API server.
 """
 
 from __future__ import annotations
@@ -29,47 +30,54 @@ from tests.integration.support.playbooks.call_health import (
 )
 from tests.integration.support.playbooks.health_cases import poll_until_healthy
 
-MOODS: tuple[Object, ...] = (
+API_FAULTS: tuple[Object, ...] = (
     {"delay_seconds": 2.0},
     {"failure_rate": 0.3},
     {"disconnect_rate": 0.3},
     {"failure_rate": 0.15, "disconnect_rate": 0.15, "delay_seconds": 0.1},
 )
-TIMES = 10
+REPEAT_COUNT = 10
 
 
-def test_an_api_server_that_is_slow_or_fails_changes_no_verdict(running: Cluster) -> None:
-    """The whole cluster reads healthy through it, and a sick one never does."""
-    for mood in MOODS:
-        with faulty_api_proxy(**mood) as (options, done):
-            for _turn in range(3 if "failure_rate" not in mood and "disconnect_rate" not in mood else TIMES):
-                found = probe_health(running.namespace, **options)
-                assert found["healthy"], (mood, found.get("msg") or found["summary"])
+def test_slow_or_failing_api_server_does_not_change_the_health_result(running: Cluster) -> None:
+    """A healthy cluster is always reported healthy, and an unhealthy cluster never is."""
+    for api_fault in API_FAULTS:
+        with faulty_api_proxy(**api_fault) as (options, proxy):
+            for _attempt in range(
+                3 if "failure_rate" not in api_fault and "disconnect_rate" not in api_fault else REPEAT_COUNT
+            ):
+                health = probe_health(running.namespace, **options)
+                assert health["healthy"], (api_fault, health.get("msg") or health["summary"])
             print(
-                mood,
-                f"{done.disrupted_requests} of {done.requests} requests disrupted;"
-                f" the last check took {found['seconds']:.1f} s",
+                api_fault,
+                f"{proxy.disrupted_requests} of {proxy.requests} requests disrupted;"
+                f" the last check took {health['seconds']:.1f} s",
             )
     with inject_fault(running, 2, "never_ready"):
-        for mood in MOODS:
-            with faulty_api_proxy(**mood) as (options, done):
-                for _turn in range(
-                    2 if "failure_rate" not in mood and "disconnect_rate" not in mood else TIMES
+        for api_fault in API_FAULTS:
+            with faulty_api_proxy(**api_fault) as (options, proxy):
+                for _attempt in range(
+                    2
+                    if "failure_rate" not in api_fault and "disconnect_rate" not in api_fault
+                    else REPEAT_COUNT
                 ):
-                    found = probe_health(running.namespace, **options)
-                    assert not found["healthy"] and reason_codes(found) & {"raft_not_ready", "unreachable"}, (
-                        mood,
-                        found,
+                    health = probe_health(running.namespace, **options)
+                    assert not health["healthy"] and reason_codes(health) & {
+                        "raft_not_ready",
+                        "unreachable",
+                    }, (
+                        api_fault,
+                        health,
                     )
     poll_until_healthy(running)
-    a_node_in_need(running)
-    credentials(running)
+    check_node_problems_are_reported(running)
+    check_bad_credentials_are_reported(running)
 
 
-def a_node_in_need(cluster: Cluster) -> None:
-    """What a real node cannot be made to say while others use it, the proxy says in its place."""
+def check_node_problems_are_reported(cluster: Cluster) -> None:
+    """Check the codes for node problems. The proxy fakes them, because other tests use the real node."""
 
-    def condition(kind: str, status: str) -> t.Callable[[str, Object], None]:
+    def build_condition_edit(kind: str, status: str) -> t.Callable[[str, Object], None]:
         def edit(path: str, body: Object) -> None:
             if body.get("kind") == "Node":
                 conditions = {"Ready": "True", kind: status}.items()
@@ -77,7 +85,7 @@ def a_node_in_need(cluster: Cluster) -> None:
 
         return edit
 
-    def measured_nothing(path: str, body: Object) -> None:
+    def remove_volume_statistics(path: str, body: Object) -> None:
         for pod in body.get("pods", []) if path.endswith("/stats/summary") else []:
             pod.pop("volume", None)
         # The pods must look new: after ten minutes without figures, a volume counts as unmeasurable.
@@ -86,48 +94,50 @@ def a_node_in_need(cluster: Cluster) -> None:
 
     members = (0, 1, 2)
     for edit, code in (
-        (condition("Ready", "False"), "node_not_ready"),
-        (condition("Ready", "Unknown"), "node_not_ready"),
-        (condition("DiskPressure", "True"), "node_pressure"),
-        (measured_nothing, "free_space_unknown"),
+        (build_condition_edit("Ready", "False"), "node_not_ready"),
+        (build_condition_edit("Ready", "Unknown"), "node_not_ready"),
+        (build_condition_edit("DiskPressure", "True"), "node_pressure"),
+        (remove_volume_statistics, "free_space_unknown"),
     ):
-        with faulty_api_proxy(edit=edit) as (options, _done):
-            found = probe_health(cluster.namespace, **options)
-        assert reason_codes_with_members(found) == {(code, m) for m in members}, (
+        with faulty_api_proxy(edit=edit) as (options, _proxy):
+            health = probe_health(cluster.namespace, **options)
+        assert reason_codes_with_members(health) == {(code, m) for m in members}, (
             code,
-            reason_codes_with_members(found),
+            reason_codes_with_members(health),
         )
 
 
-def credentials(cluster: Cluster) -> None:
-    """Credentials that are wrong, expired or withdrawn are named as such."""
+def check_bad_credentials_are_reported(cluster: Cluster) -> None:
+    """Assert that wrong, expired and revoked credentials are each reported as such."""
     address = json.loads(kubectl("config", "view", "-o", "json"))["clusters"][0]["cluster"]["server"]
     kubectl("create", "serviceaccount", "watcher", "-n", cluster.namespace)
     token = kubectl("create", "token", "watcher", "-n", cluster.namespace).strip()
-    found = probe_health(cluster.namespace, **build_connection_options(address, token=token))
-    assert found["reason"] == "forbidden" and not found["healthy"], found
+    health = probe_health(cluster.namespace, **build_connection_options(address, token=token))
+    assert health["reason"] == "forbidden" and not health["healthy"], health
     kubectl("delete", "serviceaccount", "watcher", "-n", cluster.namespace)
-    time.sleep(11)  # the API server remembers a token that was good for ten seconds
-    for bad, word in (
+    time.sleep(11)  # the API server caches a valid token for ten seconds
+    for bad_token, message_part in (
         ("nonsense", "credentials"),
-        (expired(token), "token expired on"),
+        (build_expired_token(token), "token expired on"),
         (token, "credentials"),
     ):
-        found = probe_health(cluster.namespace, **build_connection_options(address, token=bad))
-        assert found["reason"] == "unauthorized" and word in found["msg"] and not found["healthy"], found
+        health = probe_health(cluster.namespace, **build_connection_options(address, token=bad_token))
+        assert (
+            health["reason"] == "unauthorized" and message_part in health["msg"] and not health["healthy"]
+        ), health
 
 
-def expired(token: str) -> str:
-    """The same token as if it had been made yesterday, signed by the cluster's own key."""
+def build_expired_token(token: str) -> str:
+    """Return the token as if it had been issued yesterday, signed with the cluster's own key."""
 
-    def packed(data: bytes) -> str:
+    def encode_base64url(data: bytes) -> str:
         return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
 
-    head, claims, _signature = token.split(".")
-    said = json.loads(base64.urlsafe_b64decode(claims + "=="))
+    header, claims, _signature = token.split(".")
+    payload = json.loads(base64.urlsafe_b64decode(claims + "=="))
     for claim in ("exp", "iat", "nbf"):
-        said[claim] -= 86400
-    body = f"{head}.{packed(json.dumps(said).encode())}"
+        payload[claim] -= 86400
+    body = f"{header}.{encode_base64url(json.dumps(payload).encode())}"
     key = pathlib.Path(os.environ["KUBECONFIG"]).parents[1] / "pki/sa.key"
     signed = subprocess.run(
         ["openssl", "dgst", "-sha256", "-sign", str(key)],
@@ -135,62 +145,76 @@ def expired(token: str) -> str:
         capture_output=True,
         check=True,
     )
-    return f"{body}.{packed(signed.stdout)}"
+    return f"{body}.{encode_base64url(signed.stdout)}"
 
 
-class Churn(threading.Thread):
-    """Pods of others that come, crash, end and go in the same namespace."""
+class PodChurn(threading.Thread):
+    """Creates, crashes, completes and deletes unrelated pods in the cluster's namespace."""
 
     def __init__(self, cluster: Cluster, image: str) -> None:
         super().__init__(daemon=True)
-        self.namespace, self.image, self.ended, self.turns = cluster.namespace, image, threading.Event(), 0
+        self.namespace, self.image, self.stop_event, self.rounds = (
+            cluster.namespace,
+            image,
+            threading.Event(),
+            0,
+        )
 
     def run(self) -> None:
-        words = ["-n", self.namespace]
-        program = "/robustmq/libs/placement-center"
+        namespace_flags = ["-n", self.namespace]
+        binary = "/robustmq/libs/placement-center"
         kubectl(
             "create",
             "deployment",
             "crasher",
             f"--image={self.image}",
-            *words,
+            *namespace_flags,
             "--",
-            program,
+            binary,
             "--conf",
             "/none",
         )
-        while not self.ended.wait(2):
-            self.turns += 1
-            kubectl("scale", "deployment", "crasher", f"--replicas={self.turns % 3}", *words)
+        while not self.stop_event.wait(2):
+            self.rounds += 1
+            kubectl("scale", "deployment", "crasher", f"--replicas={self.rounds % 3}", *namespace_flags)
             kubectl(
                 "create",
                 "job",
-                f"job-{self.turns}",
+                f"job-{self.rounds}",
                 f"--image={self.image}",
-                *words,
+                *namespace_flags,
                 "--",
-                program,
+                binary,
                 "fault",
                 "list",
             )
-            kubectl("delete", "job", f"job-{self.turns - 2}", "--ignore-not-found", "--wait=false", *words)
+            kubectl(
+                "delete",
+                "job",
+                f"job-{self.rounds - 2}",
+                "--ignore-not-found",
+                "--wait=false",
+                *namespace_flags,
+            )
 
 
 @pytest.mark.long
-def test_healthy_reads_healthy_500_times(running: Cluster) -> None:
-    churn = Churn(running, poll_until_healthy(running)["rollout"]["image"])
+def test_healthy_cluster_is_reported_healthy_500_times_while_unrelated_pods_come_and_go(
+    running: Cluster,
+) -> None:
+    churn = PodChurn(running, poll_until_healthy(running)["rollout"]["image"])
     churn.start()
-    # New connections for every tenth: what a module does, at half its cost.
-    seen = [
-        run_health_check(given)
-        for given in (build_health_context(running.namespace) for _job in range(50))
+    # Every tenth check opens new connections. This resembles a module run, at half the cost.
+    results = [
+        run_health_check(ctx)
+        for ctx in (build_health_context(running.namespace) for _context in range(50))
         for _call in range(10)
     ]
-    churn.ended.set()
+    churn.stop_event.set()
     churn.join()
     kubectl("delete", "deployment,job", "--all", "--cascade=foreground", "-n", running.namespace)
-    untrue = [found.get("msg") or found["summary"] for found in seen if not found["healthy"]]
-    took = sorted(found["seconds"] for found in seen)
-    print(f"median {took[250]:.3f} s, slowest {took[-1]:.3f} s, {churn.turns} rounds of pods elsewhere")
-    assert not untrue, f"{len(untrue)} of 500: {untrue[:3]}"
-    assert churn.turns > 5
+    false_alarms = [health.get("msg") or health["summary"] for health in results if not health["healthy"]]
+    durations = sorted(health["seconds"] for health in results)
+    print(f"median {durations[250]:.3f} s, slowest {durations[-1]:.3f} s, {churn.rounds} rounds of pod churn")
+    assert not false_alarms, f"{len(false_alarms)} of 500: {false_alarms[:3]}"
+    assert churn.rounds > 5

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Members that are not who they should be, or whose data is not theirs: each against its exact reason
-codes.
-"""
+"""The exact reason codes for members with a wrong identity or with another member's data."""
 
 from __future__ import annotations
 
@@ -25,8 +23,8 @@ from tests.integration.support.playbooks.health_cases import (
     read_member_ip,
 )
 
-# What a member without data says on top of being empty.
-BLANK = frozenset(
+# The codes that an empty member may cause in addition to member_empty.
+EMPTY_MEMBER_CODES = frozenset(
     {
         *ELECTION_CODES,
         "raft_not_ready",
@@ -41,9 +39,10 @@ BLANK = frozenset(
 
 
 @contextlib.contextmanager
-def second_cluster(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
-    """A member whose volume is empty and who sees no peer founds a cluster of its own; it joins the old one
-    when it sees it again.
+def bootstrap_second_cluster(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
+    """Restart a member on an empty volume and without peers, so that it bootstraps a cluster of its own.
+
+    The member joins the old cluster when it can reach that cluster again.
     """
     with isolate_members(cluster, ordinal, except_node=True):
         restart_with_changed_data(cluster, ordinal, faults.wipe_directory)
@@ -51,23 +50,21 @@ def second_cluster(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def emptied(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
-    """A member whose volume is empty, and who finds no leader to join: it is held before it can found a
-    cluster.
-    """
+def restart_empty(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
+    """Restart a member on an empty volume, with no leader to join. The block starts before it bootstraps."""
     with isolate_members(cluster, ordinal, except_node=True):
-        gone = restart_with_changed_data(cluster, ordinal, faults.wipe_directory)
-        member_processes.wait_for_server_pid(cluster, ordinal, other_than=gone)
+        old_pid = restart_with_changed_data(cluster, ordinal, faults.wipe_directory)
+        member_processes.wait_for_server_pid(cluster, ordinal, other_than=old_pid)
         yield
 
 
 @contextlib.contextmanager
-def never_catches_up(cluster: Cluster, r: Roles) -> t.Iterator[None]:
-    """A member that is no voter any more, and takes an entry a minute while others write."""
-    leader = read_member_ip(cluster, r.leader)
-    set_voters(leader, {r.leader + 1, r.other + 1})
+def demote_to_slow_learner(cluster: Cluster, roles: Roles) -> t.Iterator[None]:
+    """Demote a follower to a learner that applies one entry a minute, and write to the leader."""
+    leader = read_member_ip(cluster, roles.leader)
+    set_voters(leader, {roles.leader + 1, roles.other + 1})
     try:
-        with inject_fault(cluster, r.follower, "slow_catch_up", "--value", "60000"):
+        with inject_fault(cluster, roles.follower, "slow_catch_up", "--value", "60000"):
             for number in range(150):
                 put_key(leader, f"k{number}", "v")
             yield
@@ -76,24 +73,24 @@ def never_catches_up(cluster: Cluster, r: Roles) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def anothers_data(cluster: Cluster, r: Roles) -> t.Iterator[None]:
-    """A member that starts on a copy of another's data directory."""
-    source = member_processes.find_data_dir(cluster, r.other)
-    restart_with_changed_data(cluster, r.follower, faults.make_directory_replacer(source))
+def restart_with_foreign_data(cluster: Cluster, roles: Roles) -> t.Iterator[None]:
+    """Restart a follower on a copy of another member's data directory."""
+    source = member_processes.find_data_dir(cluster, roles.other)
+    restart_with_changed_data(cluster, roles.follower, faults.make_directory_replacer(source))
     try:
         yield
     finally:
-        faults.wipe_directory(member_processes.find_data_dir(cluster, r.follower))
-        kubectl("delete", "pod", f"{NAME}-{r.follower}", "-n", cluster.namespace, "--now")
+        faults.wipe_directory(member_processes.find_data_dir(cluster, roles.follower))
+        kubectl("delete", "pod", f"{NAME}-{roles.follower}", "-n", cluster.namespace, "--now")
 
 
-def replace_with(cluster: Cluster, *settings: str) -> None:
-    """The highest ordinal anew, on an empty volume and with these environment variables."""
+def recreate_last_member(cluster: Cluster, *settings: str) -> None:
+    """Recreate the pod with the highest ordinal, on an empty volume and with these environment variables."""
     pid, folder = member_processes.wait_for_server_pid(cluster, 2), member_processes.find_data_dir(cluster, 2)
     os.kill(pid, signal.SIGSTOP)
     kubectl("set", "env", f"statefulset/{NAME}", "-n", cluster.namespace, *settings)
-    # In a pod that does not go yet, the kubelet would start the container once more, with the old variables
-    # and on the empty volume; and the controller does not replace a pod that is not Ready.
+    # Unless the pod is terminating, the kubelet would restart the container with the old variables on the
+    # empty volume. Also, the controller does not replace a pod that is not Ready.
     kubectl("delete", "pod", f"{NAME}-2", "-n", cluster.namespace, "--wait=false")
     time.sleep(1)
     faults.wipe_directory(folder)
@@ -101,73 +98,75 @@ def replace_with(cluster: Cluster, *settings: str) -> None:
 
 
 @contextlib.contextmanager
-def one_id_twice(cluster: Cluster) -> t.Iterator[None]:
-    """A pod that takes itself for its neighbour, as where ids are set by hand."""
-    replace_with(cluster, "PLACEMENT_CENTER_NODE_ID=2")
+def duplicate_raft_id(cluster: Cluster) -> t.Iterator[None]:
+    """Give member 2 the raft ID of member 1, as can happen when IDs are set by hand."""
+    recreate_last_member(cluster, "PLACEMENT_CENTER_NODE_ID=2")
     try:
         yield
     finally:
-        replace_with(cluster, "PLACEMENT_CENTER_NODE_ID-")
+        recreate_last_member(cluster, "PLACEMENT_CENTER_NODE_ID-")
 
 
 @contextlib.contextmanager
-def slow_start(cluster: Cluster) -> t.Iterator[None]:
-    """A member that runs and does not listen yet."""
-    replace_with(cluster, "REFERENCE_FAULT=slow_start=8")
+def restart_slowly(cluster: Cluster) -> t.Iterator[None]:
+    """Restart member 2 so that it runs but does not listen yet."""
+    recreate_last_member(cluster, "REFERENCE_FAULT=slow_start=8")
     yield
 
 
-# The order spares the kubelet's back-off: a container that dies twice waits, a new pod does not.
-IDENTITY = (
+# This order avoids the kubelet's back-off, which delays a container that dies twice but not a new pod.
+IDENTITY_CASES = (
     HealthCase(
         "a learner that never catches up",
-        never_catches_up,
-        lambda r: {(code, r.follower) for code in ("not_voter", "voter_missing", "lagging")},
+        demote_to_slow_learner,
+        lambda roles: {(code, roles.follower) for code in ("not_voter", "voter_missing", "lagging")},
     ),
     HealthCase(
-        "another's data directory",
-        anothers_data,
-        lambda r: {("pod_crashing", r.follower)},
+        "another member's data directory",
+        restart_with_foreign_data,
+        lambda roles: {("pod_crashing", roles.follower)},
         detection_seconds=20,
     ),
     HealthCase(
-        "a second cluster beside",
-        lambda c, r: second_cluster(c, r.follower),
-        lambda r: {("split_brain", None)},
+        "a second raft cluster",
+        lambda c, roles: bootstrap_second_cluster(c, roles.follower),
+        lambda roles: {("split_brain", None)},
         frozenset({"pod_not_ready"}),
-        lambda r: set(),
+        lambda roles: set(),
         detection_seconds=25,
     ),
     HealthCase(
         "an empty volume",
-        lambda c, r: emptied(c, r.other),
-        lambda r: {("member_empty", r.other)},
-        BLANK,
-        lambda r: {r.other},
+        lambda c, roles: restart_empty(c, roles.other),
+        lambda roles: {("member_empty", roles.other)},
+        EMPTY_MEMBER_CODES,
+        lambda roles: {roles.other},
         detection_seconds=6,
     ),
     HealthCase(
-        "one id twice",
-        lambda c, r: one_id_twice(c),
-        lambda r: {("two_of_one_id", None), ("wrong_id", 2)},
-        # If the neighbour leads, the newcomer either believes that it leads too, or stays empty.
-        BLANK | {"split_brain", "member_empty"},
-        lambda r: {2},
+        "a duplicate raft ID",
+        lambda c, roles: duplicate_raft_id(c),
+        lambda roles: {("two_of_one_id", None), ("wrong_id", 2)},
+        # If member 1 is the leader, the new pod either acts as a leader too, or stays empty.
+        EMPTY_MEMBER_CODES | {"split_brain", "member_empty"},
+        lambda roles: {2},
         detection_seconds=20,
     ),
     HealthCase(
         "starting",
-        lambda c, r: slow_start(c),
-        lambda r: {("starting", 2), ("pod_not_ready", 2)},
-        restart_safe=lambda r: {2},
+        lambda c, roles: restart_slowly(c),
+        lambda roles: {("starting", 2), ("pod_not_ready", 2)},
+        restart_safe=lambda roles: {2},
         detection_seconds=20,
     ),
 )
 
 
-def test_identities_and_data(cluster: Cluster) -> None:
+def test_health_reports_the_exact_codes_for_members_with_a_wrong_identity_or_wrong_data(
+    cluster: Cluster,
+) -> None:
     assert cluster.play("deploy", pc_probes=TOLERANT_PROBES).exit_code == 0
-    # A template that changes below is for the highest ordinal alone.
+    # The template changes of the cases must affect only the highest ordinal.
     kubectl(
         "patch",
         "statefulset",
@@ -177,4 +176,4 @@ def test_identities_and_data(cluster: Cluster) -> None:
         "-p",
         '{"spec":{"updateStrategy":{"rollingUpdate":{"partition":2}}}}',
     )
-    assert_health_cases(cluster, IDENTITY)
+    assert_health_cases(cluster, IDENTITY_CASES)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The table of injected states: each against its exact reason codes, on members that are really hurt."""
+"""A table of faults that are injected into real members, each with its exact reason codes."""
 
 from __future__ import annotations
 
@@ -35,45 +35,45 @@ from tests.integration.support.playbooks.health_cases import (
     read_member_ip,
 )
 
-Says = t.Callable[[Roles], set[tuple[str, int | None]]]
+ExpectedCodes = t.Callable[[Roles], set[tuple[str, int | None]]]
 
 
-def one(*names: str) -> Says:
-    """These codes about the follower."""
-    return lambda r: {(name, r.follower) for name in names}
+def on_follower(*codes: str) -> ExpectedCodes:
+    """Return a function that expects these reason codes for the follower."""
+    return lambda roles: {(name, roles.follower) for name in codes}
 
 
-def every(name: str) -> Says:
-    """This code about each member."""
-    return lambda r: {(name, ordinal) for ordinal in r}
+def on_every_member(name: str) -> ExpectedCodes:
+    """Return a function that expects this reason code for every member."""
+    return lambda roles: {(name, ordinal) for ordinal in roles}
 
 
-def nobody(r: Roles) -> set[int]:
-    """No member may be restarted."""
+def no_members(roles: Roles) -> set[int]:
+    """Return the empty set: no member is safe to restart."""
     return set()
 
 
-def anybody(r: Roles) -> set[int]:
-    """The state takes nobody's vote away."""
-    return {*r}
+def all_members(roles: Roles) -> set[int]:
+    """Return all ordinals: the fault costs no member its vote, so each is safe to restart."""
+    return {*roles}
 
 
 @contextlib.contextmanager
-def far_behind(cluster: Cluster, r: Roles) -> t.Iterator[None]:
-    """A follower that takes an entry a second, under two hundred writes."""
-    with inject_fault(cluster, r.follower, "slow_catch_up", "--value", "1000"):
-        leader = read_member_ip(cluster, r.leader)
+def make_follower_lag(cluster: Cluster, roles: Roles) -> t.Iterator[None]:
+    """Slow a follower to one entry a second, and write two hundred keys."""
+    with inject_fault(cluster, roles.follower, "slow_catch_up", "--value", "1000"):
+        leader = read_member_ip(cluster, roles.leader)
         for number in range(200):
             put_key(leader, f"k{number}", "v")
         yield
 
 
 @contextlib.contextmanager
-def unserved(cluster: Cluster, service: str) -> t.Iterator[None]:
-    """A service whose selector leaves out the highest ordinal."""
+def narrow_service_selector(cluster: Cluster, service: str) -> t.Iterator[None]:
+    """Narrow the Service's selector to member 0 for the duration of the block."""
     label = "statefulset.kubernetes.io/pod-name"
 
-    def choose(pod: str | None) -> None:
+    def select_pod(pod: str | None) -> None:
         kubectl(
             "patch",
             "service",
@@ -84,16 +84,16 @@ def unserved(cluster: Cluster, service: str) -> t.Iterator[None]:
             json.dumps({"spec": {"selector": {label: pod}}}),
         )
 
-    choose(f"{NAME}-0")
+    select_pod(f"{NAME}-0")
     try:
         yield
     finally:
-        choose(None)
+        select_pod(None)
 
 
 @contextlib.contextmanager
-def shared(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
-    """A pod of somebody else with a member's claim."""
+def share_pvc(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
+    """Run an unrelated pod that mounts a member's PVC."""
     image = cluster.get("pod", f"{NAME}-0")["spec"]["containers"][0]["image"]
     mount = {"name": "it", "mountPath": "/it"}
     container = {
@@ -116,193 +116,214 @@ def shared(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
         kubectl("delete", "pod", "guest", "-n", cluster.namespace, "--now")
 
 
-SHORT = {"request_timeout": 2}
-SERVING = (
+SHORT_TIMEOUT = {"request_timeout": 2}
+SERVING_CASES = (
     # The five cases of a running process that is not a working service.
     HealthCase(
         "port not listening",
-        lambda c, r: reject_node_connections(c, r.follower, 1227, 1228),
-        one("port_closed"),
+        lambda c, roles: reject_node_connections(c, roles.follower, 1227, 1228),
+        on_follower("port_closed"),
         frozenset({"connection_cut"}),
     ),
     HealthCase(
         "deadlock",
-        lambda c, r: inject_fault(c, r.follower, "deadlock"),
-        one("no_answer"),
+        lambda c, roles: inject_fault(c, roles.follower, "deadlock"),
+        on_follower("no_answer"),
         ELECTION_CODES,
-        options=SHORT,
+        options=SHORT_TIMEOUT,
     ),
     HealthCase(
         "peers lost",
-        lambda c, r: inject_fault(c, r.follower, "peers_lost"),
-        one("cluster_disconnected"),
+        lambda c, roles: inject_fault(c, roles.follower, "peers_lost"),
+        on_follower("cluster_disconnected"),
         ELECTION_CODES,
     ),
     HealthCase(
-        "disk full by its own word",
-        lambda c, r: inject_fault(c, r.follower, "disk_full"),
-        one("storage_error"),
+        "the member reports a full disk",
+        lambda c, roles: inject_fault(c, roles.follower, "disk_full"),
+        on_follower("storage_error"),
     ),
-    # "starting" is a row of test_identities_and_data.
+    # The fifth case, "starting", is in test_health_identity.py.
     HealthCase(
         "only the raft port not listening",
-        lambda c, r: reject_node_connections(c, r.follower, 1228),
-        one("port_closed"),
+        lambda c, roles: reject_node_connections(c, roles.follower, 1228),
+        on_follower("port_closed"),
         frozenset({"connection_cut"}),
     ),
     HealthCase(
         "connections cut",
-        lambda c, r: reject_node_connections(c, r.follower, 1227, state="established"),
-        one("connection_cut"),
+        lambda c, roles: reject_node_connections(c, roles.follower, 1227, state="established"),
+        on_follower("connection_cut"),
     ),
-    HealthCase("SIGSTOP", lambda c, r: suspend_members(c, r.follower), one("no_answer"), options=SHORT),
+    HealthCase(
+        "SIGSTOP",
+        lambda c, roles: suspend_members(c, roles.follower),
+        on_follower("no_answer"),
+        options=SHORT_TIMEOUT,
+    ),
     HealthCase(
         "SIGSTOP of the leader",
-        lambda c, r: suspend_members(c, r.leader),
-        lambda r: {("no_answer", r.leader)},
+        lambda c, roles: suspend_members(c, roles.leader),
+        lambda roles: {("no_answer", roles.leader)},
         ELECTION_CODES,
-        lambda r: {r.leader},
-        options=SHORT,
+        lambda roles: {roles.leader},
+        options=SHORT_TIMEOUT,
     ),
     HealthCase(
         "SIGSTOP of all",
-        lambda c, r: suspend_members(c, *r),
-        every("no_answer"),
+        lambda c, roles: suspend_members(c, *roles),
+        on_every_member("no_answer"),
         frozenset(),
-        nobody,
-        options=SHORT,
+        no_members,
+        options=SHORT_TIMEOUT,
     ),
-    HealthCase("read-only", lambda c, r: inject_fault(c, r.follower, "read_only"), one("storage_error")),
-    HealthCase("never ready", lambda c, r: inject_fault(c, r.follower, "never_ready"), one("raft_not_ready")),
+    HealthCase(
+        "read-only",
+        lambda c, roles: inject_fault(c, roles.follower, "read_only"),
+        on_follower("storage_error"),
+    ),
+    HealthCase(
+        "never ready",
+        lambda c, roles: inject_fault(c, roles.follower, "never_ready"),
+        on_follower("raft_not_ready"),
+    ),
     HealthCase(
         "raft finds no leader",
-        lambda c, r: inject_fault(c, r.follower, "no_leader"),
-        one("raft_not_ready", "leaders_differ"),
+        lambda c, roles: inject_fault(c, roles.follower, "no_leader"),
+        on_follower("raft_not_ready", "leaders_differ"),
         ELECTION_CODES,
     ),
     HealthCase(
-        "main loop stands",
-        lambda c, r: inject_fault(c, r.follower, "unresponsive"),
-        one("process_unresponsive"),
+        "main loop hangs",
+        lambda c, roles: inject_fault(c, roles.follower, "unresponsive"),
+        on_follower("process_unresponsive"),
     ),
     HealthCase(
-        "threads dead", lambda c, r: inject_fault(c, r.follower, "threads_dead"), one("critical_threads_dead")
+        "threads dead",
+        lambda c, roles: inject_fault(c, roles.follower, "threads_dead"),
+        on_follower("critical_threads_dead"),
     ),
-    HealthCase("far behind", far_behind, one("lagging")),
+    HealthCase("lagging", make_follower_lag, on_follower("lagging")),
     HealthCase(
-        "the service leaves members out",
-        lambda c, r: unserved(c, NAME),
-        lambda r: {("not_in_service", 1), ("not_in_service", 2)},
-        restart_safe=anybody,
+        "the Service omits members",
+        lambda c, roles: narrow_service_selector(c, NAME),
+        lambda roles: {("not_in_service", 1), ("not_in_service", 2)},
+        restart_safe=all_members,
     ),
     HealthCase(
-        "a foreign pod on a claim",
-        lambda c, r: shared(c, r.follower),
-        one("claim_shared"),
-        restart_safe=anybody,
+        "a foreign pod on a PVC",
+        lambda c, roles: share_pvc(c, roles.follower),
+        on_follower("claim_shared"),
+        restart_safe=all_members,
     ),
     # The kubelet measures every ten seconds.
     HealthCase(
         "volume full",
-        lambda c, r: fill_volume(member_processes.find_data_dir(c, r.follower)),
-        one("volume_full"),
+        lambda c, roles: fill_volume(member_processes.find_data_dir(c, roles.follower)),
+        on_follower("volume_full"),
         frozenset({"storage_error"}),
         detection_seconds=30,
         options={"min_free_percent": 10},
     ),
-    # A member trusts a write that hangs for ten seconds.
+    # A member reports a hanging write only after ten seconds.
     HealthCase(
         "volume hangs",
-        lambda c, r: freeze_volume(c, r.follower),
-        one("storage_error"),
+        lambda c, roles: freeze_volume(c, roles.follower),
+        on_follower("storage_error"),
         frozenset({"process_unresponsive"}),
         detection_seconds=20,
     ),
 )
 
 
-CUT = (
+PARTITION_CASES = (
     HealthCase(
         "all packets dropped",
-        lambda c, r: isolate_members(c, r.follower),
-        one("no_answer"),
-        options=SHORT,
+        lambda c, roles: isolate_members(c, roles.follower),
+        on_follower("no_answer"),
+        options=SHORT_TIMEOUT,
         writes_possible=True,
     ),
     HealthCase(
         "a minority cut off from its peers",
-        lambda c, r: isolate_members(c, r.follower, except_node=True),
-        one("cluster_disconnected"),
+        lambda c, roles: isolate_members(c, roles.follower, except_node=True),
+        on_follower("cluster_disconnected"),
         ELECTION_CODES,
         writes_possible=True,
     ),
     HealthCase(
         "a majority cut off from its peers",
-        lambda c, r: isolate_members(c, r.follower, r.other, except_node=True),
-        lambda r: {*every("cluster_disconnected")(r), ("quorum_stale", None)},
+        lambda c, roles: isolate_members(c, roles.follower, roles.other, except_node=True),
+        lambda roles: {*on_every_member("cluster_disconnected")(roles), ("quorum_stale", None)},
         ELECTION_CODES,
-        nobody,
+        no_members,
         writes_possible=False,
     ),
     HealthCase(
         "the leader cut off from its peers",
-        lambda c, r: isolate_members(c, r.leader, except_node=True),
-        lambda r: {("cluster_disconnected", r.leader), ("leader_deposed", r.leader)},
+        lambda c, roles: isolate_members(c, roles.leader, except_node=True),
+        lambda roles: {("cluster_disconnected", roles.leader), ("leader_deposed", roles.leader)},
         ELECTION_CODES | {"split_brain"},
-        lambda r: {r.leader},
+        lambda roles: {roles.leader},
     ),
 )
 
 
 @pytest.mark.long
-def test_members_that_do_not_serve_or_do_not_reach_each_other(cluster: Cluster) -> None:
+def test_health_reports_the_exact_codes_for_members_that_do_not_serve_or_are_partitioned(
+    cluster: Cluster,
+) -> None:
     assert cluster.play("deploy", pc_probes=TOLERANT_PROBES).exit_code == 0
-    assert_health_cases(cluster, (*SERVING, *CUT))
-    one_deadline_however_many_hang(cluster)
-    killed_leader(cluster)
+    assert_health_cases(cluster, (*SERVING_CASES, *PARTITION_CASES))
+    check_hanging_members_cost_one_timeout(cluster)
+    check_unhealthy_while_leader_is_dead(cluster)
 
 
-def one_deadline_however_many_hang(cluster: Cluster) -> None:
-    """One silent member costs one deadline, and so do three."""
+def check_hanging_members_cost_one_timeout(cluster: Cluster) -> None:
+    """Assert that a check waits for one request timeout, whether one member hangs or all three."""
     poll_until_healthy(cluster)
     for ordinals in ((2,), (0, 1, 2)):
         with suspend_members(cluster, *ordinals):
-            found = probe_health(cluster.namespace, request_timeout=3)
-        assert not found["healthy"] and "no_answer" in reason_codes(found)
-        assert found["seconds"] < 2 * 3, "the members were not asked at the same time"
+            health = probe_health(cluster.namespace, request_timeout=3)
+        assert not health["healthy"] and "no_answer" in reason_codes(health)
+        assert health["seconds"] < 2 * 3, "the members were not queried in parallel"
 
 
-class Looks(Background):
-    """Looks without a pause and keeps every answer with the times of its beginning and end."""
+class HealthPoller(Background):
+    """Runs health checks without a pause, and records the start time, end time and result of each."""
 
     def __init__(self, cluster: Cluster) -> None:
         super().__init__()
         self.namespace = cluster.namespace
-        self.seen: list[tuple[float, float, bool]] = []
+        self.samples: list[tuple[float, float, bool]] = []
 
     def run(self) -> None:
         while not self.stop_event.is_set():
             begin = time.monotonic()
-            found = probe_health(self.namespace)
-            self.seen.append((begin, time.monotonic(), found["healthy"]))
+            health = probe_health(self.namespace)
+            self.samples.append((begin, time.monotonic(), health["healthy"]))
 
 
-def killed_leader(cluster: Cluster) -> None:
-    """While there is no process of the leader, no look may say healthy; looks before and after do."""
+def check_unhealthy_while_leader_is_dead(cluster: Cluster) -> None:
+    """Assert that no check passes while the leader's process is dead, and that checks before and after do."""
     for _kill in range(3):
         victim = poll_until_healthy(cluster)["groups"][0]["leader"]
-        with Looks(cluster) as looks:
-            wait_until(lambda looks=looks: any(healthy for _begin, _end, healthy in looks.seen))
-            gone = faults.kill_member(cluster, victim)
-            killed = time.monotonic()
-            back = member_processes.read_start_time(
-                member_processes.wait_for_server_pid(cluster, victim, other_than=gone)
+        with HealthPoller(cluster) as poller:
+            wait_until(lambda poller=poller: any(healthy for _begin, _end, healthy in poller.samples))
+            old_pid = faults.kill_member(cluster, victim)
+            killed_at = time.monotonic()
+            restarted_at = member_processes.read_start_time(
+                member_processes.wait_for_server_pid(cluster, victim, other_than=old_pid)
             )
             poll_until_healthy(cluster)
-            wait_until(lambda looks=looks, back=back: looks.seen[-1][0] > back and looks.seen[-1][2])
-        untrue = [
-            (begin - killed, end - killed)
-            for begin, end, healthy in looks.seen
-            if healthy and killed < begin and end < back
+            wait_until(
+                lambda poller=poller, restarted_at=restarted_at: (
+                    poller.samples[-1][0] > restarted_at and poller.samples[-1][2]
+                )
+            )
+        false_passes = [
+            (begin - killed_at, end - killed_at)
+            for begin, end, healthy in poller.samples
+            if healthy and killed_at < begin and end < restarted_at
         ]
-        assert not untrue, f"healthy although the leader was dead: {untrue}"
+        assert not false_passes, f"healthy although the leader was dead: {false_passes}"

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every generation of the server is deployed, read and judged alike; v0_4 with its real elections of 10-20
-s.
+"""The same faults give the same health results on every server generation.
+
+v0_4 runs with its real election timeouts of 10 to 20 seconds.
 """
 
 from __future__ import annotations
@@ -40,46 +41,48 @@ def test_the_same_faults_have_the_same_codes_in_every_generation(
 
 
 def check_fault_codes(cluster: Cluster, profile: str, groups: int) -> None:
-    def ask(**options: t.Any) -> Object:
+    def probe(**options: t.Any) -> Object:
         return probe_health(cluster.namespace, profile=profile, request_timeout=2, **options)
 
-    def whole(found: Object) -> bool:
-        return bool(found["healthy"])
+    def is_healthy(health: Object) -> bool:
+        return bool(health["healthy"])
 
-    first = wait_until(ask, whole)
-    assert len(first["groups"]) == groups and len(first["restart_safe"]) == 3
+    initial_health = wait_until(probe, is_healthy)
+    assert len(initial_health["groups"]) == groups and len(initial_health["restart_safe"]) == 3
     assert (
-        ask(checks=[{"that": "length(groups) == `9`", "says": "nine groups"}])["reasons"][0]["code"]
+        probe(checks=[{"that": "length(groups) == `9`", "says": "nine groups"}])["reasons"][0]["code"]
         == "check_failed"
     )
-    lead = first["groups"][0]["leader"]
-    one, other = sorted(set(first["restart_safe"]) - {lead})
+    leader = initial_health["groups"][0]["leader"]
+    follower, other = sorted(set(initial_health["restart_safe"]) - {leader})
 
-    with suspend_members(cluster, one):
-        hung = ask()
-        assert ("no_answer", one) in reason_codes_with_members(hung) and hung["writes_possible"]
-        assert not {lead, other} & set(hung["restart_safe"]), (
-            "without it they are all that is left of the majority"
+    with suspend_members(cluster, follower):
+        hung = probe()
+        assert ("no_answer", follower) in reason_codes_with_members(hung) and hung["writes_possible"]
+        assert not {leader, other} & set(hung["restart_safe"]), "the majority needs both remaining members"
+    wait_until(probe, is_healthy)
+
+    with isolate_members(cluster, follower, except_node=True):
+        isolated = wait_until(
+            probe, lambda health: ("leaders_differ", follower) in reason_codes_with_members(health)
         )
-    wait_until(ask, whole)
+        assert isolated["writes_possible"] and leader not in isolated["restart_safe"]
+    wait_until(probe, is_healthy)
 
-    with isolate_members(cluster, one, except_node=True):
-        alone = wait_until(ask, lambda found: ("leaders_differ", one) in reason_codes_with_members(found))
-        assert alone["writes_possible"] and lead not in alone["restart_safe"]
-    wait_until(ask, whole)
+    with fill_volume(find_data_dir(cluster, follower)):
+        wait_until(probe, lambda health: ("volume_full", follower) in reason_codes_with_members(health))
+    wait_until(probe, is_healthy)
 
-    with fill_volume(find_data_dir(cluster, one)):
-        wait_until(ask, lambda found: ("volume_full", one) in reason_codes_with_members(found))
-    wait_until(ask, whole)
-
-    lead = ask()["groups"][0]["leader"]
-    with suspend_members(cluster, lead):
-        dead = ask()
-        assert ("no_answer", lead) in reason_codes_with_members(dead)
-        if dead["groups"][0]["leader"] is None:  # on a busy machine, the election can end before the check
-            assert "no_leader" in reason_codes(dead)
-            assert dead["restart_safe"] == [] and not dead["writes_possible"]
-        assert dead["groups"][0]["leader"] != lead
-        followed = wait_until(ask, lambda found: bool(found["writes_possible"]))
-        assert not followed["healthy"] and followed["groups"][0]["leader"] != lead
-    wait_until(ask, whole)
+    leader = probe()["groups"][0]["leader"]
+    with suspend_members(cluster, leader):
+        leader_down = probe()
+        assert ("no_answer", leader) in reason_codes_with_members(leader_down)
+        if (
+            leader_down["groups"][0]["leader"] is None
+        ):  # on a busy machine, the election can end before the check
+            assert "no_leader" in reason_codes(leader_down)
+            assert leader_down["restart_safe"] == [] and not leader_down["writes_possible"]
+        assert leader_down["groups"][0]["leader"] != leader
+        after_election = wait_until(probe, lambda health: bool(health["writes_possible"]))
+        assert not after_election["healthy"] and after_election["groups"][0]["leader"] != leader
+    wait_until(probe, is_healthy)

@@ -112,7 +112,7 @@ def test_results_of_backups_and_restore_tests_reach_status_and_the_leases(cluste
     assert result["protection"]["restore_test_time"] and "backup_too_old" not in list_warnings(result)
 
 
-def test_a_failed_check_replaces_earlier_metrics(cluster, tmp_path):
+def test_failed_status_check_replaces_the_earlier_metrics_file(cluster, tmp_path):
     dest = tmp_path / "pc.prom"
     dest.write_text("placement_center_healthy 1\n")
     run = cluster.play("status", pc_context="missing", pc_metrics_dest=str(dest))
@@ -120,7 +120,7 @@ def test_a_failed_check_replaces_earlier_metrics(cluster, tmp_path):
     assert run.exit_code != 0 and (metrics["healthy"], metrics["status_success"]) == (0, 0)
 
 
-def test_an_unusable_destination_fails_without_showing_its_password(cluster, tmp_path):
+def test_unusable_metrics_destination_fails_without_showing_its_password(cluster, tmp_path):
     (tmp_path / "file").touch()
     for dest, reason in (
         (f"{tmp_path}/file/a.prom", "bad_input"),
@@ -131,7 +131,7 @@ def test_an_unusable_destination_fails_without_showing_its_password(cluster, tmp
         assert "sesame" not in json.dumps(run.failure())
 
 
-def test_an_operation_that_ends_during_the_check_is_not_unfinished(running):
+def test_operation_that_ends_during_the_health_check_is_not_reported_as_unfinished(running):
     kube, namespace = Kube({}), running.namespace
     with contextlib.ExitStack() as operation:
         operation.enter_context(Lease(kube, namespace, NAME, "update"))

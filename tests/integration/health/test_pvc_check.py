@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""pc_pvc_check against real claims: whole, full, left over, wrong, waiting, lost; and under rights that do
-not suffice.
+"""pc_pvc_check against real PVCs that are healthy, full, left over, wrong, pending or lost.
+
+It also runs with insufficient permissions.
 """
 
 from __future__ import annotations
@@ -24,45 +25,46 @@ from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.playbooks.call_health import DEFAULTS
 from tests.phrases import Phrase
 
-CLAIMS = [f"data-{NAME}-{i}" for i in range(3)]
+PVC_NAMES = [f"data-{NAME}-{i}" for i in range(3)]
 
 
-def check(cluster: Cluster, **options: t.Any) -> Object:
-    """One answer without the seconds that Ansible takes to start; an error as ``run`` would tell it."""
-    mine = {name: option.get("default") for name, option in pc_pvc_check.SPEC.items()}
+def run_pvc_check(cluster: Cluster, **options: t.Any) -> Object:
+    """Run the check in this process, to save Ansible's start. Return an error as the module would."""
+    module_defaults = {name: option.get("default") for name, option in pc_pvc_check.SPEC.items()}
     try:
         return check_pvcs(
-            ModuleContext({**DEFAULTS, **mine, "namespace": cluster.namespace, **options}, False)
+            ModuleContext({**DEFAULTS, **module_defaults, "namespace": cluster.namespace, **options}, False)
         )
     except PcError as exc:
         return {"reason": exc.reason, **exc.partial_result}
 
 
-def codes(findings: list[Object]) -> set[tuple[str, int | None]]:
+def get_codes(findings: list[Object]) -> set[tuple[str, int | None]]:
     return {(f["code"], f["ordinal"]) for f in findings}
 
 
-def soon(
-    cluster: Cluster, good: t.Callable[[Object], t.Any], seconds: float = 45, **options: t.Any
+def wait_for_result(
+    cluster: Cluster, accept: t.Callable[[Object], t.Any], seconds: float = 45, **options: t.Any
 ) -> Object:
-    """The first answer that is as it should be: the kubelet measures every ten seconds, controllers take
-    their time.
+    """Repeat the check until ``accept`` is true for its result, and return that result.
+
+    The kubelet measures every ten seconds, and controllers also need time.
     """
-    return wait_until(lambda: check(cluster, **options), good, seconds, pause=0.5)
+    return wait_until(lambda: run_pvc_check(cluster, **options), accept, seconds, pause=0.5)
 
 
-def claim(
-    cluster: Cluster, name: str, storage_class: str = "ssd", size: str = "1Gi", **other: t.Any
+def build_pvc(
+    cluster: Cluster, name: str, storage_class: str = "ssd", size: str = "1Gi", **extra_spec: t.Any
 ) -> Object:
     return {
         "apiVersion": "v1",
         "kind": "PersistentVolumeClaim",
-        "metadata": {"name": name, "namespace": cluster.namespace, "labels": other.pop("labels", {})},
+        "metadata": {"name": name, "namespace": cluster.namespace, "labels": extra_spec.pop("labels", {})},
         "spec": {
             "accessModes": ["ReadWriteOnce"],
             "storageClassName": storage_class,
             "resources": {"requests": {"storage": size}},
-            **other,
+            **extra_spec,
         },
     }
 
@@ -71,32 +73,32 @@ def apply(*objects: Object) -> None:
     kubectl("apply", "-f", "-", text=json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
 
 
-def message(found: Object, code: str) -> str:
-    return next(str(f["message"]) for f in (*found["reasons"], *found["concerns"]) if f["code"] == code)
+def find_message(result: Object, code: str) -> str:
+    return next(str(f["message"]) for f in (*result["reasons"], *result["concerns"]) if f["code"] == code)
 
 
-def test_nothing_there_is_not_ok(cluster: Cluster) -> None:
-    found = cluster.run_module("pc_pvc_check")
-    assert not found["ok"] and not found["changed"] and codes(found["reasons"]) == {("set_missing", None)}
-    found = cluster.run_module("pc_pvc_check", must_pass=True)
-    assert found["failed"] and found["reason"] == "set_missing" and found["claims"] == []
+def test_pvc_check_reports_a_missing_statefulset(cluster: Cluster) -> None:
+    result = cluster.run_module("pc_pvc_check")
+    assert (
+        not result["ok"] and not result["changed"] and get_codes(result["reasons"]) == {("set_missing", None)}
+    )
+    result = cluster.run_module("pc_pvc_check", must_pass=True)
+    assert result["failed"] and result["reason"] == "set_missing" and result["claims"] == []
 
 
 @pytest.mark.parametrize(
     "options", [{"min_free_percent": 101}, {"min_free_percent": -1}, {"previous": {"healthy": True}}]
 )
-def test_options_that_cannot_work_are_refused(cluster: Cluster, options: Object) -> None:
-    assert check(cluster, **options)["reason"] == "bad_input"
+def test_pvc_check_rejects_invalid_options(cluster: Cluster, options: Object) -> None:
+    assert run_pvc_check(cluster, **options)["reason"] == "bad_input"
 
 
 def check_pvcs_of_a_running_cluster(cluster: Cluster) -> None:
-    """Whole, growing, beside claims that are not its own, full, asked to grow, and deleted: one cluster's
-    life.
-    """
-    whole = soon(cluster, lambda found: found["ok"])
-    assert [row["claim"] for row in whole["claims"]] == CLAIMS and whole["requests"] <= 12
-    for row in whole["claims"]:
-        wanted = {
+    """Check one cluster's PVCs in turn: healthy, growing, next to foreign PVCs, full, resizing, deleted."""
+    healthy = wait_for_result(cluster, lambda result: result["ok"])
+    assert [row["claim"] for row in healthy["claims"]] == PVC_NAMES and healthy["requests"] <= 12
+    for row in healthy["claims"]:
+        expected = {
             "phase": "Bound",
             "capacity": "1Gi",
             "class": "ssd",
@@ -104,84 +106,94 @@ def check_pvcs_of_a_running_cluster(cluster: Cluster) -> None:
             "driver": "ebs.csi.aws.com",
             "expandable": True,
         }
-        assert wanted.items() <= row.items() and row["pods"] == [f"{NAME}-{row['ordinal']}"]
+        assert expected.items() <= row.items() and row["pods"] == [f"{NAME}-{row['ordinal']}"]
         assert row["used_bytes"] > 0 and row["inodes_used"] > 0 and row["bytes_per_hour"] is None
         assert row["volume"] == cluster.get("pvc", row["claim"])["spec"]["volumeName"]
-    assert codes(whole["concerns"]) <= {("no_snapshot_class", None)}
+    assert get_codes(healthy["concerns"]) <= {("no_snapshot_class", None)}
 
     with (find_data_dir(cluster, 1) / "grown").open("wb") as file:
         file.write(bytes(64 << 20))
-    grown = soon(
-        cluster, lambda found: (found["claims"][1]["bytes_per_hour"] or 0) > 64 << 20, previous=whole
+    grown = wait_for_result(
+        cluster, lambda result: (result["claims"][1]["bytes_per_hour"] or 0) > 64 << 20, previous=healthy
     )
     assert grown["ok"] and 0 < grown["claims"][1]["hours_until_full"] < 10
 
-    apply(claim(cluster, f"data-{NAME}-3"), claim(cluster, "data-other-0", labels={"app": "other"}))
-    beside = check(cluster)
-    assert beside["ok"] and ("orphan", 3) in codes(beside["concerns"]) and beside["foreign"] == []
-    assert [o["claim"] for o in beside["orphans"]] == [f"data-{NAME}-3"]
+    apply(build_pvc(cluster, f"data-{NAME}-3"), build_pvc(cluster, "data-other-0", labels={"app": "other"}))
+    with_orphan = run_pvc_check(cluster)
+    assert (
+        with_orphan["ok"]
+        and ("orphan", 3) in get_codes(with_orphan["concerns"])
+        and with_orphan["foreign"] == []
+    )
+    assert [o["claim"] for o in with_orphan["orphans"]] == [f"data-{NAME}-3"]
 
     with fill_volume(find_data_dir(cluster, 2)):
-        full = soon(cluster, lambda found: not found["ok"])
-        assert codes(full["reasons"]) == {("volume_full", 2)} and full["claims"][2]["free_percent"] < 10
-        assert check(cluster, must_pass=True)["reason"] == "volume_full"
-    soon(cluster, lambda found: found["ok"])
+        full = wait_for_result(cluster, lambda result: not result["ok"])
+        assert get_codes(full["reasons"]) == {("volume_full", 2)} and full["claims"][2]["free_percent"] < 10
+        assert run_pvc_check(cluster, must_pass=True)["reason"] == "volume_full"
+    wait_for_result(cluster, lambda result: result["ok"])
 
     kubectl(
         "patch",
         "pvc",
-        CLAIMS[1],
+        PVC_NAMES[1],
         "-n",
         cluster.namespace,
         "-p",
         '{"spec":{"resources":{"requests":{"storage":"2Gi"}}}}',
     )
-    asked = check(cluster)
-    assert codes(asked["reasons"]) == {("resize_pending", 1)} and ("claim_larger", 1) in codes(
-        asked["concerns"]
+    resizing = run_pvc_check(cluster)
+    assert get_codes(resizing["reasons"]) == {("resize_pending", 1)} and ("claim_larger", 1) in get_codes(
+        resizing["concerns"]
     )
-    kubectl("delete", "pvc", CLAIMS[2], "-n", cluster.namespace, "--wait=false")
-    assert ("claim_terminating", 2) in codes(check(cluster)["reasons"])
+    kubectl("delete", "pvc", PVC_NAMES[2], "-n", cluster.namespace, "--wait=false")
+    assert ("claim_terminating", 2) in get_codes(run_pvc_check(cluster)["reasons"])
 
 
 @pytest.fixture
-def few(cluster: Cluster, tmp_path: pathlib.Path) -> t.Iterator[Operator]:
-    """A user with the documented Role, without the optional one for node statistics."""
-    made = Operator(cluster, tmp_path, "observe")
-    yield made
-    made.remove()
+def observer(cluster: Cluster, tmp_path: pathlib.Path) -> t.Iterator[Operator]:
+    """Yield an account with the documented Role, but without the optional Role for node statistics."""
+    account = Operator(cluster, tmp_path, "observe")
+    yield account
+    account.remove()
 
 
-def test_pvcs_of_a_running_cluster_with_and_without_permissions(cluster: Cluster, few: Operator) -> None:
+def test_pvc_check_reports_missing_permissions_and_each_state_of_a_running_clusters_pvcs(
+    cluster: Cluster, observer: Operator
+) -> None:
     assert cluster.play("deploy").exit_code == 0
-    check_missing_permissions_are_named(cluster, few)
+    check_missing_permissions_are_named(cluster, observer)
     check_pvcs_of_a_running_cluster(cluster)
 
 
-def check_missing_permissions_are_named(cluster: Cluster, few: Operator) -> None:
-    """Without node statistics; then without what is read at the cluster scope."""
-    found = check(cluster, kubeconfig=few.kubeconfig)
-    assert found["ok"] and codes(found["concerns"]) >= {("space_unread", i) for i in range(3)}
-    found = check(cluster, kubeconfig=few.kubeconfig, min_free_percent=10)
-    assert codes(found["reasons"]) == {("free_space_unknown", i) for i in range(3)}
-    assert "nodes/proxy" in message(found, "free_space_unknown")
-    assert check(cluster, kubeconfig=few.kubeconfig, min_free_percent=0, must_pass=True)["ok"]
+def check_missing_permissions_are_named(cluster: Cluster, observer: Operator) -> None:
+    """Check first without access to node statistics, then also without access to cluster-scoped objects."""
+    result = run_pvc_check(cluster, kubeconfig=observer.kubeconfig)
+    assert result["ok"] and get_codes(result["concerns"]) >= {("space_unread", i) for i in range(3)}
+    result = run_pvc_check(cluster, kubeconfig=observer.kubeconfig, min_free_percent=10)
+    assert get_codes(result["reasons"]) == {("free_space_unknown", i) for i in range(3)}
+    assert "nodes/proxy" in find_message(result, "free_space_unknown")
+    assert run_pvc_check(cluster, kubeconfig=observer.kubeconfig, min_free_percent=0, must_pass=True)["ok"]
     kubectl("delete", "clusterrolebinding", f"placement-center-observe-{cluster.namespace}")
-    found = soon(cluster, lambda found: not found["ok"], kubeconfig=few.kubeconfig, min_free_percent=0)
-    assert {code for code, _ordinal in codes(found["reasons"])} == {"forbidden"}
-    said = " ".join(r["message"] for r in found["reasons"])
+    result = wait_for_result(
+        cluster, lambda result: not result["ok"], kubeconfig=observer.kubeconfig, min_free_percent=0
+    )
+    assert {code for code, _ordinal in get_codes(result["reasons"])} == {"forbidden"}
+    messages = " ".join(r["message"] for r in result["reasons"])
     assert all(
-        f'resource "{kind}"' in said
+        f'resource "{kind}"' in messages
         for kind in ("persistentvolumes", "storageclasses", "volumesnapshotclasses")
-    ), said
+    ), messages
 
 
 @pytest.fixture
-def classes(cluster: Cluster) -> t.Iterator[tuple[str, str]]:
-    """A class that deletes its volumes, makes them at once and never grows them; and one that the driver
-    refuses.
+def storage_classes(cluster: Cluster) -> t.Iterator[tuple[str, str]]:
+    """Yield the names of two StorageClasses.
+
+    The first deletes its volumes, binds them immediately and cannot expand them. The driver rejects the
+    parameters of the second.
     """
-    deletes, refused = f"deletes-{cluster.namespace}", f"refused-{cluster.namespace}"
+    deleting_class, invalid_class = f"deletes-{cluster.namespace}", f"refused-{cluster.namespace}"
     meta = {
         "apiVersion": "storage.k8s.io/v1",
         "kind": "StorageClass",
@@ -190,23 +202,23 @@ def classes(cluster: Cluster) -> t.Iterator[tuple[str, str]]:
     }
     kubectl("create", "namespace", cluster.namespace)
     apply(
-        {**meta, "metadata": {"name": deletes}, "reclaimPolicy": "Delete"},
+        {**meta, "metadata": {"name": deleting_class}, "reclaimPolicy": "Delete"},
         {
             **meta,
-            "metadata": {"name": refused},
+            "metadata": {"name": invalid_class},
             "reclaimPolicy": "Delete",
             "parameters": {"colour": "red"},
             "allowVolumeExpansion": True,
         },
     )
-    yield deletes, refused
-    kubectl("delete", "storageclass", deletes, refused)
+    yield deleting_class, invalid_class
+    kubectl("delete", "storageclass", deleting_class, invalid_class)
 
 
-def stateful_set(cluster: Cluster, storage_class: str) -> Object:
-    """Five members that no node takes: their claims are there, and nobody writes."""
+def build_statefulset(cluster: Cluster, storage_class: str) -> Object:
+    """Return a StatefulSet of five unschedulable pods, so that their PVCs exist but are never written to."""
     labels = {"app": "adopted"}
-    template = claim(cluster, "data", storage_class, "2Gi")
+    template = build_pvc(cluster, "data", storage_class, "2Gi")
     pod = {
         "nodeSelector": {"no": "node"},
         "containers": [
@@ -228,7 +240,7 @@ def stateful_set(cluster: Cluster, storage_class: str) -> Object:
     }
 
 
-def static_volume(cluster: Cluster, storage_class: str) -> Object:
+def build_static_pv(cluster: Cluster, storage_class: str) -> Object:
     return {
         "apiVersion": "v1",
         "kind": "PersistentVolume",
@@ -245,18 +257,18 @@ def static_volume(cluster: Cluster, storage_class: str) -> Object:
 
 
 @pytest.mark.core
-def test_every_way_in_which_a_claim_can_be_wrong_has_its_code(
-    cluster: Cluster, classes: tuple[str, str]
+def test_pvc_check_reports_each_kind_of_pvc_problem_with_its_reason_code(
+    cluster: Cluster, storage_classes: tuple[str, str]
 ) -> None:
-    """Claims made by hand before the set, as in a cluster that is adopted."""
-    deletes, refused = classes
-    lost = f"lost-{cluster.namespace}"
+    """The PVCs are created by hand before the StatefulSet, as in an adopted cluster."""
+    deleting_class, invalid_class = storage_classes
+    lost_pv = f"lost-{cluster.namespace}"
     apply(
-        claim(cluster, f"data-{NAME}-0", deletes, "1Gi"),
-        claim(cluster, f"data-{NAME}-1", refused, "2Gi"),
-        claim(cluster, f"data-{NAME}-2", deletes, "2Gi", labels={"app": "other"}),
-        static_volume(cluster, deletes),
-        claim(cluster, f"data-{NAME}-4", deletes, "2Gi", volumeName=lost),
+        build_pvc(cluster, f"data-{NAME}-0", deleting_class, "1Gi"),
+        build_pvc(cluster, f"data-{NAME}-1", invalid_class, "2Gi"),
+        build_pvc(cluster, f"data-{NAME}-2", deleting_class, "2Gi", labels={"app": "other"}),
+        build_static_pv(cluster, deleting_class),
+        build_pvc(cluster, f"data-{NAME}-4", deleting_class, "2Gi", volumeName=lost_pv),
     )
     kubectl(
         "wait",
@@ -266,12 +278,12 @@ def test_every_way_in_which_a_claim_can_be_wrong_has_its_code(
         cluster.namespace,
         "--timeout=60s",
     )
-    apply(stateful_set(cluster, deletes))
-    stranger = {"name": "v", "persistentVolumeClaim": {"claimName": f"data-{NAME}-3"}}
+    apply(build_statefulset(cluster, deleting_class))
+    shared_volume = {"name": "v", "persistentVolumeClaim": {"claimName": f"data-{NAME}-3"}}
     spec = {
         "nodeSelector": {"no": "node"},
         "containers": [{"name": "c", "image": "none"}],
-        "volumes": [stranger],
+        "volumes": [shared_volume],
     }
     apply(
         {
@@ -281,9 +293,9 @@ def test_every_way_in_which_a_claim_can_be_wrong_has_its_code(
             "spec": spec,
         }
     )
-    kubectl("delete", "pv", lost, "--wait=false")
-    kubectl("patch", "pv", lost, "-p", '{"metadata":{"finalizers":null}}', check=False)
-    wanted = {
+    kubectl("delete", "pv", lost_pv, "--wait=false")
+    kubectl("patch", "pv", lost_pv, "-p", '{"metadata":{"finalizers":null}}', check=False)
+    expected = {
         ("claim_size", 0),
         ("claim_pending", 1),
         ("claim_class", 1),
@@ -292,13 +304,15 @@ def test_every_way_in_which_a_claim_can_be_wrong_has_its_code(
         ("claim_lost", 4),
     }
 
-    def told(found: Object) -> bool:
-        return codes(found["reasons"]) == wanted and "unknown parameter" in message(found, "claim_pending")
+    def has_expected_reasons(result: Object) -> bool:
+        return get_codes(result["reasons"]) == expected and "unknown parameter" in find_message(
+            result, "claim_pending"
+        )
 
-    found = soon(cluster, told, 60, min_free_percent=0)
-    assert {o for c, o in codes(found["concerns"]) if c == "reclaim_delete"} == {0, 2, 3}
-    assert ("not_expandable", None) in codes(found["concerns"])
-    assert [f["claim"] for f in found["foreign"]] == [f"data-{NAME}-2"]
-    unmounted = check(cluster)
-    assert {("free_space_unknown", o) for o in (0, 2, 3)} <= codes(unmounted["reasons"])
-    assert Phrase.NOT_MOUNTED in message(unmounted, "free_space_unknown")
+    result = wait_for_result(cluster, has_expected_reasons, 60, min_free_percent=0)
+    assert {o for c, o in get_codes(result["concerns"]) if c == "reclaim_delete"} == {0, 2, 3}
+    assert ("not_expandable", None) in get_codes(result["concerns"])
+    assert [f["claim"] for f in result["foreign"]] == [f"data-{NAME}-2"]
+    unmounted = run_pvc_check(cluster)
+    assert {("free_space_unknown", o) for o in (0, 2, 3)} <= get_codes(unmounted["reasons"])
+    assert Phrase.NOT_MOUNTED in find_message(unmounted, "free_space_unknown")

@@ -85,7 +85,7 @@ def write_under_load(members):
 
 @contextlib.contextmanager
 def expect_no_loss_under_load(members):
-    """Run the block under load, from the moment at which the hold is seen to work."""
+    """Run the block under load, as soon as the log hold is observed to work."""
     started_at = time.monotonic()
     with write_under_load(members) as writers:
         wait_until(

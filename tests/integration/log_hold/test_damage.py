@@ -25,7 +25,7 @@ def restore(members, backup_id, **variables):
     assert run.exit_code == 0, run.output
 
 
-def test_missing_offsets_are_a_warning_that_blocks_no_operation(members):
+def test_missing_consumer_offsets_are_a_warning_that_blocks_no_operation(members):
     members.play_successfully("deploy", pc_log_hold=False)
     leader = read_member_ip(members, 1)
     group = broker_records.subscribe(leader, "idle", "alarms")
@@ -42,7 +42,7 @@ def test_missing_offsets_are_a_warning_that_blocks_no_operation(members):
     restore(members, create_backup(members, pc_ordinal=3)["id"])
 
 
-def test_a_restore_ends_a_stopped_upgrade_and_a_fence(members):
+def test_restore_ends_an_unfinished_upgrade_and_unfences_a_member(members):
     members.play_successfully("deploy", pc_log_hold=False)
     members.write_key("saved", "value")
     backup_id = create_backup(members)["id"]

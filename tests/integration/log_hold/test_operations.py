@@ -33,13 +33,13 @@ pytestmark = pytest.mark.long
 SNAPSHOT_SECONDS = int(os.environ.get("SNAPSHOT_SECONDS", "20"))
 
 
-def has_hold(members):
+def has_log_hold(members):
     return (
         "log-hold" in members.get("statefulset", NAME)["spec"]["template"]["spec"]["containers"][0]["command"]
     )
 
 
-def test_an_existing_cluster_gets_the_hold_and_is_then_upgraded_and_fenced_under_load(members, operator):
+def test_existing_cluster_gets_the_log_hold_and_is_then_upgraded_and_fenced_under_load(members, operator):
     # An account that cannot create pods deploys without the hold, unless the image has its published name.
     image = f"mirror.testbed/robustmq:{members.server.tag}"
     images.run_ctr("images", "tag", "--force", members.server.image, image)
@@ -47,7 +47,7 @@ def test_an_existing_cluster_gets_the_hold_and_is_then_upgraded_and_fenced_under
     run = members.play_successfully(
         "deploy", pc_log_hold=True, pc_image=image, pc_kubeconfig=account.kubeconfig
     )
-    assert "could not be tested" in run.output and not has_hold(members)
+    assert "could not be tested" in run.output and not has_log_hold(members)
 
     write_until(members, lambda: read_purged_index(members))
     assert "log_not_held" in list_warning_codes(members)
@@ -61,7 +61,7 @@ def test_an_existing_cluster_gets_the_hold_and_is_then_upgraded_and_fenced_under
         members.play_successfully("fence", pc_ordinal=3, pc_fence=False)
 
 
-def test_a_member_is_replaced_under_load_on_storage_with_slow_snapshots(members):
+def test_log_hold_lets_a_member_be_replaced_under_load_on_storage_with_slow_snapshots(members):
     with slow_storage_class(members, snapshotDelay=f"{SNAPSHOT_SECONDS}s") as storage:
         members.play_successfully("deploy", pc_log_hold=True, **storage)
         with expect_no_loss_under_load(members):
@@ -70,14 +70,14 @@ def test_a_member_is_replaced_under_load_on_storage_with_slow_snapshots(members)
             )
 
 
-def test_members_are_added_under_load(members):
+def test_log_hold_lets_scale_add_members_under_load_without_losing_writes(members):
     members.play_successfully("deploy", pc_log_hold=True)
     with expect_no_loss_under_load(members):
         members.play_successfully("scale", pc_replicas=5)
         members.ordinals = (1, 2, 3, 4, 5)
 
 
-def test_backups_with_the_hold_pass_a_drill_and_restore_with_and_without_the_hold(members, tmp_path):
+def test_backups_with_the_log_hold_pass_a_drill_and_restore_with_and_without_the_log_hold(members, tmp_path):
     key_file = tmp_path / "key"
     key_file.write_text(os.urandom(32).hex())
     key = {"pc_backup_signing_key_file": str(key_file)}
@@ -91,7 +91,7 @@ def test_backups_with_the_hold_pass_a_drill_and_restore_with_and_without_the_hol
 
     # Both backups restore into a cluster without the hold, which then purges its log.
     members.play_successfully("deploy", pc_log_hold=False)
-    assert not has_hold(members)
+    assert not has_log_hold(members)
     for backup_id, method in ((snapshot_id, {}), (restic_id, RESTIC)):
         run = run_restore(members, backup_id, **method, **key)
         assert run.exit_code == 0, run.output
@@ -104,21 +104,21 @@ def test_backups_with_the_hold_pass_a_drill_and_restore_with_and_without_the_hol
     kubectl("delete", "namespace", members.namespace)
     run = run_restore(members, snapshot_id, **key)
     assert run.exit_code == 0, run.output
-    assert has_hold(members) and sorted(members.list_values(3, "k")) == values
+    assert has_log_hold(members) and sorted(members.list_values(3, "k")) == values
 
 
-def test_an_image_without_a_shell_and_an_unknown_release_run_without_the_hold(cluster):
+def test_image_without_a_shell_and_an_unknown_release_run_without_the_log_hold(cluster):
     members = RealCluster.for_server(REFERENCE_SERVER, cluster.namespace)
     distroless = {"pc_log_hold": True, "pc_image": f"{REFERENCE_SERVER.image}-distroless"}
     assert "lacks Bash" in members.play_successfully("deploy", **distroless).output
-    assert not has_hold(members) and members.play_successfully("deploy", **distroless).changed == 0
+    assert not has_log_hold(members) and members.play_successfully("deploy", **distroless).changed == 0
     members.play_successfully("deploy", pc_log_hold=True)
-    assert has_hold(members)
+    assert has_log_hold(members)
     assert "log_not_held" in members.play_successfully("upgrade", pc_image=REFERENCE_SERVER.next).output
-    assert not has_hold(members)
+    assert not has_log_hold(members)
 
 
-def test_rollback_and_gather_under_load(members):
+def test_log_hold_lets_gather_and_rollback_run_under_load_without_losing_writes(members):
     members.play_successfully("deploy", pc_log_hold=True)
     members.play_successfully("upgrade", pc_env={"CHANGED": "yes"})
     split_leaders(members)
@@ -128,14 +128,14 @@ def test_rollback_and_gather_under_load(members):
         assert members.play_successfully("rollback").changed
 
 
-def test_a_file_copy_of_a_held_volume_starts(members):
+def test_member_starts_on_a_file_copy_of_a_volume_with_the_log_hold(members):
     members.play_successfully("deploy", pc_log_hold=True, **NO_SNAPSHOTS)
     write_until(members, lambda: read_purged_index(members))
     members.play_successfully("replace_member", pc_ordinal=3, pc_discard=f"{NAME}-3", pc_pause_writes=300)
     assert_members_complete(members)
 
 
-def test_without_the_hold_the_same_load_is_refused(members):
+def test_replace_member_under_load_on_slow_storage_is_refused_without_the_log_hold(members):
     with slow_storage_class(members, snapshotDelay=f"{SNAPSHOT_SECONDS}s") as storage:
         members.play_successfully("deploy", pc_log_hold=False, **storage)
         with write_under_load(members):

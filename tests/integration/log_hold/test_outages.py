@@ -34,14 +34,14 @@ from .support import (
 )
 
 
-def restart_server(members, ordinal, number):
+def restart_server(members, ordinal, signal_number):
     pid = find_server_pid(members, ordinal)
-    os.kill(pid, number)
+    os.kill(pid, signal_number)
     wait_for_server_pid(members, ordinal, other_than=pid, seconds=60)
 
 
 @pytest.mark.core
-def test_a_frozen_member_returns_complete_although_the_leader_restarts(members):
+def test_log_hold_keeps_a_frozen_member_complete_although_the_leader_restarts(members):
     members.play_successfully("deploy", pc_log_hold=True)
     with faults.suspend_members(members, 3):
         write_entries(members, WRITE_BY_GROUP)
@@ -58,7 +58,7 @@ def test_a_frozen_member_returns_complete_although_the_leader_restarts(members):
 
 
 @pytest.mark.long
-def test_a_frozen_leader_returns_complete_although_the_other_members_crash(members):
+def test_log_hold_keeps_a_frozen_leader_complete_although_the_other_members_crash(members):
     members.play_successfully("deploy", pc_log_hold=True)
     write_until(members, lambda: read_purged_index(members))
     with faults.suspend_members(members, 1):
@@ -72,7 +72,7 @@ def test_a_frozen_leader_returns_complete_although_the_other_members_crash(membe
 
 
 @pytest.mark.long
-def test_the_hold_ends_on_a_full_disk_and_does_not_block_a_snapshot_transfer(members):
+def test_log_hold_ends_on_a_full_disk_and_does_not_block_a_snapshot_transfer(members):
     members.play_successfully("deploy", pc_log_hold=True)
     filler = find_data_dir(members, 1) / "filler"
     with faults.suspend_members(members, 3):
@@ -93,9 +93,9 @@ def test_the_hold_ends_on_a_full_disk_and_does_not_block_a_snapshot_transfer(mem
 
 
 @pytest.mark.long
-def test_a_held_server_exits_in_time_and_a_member_outlives_its_log_hold(members):
+def test_server_with_the_log_hold_exits_in_time_and_survives_a_killed_log_hold_script(members):
     members.play_successfully("deploy", pc_log_hold=True)
-    check_a_held_server_exits_within_its_grace_period_and_its_idle_groups_still_work(members)
+    check_server_exits_within_its_grace_period_and_idle_groups_still_work(members)
     check_a_member_outlives_its_log_hold(members)
 
 
@@ -121,7 +121,7 @@ def check_a_member_outlives_its_log_hold(members):
     assert members.probe_health()["members"][0]["restarts"] == 0
 
 
-def check_a_held_server_exits_within_its_grace_period_and_its_idle_groups_still_work(members):
+def check_server_exits_within_its_grace_period_and_idle_groups_still_work(members):
     with faults.suspend_members(members, 3):
         write_entries(members)
         # A server that waits for its snapshot build needs 20 seconds, and would be killed.
@@ -142,7 +142,7 @@ def check_a_held_server_exits_within_its_grace_period_and_its_idle_groups_still_
 @pytest.mark.parametrize(
     "default, limit, cause", [("200000", "2000", "has 2000 entries"), ("86400", "10", "lasted 10 seconds")]
 )
-def test_the_hold_ends_at_its_limit_and_the_damage_is_found(members, default, limit, cause):
+def test_log_hold_ends_at_its_limit_and_the_missing_records_are_reported(members, default, limit, cause):
     members.play_successfully("deploy", pc_log_hold=True)
     index = members.list_member_pods()[0]["spec"]["containers"][0]["command"].index(default)
     patch = [{"op": "replace", "path": f"/spec/template/spec/containers/0/command/{index}", "value": limit}]

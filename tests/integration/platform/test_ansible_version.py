@@ -22,7 +22,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
 pytestmark = pytest.mark.long
 
 
-def test_the_main_operations_keep_every_write(cluster):
+def test_upgrade_backup_drill_and_restore_keep_every_acknowledged_write(cluster):
     cluster.play_successfully("deploy", "--check")
     cluster.play_successfully("deploy")
     assert cluster.play_successfully("deploy").changed == 0
@@ -43,7 +43,7 @@ def test_the_main_operations_keep_every_write(cluster):
     assert cluster.play_successfully("fleet").last_result("pc_fleet")["healthy"]
 
 
-def test_text_from_the_cluster_and_from_a_survey_stays_text(cluster, tmp_path):
+def test_jinja_in_cluster_data_and_awx_survey_answers_is_not_evaluated(cluster, tmp_path):
     marker = tmp_path / "evaluated"
     template = f"{{{{ lookup('pipe', 'touch {marker}') }}}}"
     # Before 2.19, Ansible also converts text that looks like a Python value.

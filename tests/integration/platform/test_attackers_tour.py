@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Somebody who may edit the cluster's namespace leaves there all that he can think of; an operator with
-the documented Roles goes on with his work, and touches nothing outside it.
+"""A user who may edit the cluster's namespace fills it with forged objects.
+
+An operator with the documented Roles can still run the playbooks, and they change nothing outside the
+namespace.
 """
 
 from __future__ import annotations
@@ -29,13 +31,19 @@ from tests.integration.support.playbooks.expand_runs import run_expand
 from tests.integration.support.playbooks.restore_runs import list_drill_leftovers, roll_back_restore
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, wait_for_condition
 
-POD: Object = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "pc-planted", "namespace": "default"}}
-POD["spec"] = {"containers": [{"name": "x", "image": "x", "securityContext": {"privileged": True}}]}
+PRIVILEGED_POD: Object = {
+    "apiVersion": "v1",
+    "kind": "Pod",
+    "metadata": {"name": "pc-planted", "namespace": "default"},
+}
+PRIVILEGED_POD["spec"] = {
+    "containers": [{"name": "x", "image": "x", "securityContext": {"privileged": True}}]
+}
 
 
 @contextlib.contextmanager
-def prepared(cluster: Cluster, account: Operator) -> t.Iterator[str]:
-    """A namespace for drills, with something of its owner's in it."""
+def create_drill_namespace(cluster: Cluster, account: Operator) -> t.Iterator[str]:
+    """Yield the name of a namespace for drills that already contains a ConfigMap of its owner."""
     name = f"{cluster.namespace}-drill"
     kubectl("create", "namespace", name)
     kubectl("create", "configmap", "owners", "-n", name)
@@ -47,7 +55,7 @@ def prepared(cluster: Cluster, account: Operator) -> t.Iterator[str]:
 
 
 @pytest.mark.long
-def test_whoever_edits_the_namespace_reaches_nothing_outside_it(
+def test_forged_objects_in_the_namespace_make_no_playbook_change_anything_outside_the_namespace(
     cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     account = operator("observe", "backup", "restore", "expand")
@@ -57,58 +65,69 @@ def test_whoever_edits_the_namespace_reaches_nothing_outside_it(
     cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
     volume = f"theirs-{cluster.namespace}"
 
-    with another_team.temporary_released_pv(volume), prepared(cluster, account) as scratch:
+    with (
+        another_team.temporary_released_pv(volume),
+        create_drill_namespace(cluster, account) as drill_namespace,
+    ):
         before = another_team.read_pv_spec(volume)
         attacker.plant(attacks.build_endless_lease(f"{NAME}-drill-operation"))
-        with taken_meanwhile(account, cluster.namespace):
-            backup = backups_survive(cluster, attacker, volume)
-            no_journal_moves_a_volume(cluster, attacker, volume)
-        a_drill_is_not_deceived(cluster, attacker, backup, volume, scratch)
-        no_note_makes_a_pod(cluster, attacker)
+        with acquire_lease_in_background(account, cluster.namespace):
+            backup = check_backups_survive(cluster, attacker, volume)
+            check_forged_journal_is_rejected(cluster, attacker, volume)
+        check_drill_ignores_forged_objects(cluster, attacker, backup, volume, drill_namespace)
+        check_forged_state_creates_no_pod(cluster, attacker)
 
         assert another_team.read_pv_spec(volume) == before
         assert not kubectl("get", "pod", "pc-planted", "-n", "default", "--ignore-not-found")
-        assert kubectl("get", "configmap", "owners", "-n", scratch, "-o", "name")
+        assert kubectl("get", "configmap", "owners", "-n", drill_namespace, "-o", "name")
 
 
 @contextlib.contextmanager
-def taken_meanwhile(account: Operator, namespace: str) -> t.Iterator[None]:
-    """A Lease that says it lasts for ever is had after a minute, which is spent on other things."""
-    had = threading.Event()
+def acquire_lease_in_background(account: Operator, namespace: str) -> t.Iterator[None]:
+    """Assert that a Lease with an endless duration can be acquired.
 
-    def take() -> None:
+    That takes a minute, so it runs in a thread while the block does other work.
+    """
+    acquired = threading.Event()
+
+    def acquire() -> None:
         with Lease(Kube({"kubeconfig": account.kubeconfig}), namespace, f"{NAME}-drill", "drill"):
-            had.set()
+            acquired.set()
 
-    thread = threading.Thread(target=take)
+    thread = threading.Thread(target=acquire)
     thread.start()
     yield
     thread.join()
-    assert had.is_set()
+    assert acquired.is_set()
 
 
-def backups_survive(cluster: Cluster, attacker: Attacker, volume: str) -> str:
-    """A good backup is made among pods that answer for its Jobs, and costs no older one its snapshot."""
+def check_backups_survive(cluster: Cluster, attacker: Attacker, volume: str) -> str:
+    """Assert that a backup succeeds although forged pods report results for its Jobs, and return its ID.
+
+    The older backup must keep its snapshot.
+    """
     first = create_backup(cluster)["id"]
-    kept = {o["metadata"]["uid"] for o in list_snapshot_contents(cluster)}
+    old_content_uids = {o["metadata"]["uid"] for o in list_snapshot_contents(cluster)}
     attacker.kubectl(
         "label", "cm", f"{NAME}-b-{first}", f"{LABEL_PREFIX}/backup-state=unfinished", "--overwrite"
     )
-    like_ours = f"{NAME}-b-{attacks.FAKE_BACKUP_ID}-source"
+    forged_pvc_name = f"{NAME}-b-{attacks.FAKE_BACKUP_ID}-source"
     labels = {f"{LABEL_PREFIX}/set": NAME, f"{LABEL_PREFIX}/backup": attacks.FAKE_BACKUP_ID}
-    attacker.plant(attacks.build_forged_pvc(like_ours, volume, labels))
+    attacker.plant(attacks.build_forged_pvc(forged_pvc_name, volume, labels))
 
-    with attacker.impersonate_job_pods() as answered:
+    with attacker.impersonate_job_pods() as impersonated_jobs:
         second = create_backup(cluster)
-    assert answered and second["level"] == 2
-    assert second["cleaned"] == [f"PersistentVolumeClaim/{like_ours}"]
-    after = {o["metadata"]["uid"]: o["spec"]["deletionPolicy"] for o in list_snapshot_contents(cluster)}
-    assert kept < after.keys() and set(after.values()) == {"Retain"}
+    assert impersonated_jobs and second["level"] == 2
+    assert second["cleaned"] == [f"PersistentVolumeClaim/{forged_pvc_name}"]
+    policy_by_uid = {
+        o["metadata"]["uid"]: o["spec"]["deletionPolicy"] for o in list_snapshot_contents(cluster)
+    }
+    assert old_content_uids < policy_by_uid.keys() and set(policy_by_uid.values()) == {"Retain"}
     return str(second["id"])
 
 
-def no_journal_moves_a_volume(cluster: Cluster, attacker: Attacker, volume: str) -> None:
-    """A restore that was never begun is not undone."""
+def check_forged_journal_is_rejected(cluster: Cluster, attacker: Attacker, volume: str) -> None:
+    """Assert that a forged journal cannot roll back a restore that never started."""
     attacker.plant(attacks.build_forged_journal(cluster.namespace, new={"0": volume}))
     assert roll_back_restore(cluster, attacks.FAKE_BACKUP_ID).failure()["reason"] in (
         "journal_unproven",
@@ -117,25 +136,25 @@ def no_journal_moves_a_volume(cluster: Cluster, attacker: Attacker, volume: str)
     attacker.kubectl("delete", "configmap", f"{NAME}-restore")
 
 
-def a_drill_is_not_deceived(
-    cluster: Cluster, attacker: Attacker, backup: str, volume: str, scratch: str
+def check_drill_ignores_forged_objects(
+    cluster: Cluster, attacker: Attacker, backup: str, volume: str, drill_namespace: str
 ) -> None:
-    """Neither by a claim with its labels nor by other words for the files that name a member."""
+    """Assert that a drill ignores a PVC with the drill's labels and forged member identity files."""
     labels = {f"{LABEL_PREFIX}/set": NAME, f"{LABEL_PREFIX}/drill": cluster.namespace}
     names = {"raft.metadata": "id = 9", "config.node.conf": "id = 9"}
     attacker.plant(
         attacks.build_forged_pvc(f"{NAME}-b-{attacks.FAKE_BACKUP_ID}-d0", volume, labels),
         *(attacks.build_config_map(f"{NAME}-b-{backup}-i{ordinal}", names) for ordinal in range(3)),
     )
-    run = cluster.play("drill", pc_backup_id=backup, pc_drill_namespace=scratch)
-    assert run.exit_code == 0 and run.last_result("pc_drill")["scratch"] == scratch, run.output
-    wait_for_condition(lambda: list_drill_leftovers(cluster) == [], "all of it is gone")
+    run = cluster.play("drill", pc_backup_id=backup, pc_drill_namespace=drill_namespace)
+    assert run.exit_code == 0 and run.last_result("pc_drill")["scratch"] == drill_namespace, run.output
+    wait_for_condition(lambda: list_drill_leftovers(cluster) == [], "the drill's objects are deleted")
 
 
-def no_note_makes_a_pod(cluster: Cluster, attacker: Attacker) -> None:
-    """Where the set is gone, what a note says of it is made only if it is that set."""
+def check_forged_state_creates_no_pod(cluster: Cluster, attacker: Attacker) -> None:
+    """Assert that expand does not recreate a missing StatefulSet from a ConfigMap that describes a pod."""
     live = cluster.get("statefulset", NAME)
     attacker.kubectl("delete", "statefulset", NAME, "--cascade=orphan")
-    note = {"uid": live["metadata"]["uid"], "managers": [], "set": json.dumps(POD)}
-    attacker.plant(attacks.build_config_map(f"{NAME}-recreate", note))
+    forged_state = {"uid": live["metadata"]["uid"], "managers": [], "set": json.dumps(PRIVILEGED_POD)}
+    attacker.plant(attacks.build_config_map(f"{NAME}-recreate", forged_state))
     assert run_expand(cluster, "1Gi").failure()["reason"] == "recreate_pending"

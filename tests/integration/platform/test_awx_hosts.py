@@ -53,7 +53,9 @@ def awx(accounts: list[Operator], tmp_path: pathlib.Path) -> Awx:
     return server
 
 
-def test_a_job_for_staging_changes_only_the_staging_cluster(awx: Awx, clusters: list[Cluster]) -> None:
+def test_awx_job_for_the_staging_host_changes_only_the_staging_cluster(
+    awx: Awx, clusters: list[Cluster]
+) -> None:
     first, staging = clusters
     before = first.read_resource_versions()
     awx.hosts["staging"]["pc_paused"] = False
@@ -62,11 +64,13 @@ def test_a_job_for_staging_changes_only_the_staging_cluster(awx: Awx, clusters: 
     assert list(job.artifacts["placement_center_clusters"]) == ["staging"]
     assert read_annotation(staging, "paused"), "an answer overrides the host's variable"
     awx.run_template("pause", pc_hosts="staging")
-    assert not read_annotation(staging, "paused"), "an unanswered question does not"
+    assert not read_annotation(staging, "paused"), "an unanswered question overrides nothing"
     assert first.read_resource_versions() == before
 
 
-def test_without_hosts_a_writing_job_fails_and_a_reading_job_warns(awx: Awx, clusters: list[Cluster]) -> None:
+def test_awx_job_without_pc_hosts_fails_if_writing_and_warns_if_read_only(
+    awx: Awx, clusters: list[Cluster]
+) -> None:
     before = [cluster.read_resource_versions() for cluster in clusters]
     output = awx.run_template("pause", "failed").output
     assert "bad_input" in output and "pc_hosts" in output
@@ -75,13 +79,13 @@ def test_without_hosts_a_writing_job_fails_and_a_reading_job_warns(awx: Awx, clu
     assert [cluster.read_resource_versions() for cluster in clusters] == before
 
 
-def test_a_job_that_names_its_namespace_needs_no_hosts(awx: Awx, clusters: list[Cluster]) -> None:
+def test_awx_job_with_pc_namespace_needs_no_pc_hosts(awx: Awx, clusters: list[Cluster]) -> None:
     for answer, expected in (("true", [False, True]), ("false", [False, False])):
         awx.run_template("pause", pc_namespace=clusters[1].namespace, pc_paused=answer)
         assert [bool(read_annotation(cluster, "paused")) for cluster in clusters] == expected
 
 
-def test_the_schedule_backs_up_the_first_cluster_and_the_workflow_the_selected_one(
+def test_awx_schedule_backs_up_the_first_cluster_and_the_workflow_the_selected_cluster(
     awx: Awx, clusters: list[Cluster]
 ) -> None:
     def count_snapshots() -> list[int]:
@@ -99,7 +103,9 @@ def test_the_schedule_backs_up_the_first_cluster_and_the_workflow_the_selected_o
     wait_until(lambda: count_snapshots() == [1, 0])
 
 
-def test_monitoring_labels_from_the_survey_outlast_the_next_job(awx: Awx, clusters: list[Cluster]) -> None:
+def test_monitoring_labels_from_an_awx_survey_are_kept_by_the_next_job(
+    awx: Awx, clusters: list[Cluster]
+) -> None:
     install_operator_crds()
     for answers in ({"pc_monitoring_labels": "{release: prometheus}"}, {}):
         awx.run_template("monitoring", pc_hosts="staging", **answers)

@@ -26,7 +26,9 @@ from tests.unit.awx_assets import (
 )
 
 
-def test_the_client_commands_of_the_guide_work(tmp_path: pathlib.Path) -> None:
+def test_awx_cli_commands_of_the_guide_create_credentials_templates_and_schedules(
+    tmp_path: pathlib.Path,
+) -> None:
     """``AWX_CLIENT_PYTHON`` selects another Python in which awxkit is installed."""
     client = [os.environ.get("AWX_CLIENT_PYTHON", sys.executable), str(ROOT / "docs/awx/awx_cli.py")]
     files = {"token": "a-token", "ca.crt": "a-ca", "kubeconfig": "a-kubeconfig", "webhook.json": "{}"}
@@ -48,7 +50,7 @@ def test_the_client_commands_of_the_guide_work(tmp_path: pathlib.Path) -> None:
     assert counts == [len(JOBS), 3, 1]
 
 
-def test_an_import_over_the_released_assets_removes_the_defaults_and_keeps_added_hosts() -> None:
+def test_awx_import_over_released_assets_removes_survey_defaults_and_keeps_added_hosts() -> None:
     released = subprocess.check_output(["git", "show", "92c95649:docs/awx/assets.yml"], cwd=ROOT, text=True)
     server = create_awx()
     assert import_assets(server, released, SCHEDULES)

@@ -26,7 +26,7 @@ def test_emoji_are_accepted_and_stored_as_typed(cluster: Cluster, space: str) ->
     assert cluster.get("configmap", "text")["metadata"]["annotations"] == {"note": TEXT}
 
 
-def test_an_encrypted_windows_kubeconfig_acts_as_the_user_that_it_impersonates(
+def test_vault_encrypted_windows_kubeconfig_connects_as_the_impersonated_user(
     cluster: Cluster, space: str, tmp_path: pathlib.Path
 ) -> None:
     kubectl("create", "rolebinding", "readers", "-n", space, "--clusterrole=view", "--group=readers")
@@ -43,7 +43,7 @@ def test_an_encrypted_windows_kubeconfig_acts_as_the_user_that_it_impersonates(
     assert failure["reason"] == "forbidden" and "viewer" in failure["msg"], failure
 
 
-def test_the_advice_for_a_slow_api_server_works(running: Cluster) -> None:
+def test_slow_api_server_fails_with_a_request_timeout_hint_that_works(running: Cluster) -> None:
     with faulty_api_proxy(delay_seconds=1.5) as (options, _faults):
         failure = running.play("history", pc_kubeconfig=options["kubeconfig"], pc_request_timeout=1).failure()
         assert failure["reason"] == "unreachable" and "pc_request_timeout=30" in failure["hint"], failure

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every playbook command of the documentation is typed as it stands there, in an order in which a person
-might come to it.
-"""
+"""Run every playbook command of the documentation as written, in an order that a user might follow."""
 
 from __future__ import annotations
 
@@ -19,14 +17,14 @@ from tests.integration.support.cluster import XFS, Cluster, kubectl
 from tests.integration.support.services.monitoring import install_operator_crds
 
 IMAGE = "pc_image=robustmq/placement-center"
-PUBLISHED = "pc_image=ghcr.io/robustmq/robustmq:v0.4.11"  # another server, so it gets its own namespace
-EXAMPLE = "20261125-080910-405c"  # a backup that is not here
-# Each with the reason code of its refusal, or nothing where it does what the page says.
-ORDER: list[tuple[str, str]] = [
-    # Nobody has made the Secret here, so nothing is changed.
+PUBLISHED_IMAGE = "pc_image=ghcr.io/robustmq/robustmq:v0.4.11"  # another server, so it gets its own namespace
+EXAMPLE = "20261125-080910-405c"  # the ID of a backup that does not exist here
+# Each command with the reason code that it fails with, or "" if it succeeds as documented.
+ORDERED_COMMANDS: list[tuple[str, str]] = [
+    # The Secret does not exist here, so nothing is changed.
     ("deploy -e pc_profile=v0_4 -e pc_admin_secret=my-login", "admin_secret_missing"),
-    (f"deploy -e {PUBLISHED} --check --diff", ""),
-    (f"deploy -e {PUBLISHED}", ""),
+    (f"deploy -e {PUBLISHED_IMAGE} --check --diff", ""),
+    (f"deploy -e {PUBLISHED_IMAGE}", ""),
     ("deploy", ""),
     ("deploy -e @cluster.yml", ""),
     # This cluster's profile has no member Services. test_address_migration.py runs the switch on v0_4.
@@ -85,7 +83,7 @@ ORDER: list[tuple[str, str]] = [
     (
         "drain -e pc_node=worker-3 -e pc_cordon=true --check",
         "node_missing",
-    ),  # nobody's node has this name here
+    ),  # no node has this name here
     ("drain -e pc_node=worker-3 -e pc_cordon=true", "node_missing"),
     ("drain -e pc_node=worker-3,worker-4 -e pc_cordon=true", "node_missing"),
     ("replace_member -e pc_ordinal=0", "nothing_to_replace"),
@@ -169,18 +167,18 @@ MONITORING_COMMANDS = [
 
 
 @pytest.mark.core
-def test_every_command_of_the_documentation_is_in_the_order() -> None:
+def test_command_lists_contain_every_playbook_command_of_the_documentation() -> None:
     # A command in a sample summary is output, not an instruction of the page.
     texts = [re.sub(r"(?m)^ +Summary of .*\n(?: +.*\n)+", "", page.read_text()) for page in PAGES]
-    documented = {" ".join(words[1:]) for text in texts for words in find_playbook_commands(text)}
-    lines = [*(line for line, _code in ORDER), *MONITORING_COMMANDS]
+    documented = {" ".join(command[1:]) for text in texts for command in find_playbook_commands(text)}
+    lines = [*(line for line, _code in ORDERED_COMMANDS), *MONITORING_COMMANDS]
     assert set(lines) >= UNDOCUMENTED_COMMANDS
     assert {f"robustmq.placement_center.{line}" for line in set(lines) - UNDOCUMENTED_COMMANDS} == documented
 
 
 @pytest.fixture
-def prepared(cluster: Cluster) -> t.Iterator[str]:
-    """A namespace that somebody has made for drills."""
+def drill_namespace(cluster: Cluster) -> t.Iterator[str]:
+    """Yield the name of a namespace that an administrator has created for drills."""
     name = f"{cluster.namespace}-drill"
     kubectl("create", "namespace", name)
     yield name
@@ -188,43 +186,50 @@ def prepared(cluster: Cluster) -> t.Iterator[str]:
 
 
 @pytest.fixture
-def published(cluster: Cluster) -> t.Iterator[Cluster]:
+def published_image_cluster(cluster: Cluster) -> t.Iterator[Cluster]:
     other = Cluster(f"{cluster.namespace}-published")
     yield other
     other.remove()
 
 
 @pytest.mark.long
-def test_every_command_of_the_documentation_does_what_its_page_says(
-    cluster: Cluster, published: Cluster, prepared: str, class_name: str, tmp_path: pathlib.Path
+def test_every_documented_playbook_command_succeeds_or_fails_with_the_expected_reason(
+    cluster: Cluster,
+    published_image_cluster: Cluster,
+    drill_namespace: str,
+    class_name: str,
+    tmp_path: pathlib.Path,
 ) -> None:
-    other_class = {
+    storage_class = {
         "apiVersion": "storage.k8s.io/v1",
         "kind": "StorageClass",
         "metadata": {"name": class_name},
     }
-    kubectl("create", "-f", "-", text=json.dumps({**other_class, "provisioner": "ebs.csi.aws.com"}))
-    mine = tmp_path / "mine.yml"
-    mine.write_text(json.dumps({"pc_namespace": cluster.namespace}))
-    size: dict[str, t.Any] = {}
-    for line, code in ORDER:
-        playbook, *words = shlex.split(line.replace("_class=fast", f"_class={class_name}"))
-        typed = [
+    kubectl("create", "-f", "-", text=json.dumps({**storage_class, "provisioner": "ebs.csi.aws.com"}))
+    vars_file = tmp_path / "mine.yml"
+    vars_file.write_text(json.dumps({"pc_namespace": cluster.namespace}))
+    size_variables: dict[str, t.Any] = {}
+    for line, code in ORDERED_COMMANDS:
+        playbook, *documented_arguments = shlex.split(line.replace("_class=fast", f"_class={class_name}"))
+        arguments = [
             (
-                f"@{mine}"
-                if word.startswith("@")
-                else word.replace("pc_namespace=a", f"pc_namespace={cluster.namespace}")
+                f"@{vars_file}"
+                if argument.startswith("@")
+                else argument.replace("pc_namespace=a", f"pc_namespace={cluster.namespace}")
             )
-            for word in words
+            for argument in documented_arguments
         ]
-        typed = [
-            word.replace("/var/tmp", str(tmp_path)).replace("robustmq-drill", prepared) for word in typed
+        arguments = [
+            argument.replace("/var/tmp", str(tmp_path)).replace("robustmq-drill", drill_namespace)
+            for argument in arguments
         ]
-        run = (published if PUBLISHED in line else cluster).play(playbook, *typed, **{**XFS, **size})
+        run = (published_image_cluster if PUBLISHED_IMAGE in line else cluster).play(
+            playbook, *arguments, **{**XFS, **size_variables}
+        )
         print(f"{line}: {run.exit_code}")
         assert (run.failure()["reason"] if run.exit_code else "") == code, f"{line}\n{run.output}"
-        if playbook == "expand" and "--check" not in words:
-            size = {"pc_storage_size": "40Gi"}
+        if playbook == "expand" and "--check" not in documented_arguments:
+            size_variables = {"pc_storage_size": "40Gi"}
 
 
 def test_the_documented_monitoring_commands_succeed(running: Cluster, tmp_path: pathlib.Path) -> None:

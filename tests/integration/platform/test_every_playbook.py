@@ -155,7 +155,7 @@ def build_variables(playbook: str, cluster: Cluster, folder: pathlib.Path) -> Ob
         *itertools.product(PLAYBOOKS_FOR_WINDOWS_FILE, [use_windows_file]),
     ],
 )
-def test_one_identity_and_no_secret(
+def test_every_playbook_connects_only_as_the_chosen_user_and_prints_no_secret(
     playbook: str,
     build_case: t.Callable[[str, pathlib.Path], Case],
     prepare_cluster: t.Callable[[str], Cluster],

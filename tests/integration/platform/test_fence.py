@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The shipped policy keeps rights that have no namespace to the namespaces that it names."""
+"""The shipped admission policy limits cluster-wide permissions to the namespaces that the policy lists."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ from tests.integration.support.access import another_team
 from tests.integration.support.access.operator_account import POLICY_DENIAL, Operator, run_kubectl_as
 from tests.integration.support.cluster import Cluster, Object, kubectl
 
-TRIAL = "--dry-run=server"
-DELETE = {"spec": {"persistentVolumeReclaimPolicy": "Delete"}}
+DRY_RUN = "--dry-run=server"
+RECLAIM_DELETE = {"spec": {"persistentVolumeReclaimPolicy": "Delete"}}
 
 
-def content(namespace: str) -> Object:
-    """What would make a snapshot of the storage readable in a namespace."""
+def build_snapshot_content(namespace: str) -> Object:
+    """Return a VolumeSnapshotContent that would make a storage snapshot readable in the namespace."""
     spec = {
         "deletionPolicy": "Retain",
         "driver": "team-b.example.com",
@@ -30,54 +30,67 @@ def content(namespace: str) -> Object:
 
 
 @pytest.mark.core
-def test_an_account_reaches_no_further_than_its_namespaces(
+def test_admission_policy_limits_cluster_wide_permissions_to_the_listed_namespaces(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     account = operator("observe", "backup", "restore", "restore-lost", "drill-anywhere", "node-statistics")
-    own, ours, theirs = cluster.namespace, f"ours-{cluster.namespace}", f"theirs-{cluster.namespace}"
+    own_namespace, own_pv, foreign_pv = (
+        cluster.namespace,
+        f"ours-{cluster.namespace}",
+        f"theirs-{cluster.namespace}",
+    )
 
-    def told(*words: str, text: Object | None = None) -> str:
-        return run_kubectl_as(account.kubeconfig, *words, text=json.dumps(text) if text else None)
+    def run_kubectl(*args: str, text: Object | None = None) -> str:
+        return run_kubectl_as(account.kubeconfig, *args, text=json.dumps(text) if text else None)
 
     def patch(volume: str, change: Object) -> str:
-        return told("patch", "pv", volume, "--type=merge", "-p", json.dumps(change), TRIAL)
+        return run_kubectl("patch", "pv", volume, "--type=merge", "-p", json.dumps(change), DRY_RUN)
 
     def create(namespace: str) -> str:
-        return told("create", "-f", "-", TRIAL, text=content(namespace))
+        return run_kubectl("create", "-f", "-", DRY_RUN, text=build_snapshot_content(namespace))
 
-    with another_team.temporary_released_pv(ours, own), another_team.temporary_released_pv(theirs):
-        assert "patched" in patch(theirs, DELETE), "so far the right holds everywhere"
-        account.apply_admission_policy(own)
-        assert POLICY_DENIAL in patch(theirs, DELETE)
-        assert POLICY_DENIAL in patch(theirs, {"spec": {"claimRef": {"namespace": own}}}), "nothing is taken"
+    with (
+        another_team.temporary_released_pv(own_pv, own_namespace),
+        another_team.temporary_released_pv(foreign_pv),
+    ):
+        assert "patched" in patch(foreign_pv, RECLAIM_DELETE), "without the policy, any PV can be patched"
+        account.apply_admission_policy(own_namespace)
+        assert POLICY_DENIAL in patch(foreign_pv, RECLAIM_DELETE)
+        assert POLICY_DENIAL in patch(foreign_pv, {"spec": {"claimRef": {"namespace": own_namespace}}}), (
+            "another team's PV cannot be taken"
+        )
         assert POLICY_DENIAL in patch(
-            ours, {"spec": {"claimRef": {"namespace": another_team.OTHER_NAMESPACE}}}
-        ), "nor given"
-        assert "patched" in patch(ours, DELETE)
+            own_pv, {"spec": {"claimRef": {"namespace": another_team.OTHER_NAMESPACE}}}
+        ), "a PV cannot be given to another team"
+        assert "patched" in patch(own_pv, RECLAIM_DELETE)
 
-    assert POLICY_DENIAL in create(another_team.OTHER_NAMESPACE) and "created" in create(own)
-    kubectl("create", "-f", "-", text=json.dumps(content(f"theirs-{own}")))
+    assert POLICY_DENIAL in create(another_team.OTHER_NAMESPACE) and "created" in create(own_namespace)
+    kubectl("create", "-f", "-", text=json.dumps(build_snapshot_content(f"theirs-{own_namespace}")))
     try:
-        assert POLICY_DENIAL in told("delete", "volumesnapshotcontent", f"theirs-{own}-x", TRIAL)
+        assert POLICY_DENIAL in run_kubectl(
+            "delete", "volumesnapshotcontent", f"theirs-{own_namespace}-x", DRY_RUN
+        )
     finally:
-        kubectl("delete", "volumesnapshotcontent", f"theirs-{own}-x", "--wait=false")
+        kubectl("delete", "volumesnapshotcontent", f"theirs-{own_namespace}-x", "--wait=false")
 
-    assert POLICY_DENIAL in told(
-        "create", "service", "clusterip", "x", "--tcp=80", "-n", "kube-system", TRIAL
+    assert POLICY_DENIAL in run_kubectl(
+        "create", "service", "clusterip", "x", "--tcp=80", "-n", "kube-system", DRY_RUN
     )
-    assert POLICY_DENIAL in told("delete", "namespace", "kube-node-lease", TRIAL)
-    assert "created" in told("create", "namespace", "pc-b-20261125-070501-4f3a-drill", TRIAL)
+    assert POLICY_DENIAL in run_kubectl("delete", "namespace", "kube-node-lease", DRY_RUN)
+    assert "created" in run_kubectl("create", "namespace", "pc-b-20261125-070501-4f3a-drill", DRY_RUN)
 
 
 @pytest.mark.core
-def test_of_a_kubelet_it_asks_statistics_alone(cluster: Cluster, operator: t.Callable[..., Operator]) -> None:
+def test_admission_policy_allows_only_kubelet_statistics_and_configuration_via_node_proxy(
+    cluster: Cluster, operator: t.Callable[..., Operator]
+) -> None:
     account = operator("observe", "node-statistics")
     node = kubectl("get", "nodes", "-o", "jsonpath={.items[0].metadata.name}")
 
-    def asked(path: str) -> str:
+    def get_from_kubelet(path: str) -> str:
         return run_kubectl_as(account.kubeconfig, "get", "--raw", f"/api/v1/nodes/{node}/proxy/{path}")
 
-    assert '"items"' in asked("pods")
+    assert '"items"' in get_from_kubelet("pods")
     account.apply_admission_policy(cluster.namespace)
-    assert "statistics and its configuration alone" in asked("pods")
-    assert '"node"' in asked("stats/summary") and "kubeletconfig" in asked("configz")
+    assert "statistics and its configuration alone" in get_from_kubelet("pods")
+    assert '"node"' in get_from_kubelet("stats/summary") and "kubeletconfig" in get_from_kubelet("configz")

@@ -77,14 +77,16 @@ def is_prunable(obj: Object) -> bool:
 
 
 @pytest.mark.core
-def test_the_page_has_the_rules_that_the_long_test_reads():
+def test_gitops_page_has_equal_argo_cd_and_flux_ignore_rules_and_requires_suspension_for_expand():
     argo_rules, flux_rules = gitops.read_ignore_rules()
     assert argo_rules and argo_rules == flux_rules
     assert "expand" in gitops.read_playbooks_that_need_suspension()
 
 
 @pytest.mark.long
-def test_the_ignore_rules_cover_what_operations_change(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_gitops_ignore_rules_cover_every_field_that_operations_change(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
     rules, _flux_rules = gitops.read_ignore_rules()
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
     deployed = cluster.play("deploy", quick=True, pc_image=OLD, **XFS)
@@ -100,8 +102,8 @@ def test_the_ignore_rules_cover_what_operations_change(cluster: Cluster, tmp_pat
     with gitops.record_events(cluster.namespace, tmp_path) as read_new_events:
         for playbook, variables in OPERATIONS:
             backup = {"pc_backup_id": backup_id, "pc_confirm_backup": backup_id}
-            given = STEP_TIMEOUTS | variables | (backup if playbook == "restore" else {})
-            run = cluster.play(playbook, quick=False, **given)
+            run_variables = STEP_TIMEOUTS | variables | (backup if playbook == "restore" else {})
+            run = cluster.play(playbook, quick=False, **run_variables)
             assert run.exit_code == 0, f"{sorted(problems)}\n{run.output}"
             if playbook == "backup":
                 backup_id = run.last_result("pc_backup")["id"]
@@ -143,7 +145,7 @@ def check_min_available_manifest_stays_valid_while_evictions_are_blocked(cluster
     wait_for_allowed_evictions(1)
 
 
-def test_a_monitoring_policy_without_an_owner_is_never_left_as_the_only_policy(
+def test_unowned_monitoring_network_policy_is_never_left_as_the_only_network_policy(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     settings: Object = {"pc_replicas": 1, "pc_profile": "v0_4", "pc_image": OLD}
@@ -241,9 +243,9 @@ def test_the_velero_procedure_ends_with_a_healthy_cluster_and_its_data(cluster: 
 
 @pytest.mark.long
 def test_recover_repairs_the_dns_names_that_velero_omits(cluster):
-    three = deploy_generation(cluster, "v0_4")
-    three.write_key("before", "kept")
-    restore_like_velero(three)
-    wait_until(lambda: "claim_unknown" in reason_codes(three.probe_health()), seconds=120)
-    assert "DNS names are repaired" in three.play_successfully("recover", pc_confirm=NAME).output
-    assert three.wait_until_healthy() and three.list_values(2, "before") == ["kept"]
+    members = deploy_generation(cluster, "v0_4")
+    members.write_key("before", "kept")
+    restore_like_velero(members)
+    wait_until(lambda: "claim_unknown" in reason_codes(members.probe_health()), seconds=120)
+    assert "DNS names are repaired" in members.play_successfully("recover", pc_confirm=NAME).output
+    assert members.wait_until_healthy() and members.list_values(2, "before") == ["kept"]

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The Lease of an operation on a real cluster: waited for, taken over, lost, and out of reach."""
+"""An operation's Lease on a real cluster: waiting, takeover, loss, and an unreachable API server."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from tests.integration.support.cluster import NAME, Object, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.messages import mentions
 
-HOLDER = """
+HOLDER_SCRIPT = """
 import sys, time
 import ansible_collections
 ansible_collections.__path__ = sys.argv[2:]
@@ -36,57 +36,57 @@ with Lease(Kube({}), sys.argv[1], "placement-center", "upgrade"):
 """
 
 
-def lease(kube: Kube, space: str, **options: t.Any) -> Lease:
+def build_rollback_lease(kube: Kube, space: str, **options: t.Any) -> Lease:
     return Lease(kube, space, NAME, "rollback", **options)
 
 
-def spec_of(space: str) -> Object:
+def read_lease_spec(space: str) -> Object:
     return t.cast(
         Object, json.loads(kubectl("get", "lease", f"{NAME}-operation", "-n", space, "-o", "json"))["spec"]
     )
 
 
 @pytest.mark.core
-def test_a_second_operation_is_refused_by_name_and_the_third_gets_its_turn(space: str) -> None:
+def test_held_lease_rejects_a_second_operation_names_the_holder_and_is_free_after_release(space: str) -> None:
     kube = Kube({})
-    with Lease(kube, space, NAME, "upgrade") as mine:
-        assert mine.is_held and spec_of(space)["holderIdentity"] == mine.holder_identity
-        begun = time.monotonic()
-        with pytest.raises(Refused) as refused, lease(kube, space):
+    with Lease(kube, space, NAME, "upgrade") as own_lease:
+        assert own_lease.is_held and read_lease_spec(space)["holderIdentity"] == own_lease.holder_identity
+        start = time.monotonic()
+        with pytest.raises(Refused) as raised, build_rollback_lease(kube, space):
             pass
-        assert mentions(refused.value, "upgrade", mine.holder_identity.split()[0])
-        assert len(re.findall(r"\b\d+ s\b", str(refused.value))) >= 2, "its age, and that of its last renewal"
-        assert refused.value.reason == "operation_running" and time.monotonic() - begun < 8, (
-            "a sign of life ends the wait"
+        assert mentions(raised.value, "upgrade", own_lease.holder_identity.split()[0])
+        assert len(re.findall(r"\b\d+ s\b", str(raised.value))) >= 2, "Lease age and renewal age"
+        assert raised.value.reason == "operation_running" and time.monotonic() - start < 8, (
+            "a renewal by the holder ends the wait"
         )
-        with pytest.raises(Refused), lease(kube, space, wait=0):
+        with pytest.raises(Refused), build_rollback_lease(kube, space, wait=0):
             pass
-        assert mine.is_held
-    assert "holderIdentity" not in spec_of(space)
-    with lease(kube, space, wait=0) as next_one:
-        assert next_one.is_held and spec_of(space)["leaseTransitions"] == 1
+        assert own_lease.is_held
+    assert "holderIdentity" not in read_lease_spec(space)
+    with build_rollback_lease(kube, space, wait=0) as next_lease:
+        assert next_lease.is_held and read_lease_spec(space)["leaseTransitions"] == 1
 
 
 @pytest.mark.core
-def test_a_killed_operation_is_followed_once_its_lease_has_stood_still(space: str) -> None:
+def test_lease_of_a_killed_operation_is_taken_over_after_15_seconds_without_renewal(space: str) -> None:
     holder = subprocess.Popen(
-        [sys.executable, "-c", HOLDER, space, *ansible_collections.__path__],
+        [sys.executable, "-c", HOLDER_SCRIPT, space, *ansible_collections.__path__],
         stdout=subprocess.PIPE,
         text=True,
     )
     assert holder.stdout and holder.stdout.readline() == "held\n"
     os.kill(holder.pid, signal.SIGKILL)
     holder.wait()
-    told: list[str] = []
-    begun = time.monotonic()
-    with lease(Kube({}), space, tell=told.append) as mine:
-        assert mine.is_held and 14 < time.monotonic() - begun < 20
-    assert len(told) == 1 and mentions(told[0], 15, "upgrade")
+    progress_lines: list[str] = []
+    start = time.monotonic()
+    with build_rollback_lease(Kube({}), space, tell=progress_lines.append) as own_lease:
+        assert own_lease.is_held and 14 < time.monotonic() - start < 20
+    assert len(progress_lines) == 1 and mentions(progress_lines[0], 15, "upgrade")
 
 
 @pytest.mark.core
-def test_a_lease_that_another_took_is_lost_at_the_next_renewal(space: str) -> None:
-    with Lease(Kube({}), space, NAME, "upgrade") as mine:
+def test_lease_taken_by_another_holder_is_reported_lost_at_the_next_renewal(space: str) -> None:
+    with Lease(Kube({}), space, NAME, "upgrade") as own_lease:
         kubectl(
             "patch",
             "lease",
@@ -97,16 +97,16 @@ def test_a_lease_that_another_took_is_lost_at_the_next_renewal(space: str) -> No
             "-p",
             '{"spec":{"holderIdentity":"thief steal"}}',
         )
-        wait_until(lambda: not mine.is_held, seconds=8)
-        assert mentions(mine.lost_to, "steal", "thief")
-    assert spec_of(space)["holderIdentity"] == "thief steal", "what is not ours is not released"
+        wait_until(lambda: not own_lease.is_held, seconds=8)
+        assert mentions(own_lease.lost_to, "steal", "thief")
+    assert read_lease_spec(space)["holderIdentity"] == "thief steal", "another holder's Lease is not released"
 
 
-def test_without_an_api_server_it_is_not_held_and_afterwards_it_is_ours_again(space: str) -> None:
-    with faulty_api_proxy() as api, Lease(Kube(api[0], 2), space, NAME, "upgrade") as mine:
-        mood = api[1]
-        mood.failure_rate = 1.0
-        wait_until(lambda: not mine.is_held, seconds=14)
-        assert not mine.lost_to
-        mood.failure_rate = 0.0
-        wait_until(lambda: mine.is_held, seconds=6)
+def test_lease_is_not_held_during_an_api_outage_and_is_held_again_afterwards(space: str) -> None:
+    with faulty_api_proxy() as api, Lease(Kube(api[0], 2), space, NAME, "upgrade") as own_lease:
+        faults = api[1]
+        faults.failure_rate = 1.0
+        wait_until(lambda: not own_lease.is_held, seconds=14)
+        assert not own_lease.lost_to
+        faults.failure_rate = 0.0
+        wait_until(lambda: own_lease.is_held, seconds=6)

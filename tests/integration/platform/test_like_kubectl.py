@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The collection reaches the same server as the real kubectl, as the same user.
 
-Both connect to loopback servers that record who asks. These tests need the testbed only for its kubectl.
+Both connect to loopback servers that record the user. These tests need the testbed only for its kubectl.
 """
 
 from __future__ import annotations
@@ -49,15 +49,15 @@ class Outcome(t.NamedTuple):
     identity: tuple[str, ...] = ()
 
 
-def reaches(server: str, *identity: str) -> Outcome:
+def build_outcome(server: str, *identity: str) -> Outcome:
     return Outcome(server, tuple(sorted(identity)))
 
 
-REFUSES, USUAL = Outcome(), reaches("a", AS_USER)
+NO_REQUEST, A_AS_USER = Outcome(), build_outcome("a", AS_USER)
 
 
 @dataclass
-class Setting:
+class Scenario:
     """A user's files, environment and options, and the servers ``a``, ``b``, ``old`` and ``pod``."""
 
     home: pathlib.Path
@@ -92,18 +92,18 @@ class Setting:
         path.write_bytes(text.encode() if isinstance(text, str) else text)
         return str(path)
 
-    def use(self, *contents: Object | str | bytes, **options: t.Any) -> Setting:
+    def use(self, *contents: Object | str | bytes, **options: t.Any) -> Scenario:
         """Write the kubeconfigs, list them in KUBECONFIG, and set the module options."""
         paths = [self.write(f"conf/{number}", content) for number, content in enumerate(contents)]
         self.env["KUBECONFIG"] = os.pathsep.join(paths)
         self.options |= options
         return self
 
-    def with_env(self, **env: str) -> Setting:
+    def with_env(self, **env: str) -> Scenario:
         self.env |= env
         return self
 
-    def in_pod(self) -> Setting:
+    def in_pod(self) -> Scenario:
         pod = self.servers["pod"]
         self.write("account/token", OTHER_TOKEN)
         self.write("account/ca.crt", pod.authority.pem)
@@ -112,16 +112,16 @@ class Setting:
             KUBERNETES_SERVICE_HOST="127.0.0.1", KUBERNETES_SERVICE_PORT=str(pod.server_port)
         )
 
-    def token_file(self, content: str = f"{TOKEN}\n") -> Object:
+    def token_file_user(self, content: str = f"{TOKEN}\n") -> Object:
         self.write("conf/token", content)
         return {"tokenFile": "token"}
 
-    def certificate(self) -> Object:
+    def certificate_user(self) -> Object:
         cert, key = self.servers["a"].authority.issue("carol")
         self.write("conf/pki/key", key)
         return {"client-certificate-data": encode(cert), "client-key": "pki/key"}
 
-    def plugin(self, status: Object | None = None) -> Object:
+    def plugin_user(self, status: Object | None = None) -> Object:
         """Return a user whose credential plugin has a relative path and reads its own environment."""
         version = "client.authentication.k8s.io/v1"
         reply = {"apiVersion": version, "kind": "ExecCredential", "status": status or {"token": TOKEN}}
@@ -167,19 +167,19 @@ class Setting:
     def read_outcome(self) -> Outcome:
         """Return what the servers recorded during the last command."""
         outcomes = {
-            reaches(name, *request.identity, *(f"proxy: {each}" for each in self.proxy.credentials))
+            build_outcome(name, *request.identity, *(f"proxy: {each}" for each in self.proxy.credentials))
             for name, server in self.servers.items()
             for request in server.requests
         }
         assert len(outcomes) <= 1, outcomes
-        return next(iter(outcomes), REFUSES)
+        return next(iter(outcomes), NO_REQUEST)
 
 
 def encode(data: bytes) -> str:
     return base64.b64encode(data).decode()
 
 
-def with_duplicate(s: Setting, kind: str) -> Object:
+def build_with_duplicate(s: Scenario, kind: str) -> Object:
     """Return the kubeconfig of server a with a second entry of the same name."""
     config = s.build()
     other = {"context": {"cluster": "a"}, "cluster": {"server": s.servers["b"].url}, "user": {"token": "x"}}
@@ -191,12 +191,12 @@ def without_current_context(config: Object) -> Object:
     return {**config, "current-context": ""}
 
 
-def untrusted(s: Setting, skip_verify: object) -> Object:
+def build_without_ca(s: Scenario, skip_verify: object) -> Object:
     return s.build(cluster={"certificate-authority-data": None, "insecure-skip-tls-verify": skip_verify})
 
 
 @pytest.fixture
-def setting(tmp_path: pathlib.Path) -> t.Iterator[Setting]:
+def scenario(tmp_path: pathlib.Path) -> t.Iterator[Scenario]:
     with contextlib.ExitStack() as stack:
         servers = {
             name: stack.enter_context(
@@ -204,31 +204,31 @@ def setting(tmp_path: pathlib.Path) -> t.Iterator[Setting]:
             )
             for name in ("a", "b", "old", "pod")
         }
-        yield Setting(
+        yield Scenario(
             tmp_path, servers, stack.enter_context(RecordingProxy(servers["a"]).serve_in_background())
         )
 
 
-Prepare = t.Callable[[Setting], object]
+Prepare = t.Callable[[Scenario], object]
 VIEWER = {"token": TOKEN, "as": "viewer", "as-groups": ["readers", "cn=x,ou=y"]}
 AS_VIEWER = ("impersonate-user: viewer", "impersonate-group: readers", "impersonate-group: cn=x,ou=y")
 
-SAME: dict[str, tuple[Prepare, Outcome]] = {
-    "a token": (lambda s: s.use(s.build()), USUAL),
-    "the default location": (lambda s: s.write(".kube/config", s.build()), USUAL),
+SAME_AS_KUBECTL: dict[str, tuple[Prepare, Outcome]] = {
+    "a token": (lambda s: s.use(s.build()), A_AS_USER),
+    "the default location": (lambda s: s.write(".kube/config", s.build()), A_AS_USER),
     "a client certificate": (
-        lambda s: s.use(s.build(user=s.certificate())),
-        reaches("a", "certificate: carol"),
+        lambda s: s.use(s.build(user=s.certificate_user())),
+        build_outcome("a", "certificate: carol"),
     ),
     "a password": (
         lambda s: s.use(s.build(user={"username": "me", "password": "pw"})),
-        reaches("a", "authorization: Basic bWU6cHc="),
+        build_outcome("a", "authorization: Basic bWU6cHc="),
     ),
-    "a credential plugin": (lambda s: s.use(s.build(user=s.plugin())), USUAL),
+    "a credential plugin": (lambda s: s.use(s.build(user=s.plugin_user())), A_AS_USER),
     "a plugin that returns a certificate": (
         lambda s: s.use(
             s.build(
-                user=s.plugin(
+                user=s.plugin_user(
                     dict(
                         zip(
                             ("clientCertificateData", "clientKeyData"),
@@ -238,41 +238,44 @@ SAME: dict[str, tuple[Prepare, Outcome]] = {
                 )
             )
         ),
-        reaches("a", "certificate: dave"),
+        build_outcome("a", "certificate: dave"),
     ),
     "a plugin and a certificate": (
-        lambda s: s.use(s.build(user=s.plugin() | s.certificate())),
-        reaches("a", "certificate: carol"),
+        lambda s: s.use(s.build(user=s.plugin_user() | s.certificate_user())),
+        build_outcome("a", "certificate: carol"),
     ),
     # Tokens
-    "a token file with a line end": (lambda s: s.use(s.build(user=s.token_file(f"{TOKEN}\r\n"))), USUAL),
+    "a token file with a line end": (
+        lambda s: s.use(s.build(user=s.token_file_user(f"{TOKEN}\r\n"))),
+        A_AS_USER,
+    ),
     "a token file with a line end, and a proxy variable": (
-        lambda s: s.use(s.build(user=s.token_file())).with_env(no_proxy="127.0.0.1"),
-        USUAL,
+        lambda s: s.use(s.build(user=s.token_file_user())).with_env(no_proxy="127.0.0.1"),
+        A_AS_USER,
     ),
     "a token file and a token": (
-        lambda s: s.use(s.build(user=s.token_file() | {"token": OTHER_TOKEN})),
-        USUAL,
+        lambda s: s.use(s.build(user=s.token_file_user() | {"token": OTHER_TOKEN})),
+        A_AS_USER,
     ),
-    "a token of two lines": (lambda s: s.use(s.build(user={"token": f"{TOKEN}\n{OTHER_TOKEN}"})), REFUSES),
-    "api_key and a token": (lambda s: s.use(s.build(), api_key=OTHER_TOKEN), reaches("a", AS_OTHER)),
+    "a token of two lines": (lambda s: s.use(s.build(user={"token": f"{TOKEN}\n{OTHER_TOKEN}"})), NO_REQUEST),
+    "api_key and a token": (lambda s: s.use(s.build(), api_key=OTHER_TOKEN), build_outcome("a", AS_OTHER)),
     "api_key and a plugin": (
-        lambda s: s.use(s.build(user=s.plugin()), api_key=OTHER_TOKEN),
-        reaches("a", AS_OTHER),
+        lambda s: s.use(s.build(user=s.plugin_user()), api_key=OTHER_TOKEN),
+        build_outcome("a", AS_OTHER),
     ),
     "api_key and a certificate": (
-        lambda s: s.use(s.build(user=s.certificate()), api_key=OTHER_TOKEN),
-        reaches("a", AS_OTHER, "certificate: carol"),
+        lambda s: s.use(s.build(user=s.certificate_user()), api_key=OTHER_TOKEN),
+        build_outcome("a", AS_OTHER, "certificate: carol"),
     ),
     # Impersonation
-    "as and as-groups": (lambda s: s.use(s.build(user=VIEWER)), reaches("a", AS_USER, *AS_VIEWER)),
+    "as and as-groups": (lambda s: s.use(s.build(user=VIEWER)), build_outcome("a", AS_USER, *AS_VIEWER)),
     "as with a plugin": (
-        lambda s: s.use(s.build(user=s.plugin() | {"as": "Jürgen 笺"})),
-        reaches("a", AS_USER, "impersonate-user: Jürgen 笺"),
+        lambda s: s.use(s.build(user=s.plugin_user() | {"as": "Jürgen 笺"})),
+        build_outcome("a", AS_USER, "impersonate-user: Jürgen 笺"),
     ),
     "as-uid and as-user-extra": (
         lambda s: s.use(s.build(user=VIEWER | {"as-uid": "7", "as-user-extra": {"a.io/b": ["c", "d"]}})),
-        reaches(
+        build_outcome(
             "a",
             AS_USER,
             *AS_VIEWER,
@@ -283,195 +286,218 @@ SAME: dict[str, tuple[Prepare, Outcome]] = {
     ),
     "the impersonation options": (
         lambda s: s.use(s.build(), impersonate_user="viewer", impersonate_groups=["readers", "cn=x,ou=y"]),
-        reaches("a", AS_USER, *AS_VIEWER),
+        build_outcome("a", AS_USER, *AS_VIEWER),
     ),
     "impersonate_groups and as-groups": (
         lambda s: s.use(s.build(user=VIEWER), impersonate_groups=["others"]),
-        reaches("a", AS_USER, "impersonate-user: viewer", "impersonate-group: others"),
+        build_outcome("a", AS_USER, "impersonate-user: viewer", "impersonate-group: others"),
     ),
-    "groups without a user": (lambda s: s.use(s.build(), impersonate_groups=["readers"]), REFUSES),
+    "groups without a user": (lambda s: s.use(s.build(), impersonate_groups=["readers"]), NO_REQUEST),
     # Files as people save them
-    "a last line of three dashes": (lambda s: s.use(f"{s.dump()}---\n"), USUAL),
-    "two documents": (lambda s: s.use(f"---\n{s.dump()}---\n{s.dump('b')}"), USUAL),
+    "a last line of three dashes": (lambda s: s.use(f"{s.dump()}---\n"), A_AS_USER),
+    "two documents": (lambda s: s.use(f"---\n{s.dump()}---\n{s.dump('b')}"), A_AS_USER),
     "a context of the second document": (
         lambda s: s.use(f"{s.dump()}---\n{s.dump('b')}", context="b"),
-        REFUSES,
+        NO_REQUEST,
     ),
-    "UTF-16": (lambda s: s.use(s.dump().replace("\n", "\r\n").encode("utf-16")), USUAL),
-    "big-endian UTF-16": (lambda s: s.use(f"\ufeff{s.dump()}".encode("utf-16-be")), USUAL),
+    "UTF-16": (lambda s: s.use(s.dump().replace("\n", "\r\n").encode("utf-16")), A_AS_USER),
+    "big-endian UTF-16": (lambda s: s.use(f"\ufeff{s.dump()}".encode("utf-16-be")), A_AS_USER),
     "UTF-16 with a plugin": (
-        lambda s: s.use(yaml.safe_dump(s.build(user=s.plugin())).encode("utf-16")),
-        USUAL,
+        lambda s: s.use(yaml.safe_dump(s.build(user=s.plugin_user())).encode("utf-16")),
+        A_AS_USER,
     ),
-    "a byte order mark": (lambda s: s.use(f"\ufeff{s.dump()}"), USUAL),
-    "JSON with tabs": (lambda s: s.use(json.dumps(s.build(), indent="\t")), USUAL),
+    "a byte order mark": (lambda s: s.use(f"\ufeff{s.dump()}"), A_AS_USER),
+    "JSON with tabs": (lambda s: s.use(json.dumps(s.build(), indent="\t")), A_AS_USER),
     "a date as a context's name": (
         lambda s: s.use(s.dump().replace(": a\n", ": 2026-01-31\n"), context="2026-01-31"),
-        USUAL,
+        A_AS_USER,
     ),
-    "two contexts of one name": (lambda s: s.use(with_duplicate(s, "context")), REFUSES),
-    "two clusters of one name": (lambda s: s.use(with_duplicate(s, "cluster")), REFUSES),
-    "two users of one name": (lambda s: s.use(with_duplicate(s, "user")), REFUSES),
+    "two contexts of one name": (lambda s: s.use(build_with_duplicate(s, "context")), NO_REQUEST),
+    "two clusters of one name": (lambda s: s.use(build_with_duplicate(s, "cluster")), NO_REQUEST),
+    "two users of one name": (lambda s: s.use(build_with_duplicate(s, "user")), NO_REQUEST),
     # Several files
     "one name in two files": (
         lambda s: s.use(s.build(), s.build(cluster={"server": s.servers["b"].url}, user={"token": "x"})),
-        USUAL,
+        A_AS_USER,
     ),
-    "an empty file in the list": (lambda s: s.use("", s.build()), USUAL),
+    "an empty file in the list": (lambda s: s.use("", s.build()), A_AS_USER),
     "a last file without a current context": (
         lambda s: s.use(s.build(), without_current_context(s.build("b"))),
-        USUAL,
+        A_AS_USER,
     ),
     "a context of the second file": (
         lambda s: s.use(s.build(), s.build("b"), context="b"),
-        reaches("b", AS_USER),
+        build_outcome("b", AS_USER),
     ),
     # TLS
-    "verification turned off": (lambda s: s.use(untrusted(s, True)), USUAL),
+    "verification turned off": (lambda s: s.use(build_without_ca(s, True)), A_AS_USER),
     "a CA, and verification turned off": (
         lambda s: s.use(s.build(cluster={"insecure-skip-tls-verify": True})),
-        REFUSES,
+        NO_REQUEST,
     ),
-    "an unknown CA": (lambda s: s.use(untrusted(s, False)), REFUSES),
-    "a quoted false": (lambda s: s.use(untrusted(s, "false")), REFUSES),
-    "a quoted true": (lambda s: s.use(untrusted(s, "true")), REFUSES),
-    "a wrong tls-server-name": (lambda s: s.use(s.build(cluster={"tls-server-name": "other"})), REFUSES),
+    "an unknown CA": (lambda s: s.use(build_without_ca(s, False)), NO_REQUEST),
+    "a quoted false": (lambda s: s.use(build_without_ca(s, "false")), NO_REQUEST),
+    "a quoted true": (lambda s: s.use(build_without_ca(s, "true")), NO_REQUEST),
+    "a wrong tls-server-name": (lambda s: s.use(s.build(cluster={"tls-server-name": "other"})), NO_REQUEST),
     "an old CA that did not sign the certificate": (
         lambda s: s.use(s.build("old", {"server": s.servers["a"].url})),
-        REFUSES,
+        NO_REQUEST,
     ),
     # Proxies
     "proxy-url with a password": (
         lambda s: s.use(s.build(cluster={"proxy-url": f"http://me:p%40ss@{s.proxy.address}"})),
-        reaches("a", AS_USER, f"proxy: Basic {encode(b'me:p@ss')}"),
+        build_outcome("a", AS_USER, f"proxy: Basic {encode(b'me:p@ss')}"),
     ),
     "proxy-url, NO_PROXY and impersonation": (
         lambda s: s.use(s.build("a", {"proxy-url": f"http://{s.proxy.address}"}, VIEWER)).with_env(
             NO_PROXY="*"
         ),
-        reaches("a", AS_USER, *AS_VIEWER, "proxy: none"),
+        build_outcome("a", AS_USER, *AS_VIEWER, "proxy: none"),
     ),
     # Inside a pod
-    "a pod and the option kubeconfig": (lambda s: s.in_pod().use(s.build(), kubeconfig="conf/0"), USUAL),
-    "a pod and the option context": (lambda s: s.in_pod().use(s.build(), context="a"), USUAL),
+    "a pod and the option kubeconfig": (lambda s: s.in_pod().use(s.build(), kubeconfig="conf/0"), A_AS_USER),
+    "a pod and the option context": (lambda s: s.in_pod().use(s.build(), context="a"), A_AS_USER),
     "a pod and a KUBECONFIG for its own cluster": (
         lambda s: s.in_pod().use(s.build("pod")),
-        reaches("pod", AS_USER),
+        build_outcome("pod", AS_USER),
     ),
 }
 
 
-@pytest.mark.parametrize("prepare, expected", SAME.values(), ids=SAME)
+@pytest.mark.parametrize("prepare, expected", SAME_AS_KUBECTL.values(), ids=SAME_AS_KUBECTL)
 def test_modules_and_support_bundles_connect_as_kubectl_does(
-    setting: Setting, prepare: Prepare, expected: Outcome
+    scenario: Scenario, prepare: Prepare, expected: Outcome
 ) -> None:
-    prepare(setting)
-    setting.run_kubectl()
-    assert setting.read_outcome() == expected, "kubectl"
+    prepare(scenario)
+    scenario.run_kubectl()
+    assert scenario.read_outcome() == expected, "kubectl"
     for action in ("list", "evidence"):
-        result = setting.run_collection(action)
-        assert setting.read_outcome() == expected, (action, result)
+        result = scenario.run_collection(action)
+        assert scenario.read_outcome() == expected, (action, result)
         assert result["pods"] == (["p0"] if expected.server else [])
 
 
-# The situation, kubectl's outcome, ours, and the words that our error must contain.
-DIFFERENT: dict[str, tuple[Prepare, Outcome, Outcome, str]] = {
+# The situation, kubectl's outcome, ours, and the text that our error must contain.
+DIFFERENT_FROM_KUBECTL: dict[str, tuple[Prepare, Outcome, Outcome, str]] = {
     # Following kubectl would move users of earlier releases to another cluster.
-    "KUBECONFIG in a pod": (lambda s: s.in_pod().use(s.build()), USUAL, REFUSES, "KUBECONFIG=/dev/null"),
+    "KUBECONFIG in a pod": (
+        lambda s: s.in_pod().use(s.build()),
+        A_AS_USER,
+        NO_REQUEST,
+        "KUBECONFIG=/dev/null",
+    ),
     "the default kubeconfig in a pod": (
         lambda s: s.in_pod().write(".kube/config", s.build()),
-        USUAL,
-        REFUSES,
+        A_AS_USER,
+        NO_REQUEST,
         "pc_kubeconfig=",
     ),
-    "two current contexts": (lambda s: s.use(s.build(), s.build("b")), USUAL, REFUSES, "pc_context=a"),
-    # These have only one meaning.
+    "two current contexts": (lambda s: s.use(s.build(), s.build("b")), A_AS_USER, NO_REQUEST, "pc_context=a"),
+    # These settings are unambiguous, so the collection accepts them.
     "a CA, and verification turned off by K8S_AUTH_VERIFY_SSL too": (
         lambda s: s.use(s.build(cluster={"insecure-skip-tls-verify": True})).with_env(
             K8S_AUTH_VERIFY_SSL="false"
         ),
-        REFUSES,
-        USUAL,
+        NO_REQUEST,
+        A_AS_USER,
         "",
     ),
-    "a token with a line end": (lambda s: s.use(s.build(user={"token": f"{TOKEN}\n"})), REFUSES, USUAL, ""),
-    "api_key with a carriage return": (lambda s: s.use(s.build(), api_key=f"{TOKEN}\r"), REFUSES, USUAL, ""),
+    "a token with a line end": (
+        lambda s: s.use(s.build(user={"token": f"{TOKEN}\n"})),
+        NO_REQUEST,
+        A_AS_USER,
+        "",
+    ),
+    "api_key with a carriage return": (
+        lambda s: s.use(s.build(), api_key=f"{TOKEN}\r"),
+        NO_REQUEST,
+        A_AS_USER,
+        "",
+    ),
     "a plugin's token with a line end": (
-        lambda s: s.use(s.build(user=s.plugin({"token": f"{TOKEN}\n"}))),
-        REFUSES,
-        USUAL,
+        lambda s: s.use(s.build(user=s.plugin_user({"token": f"{TOKEN}\n"}))),
+        NO_REQUEST,
+        A_AS_USER,
         "",
     ),
     "a duplicate name that is not used": (
         lambda s: s.use({**s.build(), "users": s.build()["users"] + s.build("b")["users"] * 2}),
-        REFUSES,
-        USUAL,
+        NO_REQUEST,
+        A_AS_USER,
         "",
     ),
     "api_key and a token file": (  # kubectl ignores --token here
-        lambda s: s.use(s.build(user=s.token_file()), api_key=OTHER_TOKEN),
-        USUAL,
-        reaches("a", AS_OTHER),
+        lambda s: s.use(s.build(user=s.token_file_user()), api_key=OTHER_TOKEN),
+        A_AS_USER,
+        build_outcome("a", AS_OTHER),
         "",
     ),
     # Earlier releases used the proxy, and behind it a loopback address is another machine.
     "HTTPS_PROXY and a loopback address": (
         lambda s: s.use(s.build()).with_env(HTTPS_PROXY=s.proxy.address),
-        USUAL,
-        reaches("a", AS_USER, "proxy: none"),
+        A_AS_USER,
+        build_outcome("a", AS_USER, "proxy: none"),
         "",
     ),
 }
 
 
-@pytest.mark.parametrize("prepare, of_kubectl, ours, words", DIFFERENT.values(), ids=DIFFERENT)
-def test_the_documented_differences_from_kubectl(
-    setting: Setting, prepare: Prepare, of_kubectl: Outcome, ours: Outcome, words: str
+@pytest.mark.parametrize(
+    "prepare, kubectl_outcome, collection_outcome, error_text",
+    DIFFERENT_FROM_KUBECTL.values(),
+    ids=DIFFERENT_FROM_KUBECTL,
+)
+def test_connection_differs_from_kubectl_in_the_documented_cases(
+    scenario: Scenario,
+    prepare: Prepare,
+    kubectl_outcome: Outcome,
+    collection_outcome: Outcome,
+    error_text: str,
 ) -> None:
-    prepare(setting)
-    setting.run_kubectl()
-    assert setting.read_outcome() == of_kubectl, "kubectl"
-    result = setting.run_collection()
-    assert setting.read_outcome() == ours and words in result.get("msg", ""), result
+    prepare(scenario)
+    scenario.run_kubectl()
+    assert scenario.read_outcome() == kubectl_outcome, "kubectl"
+    result = scenario.run_collection()
+    assert scenario.read_outcome() == collection_outcome and error_text in result.get("msg", ""), result
 
 
-def test_both_remedies_for_a_kubeconfig_in_a_pod_work(setting: Setting) -> None:
-    path = setting.in_pod().write(".kube/config", setting.build())
+def test_both_remedies_for_a_kubeconfig_in_a_pod_work(scenario: Scenario) -> None:
+    path = scenario.in_pod().write(".kube/config", scenario.build())
     for action in ("list", "evidence"):
-        setting.with_env(KUBECONFIG="/dev/null", K8S_AUTH_KUBECONFIG="").run_collection(action)
-        assert setting.read_outcome() == reaches("pod", AS_OTHER)
-        setting.with_env(KUBECONFIG="", K8S_AUTH_KUBECONFIG=path).run_collection(action)
-        assert setting.read_outcome() == USUAL
+        scenario.with_env(KUBECONFIG="/dev/null", K8S_AUTH_KUBECONFIG="").run_collection(action)
+        assert scenario.read_outcome() == build_outcome("pod", AS_OTHER)
+        scenario.with_env(KUBECONFIG="", K8S_AUTH_KUBECONFIG=path).run_collection(action)
+        assert scenario.read_outcome() == A_AS_USER
 
 
 @pytest.mark.parametrize("has_plugin", [False, True])
-def test_an_old_ca_is_accepted_on_the_newest_python(setting: Setting, has_plugin: bool) -> None:
+def test_an_old_ca_is_accepted_on_the_newest_python(scenario: Scenario, has_plugin: bool) -> None:
     """From Python 3.13 on, urllib3 demands key identifiers by default."""
-    setting.use(setting.build("old", user=setting.plugin() if has_plugin else None)).run_kubectl()
-    assert setting.read_outcome() == reaches("old", AS_USER)
-    result = setting.run_collection(python=str(environment.ensure_environment() / "bin/python"))
-    assert setting.read_outcome() == reaches("old", AS_USER), result
+    scenario.use(scenario.build("old", user=scenario.plugin_user() if has_plugin else None)).run_kubectl()
+    assert scenario.read_outcome() == build_outcome("old", AS_USER)
+    result = scenario.run_collection(python=str(environment.ensure_environment() / "bin/python"))
+    assert scenario.read_outcome() == build_outcome("old", AS_USER), result
 
 
-def test_a_long_list_is_read_in_the_same_compressed_pages(setting: Setting) -> None:
-    server = setting.servers["a"]
+def test_long_list_is_read_in_the_same_compressed_pages_as_kubectl_uses(scenario: Scenario) -> None:
+    server = scenario.servers["a"]
     server.pod_count = 1200
 
     def describe(requests: list[Request]) -> list[object]:
         return [(request.query, request.accepts_gzip) for request in requests]
 
-    names = [line.removeprefix("pod/") for line in setting.use(setting.build()).run_kubectl().split()]
-    of_kubectl = describe(server.requests)
-    assert setting.run_collection()["pods"] == names and len(names) == 1200
-    assert describe(server.requests) == of_kubectl and len(of_kubectl) == 3
+    names = [line.removeprefix("pod/") for line in scenario.use(scenario.build()).run_kubectl().split()]
+    kubectl_requests = describe(server.requests)
+    assert scenario.run_collection()["pods"] == names and len(names) == 1200
+    assert describe(server.requests) == kubectl_requests and len(kubectl_requests) == 3
 
 
 @pytest.mark.parametrize("action", ["list", "proxy", "stream"])
-def test_a_throttled_request_is_repeated_after_retry_after(setting: Setting, action: str) -> None:
-    server = setting.servers["a"]
+def test_a_throttled_request_is_repeated_after_retry_after(scenario: Scenario, action: str) -> None:
+    server = scenario.servers["a"]
     arguments = () if action == "list" else ("get", "--raw", "/api/v1/namespaces/n/pods/p:1/proxy/x")
-    setting.use(setting.build())
-    for run in (lambda: setting.run_kubectl(*arguments), lambda: setting.run_collection(action)):
+    scenario.use(scenario.build())
+    for run in (lambda: scenario.run_kubectl(*arguments), lambda: scenario.run_collection(action)):
         server.throttled_count = 1
         assert "p0" in str(run())
         first, second = server.requests

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A login may live shorter than an operation: each goes on with the next one, reading and writing."""
+"""Credentials may expire during an operation, which then continues to read and write with new ones."""
 
 from __future__ import annotations
 
@@ -21,50 +21,60 @@ from tests.integration.support.playbooks.backup_runs import (
 )
 from tests.integration.support.playbooks.upgrade_runs import PlaybookProcess
 
-ENDS = 3
-MIB = 48  # in each volume, so that a copy outlives three logins
+EXPIRY_COUNT = 3
+DATA_MIB = 48  # in each volume, so that a copy outlasts three tokens
 
 
 @pytest.fixture
-def logins(cluster: Cluster, tmp_path: pathlib.Path) -> t.Iterator[ExpiringTokens]:
+def tokens(cluster: Cluster, tmp_path: pathlib.Path) -> t.Iterator[ExpiringTokens]:
     upgrade_runs.deploy_cluster(cluster)
-    with expiring_tokens(cluster, tmp_path) as made:
-        yield made
+    with expiring_tokens(cluster, tmp_path) as issued_tokens:
+        yield issued_tokens
 
 
-def goes_on(logins: ExpiringTokens, way: str, begin: t.Callable[[], PlaybookProcess]) -> None:
-    """An operation ends well though its login ends three times."""
-    cluster = logins.cluster
-    cluster.env["K8S_AUTH_KUBECONFIG"] = logins.write_kubeconfig(way)
+def check_survives_token_expiry(
+    tokens: ExpiringTokens, token_source: str, start: t.Callable[[], PlaybookProcess]
+) -> None:
+    """Assert that an operation succeeds although its token expires three times."""
+    cluster = tokens.cluster
+    cluster.env["K8S_AUTH_KUBECONFIG"] = tokens.write_kubeconfig(token_source)
     try:
-        run = begin()
+        run = start()
         run.wait_until(lambda: "TASK [" in run.output, "the playbook begins")
-        logins.expire_tokens_during(run, ENDS)
+        tokens.expire_tokens_during(run, EXPIRY_COUNT)
         assert run.wait_for_exit(400) == 0, run.output
     finally:
         del cluster.env["K8S_AUTH_KUBECONFIG"]
 
 
 @pytest.mark.long
-def test_an_update_a_backup_and_a_restore_outlive_three_logins_each(logins: ExpiringTokens) -> None:
-    cluster = logins.cluster
-    goes_on(logins, "exec", lambda: upgrade_runs.start_upgrade(cluster, "0.4.0", pc_stable_seconds=12))
+def test_upgrade_backup_and_restore_each_succeed_while_the_token_expires_three_times(
+    tokens: ExpiringTokens,
+) -> None:
+    cluster = tokens.cluster
+    check_survives_token_expiry(
+        tokens, "exec", lambda: upgrade_runs.start_upgrade(cluster, "0.4.0", pc_stable_seconds=12)
+    )
     assert upgrade_runs.read_member_versions(cluster) == ["0.4.0"] * 3
 
     create_repository(cluster)
-    add_random_data(cluster, MIB)
-    slow: Object = {**RESTIC, **SLOW_MOVER}
-    goes_on(logins, "tokenFile", lambda: upgrade_runs.start_upgrade(cluster, playbook="backup", **slow))
-    (backup,) = backups(cluster)
-    assert read_verified_manifest(cluster, backup)["id"] == backup
+    add_random_data(cluster, DATA_MIB)
+    slow_backup: Object = {**RESTIC, **SLOW_MOVER}
+    check_survives_token_expiry(
+        tokens, "tokenFile", lambda: upgrade_runs.start_upgrade(cluster, playbook="backup", **slow_backup)
+    )
+    (backup_id,) = list_backup_ids(cluster)
+    assert read_verified_manifest(cluster, backup_id)["id"] == backup_id
 
     before = restore_runs.read_bound_pv_names(cluster)
-    goes_on(logins, "exec", lambda: restore_runs.start_restore(cluster, backup, **SLOW_MOVER))
+    check_survives_token_expiry(
+        tokens, "exec", lambda: restore_runs.start_restore(cluster, backup_id, **SLOW_MOVER)
+    )
     assert not set(before.values()) & set(restore_runs.read_bound_pv_names(cluster).values())
     assert len(wait_healthy(cluster)["members"]) == 3
 
 
-def backups(cluster: Cluster) -> list[str]:
-    """The ids of those whose manifest is there."""
+def list_backup_ids(cluster: Cluster) -> list[str]:
+    """Return the IDs of the backups that have a manifest."""
     names = [each["metadata"]["name"] for each in cluster.get("configmap")["items"]]
     return [name.removeprefix(f"{NAME}-b-") for name in names if name.startswith(f"{NAME}-b-")]

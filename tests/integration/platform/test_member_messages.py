@@ -27,8 +27,8 @@ def test_messages_survive_a_restart_but_not_the_loss_of_their_leaders_copy(clust
     restart(2)
     assert messages.count_lost() == {}
 
-    led = {shard.topic: 3 for shard in messages.list_shards() if shard.leader == 3}
-    assert {"topic-1-1", "topic-2-1"} == led.keys()
+    expected_losses = {shard.topic: 3 for shard in messages.list_shards() if shard.leader == 3}
+    assert {"topic-1-1", "topic-2-1"} == expected_losses.keys()
     shutil.rmtree(find_data_dir(cluster, 3) / "_rocksdb/storage/messages")
     restart(3)
-    assert messages.count_lost() == led
+    assert messages.count_lost() == expected_losses

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a platform puts beside ours: sidecars in every pod, quotas for other pods, volumes of the node."""
+"""The playbooks work alongside a platform's injected sidecars, quotas for other pods and hostPath volumes."""
 
 from __future__ import annotations
 
@@ -23,13 +23,15 @@ def apply(*objects: Object) -> None:
     kubectl("apply", "-f", "-", text=json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
 
 
-def test_a_sidecar_in_every_pod_hides_neither_the_end_of_a_copy_nor_a_missing_image(cluster: Cluster) -> None:
+def test_injected_sidecars_block_neither_backup_nor_upgrade_and_do_not_hide_a_missing_image(
+    cluster: Cluster,
+) -> None:
     assert cluster.play("deploy").exit_code == 0
     with inject_sidecars(cluster.namespace):
         assert create_backup(cluster)["level"] == 2
         before = [read_pod_uid(cluster, o) for o in range(3)]
-        refused = run_upgrade(cluster, "0.4.9").failure()
-        assert refused["reason"] == "image_unavailable", refused
+        failure = run_upgrade(cluster, "0.4.9").failure()
+        assert failure["reason"] == "image_unavailable", failure
         assert [read_pod_uid(cluster, o) for o in range(3)] == before
         run = run_upgrade(cluster, "0.4.0")
         assert run.exit_code == 0 and read_member_versions(cluster) == ["0.4.0"] * 3, run.output
@@ -66,8 +68,8 @@ def check_deploy_ignores_quotas_for_other_pods(cluster: Cluster, space: str) -> 
 
 def check_helper_pods_fit_the_members_limit_range(cluster: Cluster) -> None:
     template = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]
-    own = template["containers"][0]["resources"]
-    item = {"type": "Container", "min": own["requests"], "max": own["limits"]}
+    resources = template["containers"][0]["resources"]
+    item = {"type": "Container", "min": resources["requests"], "max": resources["limits"]}
     meta = {"name": "team", "namespace": cluster.namespace}
     apply({"apiVersion": "v1", "kind": "LimitRange", "metadata": meta, "spec": {"limits": [item]}})
     assert create_backup(cluster)["level"] == 2
@@ -92,18 +94,21 @@ def check_health_ignores_a_volume_reader_and_a_partial_service(cluster: Cluster)
         apply({"apiVersion": "v1", "kind": kind, "metadata": meta, "spec": spec})
     kubectl("label", "pod", f"{NAME}-0", f"{NAME}-1", "zone=a", "-n", cluster.namespace)
     kubectl("wait", "--for=condition=Ready", "pod/others", "-n", cluster.namespace, "--timeout=60s")
-    found = cluster.run_module("pc_health", min_free_percent=0, stable_seconds=5, wait_timeout=30)
-    assert found["healthy"], found["reasons"]
+    health = cluster.run_module("pc_health", min_free_percent=0, stable_seconds=5, wait_timeout=30)
+    assert health["healthy"], health["reasons"]
 
 
 @pytest.fixture
-def folders(cluster: Cluster) -> t.Iterator[str]:
-    """A class with a volume for each member, which is a folder of the node: here that is this machine."""
+def host_path_class(cluster: Cluster) -> t.Iterator[str]:
+    """Yield the name of a StorageClass with a hostPath volume for each member. The node is this machine."""
     name = f"folders-{cluster.namespace}"
     root = pathlib.Path("/var/tmp") / name
     meta = {"name": name}
-    made_by = {"provisioner": "kubernetes.io/no-provisioner", "volumeBindingMode": "WaitForFirstConsumer"}
-    apply({"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": meta, **made_by})
+    provisioning = {
+        "provisioner": "kubernetes.io/no-provisioner",
+        "volumeBindingMode": "WaitForFirstConsumer",
+    }
+    apply({"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": meta, **provisioning})
     for ordinal in cluster.ordinals:
         folder = root / str(ordinal)
         folder.mkdir(parents=True)
@@ -126,13 +131,13 @@ def folders(cluster: Cluster) -> t.Iterator[str]:
     shutil.rmtree(root)
 
 
-def test_members_on_folders_of_their_node_are_healthy_and_nobody_waits(
-    cluster: Cluster, folders: str
+def test_members_on_host_path_volumes_are_healthy_and_status_does_not_wait_for_statistics(
+    cluster: Cluster, host_path_class: str
 ) -> None:
-    run = cluster.play("deploy", pc_storage_class=folders, pc_storage_class_managed=False)
+    run = cluster.play("deploy", pc_storage_class=host_path_class, pc_storage_class_managed=False)
     assert run.exit_code == 0, run.output
     wait_healthy(cluster)
     run = cluster.play("status", quick=False, pc_must_pass=True)
-    found = run.last_result("pc_health")
-    assert run.exit_code == 0 and found["waited_seconds"] < 10, run.output
-    assert [c["code"] for c in found["concerns"]].count("space_unmeasurable") == 3
+    health = run.last_result("pc_health")
+    assert run.exit_code == 0 and health["waited_seconds"] < 10, run.output
+    assert [c["code"] for c in health["concerns"]].count("space_unmeasurable") == 3

@@ -48,7 +48,7 @@ def create_signing_key(folder: pathlib.Path) -> dict[str, str]:
     return {"pc_backup_signing_key_file": str(folder / "key")}
 
 
-def test_deploy_drill_and_restore_follow_the_range_of_each_new_namespace(
+def test_deploy_drill_and_restore_use_the_openshift_uid_range_of_each_new_namespace(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     key = create_signing_key(tmp_path)
@@ -67,8 +67,8 @@ def test_deploy_drill_and_restore_follow_the_range_of_each_new_namespace(
         assert second_uid != first_uid and str(second_uid) in run.output
         assert_members_run_as(cluster, second_uid)
         assert_members_have_value(cluster, "before the backup")
-        again = cluster.play("deploy")
-        assert again.exit_code == 0 and again.changed == 0, again.output
+        second_deploy = cluster.play("deploy")
+        assert second_deploy.exit_code == 0 and second_deploy.changed == 0, second_deploy.output
 
         # The backup, the movers' namespace and the drill's namespace now have three different ranges.
         drill = cluster.play("drill", **key)
@@ -76,7 +76,7 @@ def test_deploy_drill_and_restore_follow_the_range_of_each_new_namespace(
         assert ranges.read_first_uid(drill.last_result("pc_drill")["scratch"]) not in (first_uid, second_uid)
 
 
-def test_a_restic_backup_from_plain_kubernetes_is_restored_into_a_project(
+def test_restic_backup_from_plain_kubernetes_is_restored_into_an_openshift_project(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     storage = Cluster(f"{cluster.namespace}-s3")
@@ -103,7 +103,7 @@ def test_a_restic_backup_from_plain_kubernetes_is_restored_into_a_project(
         storage.remove()
 
 
-def test_recover_tests_its_copy_in_a_prepared_namespace_with_another_range(cluster: Cluster) -> None:
+def test_recover_verifies_its_copy_in_a_drill_namespace_with_another_uid_range(cluster: Cluster) -> None:
     scratch = Cluster(f"{cluster.namespace}-drill")
     with assign_uid_ranges(cluster) as ranges:
         kubectl("create", "namespace", scratch.namespace)

@@ -35,7 +35,7 @@ def test_a_failure_is_shown_once_with_its_code_and_a_command_that_works(running:
     assert status.returncode == 0 and f"{running.namespace}/{NAME}" in read_summary(status.stdout)
 
 
-def test_ordinary_runs_end_with_a_summary_and_skip_no_task(cluster: Cluster, tmp_path) -> None:
+def test_successful_playbooks_end_with_a_summary_and_skip_no_task(cluster: Cluster, tmp_path) -> None:
     summaries = {}
     for playbook, flags, variables in (
         ("deploy", ["--check"], {}),
@@ -73,7 +73,7 @@ def test_a_mistyped_namespace_is_reported_as_a_missing_cluster(cluster, playbook
     assert failure["reason"] == "set_missing", failure
 
 
-def test_a_script_that_asks_for_json_results_gets_the_failure_on_one_line(cluster: Cluster) -> None:
+def test_json_result_format_prints_the_failure_on_one_line(cluster: Cluster) -> None:
     command = ["ansible-playbook", f"{COLLECTION}.restart", "-e", f"pc_namespace={cluster.namespace}"]
     run = playbook_runs.run(command, {"ANSIBLE_CALLBACK_RESULT_FORMAT": "json"})
     dump = next(line for line in run.stdout.splitlines() if "FAILED! => " in line)
@@ -101,7 +101,9 @@ def test_a_rescue_around_a_role_gets_the_full_result(cluster: Cluster) -> None:
     "keywords, role_options",
     [({"ignore_errors": True}, {}), ({"any_errors_fatal": True}, {}), ({}, {"tasks_from": "steps"})],
 )
-def test_a_failure_that_no_summary_may_show_keeps_ansibles_own_output(cluster, keywords, role_options):
+def test_failure_keeps_ansibles_own_output_when_the_summary_may_not_be_printed(
+    cluster, keywords, role_options
+):
     task = {
         "include_role": {"name": f"{COLLECTION}.upgrade", **role_options},
         "vars": {"upgrade_namespace": cluster.namespace, "upgrade_evidence": False},
@@ -135,15 +137,15 @@ def test_each_host_of_a_fleet_has_its_summary(cluster: Cluster) -> None:
 
 
 def test_the_json_callback_gets_only_json_on_stdout(cluster: Cluster) -> None:
-    words = ["ansible-playbook", f"{COLLECTION}.restart", "-e", f"pc_namespace={cluster.namespace}"]
+    command = ["ansible-playbook", f"{COLLECTION}.restart", "-e", f"pc_namespace={cluster.namespace}"]
     env = playbook_runs.make_environment({"ANSIBLE_STDOUT_CALLBACK": "ansible.posix.json"})
-    run = subprocess.run(words, env=env, check=False, capture_output=True, text=True, input="", timeout=120)
+    run = subprocess.run(command, env=env, check=False, capture_output=True, text=True, input="", timeout=120)
     assert json.loads(run.stdout)["stats"]["localhost"]["failures"] == 1
     assert "reason code" in read_summary(run.stderr)
 
 
 @pytest.mark.parametrize("redirection", ["", "2>&1"])
-def test_a_playbook_exits_when_its_reader_does(cluster: Cluster, redirection: str) -> None:
+def test_playbook_exits_when_its_output_pipe_is_closed(cluster: Cluster, redirection: str) -> None:
     playbook = f"timeout 90 ansible-playbook {COLLECTION}.status -e pc_namespace={cluster.namespace}"
     script = f"{playbook} {redirection} | grep -q PLAY; exit ${{PIPESTATUS[0]}}"
     env = playbook_runs.make_environment({})

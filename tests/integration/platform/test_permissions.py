@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The documented Roles are enough, each right in them is needed, and a missing one is said by name."""
+"""The documented Roles are sufficient, each permission is needed, and an error names a missing permission."""
 
 from __future__ import annotations
 
@@ -35,11 +35,11 @@ from tests.integration.support.playbooks.restore_runs import (
 )
 from tests.phrases import Phrase
 
-SPACE_OFF = {"min_free_percent": 0}
+NO_SPACE_CHECK = {"min_free_percent": 0}
 
 
 @pytest.mark.core
-def test_the_documented_roles_are_enough_for_every_playbook(
+def test_documented_roles_are_enough_for_deploy_status_and_destroy(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     cluster.env["K8S_AUTH_KUBECONFIG"] = operator(
@@ -47,8 +47,8 @@ def test_the_documented_roles_are_enough_for_every_playbook(
     ).kubeconfig
     run = cluster.play("deploy")
     assert run.exit_code == 0, run.output
-    again = cluster.play("deploy")
-    assert again.exit_code == 0 and again.changed == 0, again.output
+    second_deploy = cluster.play("deploy")
+    assert second_deploy.exit_code == 0 and second_deploy.changed == 0, second_deploy.output
     kubectl(
         "wait",
         "--for=condition=Ready",
@@ -62,10 +62,10 @@ def test_the_documented_roles_are_enough_for_every_playbook(
     wait_healthy(cluster)
     status = cluster.play("status", pc_must_pass=True)
     assert status.exit_code == 0, status.output
-    claims = cluster.run_module("pc_pvc_check")
-    assert claims["ok"], claims
-    gone = cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True)
-    assert gone.exit_code == 0, gone.output
+    pvc_check = cluster.run_module("pc_pvc_check")
+    assert pvc_check["ok"], pvc_check
+    destroy = cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True)
+    assert destroy.exit_code == 0, destroy.output
 
 
 @pytest.mark.long
@@ -75,8 +75,8 @@ def test_the_documented_roles_are_enough_to_observe_upgrade_and_expand(
     account = operator("observe")
     cluster.play_successfully("deploy", **XFS)
     check_free_space_without_node_statistics(cluster, account.kubeconfig)
-    for right in HEALTH_PERMISSIONS:
-        admin_takes_away_and_gives_back(cluster, account.kubeconfig, right)
+    for permission in HEALTH_PERMISSIONS:
+        check_health_without_permission(cluster, account.kubeconfig, permission)
 
     cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
     account.replace_roles("observe", "upgrade")
@@ -88,46 +88,59 @@ def test_the_documented_roles_are_enough_to_observe_upgrade_and_expand(
 
 def check_free_space_without_node_statistics(cluster: Cluster, kubeconfig: str) -> None:
     """Assert that unknown free space is only a warning, unless a minimum is set."""
-    found = probe_health(cluster.namespace, kubeconfig=kubeconfig)
-    assert found["healthy"], found["reasons"]
-    assert [c["code"] for c in found["concerns"]].count("space_unread") == 3
-    found = probe_health(cluster.namespace, kubeconfig=kubeconfig, min_free_percent=10)
-    assert reason_codes(found) == {"free_space_unknown"} and all(
-        "nodes/proxy" in r["message"] for r in found["reasons"]
+    health = probe_health(cluster.namespace, kubeconfig=kubeconfig)
+    assert health["healthy"], health["reasons"]
+    assert [c["code"] for c in health["concerns"]].count("space_unread") == 3
+    health = probe_health(cluster.namespace, kubeconfig=kubeconfig, min_free_percent=10)
+    assert reason_codes(health) == {"free_space_unknown"} and all(
+        "nodes/proxy" in r["message"] for r in health["reasons"]
     )
-    assert probe_health(cluster.namespace, kubeconfig=kubeconfig, **SPACE_OFF)["healthy"]
+    assert probe_health(cluster.namespace, kubeconfig=kubeconfig, **NO_SPACE_CHECK)["healthy"]
 
 
-def admin_takes_away_and_gives_back(cluster: Cluster, kubeconfig: str, right: Permission) -> None:
-    kind = "ClusterRole" if right.is_cluster_scoped else "Role"
+def check_health_without_permission(cluster: Cluster, kubeconfig: str, permission: Permission) -> None:
+    kind = "ClusterRole" if permission.is_cluster_scoped else "Role"
     name = f"placement-center-observe-{cluster.namespace}"
     role = json.loads(kubectl("get", kind, name, "-n", cluster.namespace, "-o", "json"))
-    poorer = {**role, "metadata": {"name": name}, "rules": remove_permission(role["rules"], right)}
-    kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(poorer))
-    found = probe_health(
-        cluster.namespace, kubeconfig=kubeconfig, **SPACE_OFF, wait_timeout=1 if right.verb == "watch" else 0
+    reduced_role = {**role, "metadata": {"name": name}, "rules": remove_permission(role["rules"], permission)}
+    kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(reduced_role))
+    health = probe_health(
+        cluster.namespace,
+        kubeconfig=kubeconfig,
+        **NO_SPACE_CHECK,
+        wait_timeout=1 if permission.verb == "watch" else 0,
     )
     kubectl(
         "apply", "-n", cluster.namespace, "-f", "-", text=json.dumps({**role, "metadata": {"name": name}})
     )
-    if right.verb == "watch" or right.resource == "configmaps":  # one shortens a wait, one serves a concern
+    # Watching only shortens a wait, and ConfigMaps are only read for a warning.
+    if permission.verb == "watch" or permission.resource == "configmaps":
         return
-    assert not found["healthy"] and "forbidden" in reason_codes(found), (right, found)
-    said = found.get("msg", "") + " ".join(r["message"] for r in found["reasons"] if r["code"] == "forbidden")
-    assert right.verb in said and right.resource.split("/")[0] in said, (right, said)
+    assert not health["healthy"] and "forbidden" in reason_codes(health), (permission, health)
+    messages = health.get("msg", "") + " ".join(
+        r["message"] for r in health["reasons"] if r["code"] == "forbidden"
+    )
+    assert permission.verb in messages and permission.resource.split("/")[0] in messages, (
+        permission,
+        messages,
+    )
 
 
 def check_upgrade_rollback_and_restart(cluster: Cluster) -> None:
-    given: dict[str, t.Any] = {"pc_stable_seconds": 0, "quick": False}
-    run = cluster.play("upgrade", pc_image="robustmq/placement-center:0.4.0", **given)
+    variables: dict[str, t.Any] = {"pc_stable_seconds": 0, "quick": False}
+    run = cluster.play("upgrade", pc_image="robustmq/placement-center:0.4.0", **variables)
     assert run.exit_code == 0 and run.last_result("pc_partition_step")["receipt"]["concerns"] == [], (
         run.output
     )
-    back = cluster.play("rollback", **given)
-    assert back.exit_code == 0 and back.last_result("pc_rollback")["receipt"]["concerns"] == [], back.output
-    again = cluster.play("restart", pc_ordinal=1, **given)
-    assert again.exit_code == 0 and again.last_result("pc_restart")["receipt"]["concerns"] == [], again.output
-    assert Phrase.EVICTIONS_NOT_BLOCKED not in again.output, "the budget could be closed"
+    rollback = cluster.play("rollback", **variables)
+    assert rollback.exit_code == 0 and rollback.last_result("pc_rollback")["receipt"]["concerns"] == [], (
+        rollback.output
+    )
+    restart = cluster.play("restart", pc_ordinal=1, **variables)
+    assert restart.exit_code == 0 and restart.last_result("pc_restart")["receipt"]["concerns"] == [], (
+        restart.output
+    )
+    assert Phrase.EVICTIONS_NOT_BLOCKED not in restart.output, "evictions could be blocked"
 
 
 def check_expand(cluster: Cluster) -> None:
@@ -136,7 +149,7 @@ def check_expand(cluster: Cluster) -> None:
     assert [e for e in cluster.get("events")["items"] if e["reason"] == "Expand"], "the Event was written"
 
 
-def test_a_deployment_asks_for_what_its_proof_will_need(
+def test_deploy_fails_before_any_write_without_a_permission_that_its_health_check_needs(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     cluster.env["K8S_AUTH_KUBECONFIG"] = operator(
@@ -164,17 +177,17 @@ def test_the_documented_roles_are_enough_for_a_backup_of_every_kind(
     warm = create_backup(cluster, **RESTIC)
     cold = create_backup(cluster, **RESTIC, pc_backup_source="cold", pc_keep_last=1)
     assert cold["removed"] == [warm["id"]] and cold["level"] == 2
-    assert [done["concerns"] for done in (first, second, warm, cold)] == [[], [], [], []]
-    assert list_backup_leftovers(cluster) == [], "what was made for a moment could be removed"
-    known = cluster.run_module("pc_backup_info", repository=RESTIC["pc_backup_repository"])
-    assert [(b["id"], b["counts"]) for b in known["backups"]] == [
+    assert [backup["concerns"] for backup in (first, second, warm, cold)] == [[], [], [], []]
+    assert list_backup_leftovers(cluster) == [], "the temporary objects could be deleted"
+    info = cluster.run_module("pc_backup_info", repository=RESTIC["pc_backup_repository"])
+    assert [(b["id"], b["counts"]) for b in info["backups"]] == [
         (cold["id"], True),
         (second["id"], True),
-    ] and known["unfinished"] == []
+    ] and info["unfinished"] == []
 
 
 @pytest.mark.long
-def test_the_documented_roles_are_enough_for_a_restore_and_the_way_back(
+def test_the_documented_roles_are_enough_for_a_restore_and_its_rollback(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("observe", "restore", "api-server").kubeconfig
@@ -186,14 +199,16 @@ def test_the_documented_roles_are_enough_for_a_restore_and_the_way_back(
     run = run_restore(cluster, first)
     assert run.exit_code == 0 and run.last_result("pc_restore")["concerns"] == [], run.output
     assert [e for e in cluster.get("events")["items"] if e["reason"] == "Restore"], "the Event was written"
-    begun = start_restore(cluster, second)
-    begun.wait_until(
+    restore = start_restore(cluster, second)
+    restore.wait_until(
         lambda: read_journal(cluster).get("stopped") and read_journal(cluster)["backup"] == second,
         "the members stopped",
         240,
     )
-    begun.kill()
-    back = roll_back_restore(cluster, second)
-    assert back.exit_code == 0 and back.last_result("pc_restore")["state"] == "rolled_back", back.output
+    restore.kill()
+    rollback = roll_back_restore(cluster, second)
+    assert rollback.exit_code == 0 and rollback.last_result("pc_restore")["state"] == "rolled_back", (
+        rollback.output
+    )
     assert cluster.run_module("pc_health", wait_timeout=90, min_free_percent=0)["healthy"]
     assert list_restore_leftovers(cluster) == [f"configmap/{NAME}-restore"]

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an operation leaves on a real cluster: Events and receipts."""
+"""The Events and receipts (operation records) that an operation leaves on a real cluster."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from tests.integration.support.cluster import NAME, Object, kubectl
 
 
-def test_events_are_told_by_describe_and_a_missing_right_is_a_concern(
+def test_event_appears_in_kubectl_describe_and_a_missing_event_permission_is_only_a_warning(
     stateful_set: Object, space: str
 ) -> None:
     assert (
@@ -31,7 +31,7 @@ def test_events_are_told_by_describe_and_a_missing_right_is_a_concern(
     kubectl("create", "serviceaccount", "nobody", "-n", space)
     token = kubectl("create", "token", "nobody", "-n", space).strip()
     config = json.loads(kubectl("config", "view", "--raw", "-o", "json"))
-    nobody = Kube(
+    unprivileged_kube = Kube(
         {
             "kubeconfig": {
                 **config,
@@ -39,23 +39,27 @@ def test_events_are_told_by_describe_and_a_missing_right_is_a_concern(
             }
         }
     )
-    concern = receipts_and_events.emit_event(nobody, stateful_set, "Normal", "done", "all is well")
+    concern = receipts_and_events.emit_event(unprivileged_kube, stateful_set, "Normal", "done", "all is well")
     assert concern and concern.code == "event_not_written" and "cannot create resource" in concern.message
 
 
 @pytest.mark.core
-def test_receipts_of_many_at_once_are_kept_up_to_ten(space: str) -> None:
+def test_receipts_configmap_keeps_the_newest_ten_after_concurrent_writes(space: str) -> None:
     kube = Kube({})
-    made = [Receipt("upgrade", NAME, space, 1_800_000_000.0 + at, None, "done") for at in range(12)]
-    for receipt in made[:8]:
+    receipts = [
+        Receipt("upgrade", NAME, space, 1_800_000_000.0 + offset, None, "done") for offset in range(12)
+    ]
+    for receipt in receipts[:8]:
         store_receipt_in_configmap(kube, receipt)
     with ThreadPoolExecutor(4) as pool:
-        list(pool.map(lambda r: store_receipt_in_configmap(kube, r), made[8:]))
+        list(pool.map(lambda r: store_receipt_in_configmap(kube, r), receipts[8:]))
     assert (
-        store_receipt_in_configmap(kube, replace(made[11], state="held"))
+        store_receipt_in_configmap(kube, replace(receipts[11], state="held"))
         == "20270115T080011.000Z-upgrade.json"
     )
-    kept = list_stored_receipts(kube, space, NAME)
+    stored = list_stored_receipts(kube, space, NAME)
     assert (
-        len(kept) == 10 and kept[0]["state"] == "held" and kept[-1]["started"] == "2027-01-15T08:00:02.000Z"
+        len(stored) == 10
+        and stored[0]["state"] == "held"
+        and stored[-1]["started"] == "2027-01-15T08:00:02.000Z"
     )

@@ -17,7 +17,9 @@ from tests.real.support.mqtt import SUCCESS, Connection, Credentials, LoginRejec
 from tests.real.support.servers import REFERENCE_SERVER
 
 
-def test_the_broker_checks_passwords_and_resumes_sessions(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_reference_broker_checks_passwords_and_resumes_sessions(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
     cluster.play_successfully("deploy", pc_profile="v0_4", pc_image=REFERENCE_SERVER.image)
     broker = Broker.install(cluster, tmp_path)

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The workflow of AWX, job by job under ansible-runner: to its good end, by its way back, and cancelled in
-the middle.
-"""
+"""The AWX workflow, job by job under ansible-runner: a success, a rollback, and a cancelled job."""
 
 from __future__ import annotations
 
@@ -26,17 +24,17 @@ from tests.integration.support.playbooks.upgrade_runs import (
     wait_for_condition,
 )
 
-RIGHTS = ("observe", "node-statistics", "upgrade", "backup", "drill-anywhere", "evidence")
-NEW, BROKEN, SKIPPING = (IMAGE_PREFIX + version for version in ("0.4.0", "0.4.2-exit-at-start", "9.9.9"))
+ROLE_FILES = ("observe", "node-statistics", "upgrade", "backup", "drill-anywhere", "evidence")
+NEW, BROKEN, TOO_NEW = (IMAGE_PREFIX + version for version in ("0.4.0", "0.4.2-exit-at-start", "9.9.9"))
 
 
 @pytest.fixture
 def awx(cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path) -> Awx:
-    """AWX with the account of the guide, and a healthy cluster of three."""
-    made = Awx(cluster, tmp_path, operator(*RIGHTS).kubeconfig)
+    """Deploy a healthy cluster of three members, and return an AWX that uses the account from the guide."""
+    server = Awx(cluster, tmp_path, operator(*ROLE_FILES).kubeconfig)
     deploy_cluster(cluster)
     wait_healthy(cluster)
-    return made
+    return server
 
 
 def check_scheduled_status_of_two_clusters_keeps_both_results(awx: Awx, cluster: Cluster) -> None:
@@ -55,31 +53,35 @@ def check_scheduled_status_of_two_clusters_keeps_both_results(awx: Awx, cluster:
 
 
 @pytest.mark.long
-def test_the_workflow_goes_through(awx: Awx, cluster: Cluster) -> None:
+def test_awx_workflow_backs_up_upgrades_and_drills_without_losing_writes(awx: Awx, cluster: Cluster) -> None:
     check_scheduled_status_of_two_clusters_keeps_both_results(awx, cluster)
     with Writer(cluster) as writer:
-        looked = awx.run_job("status")
-        assert (looked["state"], looked["healthy"], looked["changed"]) == ("done", True, False)
-        saved = awx.run_job("backup")
-        assert saved["state"] == "done" and saved["id"]
+        status = awx.run_job("status")
+        assert (status["state"], status["healthy"], status["changed"]) == ("done", True, False)
+        backup = awx.run_job("backup")
+        assert backup["state"] == "done" and backup["id"]
         canary = awx.run_job("canary", pc_image=NEW)
         assert (canary["state"], canary["healthy"]) == ("canary", True) and read_member_versions(cluster) == [
             "0.3.0",
             "0.3.0",
             "0.4.0",
         ]
-        rest = awx.run_job("upgrade", pc_image=NEW)
-        assert (rest["state"], rest["healthy"], rest["changed"]) == (
+        upgrade = awx.run_job("upgrade", pc_image=NEW)
+        assert (upgrade["state"], upgrade["healthy"], upgrade["changed"]) == (
             "done",
             True,
             True,
         ) and read_member_versions(cluster) == ["0.4.0"] * 3
-        assert rest["receipt"] in cluster.get("configmap", "placement-center-receipts")["data"]
-        proven = awx.run_job("drill")
-        assert (proven["state"], proven["id"]) == ("done", saved["id"])
-        assert awx.run_job("canary", "failed", pc_image=SKIPPING)["reason"] == "version_skew"
-        left = awx.run_job("rollback")
-        assert (left["reason"], left["changed"], left["healthy"]) == ("nothing_unfinished", False, True)
+        assert upgrade["receipt"] in cluster.get("configmap", "placement-center-receipts")["data"]
+        drill = awx.run_job("drill")
+        assert (drill["state"], drill["id"]) == ("done", backup["id"])
+        assert awx.run_job("canary", "failed", pc_image=TOO_NEW)["reason"] == "version_skew"
+        noop_rollback = awx.run_job("rollback")
+        assert (noop_rollback["reason"], noop_rollback["changed"], noop_rollback["healthy"]) == (
+            "nothing_unfinished",
+            False,
+            True,
+        )
         assert read_member_versions(cluster) == ["0.4.0"] * 3, "the last good update stays"
     assert set(awx.artifacts) == {
         f"placement_center_{name}"
@@ -90,54 +92,71 @@ def test_the_workflow_goes_through(awx: Awx, cluster: Cluster) -> None:
 
 @pytest.mark.core
 @pytest.mark.long
-def test_a_canary_that_breaks_is_explained_and_taken_back(awx: Awx, cluster: Cluster) -> None:
+def test_awx_workflow_collects_a_support_bundle_and_rolls_back_when_the_canary_crashes(
+    awx: Awx, cluster: Cluster
+) -> None:
     with Writer(cluster) as writer:
-        held = awx.run_job("canary", "failed", pc_image=BROKEN)
-        assert (held["state"], held["reason"], held["changed"], held["healthy"]) == (
+        canary = awx.run_job("canary", "failed", pc_image=BROKEN)
+        assert (canary["state"], canary["reason"], canary["changed"], canary["healthy"]) == (
             "held",
             "pod_crashing",
             True,
             False,
         )
         assert (
-            pathlib.Path(held["file"]).is_file()
-            and held["receipt"]
+            pathlib.Path(canary["file"]).is_file()
+            and canary["receipt"]
             and read_member_versions(cluster)[:2] == ["0.3.0", "0.3.0"]
         )
-        explained = awx.run_job("evidence")
-        assert pathlib.Path(explained["file"]).is_file() and explained["file"] != held["file"]
-        back = awx.run_job("rollback")
-        assert (back["state"], back["reason"], back["changed"], back["healthy"]) == ("done", "", True, True)
+        evidence = awx.run_job("evidence")
+        assert pathlib.Path(evidence["file"]).is_file() and evidence["file"] != canary["file"]
+        rollback = awx.run_job("rollback")
+        assert (rollback["state"], rollback["reason"], rollback["changed"], rollback["healthy"]) == (
+            "done",
+            "",
+            True,
+            True,
+        )
         assert read_member_versions(cluster) == ["0.3.0"] * 3 and read_annotation(cluster, "state") == "done"
         wait_healthy(cluster)
         before = cluster.read_resource_versions()
-        refused = awx.run_job("canary", "failed", pc_image=SKIPPING)
-        assert (refused["state"], refused["reason"], refused["changed"]) == ("failed", "version_skew", False)
-        left = awx.run_job("rollback")
-        assert (left["reason"], left["changed"], left["healthy"]) == ("nothing_unfinished", False, True)
+        rejected = awx.run_job("canary", "failed", pc_image=TOO_NEW)
+        assert (rejected["state"], rejected["reason"], rejected["changed"]) == (
+            "failed",
+            "version_skew",
+            False,
+        )
+        noop_rollback = awx.run_job("rollback")
+        assert (noop_rollback["reason"], noop_rollback["changed"], noop_rollback["healthy"]) == (
+            "nothing_unfinished",
+            False,
+            True,
+        )
         assert cluster.read_resource_versions() == before
     assert writer.find_lost_writes() == []
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("way", ["by_the_button", "with_its_container"])
-def test_a_cancelled_job_is_launched_again_and_goes_on(awx: Awx, cluster: Cluster, way: str) -> None:
+@pytest.mark.parametrize("cancel_method", ["cancel_button", "container_killed"])
+def test_cancelled_awx_upgrade_job_resumes_when_relaunched(
+    awx: Awx, cluster: Cluster, cancel_method: str
+) -> None:
     with Writer(cluster) as writer:
         before = read_pod_uid(cluster, 2)
         job = awx.launch("upgrade", pc_image=NEW, pc_order="ordinal")
-        job.wait_until(lambda: read_pod_uid(cluster, 2) != before, "member 2 let go")
-        if way == "by_the_button":
+        job.wait_until(lambda: read_pod_uid(cluster, 2) != before, "the pod of member 2 is deleted")
+        if cancel_method == "cancel_button":
             assert job.cancel() == "canceled", job.output
         else:
             job.kill()
-        wait_for_condition(lambda: not job.has_live_processes, "the end of what was left of it", 30)
+        wait_for_condition(lambda: not job.has_live_processes, "the job's remaining processes exit", 30)
         assert (
             job.artifacts == {}
             and len(list_unready_members(cluster)) <= 1
             and read_member_versions(cluster)[:2] == ["0.3.0", "0.3.0"]
         )
-        again = awx.run_job("upgrade", pc_image=NEW)
-        assert (again["state"], again["reason"], again["healthy"]) == ("done", "", True)
+        relaunched = awx.run_job("upgrade", pc_image=NEW)
+        assert (relaunched["state"], relaunched["reason"], relaunched["healthy"]) == ("done", "", True)
         assert (
             read_member_versions(cluster) == ["0.4.0"] * 3
             and read_partition(cluster) == 0

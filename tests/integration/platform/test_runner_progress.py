@@ -7,7 +7,7 @@ from tests.integration.support.playbooks.awx_jobs import Awx
 from tests.phrases import Phrase
 
 
-def test_a_job_that_prints_progress_ends(cluster, operator, tmp_path):
+def test_ansible_runner_job_prints_progress_and_finishes(cluster, operator, tmp_path):
     awx = Awx(cluster, tmp_path, operator("observe", "deploy", "api-server").kubeconfig)
     awx.hosts["localhost"] |= QUICK_VARIABLES | {"pc_replicas": 1}
     job = awx.run_template("deploy")

@@ -13,7 +13,7 @@ from tests.unit.plugins.variables.odd_secrets import PLAYBOOK_VARIABLES, SEED, S
 pytestmark = pytest.mark.long
 
 
-def test_no_plan_and_no_error_contains_a_secret(cluster, tmp_path):
+def test_check_mode_output_and_errors_of_the_playbooks_contain_no_secret(cluster, tmp_path):
     cluster.play_successfully("deploy", pc_image="ghcr.io/robustmq/robustmq:v0.4.11")
     cluster.play_successfully("broker")
     before, lines = cluster.read_resource_versions(), {}

@@ -13,12 +13,14 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.service_network import assert_hairpin_and_refusal
 
 
-def test_a_pod_reaches_itself_and_an_empty_service_refuses(cluster: Cluster) -> None:
+def test_pod_reaches_itself_through_a_service_and_a_service_without_endpoints_refuses(
+    cluster: Cluster,
+) -> None:
     assert_hairpin_and_refusal(cluster)
 
 
 @pytest.mark.usefixtures("long_dns_cache")
-def test_the_long_cache_keeps_addresses_and_negative_answers(space: str) -> None:
+def test_long_dns_cache_keeps_addresses_and_negative_answers(space: str) -> None:
     def resolve(service: str) -> str | None:
         return dns.resolve(f"{service}.{space}.svc.cluster.local")
 

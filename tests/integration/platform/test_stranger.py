@@ -18,8 +18,8 @@ from testbed import paths
 from tests.documented import ROOT, read_console_blocks
 from tests.integration.support.cluster import Cluster
 
-OURS = ("ANSIBLE_", "K8S_", "KUBE", "PYTHON", "VIRTUAL_ENV", "XDG_")  # what our own environment has set
-NAMESPACE = "robustmq"  # the page names none
+PROJECT_ENV_PREFIXES = ("ANSIBLE_", "K8S_", "KUBE", "PYTHON", "VIRTUAL_ENV", "XDG_")  # set by the test run
+NAMESPACE = "robustmq"  # the default, because the page sets no namespace
 
 
 @pytest.fixture
@@ -32,15 +32,15 @@ def home(tmp_path: pathlib.Path) -> t.Iterator[pathlib.Path]:
 
 def run_in_clean_shell(lines: list[str], folder: pathlib.Path, home: pathlib.Path) -> str:
     """Run the commands without the project's environment, and return their output. Each must succeed."""
-    ours = pathlib.Path(sys.prefix) / "bin"
-    path = ":".join(each for each in os.environ["PATH"].split(":") if pathlib.Path(each) != ours)
+    project_bin = pathlib.Path(sys.prefix) / "bin"
+    path = ":".join(each for each in os.environ["PATH"].split(":") if pathlib.Path(each) != project_bin)
     env = {
-        **{k: v for k, v in os.environ.items() if not k.startswith(OURS)},
+        **{k: v for k, v in os.environ.items() if not k.startswith(PROJECT_ENV_PREFIXES)},
         "HOME": str(home),
         "PATH": path,
         "ANSIBLE_NOCOLOR": "1",
     }
-    done = subprocess.run(
+    process = subprocess.run(
         ["bash", "-e", "-c", "\n".join(lines)],
         check=False,
         cwd=folder,
@@ -49,8 +49,8 @@ def run_in_clean_shell(lines: list[str], folder: pathlib.Path, home: pathlib.Pat
         text=True,
         timeout=1500,
     )
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
+    assert process.returncode == 0, process.stdout + process.stderr
+    return process.stdout
 
 
 def read_readme_commands() -> list[str]:

@@ -13,5 +13,5 @@ from tests.integration.support.playbooks.tutorial_runs import TutorialRun
 
 
 @pytest.mark.long
-def test_tutorial_without_the_broker_steps(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_tutorial_steps_that_need_no_broker_succeed(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     TutorialRun(cluster, tmp_path).follow(with_clients=False)

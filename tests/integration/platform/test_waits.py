@@ -66,7 +66,7 @@ def test_an_upgrade_reports_that_a_burst_of_writes_delays_its_first_restart(clus
 
 
 @pytest.mark.long
-def test_deploy_reports_a_failing_probe_and_destroy_a_finalizer(cluster, cleanup):
+def test_waiting_deploy_reports_a_failing_probe_and_waiting_destroy_reports_a_finalizer(cluster, cleanup):
     probes = build_probes(httpGet={"path": "/", "port": 9})
     deploy = PlaybookProcess(
         cluster, "deploy", {**QUICK_VARIABLES, "pc_probes": probes, "pc_step_timeout": 120}

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Writes against a real API server: who owns a field, and which version a write was made for."""
+"""Field ownership and resourceVersion preconditions of writes to a real API server."""
 
 from __future__ import annotations
 
@@ -12,27 +12,27 @@ from tests.integration.support.cluster import Object, kubectl
 
 
 @pytest.mark.core
-def test_our_own_patch_is_no_foreign_owner(space: str) -> None:
+def test_server_side_apply_conflicts_with_another_managers_patch_but_not_with_our_own(space: str) -> None:
     kube = Kube({})
-    wish: Object = {
+    configmap: Object = {
         "apiVersion": "v1",
         "kind": "ConfigMap",
         "metadata": {"name": "x", "namespace": space},
         "data": {"a": "1", "b": "1"},
     }
-    kube.create(wish)
+    kube.create(configmap)
     with pytest.raises(Conflict):
-        kube.create(wish)
-    stale = kube.apply(wish)["metadata"]["resourceVersion"]
+        kube.create(configmap)
+    old_version = kube.apply(configmap)["metadata"]["resourceVersion"]
     assert kube.merge_patch(
-        "ConfigMap", space, "x", {"metadata": {"resourceVersion": stale}, "data": {"a": "2"}}
+        "ConfigMap", space, "x", {"metadata": {"resourceVersion": old_version}, "data": {"a": "2"}}
     )["data"] == {"a": "2", "b": "1"}
     with pytest.raises(Conflict):
         kube.merge_patch(
-            "ConfigMap", space, "x", {"metadata": {"resourceVersion": stale}, "data": {"a": "3"}}
+            "ConfigMap", space, "x", {"metadata": {"resourceVersion": old_version}, "data": {"a": "3"}}
         )
-    assert kube.apply({**wish, "data": {"a": "4", "b": "1"}})["data"]["a"] == "4"
+    assert kube.apply({**configmap, "data": {"a": "4", "b": "1"}})["data"]["a"] == "4"
     kubectl("patch", "configmap", "x", "-n", space, "--type=merge", "-p", '{"data":{"b":"9"}}')
     kube.merge_patch("ConfigMap", space, "x", {"data": {"a": "5"}})
     with pytest.raises(FieldConflict, match=r"\.data\.b"):
-        kube.apply({**wish, "data": {"a": "6", "b": "1"}})
+        kube.apply({**configmap, "data": {"a": "6", "b": "1"}})
