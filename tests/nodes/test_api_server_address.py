@@ -36,7 +36,7 @@ def read_network_codes(cluster: Cluster, **options: t.Any) -> tuple[set[str], se
     return problems & NETWORK_CODES, warnings & NETWORK_CODES
 
 
-def test_on_an_overlay_network_the_policy_admits_the_api_server_and_no_other_pod(
+def test_network_policy_admits_the_api_server_and_no_other_pod_on_an_overlay_network(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     kubeconfig = cluster.env["K8S_AUTH_KUBECONFIG"] = operator(*ROLES_WITHOUT_PORT_FORWARD).kubeconfig
@@ -55,7 +55,7 @@ def test_on_an_overlay_network_the_policy_admits_the_api_server_and_no_other_pod
     assert not can_connect(cluster, "stranger", cluster.get("pod", f"{NAME}-0")["status"]["podIP"], 1228)
 
 
-def test_after_the_api_server_has_moved_port_forwards_work_and_deploy_renews_the_policy(
+def test_port_forwards_work_and_deploy_renews_the_policy_after_the_api_server_address_changes(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     kubeconfig = operator(*ROLES_WITHOUT_PORT_FORWARD).kubeconfig

@@ -37,40 +37,40 @@ MQTT, GRPC, ENGINE, HTTP, KAFKA, NATS = PORTS = (1883, 1228, 1778, 58080, 9092, 
 
 @pytest.fixture
 def storage():
-    """Volumes that can move between nodes, unless the test has a parameter of this name."""
+    """Return the variables for volumes that can move between nodes. A test parameter can override them."""
     return MOVABLE_STORAGE
 
 
 @pytest.fixture
-def undeployed(nodes: None, cluster: Cluster) -> RealCluster:
-    """A cluster of the real server that is not deployed yet."""
+def undeployed_cluster(nodes: None, cluster: Cluster) -> RealCluster:
+    """Return a cluster of the real server that is not deployed yet."""
     path = os.environ.get("SERVER")
     assert path, "no real server is given: make nodes SERVER=PATH"
     server = real.import_images(real.validate_servers(pathlib.Path(path), None))
-    server.skip_unless_profile("v0_4", "its broker is another program")
-    made = RealCluster.for_server(server, cluster.namespace)
-    cluster.profile, cluster.ordinals = made.profile, made.ordinals
-    return made
+    server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
+    real_cluster = RealCluster.for_server(server, cluster.namespace)
+    cluster.profile, cluster.ordinals = real_cluster.profile, real_cluster.ordinals
+    return real_cluster
 
 
 @pytest.fixture
-def members(undeployed, storage):
-    """Three members of the real server."""
-    undeployed.play_successfully("deploy", **storage)
-    return undeployed
+def members(undeployed_cluster, storage):
+    """Deploy three members of the real server."""
+    undeployed_cluster.play_successfully("deploy", **storage)
+    return undeployed_cluster
 
 
-def test_a_broker_publishes_through_enforced_policies_and_a_drain_loses_nothing(
-    undeployed: RealCluster,
+def test_broker_publishes_through_enforced_network_policies_and_a_drain_loses_no_message(
+    undeployed_cluster: RealCluster,
 ) -> None:
-    members = undeployed
+    members = undeployed_cluster
     members.play_successfully("deploy", pc_messages_on_broker=False, **MOVABLE_STORAGE)
     broker = ManagedBroker.deploy(members)
     kubectl("run", "stranger", f"--image={PAUSE_IMAGE}", "-n", members.namespace)
     kubectl("wait", "pod", "stranger", "--for=condition=Ready", "--timeout=90s", "-n", members.namespace)
-    member = members.list_member_pods()[0]["status"]["podIP"]
+    member_ip = members.list_member_pods()[0]["status"]["podIP"]
     wait_until(
-        lambda: not can_connect(members, "stranger", member, GRPC), message="the policy is not enforced"
+        lambda: not can_connect(members, "stranger", member_ip, GRPC), message="the policy is not enforced"
     )
     assert [port for port in PORTS if can_connect(members, "stranger", broker.address, port)] == [MQTT]
 
@@ -92,7 +92,9 @@ def test_a_broker_publishes_through_enforced_policies_and_a_drain_loses_nothing(
     "playbook, storage, sensor_count",
     [("upgrade", LOCAL_STORAGE, 100), ("upgrade", MOVABLE_STORAGE, 100), ("drain", MOVABLE_STORAGE, 25)],
 )
-def test_restarts_do_not_stall_sensors(members, tmp_path, playbook, storage, sensor_count):
+def test_member_restarts_in_an_upgrade_or_a_drain_do_not_stall_mqtt_sensors(
+    members, tmp_path, playbook, storage, sensor_count
+):
     broker = Broker.install(members, tmp_path, storage_class=storage["pc_storage_class"])
     variables = {"pc_image": members.server.next}
     if playbook == "drain":
@@ -109,7 +111,9 @@ def test_restarts_do_not_stall_sensors(members, tmp_path, playbook, storage, sen
     assert (figures.missing_mqtt5, figures.wrong_topic) == (0, 0)
 
 
-def test_a_drain_moves_a_follower_and_the_leader_under_load(members: RealCluster) -> None:
+def test_drain_moves_a_follower_and_the_leader_of_a_real_server_without_lost_writes(
+    members: RealCluster,
+) -> None:
     kubectl("uncordon", SPARE_NODE)
     nodes = read_member_nodes(members)
     with expect_no_lost_writes(members, pause=BUSY_CLIENT_PAUSE_SECONDS):
@@ -120,16 +124,16 @@ def test_a_drain_moves_a_follower_and_the_leader_under_load(members: RealCluster
     assert [step["ordinal"] for step in run.last_result("pc_restart")["receipt"]["steps"]] == [3, 1]
 
 
-def test_with_the_log_hold_a_slow_move_needs_no_write_pause(undeployed):
-    with slow_storage_class(undeployed, reach="all", detachDelay="50s") as storage:
-        undeployed.play_successfully("deploy", pc_log_hold=True, **storage)
+def test_slow_member_move_needs_no_write_pause_with_the_log_hold(undeployed_cluster):
+    with slow_storage_class(undeployed_cluster, reach="all", detachDelay="50s") as storage:
+        undeployed_cluster.play_successfully("deploy", pc_log_hold=True, **storage)
         kubectl("uncordon", SPARE_NODE)
-        with expect_no_loss_under_load(undeployed):
-            node = read_member_nodes(undeployed)[3]
-            print(undeployed.play_successfully("drain", pc_node=node, pc_cordon=True).output)
+        with expect_no_loss_under_load(undeployed_cluster):
+            node = read_member_nodes(undeployed_cluster)[3]
+            print(undeployed_cluster.play_successfully("drain", pc_node=node, pc_cordon=True).output)
 
 
-def test_the_tutorial_with_enforced_policies(undeployed, tmp_path):
-    run = TutorialRun(undeployed, tmp_path, undeployed.server.image)
+def test_tutorial_commands_succeed_with_enforced_network_policies(undeployed_cluster, tmp_path):
+    run = TutorialRun(undeployed_cluster, tmp_path, undeployed_cluster.server.image)
     run.env |= build_mosquitto_environment()
     run.follow(with_clients=True)

@@ -59,7 +59,9 @@ def read_warning_codes(cluster: Cluster) -> set[str]:
     return {concern["code"] for concern in probe_health(cluster.namespace, profile="v0_4")["concerns"]}
 
 
-def test_deploy_upgrade_drain_backup_restore_and_replace(cluster: Cluster, storage: dict[str, t.Any]) -> None:
+def test_deploy_upgrade_drain_backup_restore_and_replace_work_on_a_simulated_managed_cluster(
+    cluster: Cluster, storage: dict[str, t.Any]
+) -> None:
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     deployment = {**storage, **TIMEOUT, "pc_storage_size": "256Mi"}

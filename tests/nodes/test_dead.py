@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nodes that stop: their kubelet, their network, all of them."""
+"""Node failures: a node's kubelet stops, its network fails, or the entire node stops."""
 
 from __future__ import annotations
 
@@ -38,7 +38,9 @@ from .support import (
 )
 
 
-def test_a_node_that_comes_back_needs_nothing_and_one_that_answers_is_not_off(cluster: Cluster) -> None:
+def test_replace_member_rejects_a_live_node_and_a_stopped_node_returns_without_repair(
+    cluster: Cluster,
+) -> None:
     deploy_cluster(cluster, **LOCAL_STORAGE)
     node = read_member_nodes(cluster)[0]
     with expect_no_lost_writes(cluster):
@@ -46,9 +48,9 @@ def test_a_node_that_comes_back_needs_nothing_and_one_that_answers_is_not_off(cl
             run_expecting_refusal(cluster, "replace_member", pc_ordinal=0, pc_node_off=node) == "node_alive"
         )
         stop_node(node, "kubelet")
-        screen = run_status(cluster)
-        assert screen.startswith("not healthy: node_not_ready") and "uncordon" not in screen
-        assert "pc_node_off" not in screen
+        report = run_status(cluster)
+        assert report.startswith("not healthy: node_not_ready") and "uncordon" not in report
+        assert "pc_node_off" not in report
         assert (
             run_expecting_refusal(cluster, "replace_member", pc_ordinal=0, pc_node_off=node) == "node_alive"
         )
@@ -65,22 +67,25 @@ def test_a_node_that_comes_back_needs_nothing_and_one_that_answers_is_not_off(cl
         testbed.ensure_running(NODE_COUNT)
 
 
-def test_a_volume_that_can_move_follows_its_member(
+def test_replace_member_moves_a_member_with_its_volume_off_a_dead_node(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    """By the documented Roles, and killed once. Until then no pod above the lost one is made again."""
+    """The playbook runs with the documented Roles, and is killed once.
+
+    Until the lost member has moved, the StatefulSet recreates no pod with a higher ordinal.
+    """
     account = operator("observe", "replace_member", "drain")
     deploy_cluster(cluster, **MOVABLE_STORAGE)
     node, volumes = read_member_nodes(cluster)[0], restore_runs.read_bound_pv_names(cluster)
-    given: Object = {"pc_ordinal": 0, "pc_node_off": node}
-    with expect_no_lost_writes(cluster, max_unready=3):  # the last one is not Ready without a leader
+    variables: Object = {"pc_ordinal": 0, "pc_node_off": node}
+    with expect_no_lost_writes(cluster, max_unready=3):  # the last member is not Ready without a leader
         stop_node(node)
         wait_until(lambda: list_unready_members(cluster))
         kubectl("delete", "pod", f"{NAME}-2", "-n", cluster.namespace)
         assert has_member_finding(run_status(cluster), "pod_missing", 2)
 
         cluster.env["K8S_AUTH_KUBECONFIG"] = str(account.kubeconfig)
-        plan = run_successfully(cluster, "replace_member", "--check", **given).last_result(
+        plan = run_successfully(cluster, "replace_member", "--check", **variables).last_result(
             "pc_replace_member"
         )["plan"]
         assert [each["step"] for each in plan] == [
@@ -88,14 +93,14 @@ def test_a_volume_that_can_move_follows_its_member(
             "move",
         ] and "out-of-service" not in read_taint_names(node)
 
-        run = start_upgrade(cluster, playbook="replace_member", **given)
+        run = start_upgrade(cluster, playbook="replace_member", **variables)
         run.wait_until(
             lambda: Phrase.NODE_TAINTED in run.output and "out-of-service" in read_taint_names(node),
             "the taint",
         )
         run.kill()
-        print(run_successfully(cluster, "replace_member", **given).output)
-        assert not run_successfully(cluster, "replace_member", **given).changed
+        print(run_successfully(cluster, "replace_member", **variables).output)
+        assert not run_successfully(cluster, "replace_member", **variables).changed
         cluster.env.clear()
     assert (
         restore_runs.read_bound_pv_names(cluster) == volumes
@@ -104,7 +109,9 @@ def test_a_volume_that_can_move_follows_its_member(
     assert cluster.get("pdb", NAME)["spec"]["maxUnavailable"] == 1
 
 
-def test_the_taint_alone_moves_a_member_with_its_volume(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_out_of_service_taint_alone_moves_a_member_with_its_volume(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
     deploy_cluster(cluster, **MOVABLE_STORAGE)
     node, volumes = read_member_nodes(cluster)[0], restore_runs.read_bound_pv_names(cluster)
     runbook = Runbook(cluster, tmp_path, {})
@@ -115,22 +122,24 @@ def test_the_taint_alone_moves_a_member_with_its_volume(cluster: Cluster, tmp_pa
     assert restore_runs.read_bound_pv_names(cluster) == volumes
 
 
-def test_a_member_whose_zone_is_lost_gets_a_new_volume(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_member_gets_a_new_volume_when_its_zone_is_lost(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     deploy_cluster(cluster)
     ordinal, node = next(each for each in read_member_nodes(cluster).items() if each[1] != "node-1")
-    before = restore_runs.read_bound_pv_names(cluster)[ordinal]
+    old_volume = restore_runs.read_bound_pv_names(cluster)[ordinal]
     runbook = Runbook(cluster, tmp_path, {})
     with expect_no_lost_writes(cluster):
         stop_node(node)
         runbook.run("dead-node", {"pc_ordinal=1": f"pc_ordinal={ordinal}", "node-2": node})
     (run,) = runbook.playbook_runs
-    assert [each["volume"] for each in run.last_result("pc_replace_member")["kept"]] == [before]
+    assert [each["volume"] for each in run.last_result("pc_replace_member")["kept"]] == [old_volume]
     assert "voters_together" in run_status(cluster)
 
 
 @pytest.mark.parametrize("storage", [LOCAL_STORAGE, MOVABLE_STORAGE], ids=["local", "moving"])
-def test_one_that_has_missed_more_than_the_log_keeps_gets_a_copy(cluster: Cluster, storage: Object) -> None:
-    """On the node that has no member, as its hard spread demands."""
+def test_member_of_a_dead_node_gets_a_volume_copy_after_missing_more_than_the_raft_log_keeps(
+    cluster: Cluster, storage: Object
+) -> None:
+    """The member moves to the node that has no member, as its hard spread constraint requires."""
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     kubectl("uncordon", SPARE_NODE)

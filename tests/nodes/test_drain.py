@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nodes that are emptied: by us, by somebody else, and by both at once."""
+"""Node drains by the ``drain`` playbook, by ``kubectl drain``, and by kubectl during another playbook."""
 
 from __future__ import annotations
 
@@ -49,15 +49,15 @@ PROBES_FOR_ELECTIONS = {
 }
 
 
-def test_all_nodes_are_drained_in_a_row(cluster: Cluster) -> None:
+def test_draining_every_node_in_turn_loses_no_write(cluster: Cluster) -> None:
     deploy_cluster(cluster, pc_probes=PROBES_FOR_ELECTIONS, **MOVABLE_STORAGE)
     kubectl("uncordon", SPARE_NODE)
     for ordinal, node in reversed(read_member_nodes(cluster).items()):
         role = "leader" if wait_for_leader_among(cluster, 0, 1, 2) == ordinal else "follower"
         with expect_no_lost_writes(cluster):
-            began = time.monotonic()
+            started_at = time.monotonic()
             run = run_successfully(cluster, "drain", pc_node=node, pc_cordon=True)
-            print(f"{node}, of a {role}: {time.monotonic() - began:.1f} s")
+            print(f"{node}, of a {role}: {time.monotonic() - started_at:.1f} s")
         assert (
             run.last_result("pc_restart")["free"] == [node]
             and node not in read_member_nodes(cluster).values()
@@ -65,23 +65,25 @@ def test_all_nodes_are_drained_in_a_row(cluster: Cluster) -> None:
         kubectl("uncordon", node)
 
     with expect_no_lost_writes(cluster):
-        node, began = read_member_nodes(cluster)[2], time.monotonic()
+        node, started_at = read_member_nodes(cluster)[2], time.monotonic()
         assert start_kubectl_drain(node).wait() == 0
         wait_until(lambda: not list_unready_members(cluster), pause=0.5)
-        print(f"{node} by kubectl: {time.monotonic() - began:.1f} s")
+        print(f"{node} by kubectl: {time.monotonic() - started_at:.1f} s")
 
 
-def test_two_nodes_that_others_drain_at_once_lose_one_member_at_a_time(cluster: Cluster) -> None:
+def test_two_concurrent_kubectl_drains_evict_one_member_at_a_time(cluster: Cluster) -> None:
     deploy_cluster(cluster, pc_probes=PROBES_FOR_ELECTIONS, **MOVABLE_STORAGE)
-    first, second, last = read_member_nodes(cluster).values()
+    first_node, second_node, last_node = read_member_nodes(cluster).values()
     with expect_no_lost_writes(cluster):
-        assert [each.wait() for each in [start_kubectl_drain(first), start_kubectl_drain(second)]] == [0, 0]
-    warning = ("voters_together", "0, 1, 2", last, Phrase.WRITES_STOP)
+        assert [
+            each.wait() for each in [start_kubectl_drain(first_node), start_kubectl_drain(second_node)]
+        ] == [0, 0]
+    warning = ("voters_together", "0, 1, 2", last_node, Phrase.WRITES_STOP)
     assert any(mentions(line, *warning) for line in run_status(cluster).splitlines())
-    assert run_expecting_refusal(cluster, "drain", pc_node=last, pc_cordon=True) == "nowhere_to_go"
+    assert run_expecting_refusal(cluster, "drain", pc_node=last_node, pc_cordon=True) == "nowhere_to_go"
 
 
-def test_a_cordon_in_the_middle_of_an_update_holds_it_before_that_member_goes(cluster: Cluster) -> None:
+def test_upgrade_stops_before_restarting_a_member_whose_node_was_cordoned_meanwhile(cluster: Cluster) -> None:
     deploy_cluster(cluster, **LOCAL_STORAGE)
     node = read_member_nodes(cluster)[0]
     with expect_no_lost_writes(cluster):
@@ -96,13 +98,13 @@ def test_a_cordon_in_the_middle_of_an_update_holds_it_before_that_member_goes(cl
         run_successfully(cluster, "upgrade", pc_image=f"{IMAGE_PREFIX}0.4.0")
 
 
-def test_a_second_drain_is_refused_and_cordons_nothing(cluster: Cluster) -> None:
+def test_second_concurrent_drain_is_refused_and_cordons_no_node(cluster: Cluster) -> None:
     deploy_cluster(cluster, **MOVABLE_STORAGE)
-    _leader, other, node = read_member_nodes(cluster).values()
+    _leader, other_node, node = read_member_nodes(cluster).values()
     run = start_upgrade(cluster, playbook="drain", pc_node=node, pc_cordon=True, pc_stable_seconds=25)
-    run.wait_until(lambda: list_unready_members(cluster), "its member leaves")
-    assert run_expecting_refusal(cluster, "drain", pc_node=other, pc_cordon=True) == "operation_running"
-    assert run.wait_for_exit() == 0 and not read_taint_names(other), run.output
+    run.wait_until(lambda: list_unready_members(cluster), "the drained node's member stops")
+    assert run_expecting_refusal(cluster, "drain", pc_node=other_node, pc_cordon=True) == "operation_running"
+    assert run.wait_for_exit() == 0 and not read_taint_names(other_node), run.output
     assert (
         run_successfully(cluster, "drain", pc_node=node).last_result("pc_restart")["reason"]
         == "node_without_member"
@@ -118,19 +120,21 @@ OPERATIONS: dict[str, Object] = {
 
 
 @pytest.mark.parametrize("playbook", OPERATIONS)
-def test_an_operation_and_somebodys_drain_both_end_right(cluster: Cluster, playbook: str) -> None:
+def test_playbook_and_a_concurrent_kubectl_drain_both_succeed(cluster: Cluster, playbook: str) -> None:
     deploy_cluster(cluster, **MOVABLE_STORAGE)
     backup_runs.create_pvc(cluster, "repository", "1Gi", storageClassName="moving")
     backup_runs.apply_restic_secret(cluster, RESTIC_PASSWORD=backup_runs.PASSWORD)
     node = read_member_nodes(cluster)[1]
 
-    def begun() -> bool:
-        asked = {each["spec"]["resources"]["requests"]["storage"] for each in cluster.get("pvc")["items"]}
-        return "2Gi" in asked or bool(list_unready_members(cluster))
+    def has_operation_started() -> bool:
+        requested_sizes = {
+            each["spec"]["resources"]["requests"]["storage"] for each in cluster.get("pvc")["items"]
+        }
+        return "2Gi" in requested_sizes or bool(list_unready_members(cluster))
 
     with expect_no_lost_writes(cluster):
         run = start_upgrade(cluster, playbook=playbook, **OPERATIONS[playbook])
-        run.wait_until(begun, "it has begun")
+        run.wait_until(has_operation_started, "the operation has started")
         drain = start_kubectl_drain(node)
         if playbook == "backup":
             run.wait_until(
@@ -141,7 +145,7 @@ def test_an_operation_and_somebodys_drain_both_end_right(cluster: Cluster, playb
     assert node not in read_member_nodes(cluster).values()
 
 
-def test_the_broker_avoids_the_members_and_leaves_a_drained_node(nodes, cluster):
+def test_broker_is_scheduled_apart_from_the_members_and_drain_moves_its_pod(nodes, cluster):
     members = RealCluster.for_server(REFERENCE_SERVER, cluster.namespace)
     members.has_default_probes = True
     kubectl("uncordon", SPARE_NODE)

@@ -32,7 +32,7 @@ def list_listening_ports(pid: int) -> set[int]:
 @pytest.mark.parametrize(
     "variables", [{}, {"pc_config": {"storage_runtime": {"tcp_port": 2778}}}], ids=["default", "pc_config"]
 )
-def test_members_and_labelled_clients_reach_the_engine_port_and_strangers_do_not(
+def test_only_members_and_labelled_clients_reach_the_storage_engine_port(
     cluster: Cluster, variables: Object
 ) -> None:
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
@@ -43,6 +43,6 @@ def test_members_and_labelled_clients_reach_the_engine_port_and_strangers_do_not
 
     (port,) = list_listening_ports(wait_for_server_pid(cluster, 1)) - OTHER_PORTS
     assert (port == 2778) == bool(variables)
-    member = cluster.get("pod", f"{NAME}-1")["status"]["podIP"]
+    member_ip = cluster.get("pod", f"{NAME}-1")["status"]["podIP"]
     expected = {f"{NAME}-2": True, "broker": True, "stranger": False}
-    wait_until(lambda: {pod: can_connect(cluster, pod, member, port) for pod in expected}, expected.__eq__)
+    wait_until(lambda: {pod: can_connect(cluster, pod, member_ip, port) for pod in expected}, expected.__eq__)

@@ -33,10 +33,10 @@ def assert_only_the_scraper_reaches_the_metrics(cluster: Cluster) -> None:
     for pod in expected:
         kubectl("run", pod, f"--image={PAUSE_IMAGE}", "-n", cluster.namespace)
     kubectl("wait", "pod", *expected, "--for=condition=Ready", "--timeout=90s", "-n", cluster.namespace)
-    member = cluster.get("pod", f"{NAME}-1")["status"]["podIP"]
+    member_ip = cluster.get("pod", f"{NAME}-1")["status"]["podIP"]
     targets = {
-        "member metrics": (member, 58080),
-        "member gRPC": (member, 1228),
+        "member metrics": (member_ip, 58080),
+        "member gRPC": (member_ip, 1228),
         "Pushgateway": (cluster.get("service", f"{NAME}-metrics")["spec"]["clusterIP"], 9091),
     }
 
@@ -46,7 +46,7 @@ def assert_only_the_scraper_reaches_the_metrics(cluster: Cluster) -> None:
     wait_until(lambda: {pod: list_reachable(pod) for pod in expected}, expected.__eq__)
 
 
-def test_only_the_scraper_is_admitted_and_drains_fire_no_alert(
+def test_only_the_scraper_reaches_the_metrics_and_drains_fire_no_alert(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     cluster.profile, image, _groups = GENERATIONS[-1]

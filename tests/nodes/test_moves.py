@@ -38,17 +38,17 @@ def deploy_v0_4(cluster: Cluster, **variables: t.Any) -> dict[int, str]:
     return read_member_nodes(cluster)
 
 
-def test_a_drain_measures_a_move_once_and_moves_a_follower_and_the_leader_under_load(
+def test_drain_measures_a_move_once_and_moves_a_follower_and_the_leader_under_load(
     cluster: Cluster,
 ) -> None:
     nodes = deploy_v0_4(cluster, **MOVABLE_STORAGE)
-    drained = {"pc_node": f"{nodes[1]},{nodes[3]}", "pc_cordon": True}
+    drain_variables = {"pc_node": f"{nodes[1]},{nodes[3]}", "pc_cordon": True}
     versions = cluster.read_resource_versions()
-    run_successfully(cluster, "drain", "--check", **drained)
+    run_successfully(cluster, "drain", "--check", **drain_variables)
     assert cluster.read_resource_versions() == versions
 
     with expect_no_lost_writes(cluster, pause=BUSY_CLIENT_PAUSE_SECONDS):
-        run = run_successfully(cluster, "drain", **drained)
+        run = run_successfully(cluster, "drain", **drain_variables)
     print(run.output)
     result = run.last_result("pc_restart")
     assert result["free"] == sorted([nodes[1], nodes[3]])
@@ -57,36 +57,36 @@ def test_a_drain_measures_a_move_once_and_moves_a_follower_and_the_leader_under_
     assert len(cluster.get("pvc")["items"]) == len(cluster.get("pods")["items"]) == 3
 
 
-def test_the_released_roles_assume_a_slow_move_and_a_killed_write_pause_ends_by_itself(
+def test_drain_with_the_released_roles_assumes_a_slow_move_and_a_killed_write_pause_expires(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     account = operator("observe", "upgrade", "drain")
     nodes = deploy_v0_4(cluster, pc_log_hold=False, **MOVABLE_STORAGE)
-    drained = {"pc_node": nodes[3], "pc_cordon": True}
+    drain_variables = {"pc_node": nodes[3], "pc_cordon": True}
     with expect_no_lost_writes(cluster, max_unready=2, pause=0.01):
         cluster.env["K8S_AUTH_KUBECONFIG"] = str(account.kubeconfig)
         restart = run_successfully(cluster, "restart", pc_ordinal=2)
         assert read_member_nodes(cluster) == nodes, restart.output
 
-        refusal = cluster.play("drain", quick=False, **STEP_TIMEOUTS | drained).failure()
+        refusal = cluster.play("drain", quick=False, **STEP_TIMEOUTS | drain_variables).failure()
         assert refusal["reason"] == "log_window" and "create persistentvolumeclaims" in refusal["msg"]
         assert read_member_nodes(cluster) == nodes and not read_taint_names(nodes[3])
 
         pause = {"pc_pause_writes": parse_suggested_pause(refusal)}
-        killed = start_upgrade(cluster, playbook="drain", **drained, **pause)
-        killed.wait_until(lambda: not read_member_nodes(cluster)[1], "the leader is kept stopped")
-        killed.kill()
+        killed_run = start_upgrade(cluster, playbook="drain", **drain_variables, **pause)
+        killed_run.wait_until(lambda: not read_member_nodes(cluster)[1], "the leader is kept stopped")
+        killed_run.kill()
         wait_until(
             lambda: [pod["status"]["phase"] for pod in list_helper_pods(cluster, "pause")] == ["Failed"]
         )
         assert (
-            run_successfully(cluster, "drain", **drained, **pause).last_result("pc_restart")["state"]
+            run_successfully(cluster, "drain", **drain_variables, **pause).last_result("pc_restart")["state"]
             == "done"
         )
         assert read_member_nodes(cluster)[3] != nodes[3]
 
-        second = run_successfully(cluster, "drain", pc_node=nodes[1], pc_cordon=True, **pause)
-        print(killed.output, second.output)
+        second_run = run_successfully(cluster, "drain", pc_node=nodes[1], pc_cordon=True, **pause)
+        print(killed_run.output, second_run.output)
         cluster.env.clear()
     assert read_member_nodes(cluster)[2] == nodes[2] and read_annotation(cluster, "measured-move")
     assert {pod["metadata"]["name"] for pod in cluster.get("pods")["items"]} == {
@@ -99,13 +99,13 @@ def list_helper_pods(cluster, role):
 
 
 def kill_restart_at_mount_pod(cluster):
-    killed = start_upgrade(cluster, playbook="restart", pc_ordinal=3)
-    killed.wait_until(lambda: list_helper_pods(cluster, "mount"), "a helper pod mounts the volume")
-    killed.kill()
+    killed_run = start_upgrade(cluster, playbook="restart", pc_ordinal=3)
+    killed_run.wait_until(lambda: list_helper_pods(cluster, "mount"), "a helper pod mounts the volume")
+    killed_run.kill()
     assert list_helper_pods(cluster, "mount")
 
 
-def test_a_restart_keeps_volumes_mounted_and_a_killed_one_blocks_no_later_operation(cluster):
+def test_restart_keeps_volumes_mounted_and_a_killed_restart_blocks_no_later_operation(cluster):
     nodes = deploy_v0_4(cluster, **MOVABLE_STORAGE)
     backup_id = run_successfully(cluster, "backup").last_result("pc_backup")["id"]
     with expect_no_lost_writes(cluster):
@@ -120,11 +120,11 @@ def test_a_restart_keeps_volumes_mounted_and_a_killed_one_blocks_no_later_operat
 
 def test_a_member_with_a_zonal_volume_moves_only_within_its_zone(cluster: Cluster) -> None:
     deploy_cluster(cluster)
-    drained = {"pc_node": "node-1", "pc_cordon": True}
-    refusal = cluster.play("drain", quick=False, **STEP_TIMEOUTS | drained).failure()
+    drain_variables = {"pc_node": "node-1", "pc_cordon": True}
+    refusal = cluster.play("drain", quick=False, **STEP_TIMEOUTS | drain_variables).failure()
     assert refusal["reason"] == "nowhere_to_go" and "Add a node in zone zone-a" in refusal["hint"]
     assert "pc_discard" not in refusal["msg"]
 
     kubectl("uncordon", SPARE_NODE)
-    run_successfully(cluster, "drain", **drained)
+    run_successfully(cluster, "drain", **drain_variables)
     assert SPARE_NODE in read_member_nodes(cluster).values() and read_annotation(cluster, "measured-move")

@@ -38,8 +38,8 @@ def open_cluster(namespace):
     return RealCluster.for_server(server, namespace)
 
 
-def run_testbed(*words):
-    subprocess.run([sys.executable, "-m", "testbed", *words], check=True)
+def run_testbed(*arguments):
+    subprocess.run([sys.executable, "-m", "testbed", *arguments], check=True)
     connect_to_api_server.cache_clear()  # a new cluster has new certificates
 
 
@@ -53,7 +53,7 @@ def nodes():
     run_testbed("up", "--nodes", str(count))
 
 
-def test_the_messages_come_back_on_another_storage_class(nodes, tmp_path):
+def test_restore_into_a_new_kubernetes_cluster_recovers_messages_on_another_storage_class(nodes, tmp_path):
     members, key = open_cluster("moved"), create_key_file(tmp_path)
     deploy_with_messages(members)
     settings = {**S3(members).backup_variables, **key}
@@ -77,6 +77,6 @@ def test_the_messages_come_back_on_another_storage_class(nodes, tmp_path):
     assert read_data_pvcs(members, "storageClassName") == ["fast"] * 4
     assert_messages_kept(ManagedBroker(members))
 
-    earlier = s3.list_repository_files("snapshots")
+    earlier_snapshots = s3.list_repository_files("snapshots")
     assert create_backup(members, pc_keep_last=1, pc_backup_source="cold", **settings)["removed"] == []
-    assert earlier < s3.list_repository_files("snapshots")
+    assert earlier_snapshots < s3.list_repository_files("snapshots")

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who reaches which port, where policies are enforced."""
+"""Which pods can reach which ports of a member when NetworkPolicies are enforced."""
 
 from __future__ import annotations
 
@@ -21,88 +21,104 @@ from .support import can_connect, read_member_nodes
 
 PORTS = {"grpc": 1228, "http": 1227}
 NEIGHBOURS = {"broker": "app=robustmq", "scraper": "app=prometheus", "stranger": "app=other"}
-OPEN = {f"{NAME}-1": {"grpc"}, "broker": {"grpc"}, "scraper": {"http"}, "stranger": set()}
-NARROW = OPEN | {pod: set() for pod in NEIGHBOURS}
+REACHABLE_PORTS = {f"{NAME}-1": {"grpc"}, "broker": {"grpc"}, "scraper": {"http"}, "stranger": set()}
+REACHABLE_DURING_RESTORE = REACHABLE_PORTS | {pod: set() for pod in NEIGHBOURS}
 
 
 @pytest.fixture(autouse=True)
 def neighbours(nodes: None, cluster: Cluster) -> None:
-    """Three members, and a pod of each kind beside them."""
+    """Deploy three members, and a broker, a scraper and an unrelated pod in the same namespace."""
     deploy_cluster(cluster, pc_http_clients=[{"podSelector": {"matchLabels": {"app": "prometheus"}}}])
     for name, label in NEIGHBOURS.items():
         kubectl("run", name, f"--image={PAUSE_IMAGE}", f"--labels={label}", "-n", cluster.namespace)
     kubectl("wait", "pod", *NEIGHBOURS, "--for=condition=Ready", "--timeout=90s", "-n", cluster.namespace)
 
 
-def address(cluster: Cluster, pod: str) -> str:
+def read_pod_ip(cluster: Cluster, pod: str) -> str:
     return str(cluster.get("pod", pod)["status"]["podIP"])
 
 
-def reached(cluster: Cluster, pod: str, target: str) -> set[str]:
-    """The ports of an address that take a connection from this pod's network."""
+def list_reachable_ports(cluster: Cluster, pod: str, target: str) -> set[str]:
+    """Return the names of the target address's ports that accept a connection from this pod's network."""
     return {name for name, port in PORTS.items() if can_connect(cluster, pod, target, port)}
 
 
-def table(cluster: Cluster) -> dict[str, set[str]]:
-    """Who reaches what of the first member."""
-    return {pod: reached(cluster, pod, address(cluster, f"{NAME}-0")) for pod in OPEN}
+def read_reachability(cluster: Cluster) -> dict[str, set[str]]:
+    """Return, for each pod, the names of the first member's ports that the pod can reach."""
+    return {
+        pod: list_reachable_ports(cluster, pod, read_pod_ip(cluster, f"{NAME}-0")) for pod in REACHABLE_PORTS
+    }
 
 
-def asked_by_the_api_server(cluster: Cluster, pod: str) -> bool:
+def can_api_server_reach(cluster: Cluster, pod: str) -> bool:
     path = f"/api/v1/namespaces/{cluster.namespace}/pods/{pod}:{PORTS['http']}/proxy/health/alive"
     return bool(kubectl("get", "--raw", path, check=False))
 
 
-def test_each_port_is_for_its_own_and_a_restore_lets_no_client_in(cluster: Cluster) -> None:
-    print("before:", wait_until(lambda: table(cluster), OPEN.__eq__))
-    service = cluster.get("service", NAME)["spec"]["clusterIP"]
-    assert [reached(cluster, pod, service) for pod in NEIGHBOURS] == [OPEN[pod] for pod in NEIGHBOURS]
+def test_each_port_admits_only_its_own_clients_and_a_restore_blocks_all_clients(cluster: Cluster) -> None:
+    print("before:", wait_until(lambda: read_reachability(cluster), REACHABLE_PORTS.__eq__))
+    service_ip = cluster.get("service", NAME)["spec"]["clusterIP"]
+    assert [list_reachable_ports(cluster, pod, service_ip) for pod in NEIGHBOURS] == [
+        REACHABLE_PORTS[pod] for pod in NEIGHBOURS
+    ]
 
-    backup, before, placed = (
+    backup_id, old_pod_uid, member_nodes = (
         backup_runs.create_backup(cluster)["id"],
         read_pod_uid(cluster, 2),
         read_member_nodes(cluster),
     )
-    run = restore_runs.start_restore(cluster, backup, pc_stable_seconds=60)
+    run = restore_runs.start_restore(cluster, backup_id, pc_stable_seconds=60)
     wait_until(
-        lambda: read_pod_uid(cluster, 2) not in ("", before) and not list_unready_members(cluster),
+        lambda: read_pod_uid(cluster, 2) not in ("", old_pod_uid) and not list_unready_members(cluster),
         seconds=240,
         pause=2,
     )
     run.kill()
-    print("narrowed:", table(cluster))
-    assert table(cluster) == NARROW and asked_by_the_api_server(cluster, f"{NAME}-0")
+    print("during the restore:", read_reachability(cluster))
+    assert read_reachability(cluster) == REACHABLE_DURING_RESTORE and can_api_server_reach(
+        cluster, f"{NAME}-0"
+    )
 
-    assert restore_runs.run_restore(cluster, backup).exit_code == 0
-    wait_until(lambda: table(cluster), OPEN.__eq__)
-    assert read_member_nodes(cluster) == placed
+    assert restore_runs.run_restore(cluster, backup_id).exit_code == 0
+    wait_until(lambda: read_reachability(cluster), REACHABLE_PORTS.__eq__)
+    assert read_member_nodes(cluster) == member_nodes
 
 
 @pytest.mark.parametrize("playbook", ["backup", "drill"])
-def test_a_copy_reaches_nobody_and_only_the_api_server_reaches_it(cluster: Cluster, playbook: str) -> None:
+def test_verification_copy_reaches_no_member_and_only_the_api_server_reaches_the_copy(
+    cluster: Cluster, playbook: str
+) -> None:
     if playbook == "drill":
         backup_runs.create_backup(cluster)
-    kubectl("create", "namespace", scratch := f"{cluster.namespace}-drill")
-    there = Cluster(scratch) if playbook == "drill" else cluster
-    wanted = f"component={NAME}" if playbook == "drill" else f"{backup_runs.LABEL_PREFIX}/copy-of"
+    kubectl("create", "namespace", drill_namespace := f"{cluster.namespace}-drill")
+    copy_cluster = Cluster(drill_namespace) if playbook == "drill" else cluster
+    selector = f"component={NAME}" if playbook == "drill" else f"{backup_runs.LABEL_PREFIX}/copy-of"
 
-    def copies() -> list[str]:
+    def list_copy_pods() -> list[str]:
         return kubectl(
-            "get", "pods", "-n", there.namespace, "-l", wanted, "-o=jsonpath={.items[*].metadata.name}"
+            "get",
+            "pods",
+            "-n",
+            copy_cluster.namespace,
+            "-l",
+            selector,
+            "-o=jsonpath={.items[*].metadata.name}",
         ).split()
 
     try:
-        run = start_upgrade(cluster, playbook=playbook, pc_drill_namespace=scratch)
-        run.wait_until(copies, "a copy is opened", 240)
+        run = start_upgrade(cluster, playbook=playbook, pc_drill_namespace=drill_namespace)
+        run.wait_until(list_copy_pods, "the pod of the verification copy exists", 240)
         run.kill()
-        copy = copies()[0]
-        wait_until(lambda: asked_by_the_api_server(there, copy), pause=1)
+        copy_pod = list_copy_pods()[0]
+        wait_until(lambda: can_api_server_reach(copy_cluster, copy_pod), pause=1)
 
-        # It is the copy's own policy that is to be seen.
+        # Delete the members' NetworkPolicy, so that only the copy's own policy is tested.
         kubectl("delete", "networkpolicy", NAME, "-n", cluster.namespace)
-        member = address(cluster, f"{NAME}-0")
-        wait_until(lambda: reached(cluster, "stranger", member))
-        assert not reached(there, copy, member)
-        assert not any(reached(cluster, pod, address(there, copy)) for pod in OPEN)
+        member_ip = read_pod_ip(cluster, f"{NAME}-0")
+        wait_until(lambda: list_reachable_ports(cluster, "stranger", member_ip))
+        assert not list_reachable_ports(copy_cluster, copy_pod, member_ip)
+        assert not any(
+            list_reachable_ports(cluster, pod, read_pod_ip(copy_cluster, copy_pod)) for pod in REACHABLE_PORTS
+        )
     finally:
-        Cluster(scratch).remove()
+        Cluster(drill_namespace).remove()

@@ -6,5 +6,7 @@ from tests.integration.support.cluster import Cluster
 from tests.integration.support.service_network import assert_hairpin_and_refusal
 
 
-def test_a_pod_reaches_itself_and_an_empty_service_refuses(cluster: Cluster) -> None:
+def test_pod_reaches_itself_through_a_service_and_a_service_without_endpoints_refuses(
+    cluster: Cluster,
+) -> None:
     assert_hairpin_and_refusal(cluster)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where members and their volumes come to stand."""
+"""How members and their volumes are spread across nodes and zones."""
 
 from __future__ import annotations
 
@@ -13,44 +13,46 @@ from tests.phrases import Phrase
 from .support import SPARE_NODE, expect_no_lost_writes, read_member_nodes, run_status, run_successfully
 
 
-def rules(cluster: Cluster) -> dict[str, str]:
-    """Hostname and zone -> how strictly members are spread over them."""
-    found = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["topologySpreadConstraints"]
-    return {each["topologyKey"].rpartition("/")[2]: each["whenUnsatisfiable"] for each in found}
+def read_spread_constraints(cluster: Cluster) -> dict[str, str]:
+    """Return ``whenUnsatisfiable`` of each topology spread constraint, keyed by "hostname" and "zone"."""
+    constraints = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["topologySpreadConstraints"]
+    return {each["topologyKey"].rpartition("/")[2]: each["whenUnsatisfiable"] for each in constraints}
 
 
-def test_a_new_node_changes_no_template_and_is_told(cluster: Cluster) -> None:
+def test_new_node_changes_no_pod_template_and_status_reports_spread_possible(cluster: Cluster) -> None:
     deploy_cluster(cluster)
-    assert rules(cluster) == {"hostname": "ScheduleAnyway", "zone": "ScheduleAnyway"}
+    assert read_spread_constraints(cluster) == {"hostname": "ScheduleAnyway", "zone": "ScheduleAnyway"}
     assert set(read_member_nodes(cluster).values()) == {"node-1", "node-2", "node-3"}
 
     kubectl("uncordon", SPARE_NODE)
-    again = cluster.play("deploy")
-    assert (again.exit_code, again.changed) == (0, 0), again.output
-    screen = run_status(cluster, pc_what_if="node-1,zone-b,zone-c")
-    assert "spread_possible" in screen and "policies_unenforced" not in screen
-    assert screen.count(Phrase.WRITES_CONTINUE) == screen.count(Phrase.NEEDS_ANOTHER_NODE) == 2
-    assert Phrase.NEEDS_ELECTION in screen
-    assert any(mentions(line, "node-1", Phrase.CAN_MOVE_TO + SPARE_NODE) for line in screen.splitlines())
+    second_run = cluster.play("deploy")
+    assert (second_run.exit_code, second_run.changed) == (0, 0), second_run.output
+    report = run_status(cluster, pc_what_if="node-1,zone-b,zone-c")
+    assert "spread_possible" in report and "policies_unenforced" not in report
+    assert report.count(Phrase.WRITES_CONTINUE) == report.count(Phrase.NEEDS_ANOTHER_NODE) == 2
+    assert Phrase.NEEDS_ELECTION in report
+    assert any(mentions(line, "node-1", Phrase.CAN_MOVE_TO + SPARE_NODE) for line in report.splitlines())
 
     deploy_cluster(cluster, pc_spread="DoNotSchedule")
-    assert rules(cluster) == {"hostname": "DoNotSchedule", "zone": "ScheduleAnyway"}
+    assert read_spread_constraints(cluster) == {"hostname": "DoNotSchedule", "zone": "ScheduleAnyway"}
 
 
-def test_after_a_total_loss_volumes_are_in_three_zones_again(cluster: Cluster) -> None:
+def test_restore_after_a_total_loss_spreads_the_volumes_across_three_zones_again(cluster: Cluster) -> None:
     kubectl("uncordon", SPARE_NODE)
     deploy_cluster(cluster)
-    assert rules(cluster) == {"hostname": "DoNotSchedule", "zone": "ScheduleAnyway"}
-    backup = backup_runs.create_backup(cluster)["id"]
+    assert read_spread_constraints(cluster) == {"hostname": "DoNotSchedule", "zone": "ScheduleAnyway"}
+    backup_id = backup_runs.create_backup(cluster)["id"]
     restore_runs.destroy_members_and_data(cluster)
     kubectl("delete", "statefulset", NAME, "-n", cluster.namespace)
 
-    run = restore_runs.run_restore(cluster, backup)
+    run = restore_runs.run_restore(cluster, backup_id)
     assert run.exit_code == 0, run.output
     assert "voters_together" not in run_status(cluster)
 
 
-def test_a_member_is_copied_while_its_source_is_held_on_every_node(cluster: Cluster) -> None:
+def test_replace_member_copies_a_volume_while_the_source_pod_is_blocked_on_every_node(
+    cluster: Cluster,
+) -> None:
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     deploy_cluster(cluster, pc_profile=cluster.profile, pc_image=image)
