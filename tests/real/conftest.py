@@ -3,7 +3,7 @@
 """Fixtures for the tests on a real RobustMQ server, and the table of measurements that ends their output.
 
 - ``server``: the images and the profile. The test is skipped if no server is configured.
-- ``fresh``: a cluster whose namespace does not exist yet.
+- ``fresh_cluster``: a cluster whose namespace does not exist yet.
 - ``members``: a deployed cluster that the tests of one file share.
 - ``cluster``: the ``members`` cluster, healthy at the start of the test.
 - ``row``: adds a measurement to the table, as in ``row("gap", "2.2 s")``.
@@ -91,8 +91,8 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
     report = yield
     if t.cast(pytest.TestReport, report).failed and call.when == "call":
         clusters = {id(v): v for v in getattr(item, "funcargs", {}).values() if isinstance(v, RealCluster)}
-        for tested in clusters.values():
-            tested.save_diagnostics(ROOT / "tests/output" / tested.namespace)
+        for tested_cluster in clusters.values():
+            tested_cluster.save_diagnostics(ROOT / "tests/output" / tested_cluster.namespace)
     return report
 
 

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""RobustMQ 0.1 fills whoever is far behind by a snapshot that brings everything and takes nothing away, and
-that does not end where it is large.
+"""RobustMQ 0.1 sends a raft snapshot to a member that lags far behind.
+
+The snapshot adds all missing records but deletes none. The transfer of a large snapshot never finishes.
 """
 
 from __future__ import annotations
@@ -26,71 +27,84 @@ from tests.real.support.servers import Server
 
 from .conftest import RecordFigure
 
-MANY = 7000  # values; a snapshot is made each 5,000 entries, and the last 1,000 of them are kept
-LARGE = 1000  # bytes
+VALUE_COUNT = 7000  # the server takes a snapshot every 5,000 entries, and keeps the last 1,000
+LARGE_VALUE_BYTES = 1000
 
 
 @pytest.fixture(autouse=True)
-def generation(server: Server) -> None:
-    """The other one's snapshots bring nothing."""
-    server.skip_unless_profile("v0_1", "its snapshots bring nothing, which is told elsewhere")
+def required_profile(server: Server) -> None:
+    """Skip on RobustMQ 0.4, whose raft snapshots contain no records."""
+    server.skip_unless_profile("v0_1", "its snapshots contain no records, which other tests cover")
 
 
-def healed(cluster: RealCluster, ordinal: int, row: RecordFigure, **how: str) -> None:
-    """By a copy of another's volume; the returned member may be cut off for two minutes."""
-    began = time.monotonic()
-    run = cluster.play_successfully("replace_member", quick=False, pc_ordinal=ordinal, **STEP_TIMEOUTS, **how)
-    row("healed by a copy", f"{time.monotonic() - began:.0f} s")
+def repair_with_volume_copy(cluster: RealCluster, ordinal: int, row: RecordFigure, **variables: str) -> None:
+    """Replace the member's volume with a copy of another member's, and assert that all records match.
+
+    The restarted member may be cut off from its leader for two minutes.
+    """
+    started_at = time.monotonic()
+    run = cluster.play_successfully(
+        "replace_member", quick=False, pc_ordinal=ordinal, **STEP_TIMEOUTS, **variables
+    )
+    row("repaired with a volume copy", f"{time.monotonic() - started_at:.0f} s")
     assert "copy" in {step["step"] for step in run.last_result("pc_replace_member")["plan"]}
-    same = cluster.probe_health(content="full")
-    assert same["healthy"], format_health(same)
-    differ = [(m["content"]["missing"], m["content"]["surplus"]) for m in same["members"]]
-    assert differ == [(0, 0)] * 3
+    health = cluster.probe_health(content="full")
+    assert health["healthy"], format_health(health)
+    differences = [(m["content"]["missing"], m["content"]["surplus"]) for m in health["members"]]
+    assert differences == [(0, 0)] * 3
 
 
-def test_what_was_deleted_while_a_member_was_away_is_not_left_on_it(
+def test_health_reports_deleted_records_left_on_a_suspended_member_and_a_copy_removes_them(
     fresh: RealCluster, row: RecordFigure
 ) -> None:
     fresh.play_successfully("deploy")
-    with WriteFlood(fresh, "old") as old:
-        old.wait_for_count(1000)
-    assert count_missing_values(fresh, old) == {}, (
-        "a member is short of values before anything was done to it"
+    with WriteFlood(fresh, "old") as old_flood:
+        old_flood.wait_for_count(1000)
+    assert count_missing_values(fresh, old_flood) == {}, (
+        "a member is missing values before the fault was injected"
     )
-    leader, ordinal = read_member_ip(fresh, fresh.wait_for_leaders().popitem()[1]), list_followers(fresh)[0]
+    leader_ip, ordinal = (
+        read_member_ip(fresh, fresh.wait_for_leaders().popitem()[1]),
+        list_followers(fresh)[0],
+    )
     with faults.suspend_members(fresh, ordinal):
-        for key in old.acknowledged:
-            delete_key(leader, key, service=fresh.service)
+        for key in old_flood.acknowledged:
+            delete_key(leader_ip, key, service=fresh.service)
         with WriteFlood(fresh, "new") as flood:
-            flood.wait_for_count(MANY, 120)
+            flood.wait_for_count(VALUE_COUNT, 120)
     wait_for_catch_up(fresh, 120)
-    left = {o: len(fresh.list_values(o, old.name)) for o in fresh.ordinals}
-    assert left == {o: len(old.acknowledged) if o == ordinal else 0 for o in fresh.ordinals}, (
-        f"no surplus on member {ordinal}: {left}"
+    remaining = {o: len(fresh.list_values(o, old_flood.name)) for o in fresh.ordinals}
+    assert remaining == {o: len(old_flood.acknowledged) if o == ordinal else 0 for o in fresh.ordinals}, (
+        f"no surplus on member {ordinal}: {remaining}"
     )
-    row("deleted, and still on it", f"{left[ordinal]} of {len(old.acknowledged)}")
-    found = fresh.probe_health()
-    row("status", format_health(found))
-    assert ("content_surplus", ordinal) in {(r["code"], r["member"]) for r in found["reasons"]}
-    healed(fresh, ordinal, row, pc_fill="seed")
-    assert [len(fresh.list_values(o, old.name)) for o in fresh.ordinals] == [0, 0, 0]
+    row("deleted values still on the member", f"{remaining[ordinal]} of {len(old_flood.acknowledged)}")
+    health = fresh.probe_health()
+    row("status", format_health(health))
+    assert ("content_surplus", ordinal) in {(r["code"], r["member"]) for r in health["reasons"]}
+    repair_with_volume_copy(fresh, ordinal, row, pc_fill="seed")
+    assert [len(fresh.list_values(o, old_flood.name)) for o in fresh.ordinals] == [0, 0, 0]
 
 
-def test_a_snapshot_that_never_ends_is_named_and_its_member_healed(
+def test_health_reports_an_unfinished_raft_snapshot_and_replace_member_repairs_the_member(
     fresh: RealCluster, row: RecordFigure
 ) -> None:
     fresh.play_successfully("deploy")
     ordinal = list_followers(fresh)[0]
-    with faults.suspend_members(fresh, ordinal), WriteFlood(fresh, "large", value="x" * LARGE) as flood:
-        flood.wait_for_count(MANY, 120)
+    with (
+        faults.suspend_members(fresh, ordinal),
+        WriteFlood(fresh, "large", value="x" * LARGE_VALUE_BYTES) as flood,
+    ):
+        flood.wait_for_count(VALUE_COUNT, 120)
     with contextlib.suppress(AssertionError):
         wait_for_catch_up(fresh, 90)
-        pytest.fail(f"member {ordinal} has caught up: its snapshot of {MANY} KB did end")
-    found = fresh.probe_health()
-    row("status after 90 s", format_health(found))
-    said = {
+        pytest.fail(f"member {ordinal} has caught up: its snapshot of {VALUE_COUNT} KB was transferred")
+    health = fresh.probe_health()
+    row("status after 90 s", format_health(health))
+    raft_state = {
         g: (v["last_applied"], v["snapshot"], v["purged"])
         for g, v in fresh.read_raft_metrics(ordinal).items()
     }
-    assert ("snapshot_unfinished", ordinal) in {(r["code"], r["member"]) for r in found["reasons"]}, said
-    healed(fresh, ordinal, row)
+    assert ("snapshot_unfinished", ordinal) in {(r["code"], r["member"]) for r in health["reasons"]}, (
+        raft_state
+    )
+    repair_with_volume_copy(fresh, ordinal, row)

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The real server's administrator: nobody knows the login but the Secret, and another login is an update like
-another.
-"""
+"""The real server's administrator credentials are only in the Secret. A change causes a rolling update."""
 
 from __future__ import annotations
 
@@ -22,105 +20,116 @@ from tests.real.support.members import RealCluster
 from .conftest import RecordFigure
 
 
-def let_in(cluster: RealCluster, user: str, password: str) -> list[bool]:
+def try_login_on_members(cluster: RealCluster, user: str, password: str) -> list[bool]:
     return [can_log_in(str(pod["status"]["podIP"]), user, password) for pod in cluster.list_member_pods()]
 
 
-def token(jwt_secret: str) -> str:
-    """What whoever knows the secret of the tokens makes for himself, without a login."""
+def build_token(jwt_secret: str) -> str:
+    """Return an administrator token that is signed with the JWT secret, without logging in."""
 
-    def plain(raw: bytes) -> str:
+    def encode_base64url(raw: bytes) -> str:
         return base64.urlsafe_b64encode(raw).rstrip(b"=").decode()
 
     now = int(time.time())
     parts = [
-        plain(json.dumps(part).encode())
+        encode_base64url(json.dumps(part).encode())
         for part in ({"typ": "JWT", "alg": "HS256"}, {"sub": "admin", "iat": now, "exp": now + 600})
     ]
     return ".".join(
-        [*parts, plain(hmac.new(jwt_secret.encode(), ".".join(parts).encode(), hashlib.sha256).digest())]
+        [
+            *parts,
+            encode_base64url(
+                hmac.new(jwt_secret.encode(), ".".join(parts).encode(), hashlib.sha256).digest()
+            ),
+        ]
     )
 
 
-def taken(cluster: RealCluster, given: str) -> list[bool]:
-    """Does the administrator's API take this token?"""
-    found = []
+def try_token_on_members(cluster: RealCluster, bearer_token: str) -> list[bool]:
+    """Return, for each member, whether the admin API accepts this token."""
+    results = []
     for pod in cluster.list_member_pods():
         url = f"http://{pod['status']['podIP']}:58080/api/cluster/config/get"
         try:
             urllib.request.urlopen(
                 urllib.request.Request(
-                    url, b"{}", {"Authorization": f"Bearer {given}", "Content-Type": "application/json"}
+                    url,
+                    b"{}",
+                    {"Authorization": f"Bearer {bearer_token}", "Content-Type": "application/json"},
                 ),
                 timeout=5,
             )
-            found.append(True)
-        except urllib.error.HTTPError as refused:
-            found.append(refused.code != 401)
-    return found
+            results.append(True)
+        except urllib.error.HTTPError as error:
+            results.append(error.code != 401)
+    return results
 
 
-def logs(cluster: RealCluster) -> str:
+def read_member_logs(cluster: RealCluster) -> str:
     return "".join(kubectl("logs", f"{NAME}-{o}", "-n", cluster.namespace) for o in cluster.ordinals)
 
 
-def test_only_the_secret_logs_in_and_its_change_is_a_gated_update(
+def test_only_the_secrets_credentials_log_in_and_deploy_rolls_out_changed_credentials(
     fresh: RealCluster, row: RecordFigure
 ) -> None:
     fresh.server.skip_unless_profile("v0_4", "it has no administrator")
     fresh.play_successfully("deploy")
-    before = read_secret(fresh)
+    old_credentials = read_secret(fresh)
     for user, password in (("admin", "admin"), ("false", "false"), ("", "")):
-        assert let_in(fresh, user, password) == [False] * 3, (user, password)
-    assert let_in(fresh, before["username"], before["password"]) == [True] * 3
-    assert taken(fresh, token("robustmq-change-me-in-production")) == [False] * 3, (
-        "signed with the template's secret"
+        assert try_login_on_members(fresh, user, password) == [False] * 3, (user, password)
+    assert try_login_on_members(fresh, old_credentials["username"], old_credentials["password"]) == [True] * 3
+    assert try_token_on_members(fresh, build_token("robustmq-change-me-in-production")) == [False] * 3, (
+        "a token signed with the upstream template's secret must be rejected"
     )
-    assert taken(fresh, token(before["jwt_secret"])) == [True] * 3
-    assert not any(before[key] in logs(fresh) for key in ("password", "jwt_secret")), (
-        "it logs its whole configuration unless it is told not to"
+    assert try_token_on_members(fresh, build_token(old_credentials["jwt_secret"])) == [True] * 3
+    assert not any(old_credentials[key] in read_member_logs(fresh) for key in ("password", "jwt_secret")), (
+        "the log contains a secret: by default the server logs its entire configuration"
     )
 
-    after = {
+    new_credentials = {
         "username": 'op"s',
         "password": f"\\\"'#=[x]ü {secrets.token_hex(8)}",
         "jwt_secret": secrets.token_hex(32),
     }
-    apply_secret(fresh, **after)
+    apply_secret(fresh, **new_credentials)
     run = fresh.play_successfully("deploy")
     gaps = [
         step["write_gap_ms"]
         for step in run.last_result("pc_partition_step")["receipt"]["steps"]
         if step.get("write_gap_ms") is not None
     ]
-    row("writes stopped", f"{sum(gaps) / 1000:.1f} s in all" if gaps else "not measured")
-    assert let_in(fresh, after["username"], after["password"]) == [True] * 3
-    assert let_in(fresh, before["username"], before["password"]) == [False] * 3
-    assert taken(fresh, token(before["jwt_secret"])) == [False] * 3, "tokens of before are void"
-    assert not any(after[key] in logs(fresh) for key in ("password", "jwt_secret"))
+    row("writes stopped", f"{sum(gaps) / 1000:.1f} s in total" if gaps else "not measured")
+    assert try_login_on_members(fresh, new_credentials["username"], new_credentials["password"]) == [True] * 3
+    assert (
+        try_login_on_members(fresh, old_credentials["username"], old_credentials["password"]) == [False] * 3
+    )
+    assert try_token_on_members(fresh, build_token(old_credentials["jwt_secret"])) == [False] * 3, (
+        "old tokens must be rejected"
+    )
+    assert not any(new_credentials[key] in read_member_logs(fresh) for key in ("password", "jwt_secret"))
 
 
-def test_a_member_without_the_variables_does_not_start(fresh: RealCluster) -> None:
-    """What stands in the file is no text, so that the server ends rather than let anybody in by it."""
+def test_member_does_not_start_without_the_admin_environment_variables(fresh: RealCluster) -> None:
+    """The placeholders in the file are not strings, so the server exits instead of accepting them."""
     fresh.server.skip_unless_profile("v0_4", "it has no administrator")
     fresh.play_successfully("deploy")
-    index = {
+    id_variable = {
         "name": "ROBUST_MQ_SERVER_BROKER_ID",
         "valueFrom": {"fieldRef": {"fieldPath": "metadata.labels['apps.kubernetes.io/pod-index']"}},
     }
-    alone = fresh.get("pod", f"{NAME}-3")["spec"]["containers"][0] | {"env": [index]}
-    for part in ("readinessProbe", "startupProbe"):
-        alone.pop(part, None)
-    alone["volumeMounts"] = [m for m in alone["volumeMounts"] if m["name"] in ("config", "data")]
-    config = next(
+    container = fresh.get("pod", f"{NAME}-3")["spec"]["containers"][0] | {"env": [id_variable]}
+    for probe in ("readinessProbe", "startupProbe"):
+        container.pop(probe, None)
+    container["volumeMounts"] = [m for m in container["volumeMounts"] if m["name"] in ("config", "data")]
+    config_volume = next(
         v
         for v in fresh.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"]
         if v["name"] == "config"
     )
     meta = {"name": "alone", "labels": {"apps.kubernetes.io/pod-index": "9"}}
     spec = {
-        "containers": [alone],
-        "volumes": [config, {"name": "data", "emptyDir": {}}],
+        "containers": [container],
+        "volumes": [config_volume, {"name": "data", "emptyDir": {}}],
         "restartPolicy": "Never",
         "securityContext": {"runAsUser": 1000},
     }

@@ -26,7 +26,7 @@ KEY_ERROR = re.compile("code 1 and (reported .*failed to parse private key|logge
 
 
 @pytest.fixture(scope="module")
-def working(members):
+def working_tls_data(members):
     """Give the broker a new RSA certificate, and return the Secret's data."""
     data = create_tls_data(rsa.generate_private_key(65537, 2048))
     apply_secret(members, SECRET, **data)
@@ -36,7 +36,7 @@ def working(members):
 
 @pytest.fixture(scope="module")
 def broker(members):
-    members.server.skip_unless_profile("v0_4", "its broker is another program")
+    members.server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
     return ManagedBroker.deploy(members)
 
 
@@ -47,12 +47,12 @@ def assert_serves_certificate(broker, data):
         context.wrap_socket(stream, server_hostname=HOST).close()
 
 
-def test_tls_clients_connect_during_100_unfinished_handshakes(broker, working):
+def test_tls_clients_connect_during_100_unfinished_handshakes(broker, working_tls_data):
     address = broker.address, TLS_PORT
     with contextlib.ExitStack() as stack:
         for number in range(100):
             stack.enter_context(socket.create_connection(address, 10)).sendall(b"\x16\x03"[: number % 3])
-        assert_serves_certificate(broker, working)
+        assert_serves_certificate(broker, working_tls_data)
         broker.assert_delivers()
 
 
@@ -64,24 +64,26 @@ def test_tls_clients_connect_during_100_unfinished_handshakes(broker, working):
     ],
     ids=["too large", "zero"],
 )
-def test_a_number_out_of_range_is_refused(members, broker, config, texts):
+def test_broker_config_with_a_number_out_of_range_is_refused(members, broker, config, texts):
     message = assert_refused_without_change(members, "config_invalid", pc_broker_config=config)
     assert all(text in message for text in texts), message
     broker.assert_delivers()
 
 
-def test_a_secret_that_is_overwritten_with_an_unloadable_key(members, broker, working):
+def test_broker_keeps_its_working_certificate_when_the_secret_gets_an_unloadable_key(
+    members, broker, working_tls_data
+):
     apply_secret(members, SECRET, **create_tls_data(ec.generate_private_key(ec.SECP521R1())))
     for action in ("deploy", "restart"):
         message = assert_refused_without_change(members, "tls_secret_invalid", pc_broker_action=action)
         assert KEY_ERROR.search(message), message
-    assert_serves_certificate(broker, working)
+    assert_serves_certificate(broker, working_tls_data)
 
     kubectl("delete", "pod", POD, "-n", members.namespace)
     wait_until(lambda: "terminated" in str(members.find("pod", POD)), seconds=90)
     failure = members.play("broker").failure()
     assert failure["reason"] == "clients_stalled" and KEY_ERROR.search(failure["msg"]), failure
-    assert_serves_certificate(broker, working)
+    assert_serves_certificate(broker, working_tls_data)
     broker.assert_delivers()
 
     renewed = create_tls_data()

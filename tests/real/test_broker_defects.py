@@ -23,14 +23,14 @@ STALL_SECONDS = 5  # the server retries for 6 s if the socket is closed, and for
 
 @pytest.fixture(scope="module")
 def broker(members):
-    members.server.skip_unless_profile("v0_4", "its broker is another program")
+    members.server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
     return ManagedBroker.deploy(members)
 
 
 @pytest.fixture(scope="module")
 def connect(broker):
-    address, login = broker.address, broker.superuser
-    return lambda client_id, **options: RawClient(address, login, client_id, **options)
+    address, credentials = broker.address, broker.superuser
+    return lambda client_id, **options: RawClient(address, credentials, client_id, **options)
 
 
 def create_topics(broker, *topics):
@@ -40,7 +40,7 @@ def create_topics(broker, *topics):
 
 
 @pytest.fixture(scope="module")
-def plant(broker):
+def plant_topics(broker):
     create_topics(broker, *(f"plant/{number}" for number in range(TOPIC_COUNT)))
 
 
@@ -83,9 +83,9 @@ def test_a_crashed_subscriber_loses_messages_and_at_qos_1_delays_all_clients(bro
         row("delay of another client", f"{seconds:.1f} s")
         assert (seconds > STALL_SECONDS) == (qos == 1)
 
-        with connect(f"device-{qos}") as returned:
+        with connect(f"device-{qos}") as reconnected:
             server.publish(commands, "new")
-            assert returned.has_session and "lost" not in returned.receive_until("new")
+            assert reconnected.has_session and "lost" not in reconnected.receive_until("new")
 
 
 def test_no_client_gets_a_message_while_the_broker_waits_for_one_puback(broker, connect):
@@ -102,7 +102,7 @@ def test_no_client_gets_a_message_while_the_broker_waits_for_one_puback(broker, 
         assert other.receive_until("last") == ["waiting"]
 
 
-def test_a_client_that_publishes_without_a_ping_is_disconnected(broker, connect, row):
+def test_broker_disconnects_a_client_that_publishes_without_a_ping(broker, connect, row):
     create_topics(broker, "busy")
     with connect("busy", clean=True, keep_alive=3) as client:
         started_at = time.monotonic()
@@ -111,7 +111,7 @@ def test_a_client_that_publishes_without_a_ping_is_disconnected(broker, connect,
     row("with a keep-alive of 3 s, after", f"{time.monotonic() - started_at:.1f} s")
 
 
-def test_a_packet_above_1000000_bytes_gets_no_answer(broker, connect):
+def test_broker_does_not_answer_a_packet_above_1000000_bytes(broker, connect):
     create_topics(broker, "large")
     with connect("large", clean=True) as client:
         client.publish("large", "x" * 999_000)
@@ -137,7 +137,7 @@ def read_cpu_ticks(members):
     return sum(map(int, stat.rpartition(")")[2].split()[11:13]))
 
 
-def test_a_wildcard_subscription_costs_more_cpu_than_an_exact_one(members, plant, connect, row):
+def test_a_wildcard_subscription_costs_more_cpu_than_an_exact_one(members, plant_topics, connect, row):
     def count_ticks(suffix):
         with connect(f"matching-{len(suffix)}", clean=True) as client:
             before = read_cpu_ticks(members)
@@ -157,7 +157,7 @@ def test_a_wildcard_subscription_costs_more_cpu_than_an_exact_one(members, plant
 
 @pytest.mark.parametrize("habit", ["unsubscribes first", "only subscribes"])
 def test_subscribing_at_every_connect_doubles_deliveries_unless_the_client_unsubscribes(
-    plant, connect, row, habit
+    plant_topics, connect, row, habit
 ):
     for _reconnect in range(10000 // TOPIC_COUNT + 5):
         with connect(habit) as client:

@@ -25,7 +25,7 @@ SHORT_LIFE_SECONDS = 120
 
 @pytest.fixture(scope="module")
 def broker(members):
-    members.server.skip_unless_profile("v0_4", "its broker is another program")
+    members.server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
     return ManagedBroker.deploy(
         members,
         pc_broker_expose={"listeners": dict.fromkeys(LISTENERS)},
@@ -66,28 +66,28 @@ def test_status_uses_every_listener_and_exports_the_brokers_metrics(members, bro
     assert "mqtt not tested, mqtts does NOT work, ws not tested, wss works" in status["output"]
 
 
-def test_a_start_without_clients_keeps_websocket_clients_out(members, broker):
+def test_broker_start_without_clients_keeps_the_websocket_ports_closed(members, broker):
     with broker.connect("stored", keep_session=True) as client:
         client.publish_until_accepted("news", "first")
         client.subscribe("news")
     broker.stop()
     kubectl("annotate", "statefulset/broker", f"{broker_names.OFFSETS_ANNOTATION}=", "-n", members.namespace)
-    seen, serving = set(), set()
+    pod_uids, serving_pod_uids = set(), set()
     with ThreadPoolExecutor() as pool:
         run = pool.submit(members.play_successfully, "broker")
         while not run.done():
             pod = members.find("pod", POD)
             if address := pod.get("status", {}).get("podIP"):
-                seen.add(pod["metadata"]["uid"])
+                pod_uids.add(pod["metadata"]["uid"])
                 if is_open(address, 8083) or is_open(address, 8085):
-                    serving.add(pod["metadata"]["uid"])
+                    serving_pod_uids.add(pod["metadata"]["uid"])
             time.sleep(0.1)
     run.result()
-    assert len(seen) == 2 and serving == {members.get("pod", POD)["metadata"]["uid"]}
+    assert len(pod_uids) == 2 and serving_pod_uids == {members.get("pod", POD)["metadata"]["uid"]}
 
 
 @pytest.mark.usefixtures("broker")
-def test_status_follows_the_served_certificate_until_the_playbook_loads_a_new_one(members):
+def test_status_reports_the_served_certificate_until_the_broker_playbook_loads_a_new_certificate(members):
     expires_at = int(time.time()) + SHORT_LIFE_SECONDS
     store_certificate(members, expires_at)
     members.play_successfully("broker", pc_broker_tls_secret="site")

@@ -20,7 +20,9 @@ MAX_MIB = 64
 
 @pytest.mark.parametrize("missing", [0, 1000], ids=["all the same", "some are missing"])
 @pytest.mark.parametrize("records", [RECORD_COUNT, 500_000])
-def test_long_lists_are_compared_in_little_memory(records: int, missing: int, row: RecordFigure) -> None:
+def test_long_record_lists_are_compared_within_the_memory_limit(
+    records: int, missing: int, row: RecordFigure
+) -> None:
     cost = measure_comparison(records, missing)
     row(f"{records:,} records", f"{cost.seconds:.2f} s, {cost.mib:.0f} MiB (limit {MAX_MIB} MiB)")
     assert cost.missing == [0, 0, missing]

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Backups of a real server, what proves them, and what comes back of them: read on each member itself."""
+"""Back up, verify and restore a real server. The restored records are read from each member's own store."""
 
 from __future__ import annotations
 
@@ -29,64 +29,69 @@ from tests.real.support.members import RealCluster, RealWriter
 from .conftest import RecordFigure
 
 
-def held(cluster: RealCluster, numbers: list[int]) -> dict[int, int]:
-    """Ordinal -> how many of these numbers it does not have."""
-    wanted = {str(number) for number in numbers}
-    lacks = {o: len(wanted - set(cluster.list_values(o))) for o in cluster.ordinals}
-    return {o: count for o, count in lacks.items() if count}
+def count_missing_writes(cluster: RealCluster, numbers: list[int]) -> dict[int, int]:
+    """Return how many of these writes each member is missing, by ordinal; empty if none is missing."""
+    expected = {str(number) for number in numbers}
+    missing = {o: len(expected - set(cluster.list_values(o))) for o in cluster.ordinals}
+    return {o: count for o, count in missing.items() if count}
 
 
 @pytest.mark.core
-def test_a_snapshot_is_kept_drilled_and_restored_after_total_loss(
+def test_snapshot_backup_passes_a_drill_and_is_restored_after_a_total_loss(
     cluster: RealCluster, row: RecordFigure
 ) -> None:
     with RealWriter(cluster) as writer:
         wait_for_writes(writer)
-        safe, start = list(writer.acknowledged), time.monotonic()
+        before_backup, started_at = list(writer.acknowledged), time.monotonic()
         backup = create_backup(cluster)
-        row("snapshot backup", f"{time.monotonic() - start:.1f} s, grade {backup['grade']}")
+        row("snapshot backup", f"{time.monotonic() - started_at:.1f} s, grade {backup['grade']}")
         wait_for_writes(writer)
-    opened = read_verified_manifest(cluster, backup["id"])["opened"]
-    assert opened.keys() == cluster.read_voters(1).keys() and list_backup_leftovers(cluster) == []
+    verified_groups = read_verified_manifest(cluster, backup["id"])["opened"]
+    assert verified_groups.keys() == cluster.read_voters(1).keys() and list_backup_leftovers(cluster) == []
 
-    start = time.monotonic()
+    started_at = time.monotonic()
     drill = cluster.play_successfully("drill").last_result("pc_drill")
-    row("drill", f"{time.monotonic() - start:.1f} s")
+    row("drill", f"{time.monotonic() - started_at:.1f} s")
     assert drill["id"] == backup["id"] and drill["proven"]
-    wait_until(lambda: list_drill_leftovers(cluster) == [], message="all of the drill is gone")
+    wait_until(lambda: list_drill_leftovers(cluster) == [], message="the drill has left objects behind")
 
     destroy_members_and_data(cluster)
     assert read_bound_pv_names(cluster) == {}
-    start = time.monotonic()
+    started_at = time.monotonic()
     run = run_restore(cluster, backup["id"], pc_step_timeout=300)
     assert run.exit_code == 0, run.output
-    row("restore after total loss", f"{time.monotonic() - start:.1f} s")
+    row("restore after total loss", f"{time.monotonic() - started_at:.1f} s")
     cluster.wait_until_healthy()
-    row("acknowledged before the backup", f"{len(safe)}, on every member")
-    assert held(cluster, safe) == {}
-    assert len(run.last_result("pc_restore")["lost"]) == len(opened)
+    row("acknowledged before the backup", f"{len(before_backup)}, on every member")
+    assert count_missing_writes(cluster, before_backup) == {}
+    assert len(run.last_result("pc_restore")["lost"]) == len(verified_groups)
     cluster.write_key("after", "it takes writes")
 
 
-def test_a_copy_of_what_the_disk_alone_has_comes_back_whole(fresh: RealCluster, row: RecordFigure) -> None:
-    """As most clouds make them; these servers leave their log in the node's memory for a while."""
+def test_backup_from_an_unfrozen_snapshot_restores_all_acknowledged_writes(
+    fresh: RealCluster, row: RecordFigure
+) -> None:
+    """Most clouds take snapshots without a freeze, and the server's log stays in the page cache at first."""
     fresh.play_successfully("deploy")
     fresh.wait_until_healthy()
     with RealWriter(fresh) as writer:
         wait_for_writes(writer)
-        safe, start = list(writer.acknowledged), time.monotonic()
+        before_backup, started_at = list(writer.acknowledged), time.monotonic()
         backup = create_backup(fresh, **UNFROZEN_SNAPSHOTS)
-        row("backup of bare blocks", f"{time.monotonic() - start:.1f} s, level {backup['level']}")
+        row(
+            "backup from an unfrozen snapshot",
+            f"{time.monotonic() - started_at:.1f} s, level {backup['level']}",
+        )
         wait_for_writes(writer)
     assert backup["level"] == 2
     destroy_members_and_data(fresh)
     run = run_restore(fresh, backup["id"], pc_step_timeout=300)
     assert run.exit_code == 0, run.output
     fresh.wait_until_healthy()
-    assert held(fresh, safe) == {}
+    assert count_missing_writes(fresh, before_backup) == {}
 
 
-def test_restic_stores_a_snapshot_and_a_stopped_member_and_both_come_back(
+def test_restic_backups_of_a_snapshot_and_of_a_stopped_member_are_both_restored(
     fresh: RealCluster, row: RecordFigure
 ) -> None:
     fresh.play_successfully("deploy")
@@ -95,17 +100,17 @@ def test_restic_stores_a_snapshot_and_a_stopped_member_and_both_come_back(
     for source in ("snapshot", "cold"):
         with RealWriter(fresh) as writer:
             wait_for_writes(writer)
-            safe, start = list(writer.acknowledged), time.monotonic()
+            before_backup, started_at = list(writer.acknowledged), time.monotonic()
             backup = create_backup(
                 fresh, **RESTIC, **({"pc_backup_source": "cold"} if source == "cold" else {})
             )
-            row(f"restic, {source}", f"{time.monotonic() - start:.1f} s, grade {backup['grade']}")
+            row(f"restic, {source}", f"{time.monotonic() - started_at:.1f} s, grade {backup['grade']}")
         fresh.wait_until_healthy()
-        assert writer.count_lost_by_member() == {}, "a backup costs no write, and leaves no member behind"
+        assert writer.count_lost_by_member() == {}, "every member must have all writes after a backup"
         destroy_members_and_data(fresh)
-        start = time.monotonic()
+        started_at = time.monotonic()
         run = run_restore(fresh, backup["id"], pc_step_timeout=300, **RESTIC)
         assert run.exit_code == 0, run.output
-        row(f"restore, {source}", f"{time.monotonic() - start:.1f} s")
+        row(f"restore, {source}", f"{time.monotonic() - started_at:.1f} s")
         fresh.wait_until_healthy()
-        assert held(fresh, safe) == {}
+        assert count_missing_writes(fresh, before_backup) == {}

@@ -26,12 +26,12 @@ USER = 23456  # neither the image's own nor the collection's default
 def test_members_start_one_after_the_other_and_a_second_deploy_writes_nothing(
     fresh: RealCluster, row: RecordFigure
 ) -> None:
-    start = time.monotonic()
+    started_at = time.monotonic()
     run = fresh.play_successfully("deploy", pc_user=USER)
-    row("proven after", f"{time.monotonic() - start:.1f} s")
+    row("healthy after", f"{time.monotonic() - started_at:.1f} s")
     pods = fresh.list_member_pods()
-    for before, after in pairwise(pods):
-        assert datetime.fromisoformat(after["metadata"]["creationTimestamp"]) >= ready_since(before)
+    for earlier_pod, later_pod in pairwise(pods):
+        assert datetime.fromisoformat(later_pod["metadata"]["creationTimestamp"]) >= ready_since(earlier_pod)
     assert all(p["spec"]["securityContext"]["runAsUser"] == USER for p in pods)
     assert all(c["restartCount"] == 0 for p in pods for c in p["status"]["containerStatuses"])
     health = run.last_result("pc_health")
@@ -41,40 +41,42 @@ def test_members_start_one_after_the_other_and_a_second_deploy_writes_nothing(
     fresh.write_key("told", "to all")
     wait_until(
         lambda: [fresh.list_values(o, "told") for o in fresh.ordinals],
-        lambda found: found == [["to all"]] * 3,
+        lambda values: values == [["to all"]] * 3,
     )
-    written = fresh.read_resource_versions()
-    again = fresh.play_successfully("deploy", pc_user=USER)
-    assert again.changed == 0 and fresh.read_resource_versions() == written, again.output
+    versions = fresh.read_resource_versions()
+    second_run = fresh.play_successfully("deploy", pc_user=USER)
+    assert second_run.changed == 0 and fresh.read_resource_versions() == versions, second_run.output
 
 
-def test_it_is_deployed_with_the_defaults_of_its_profile_alone(fresh: RealCluster, row: RecordFigure) -> None:
-    """Probes, resources and sizes are those that nobody has named; the node of a build server is small, so
-    only what it asks for is not.
-    """
-    start = time.monotonic()
-    small = {"pc_resources": {**QUICK_VARIABLES["pc_resources"], "limits": {"memory": "1Gi", "cpu": "1000m"}}}
-    run = fresh.play_successfully("deploy", quick=False, **small)
+def test_deploy_succeeds_with_the_profile_defaults_and_is_idempotent(
+    fresh: RealCluster, row: RecordFigure
+) -> None:
+    """Probes and sizes have their defaults. Only the resources are set, because a CI node is small."""
+    started_at = time.monotonic()
+    small_resources = {
+        "pc_resources": {**QUICK_VARIABLES["pc_resources"], "limits": {"memory": "1Gi", "cpu": "1000m"}}
+    }
+    run = fresh.play_successfully("deploy", quick=False, **small_resources)
     assert run.last_result("pc_health")["healthy"]
-    row("proven after", f"{time.monotonic() - start:.1f} s")
-    assert fresh.play_successfully("deploy", quick=False, **small).changed == 0
+    row("healthy after", f"{time.monotonic() - started_at:.1f} s")
+    assert fresh.play_successfully("deploy", quick=False, **small_resources).changed == 0
 
 
-def test_a_login_with_the_password_of_the_makers_template_is_refused(cluster: RealCluster) -> None:
+def test_login_with_the_password_of_the_upstream_template_is_refused(cluster: RealCluster) -> None:
     cluster.server.skip_unless_profile("v0_4", "it has no administrator")
     for pod in cluster.list_member_pods():
-        said = login(str(pod["status"]["podIP"]), "admin", "admin")
-        assert "token" not in said, said
+        body = request_login(str(pod["status"]["podIP"]), "admin", "admin")
+        assert "token" not in body, body
 
 
-def login(address: str, user: str, password: str) -> str:
-    """What a member's HTTP port answers to a login, whatever its status."""
+def request_login(address: str, user: str, password: str) -> str:
+    """Return the body of a member's HTTP response to a login request, whatever its status code."""
     body = json.dumps({"username": user, "password": password}).encode()
-    asked = urllib.request.Request(
+    request = urllib.request.Request(
         f"http://{address}:58080/api/v1/login", body, {"Content-Type": "application/json"}
     )
     try:
-        with urllib.request.urlopen(asked, timeout=5) as answer:
-            return str(answer.read().decode())
-    except urllib.error.HTTPError as refused:
-        return refused.read().decode()
+        with urllib.request.urlopen(request, timeout=5) as response:
+            return str(response.read().decode())
+    except urllib.error.HTTPError as error:
+        return error.read().decode()

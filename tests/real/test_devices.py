@@ -25,13 +25,15 @@ from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.real.support.broker import ManagedBroker
 from tests.real.support.mqtt import SUCCESS, Connection, Credentials
 
-DOOR = Credentials("door", "test-only")
+DEVICE_USER = Credentials("door", "test-only")
 
 
 @pytest.fixture(scope="module")
 def broker(members):
-    members.server.skip_unless_profile("v0_4", "its broker is another program")
-    return ManagedBroker.deploy(members, pc_broker_users=[{"name": DOOR.user, "password": DOOR.password}])
+    members.server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
+    return ManagedBroker.deploy(
+        members, pc_broker_users=[{"name": DEVICE_USER.user, "password": DEVICE_USER.password}]
+    )
 
 
 def connect_with_will(broker, name, is_clean):
@@ -44,7 +46,7 @@ def connect_with_will(broker, name, is_clean):
     return client
 
 
-def test_a_will_is_lost_for_a_clean_3_1_1_session_and_is_sent_after_a_normal_disconnect(broker):
+def test_last_will_is_lost_for_a_clean_mqtt_3_1_1_session_and_sent_after_a_normal_disconnect(broker):
     """The manual lists both defects. If this test fails, the server may have fixed one."""
     with broker.connect() as watcher:
         watcher.publish_until_accepted("wills", "first")
@@ -58,7 +60,7 @@ def test_a_will_is_lost_for_a_clean_3_1_1_session_and_is_sent_after_a_normal_dis
         assert "clean" not in {each.payload for each in watcher.received}
 
 
-def test_status_names_exactly_the_deny_rules_that_do_not_hold(members, broker):
+def test_status_names_exactly_the_acl_deny_rules_that_the_broker_does_not_enforce(members, broker):
     rules = [
         build_deny_rule("exact", "exact/a"),
         build_deny_rule("subtree", "subtree/#"),
@@ -69,7 +71,7 @@ def test_status_names_exactly_the_deny_rules_that_do_not_hold(members, broker):
     (warning,) = (each for each in run_status(members)["concerns"] if each["code"] == "acl_ineffective")
     for name in (rule["name"] for rule in rules):
         broker.assert_delivers(f"{name}/a")
-        with Connection(broker.address, DOOR) as device:
+        with Connection(broker.address, DEVICE_USER) as device:
             is_allowed = device.publish(f"{name}/a", "x") == SUCCESS
         assert is_allowed == (name in warning["message"]) == (name != "exact")
 
@@ -79,13 +81,13 @@ def assert_workers_get_jobs(broker, stage):
     jobs = {("jobs", f"{stage}-{number}") for number in range(10)}
     with contextlib.ExitStack() as stack:
         workers = [stack.enter_context(broker.connect(name, resume=True, keep_session=True)) for name in "ab"]
-        newcomers = [stack.enter_context(broker.connect()) for _number in range(4)]
-        for number, client in enumerate(newcomers):
+        new_clients = [stack.enter_context(broker.connect()) for _number in range(4)]
+        for number, client in enumerate(new_clients):
             client.subscribe(f"$share/{stage}{number}/jobs")
         for job in jobs:
-            newcomers[0].publish_until_accepted(*job)
+            new_clients[0].publish_until_accepted(*job)
         wait_until(lambda: jobs <= {each[:2] for worker in workers for each in worker.received}, seconds=60)
-        for client in newcomers:
+        for client in new_clients:
             wait_for_payloads(client, jobs)
 
 
@@ -112,4 +114,4 @@ def test_shared_subscriptions_work_after_a_repair_scaling_and_a_restore(members,
 
     restore(members, create_backup(members)["id"])
     assert_workers_get_jobs(broker, "restored")
-    assert can_log_in(broker, DOOR) and "share_groups_at_risk" not in run_status(members)["codes"]
+    assert can_log_in(broker, DEVICE_USER) and "share_groups_at_risk" not in run_status(members)["codes"]

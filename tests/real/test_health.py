@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The table of injected states on a real server: each against its reason codes, on members that are really
-hurt.
-"""
+"""Inject faults into members of a real server, and check the reason codes that the health check reports."""
 
 from __future__ import annotations
 
@@ -34,174 +32,183 @@ from tests.real.support.members import RealCluster
 
 from . import conftest
 
-Says = t.Callable[[Roles], set[tuple[str, int | None]]]
-SHORT = {"request_timeout": 2}
-# Probes of these generations are TCP connects: what a member has lost meanwhile, Kubernetes may notice too.
-# A server that has moved its leaders apart before is told of too, once a member is away.
-NOTICED = ELECTION_CODES | {"pod_not_ready", "not_in_service", "lag_unknown", "lagging", "join_blocked"}
+ExpectedFindings = t.Callable[[Roles], set[tuple[str, int | None]]]
+SHORT_TIMEOUT = {"request_timeout": 2}
+# These server generations have TCP probes, so Kubernetes may also notice a member's fault.
+# If the raft groups already have different leaders, that is reported too once a member is down.
+ALLOWED_CODES = ELECTION_CODES | {"pod_not_ready", "not_in_service", "lag_unknown", "lagging", "join_blocked"}
 
 
-def one(*names: str) -> Says:
-    """These codes about the follower."""
-    return lambda r: {(name, r.follower) for name in names}
+def expect_on_follower(*names: str) -> ExpectedFindings:
+    """Return a function that gives these reason codes as the expected findings for the follower."""
+    return lambda roles: {(name, roles.follower) for name in names}
 
 
-def nobody(r: Roles) -> set[int]:
-    """No member may be restarted."""
+def list_no_members(roles: Roles) -> set[int]:
+    """Return the members that are safe to restart: none."""
     return set()
 
 
 @contextlib.contextmanager
-def full(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
-    """A volume that is full. A server that had to write meanwhile may have ended its raft for good while its
-    process lives on: it is restarted.
+def fill_member_volume(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
+    """Fill a member's volume during the block.
+
+    A server that had to write meanwhile may have stopped raft permanently while its process still runs. Such
+    a server is restarted afterwards.
     """
     with fill_volume(member_processes.find_data_dir(cluster, ordinal)):
         yield
-    found = probe_health(cluster.namespace, profile=cluster.profile, min_free_percent=0, **SHORT)
-    if ("raft_stopped", ordinal) in reason_codes_with_members(found):
-        gone = faults.kill_member(cluster, ordinal)
-        member_processes.wait_for_server_pid(cluster, ordinal, other_than=gone, seconds=120)
+    health = probe_health(cluster.namespace, profile=cluster.profile, min_free_percent=0, **SHORT_TIMEOUT)
+    if ("raft_stopped", ordinal) in reason_codes_with_members(health):
+        old_pid = faults.kill_member(cluster, ordinal)
+        member_processes.wait_for_server_pid(cluster, ordinal, other_than=old_pid, seconds=120)
 
 
-CORE = (
+CORE_CASES = (
     HealthCase(
         "stopped",
-        lambda c, r: suspend_members(c, r.follower),
-        one("no_answer"),
-        NOTICED,
-        options=SHORT,
+        lambda c, roles: suspend_members(c, roles.follower),
+        expect_on_follower("no_answer"),
+        ALLOWED_CODES,
+        options=SHORT_TIMEOUT,
         writes_possible=True,
     ),
     HealthCase(
         "cut off",
-        lambda c, r: isolate_members(c, r.follower),
-        one("no_answer"),
-        NOTICED,
-        options=SHORT,
+        lambda c, roles: isolate_members(c, roles.follower),
+        expect_on_follower("no_answer"),
+        ALLOWED_CODES,
+        options=SHORT_TIMEOUT,
         writes_possible=True,
     ),
     HealthCase(
         "cut off from its peers",
-        lambda c, r: isolate_members(c, r.follower, except_node=True),
-        one("leaders_differ"),
-        NOTICED,
+        lambda c, roles: isolate_members(c, roles.follower, except_node=True),
+        expect_on_follower("leaders_differ"),
+        ALLOWED_CODES,
         detection_seconds=45,
-        options=SHORT,
+        options=SHORT_TIMEOUT,
     ),
     HealthCase(
         "disk full",
-        lambda c, r: full(c, r.follower),
-        one("volume_full"),
-        NOTICED | {"raft_stopped"},
+        lambda c, roles: fill_member_volume(c, roles.follower),
+        expect_on_follower("volume_full"),
+        ALLOWED_CODES | {"raft_stopped"},
         detection_seconds=45,
-        options={**SHORT, "min_free_percent": 10},
+        options={**SHORT_TIMEOUT, "min_free_percent": 10},
     ),
 )
-MORE = (
+EXTRA_CASES = (
     HealthCase(
         "only the raft port not listening",
-        lambda c, r: faults.reject_node_connections(c, r.follower, 1228),
-        one("port_closed"),
-        NOTICED | {"connection_cut"},
-        options=SHORT,
+        lambda c, roles: faults.reject_node_connections(c, roles.follower, 1228),
+        expect_on_follower("port_closed"),
+        ALLOWED_CODES | {"connection_cut"},
+        options=SHORT_TIMEOUT,
     ),
     HealthCase(
         "all stopped",
-        lambda c, r: suspend_members(c, *r),
-        lambda r: {("no_answer", o) for o in r},
-        NOTICED,
-        nobody,
-        options=SHORT,
+        lambda c, roles: suspend_members(c, *roles),
+        lambda roles: {("no_answer", o) for o in roles},
+        ALLOWED_CODES,
+        list_no_members,
+        options=SHORT_TIMEOUT,
     ),
     HealthCase(
         "a majority cut off",
-        lambda c, r: isolate_members(c, r.follower, r.other),
-        lambda r: {("no_answer", r.follower), ("no_answer", r.other)},
-        NOTICED,
-        nobody,
+        lambda c, roles: isolate_members(c, roles.follower, roles.other),
+        lambda roles: {("no_answer", roles.follower), ("no_answer", roles.other)},
+        ALLOWED_CODES,
+        list_no_members,
         detection_seconds=45,
-        options=SHORT,
+        options=SHORT_TIMEOUT,
     ),
 )
 
 
-def _table(cluster: RealCluster, row: conftest.RecordFigure, rows: t.Sequence[HealthCase]) -> None:
-    wrong = []
-    for each in rows:
+def _assert_cases_are_reported(
+    cluster: RealCluster, row: conftest.RecordFigure, cases: t.Sequence[HealthCase]
+) -> None:
+    mismatches = []
+    for case in cases:
         cluster.wait_until_healthy()
-        start = time.monotonic()
-        text = run_health_case(cluster, each)
+        started_at = time.monotonic()
+        mismatch = run_health_case(cluster, case)
         row(
-            each.name,
+            case.name,
             (
-                "not told"
-                if text
+                "not reported"
+                if mismatch
                 else (
-                    f"told as {', '.join(sorted(c for c, _o in each.expected(Roles(1, 2, 3))))},"
-                    f" {time.monotonic() - start:.0f} s"
+                    f"reported as {', '.join(sorted(c for c, _o in case.expected(Roles(1, 2, 3))))},"
+                    f" {time.monotonic() - started_at:.0f} s"
                 )
             ),
         )
-        wrong += [text] if text else []
+        mismatches += [mismatch] if mismatch else []
     cluster.wait_until_healthy()
-    assert not wrong, "\n".join(wrong)
+    assert not mismatches, "\n".join(mismatches)
 
 
 @pytest.mark.core
-def test_a_member_that_runs_and_does_not_serve_is_told(
+def test_health_reports_a_suspended_or_isolated_follower_and_a_full_volume(
     cluster: RealCluster, row: conftest.RecordFigure
 ) -> None:
-    _table(cluster, row, CORE)
+    _assert_cases_are_reported(cluster, row, CORE_CASES)
 
 
-class Looks(Background):
-    """Looks without a pause and keeps each verdict with the times of its beginning and end."""
+class HealthRecorder(Background):
+    """Runs health checks without a pause, and records each result with its start and end time."""
 
     def __init__(self, cluster: RealCluster) -> None:
         super().__init__()
         self.cluster = cluster
-        self.seen: list[tuple[float, float, bool]] = []
+        self.results: list[tuple[float, float, bool]] = []
 
     def run(self) -> None:
         while not self.stop_event.is_set():
             begin = time.monotonic()
             healthy = self.cluster.probe_health()["healthy"]
-            self.seen.append((begin, time.monotonic(), healthy))
+            self.results.append((begin, time.monotonic(), healthy))
 
 
 @pytest.mark.core
-def test_no_look_calls_it_healthy_while_a_member_is_dead(
+def test_no_health_check_passes_while_a_member_is_dead(
     cluster: RealCluster, row: conftest.RecordFigure
 ) -> None:
     victim = max(set(cluster.ordinals) - set(cluster.wait_for_leaders().values()))
-    with Looks(cluster) as looks:
-        wait_until(lambda: any(healthy for _begin, _end, healthy in looks.seen))
-        gone = faults.kill_member(cluster, victim)
-        killed = time.monotonic()
-        back = member_processes.read_start_time(
-            member_processes.wait_for_server_pid(cluster, victim, other_than=gone, seconds=120)
+    with HealthRecorder(cluster) as recorder:
+        wait_until(lambda: any(healthy for _begin, _end, healthy in recorder.results))
+        old_pid = faults.kill_member(cluster, victim)
+        killed_at = time.monotonic()
+        restarted_at = member_processes.read_start_time(
+            member_processes.wait_for_server_pid(cluster, victim, other_than=old_pid, seconds=120)
         )
         cluster.wait_until_healthy()
-        whole = time.monotonic()
+        healthy_at = time.monotonic()
         time.sleep(0.7)
-    row("killed", f"its process was away for {back - killed:.1f} s, whole again after {whole - killed:.1f} s")
-    untrue = [
-        (begin - killed, end - killed)
-        for begin, end, healthy in looks.seen
-        if healthy and killed < begin and end < back
+    row(
+        "killed",
+        f"process down for {restarted_at - killed_at:.1f} s, healthy after {healthy_at - killed_at:.1f} s",
+    )
+    false_results = [
+        (begin - killed_at, end - killed_at)
+        for begin, end, healthy in recorder.results
+        if healthy and killed_at < begin and end < restarted_at
     ]
-    assert not untrue, f"healthy although it was dead: {untrue}"
+    assert not false_results, f"reported healthy while the member was dead: {false_results}"
 
 
-def test_what_more_can_befall_members(cluster: RealCluster, row: conftest.RecordFigure) -> None:
-    _table(cluster, row, MORE)
+def test_health_reports_a_closed_raft_port_suspended_members_and_an_isolated_majority(
+    cluster: RealCluster, row: conftest.RecordFigure
+) -> None:
+    _assert_cases_are_reported(cluster, row, EXTRA_CASES)
 
 
-def test_a_member_that_the_others_no_longer_count_is_told(
+def test_health_reports_a_member_that_is_no_longer_a_raft_voter(
     fresh: RealCluster, row: conftest.RecordFigure
 ) -> None:
-    """A learner on the older generation, on the newer one a member that has left every group."""
+    """On v0_1 the member becomes a learner. On v0_4 the member leaves every raft group."""
     fresh.play_successfully("deploy")
     fresh.play_successfully("gather")
     (leader,) = set(fresh.wait_for_leaders().values())
@@ -211,11 +218,11 @@ def test_a_member_that_the_others_no_longer_count_is_told(
         set_voters(address, {1, 2, 3} - {victim})
     else:
         leave_cluster(address, victim)
-    found = wait_until(
-        fresh.probe_health, lambda said: ("voter_missing", victim) in reason_codes_with_members(said), 30
+    health = wait_until(
+        fresh.probe_health, lambda result: ("voter_missing", victim) in reason_codes_with_members(result), 30
     )
-    row("learner or left", f"told as {', '.join(sorted(reason_codes(found)))}")
-    assert not found["healthy"] and set(found["restart_safe"]) <= {victim}
+    row("learner or left", f"reported as {', '.join(sorted(reason_codes(health)))}")
+    assert not health["healthy"] and set(health["restart_safe"]) <= {victim}
     if fresh.profile == "v0_1":
         set_voters(address, {1, 2, 3})
         fresh.wait_until_healthy()
@@ -223,5 +230,5 @@ def test_a_member_that_the_others_no_longer_count_is_told(
         run = fresh.play_successfully(
             "replace_member", quick=False, pc_ordinal=victim, pc_stable_seconds=1, pc_wait_patience=3
         )
-        row("brought back by replace_member", run.last_result("pc_replace_member")["state"])
+        row("repaired by replace_member", run.last_result("pc_replace_member")["state"])
         fresh.wait_until_healthy()

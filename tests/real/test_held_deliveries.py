@@ -20,10 +20,10 @@ from tests.real.support.sensors import STORAGE_TIMEOUT_SECONDS, Sensors
 
 @pytest.fixture(autouse=True)
 def _require_broker(server):
-    server.skip_unless_profile("v0_4", "its broker is another program")
+    server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
 
 
-def test_an_upgrade_with_the_hold_loses_no_acknowledged_mqtt5_message(fresh, row, tmp_path):
+def test_upgrade_with_the_log_hold_loses_no_acknowledged_mqtt5_message(fresh, row, tmp_path):
     fresh.play_successfully("deploy", pc_log_hold=True)
     broker = Broker.install(fresh, tmp_path)
     with Sensors(broker.address, broker.superuser) as sensors:
@@ -37,10 +37,10 @@ def test_an_upgrade_with_the_hold_loses_no_acknowledged_mqtt5_message(fresh, row
     assert_members_complete(fresh)
 
 
-def test_lost_offsets_heal_and_at_worst_repeat_messages(fresh, row, tmp_path):
+def test_lost_consumer_offsets_are_rewritten_and_at_worst_repeat_messages(fresh, row, tmp_path):
     fresh.play_successfully("deploy", pc_log_hold=False)
     broker = Broker.install(fresh, tmp_path)
-    leader = read_member_ip(fresh, 1)
+    leader_ip = read_member_ip(fresh, 1)
     with broker.connect("reader", keep_session=True) as client:
         topic = next(
             topic
@@ -62,17 +62,19 @@ def test_lost_offsets_heal_and_at_worst_repeat_messages(fresh, row, tmp_path):
         wait_until(has_differing_offset)
         started_at = time.monotonic()
         wait_until(lambda: not has_differing_offset(), seconds=150, pause=3)
-        row("healed after", f"{time.monotonic() - started_at:.0f} s")
+        row("repaired after", f"{time.monotonic() - started_at:.0f} s")
         assert "content_unknown" not in list_warning_codes(fresh)
 
     broker.stop()
     group = f"directly_sub_reader_{topic}_{topic}"
-    broker_records.commit_offset(leader, group, 1, shard=find_shard(fresh, topic).name)
+    broker_records.commit_offset(leader_ip, group, 1, shard=find_shard(fresh, topic).name)
     broker.start()
     with broker.connect("reader", resume=True) as client:
         client.publish(topic, "2")
         client.subscribe(topic)
-        wait_until(lambda: [message.payload for message in client.received], lambda got: got == ["1", "2"])
+        wait_until(
+            lambda: [message.payload for message in client.received], lambda payloads: payloads == ["1", "2"]
+        )
 
 
 def find_shard(members, topic):

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""RobustMQ 0.4 fills whoever is far behind by a snapshot that brings nothing; what the collection says of
-members that are hollow by that.
+"""RobustMQ 0.4 sends a raft snapshot without records to a member that lags far behind.
+
+These tests check how the collection reports and handles a member that is missing records as a result.
 """
 
 from __future__ import annotations
@@ -38,10 +39,10 @@ from .conftest import RecordFigure
 
 
 @pytest.fixture(autouse=True)
-def generation(server: Server) -> None:
-    """The other one's snapshots bring everything."""
+def required_profile(server: Server) -> None:
+    """Skip on RobustMQ 0.1, whose raft snapshots contain all records."""
     server.skip_unless_profile(
-        "v0_4", "its snapshots bring everything; what they do not take away is told elsewhere"
+        "v0_4", "its snapshots contain all records; other tests cover their surplus records"
     )
 
 
@@ -51,63 +52,65 @@ def deploy_variables() -> dict[str, object]:
 
 
 class SlowStart(Background):
-    """The next process of a member stands still until so much was written that it is behind the log: as on a
-    slow node, or under quicker writers.
+    """Suspends a member's next process until the raft log no longer has the entries that the member needs.
+
+    This imitates a slow node or faster writers.
     """
 
     def __init__(self, cluster: RealCluster, ordinal: int, flood: WriteFlood) -> None:
         super().__init__()
         self.ordinal, self.seconds = ordinal, 0.0
-        self._cluster, self._flood, self._before = cluster, flood, wait_for_server_pid(cluster, ordinal)
+        self._cluster, self._flood, self._old_pid = cluster, flood, wait_for_server_pid(cluster, ordinal)
 
     def run(self) -> None:
-        with contextlib.suppress(AssertionError):  # an update that is refused lets nobody go
-            process = wait_for_server_pid(self._cluster, self.ordinal, other_than=self._before, seconds=200)
-            began, written = time.monotonic(), len(self._flood.acknowledged)
-            os.kill(process, signal.SIGSTOP)
+        with contextlib.suppress(AssertionError):  # a refused upgrade restarts no member
+            pid = wait_for_server_pid(self._cluster, self.ordinal, other_than=self._old_pid, seconds=200)
+            started_at, write_count = time.monotonic(), len(self._flood.acknowledged)
+            os.kill(pid, signal.SIGSTOP)
             try:
-                self._flood.wait_for_count(written + WRITES_TO_FORCE_SNAPSHOT // 2, 90)
+                self._flood.wait_for_count(write_count + WRITES_TO_FORCE_SNAPSHOT // 2, 90)
             finally:
-                os.kill(process, signal.SIGCONT)
-                self.seconds = time.monotonic() - began
+                os.kill(pid, signal.SIGCONT)
+                self.seconds = time.monotonic() - started_at
 
 
 @pytest.fixture(scope="module")
-def hollow(members: RealCluster) -> IncompleteMember:
-    """Its process was frozen while many values were written."""
+def incomplete(members: RealCluster) -> IncompleteMember:
+    """Return a follower that is missing records, because it was suspended while many values were written."""
     members.server.skip_unless_profile(
-        "v0_4", "its snapshots bring everything; what they do not take away is told elsewhere"
+        "v0_4", "its snapshots contain all records; other tests cover their surplus records"
     )
     members.wait_until_healthy()
     return make_follower_miss_records(members, list_followers(members)[0], "frozen")
 
 
-def test_a_follower_that_was_frozen_is_not_called_healthy(
-    members: RealCluster, hollow: IncompleteMember, row: RecordFigure
+def test_health_reports_missing_records_on_a_follower_that_was_suspended(
+    members: RealCluster, incomplete: IncompleteMember, row: RecordFigure
 ) -> None:
     row(
-        "missing on it",
-        f"{hollow.missing} of {len(hollow.flood.acknowledged)}, frozen for {hollow.flood.seconds:.1f} s",
+        "missing on the member",
+        f"{incomplete.missing} of {len(incomplete.flood.acknowledged)},"
+        f" suspended for {incomplete.flood.seconds:.1f} s",
     )
-    found = members.probe_health()
-    row("status", format_health(found))
-    assert [(r["code"], r["member"]) for r in found["reasons"]] == [("content_missing", hollow.ordinal)]
-    held = next(m["content"] for m in found["members"] if m["ordinal"] == hollow.ordinal)
-    assert held["missing"] >= hollow.missing, "values of our own are among what is missing"
+    health = members.probe_health()
+    row("status", format_health(health))
+    assert [(r["code"], r["member"]) for r in health["reasons"]] == [("content_missing", incomplete.ordinal)]
+    content = next(m["content"] for m in health["members"] if m["ordinal"] == incomplete.ordinal)
+    assert content["missing"] >= incomplete.missing, "the missing records must include the test's values"
 
 
-def test_nobody_is_restarted_beside_a_hollow_member(
-    members: RealCluster, hollow: IncompleteMember, row: RecordFigure
+def test_upgrade_restarts_no_member_while_a_member_is_missing_records(
+    members: RealCluster, incomplete: IncompleteMember, row: RecordFigure
 ) -> None:
-    before = [read_pod_uid(members, o) for o in members.ordinals]
+    pod_uids = [read_pod_uid(members, o) for o in members.ordinals]
     run = members.play("upgrade", pc_image=members.server.next, pc_wait_patience=3)
     row("upgrade", run.failure()["reason"])
     assert run.failure()["reason"] in ("content_missing", "filled_by_snapshot")
-    assert [read_pod_uid(members, o) for o in members.ordinals] == before
+    assert [read_pod_uid(members, o) for o in members.ordinals] == pod_uids
 
 
-def test_a_backup_of_a_hollow_member_loses_nothing(
-    members: RealCluster, hollow: IncompleteMember, row: RecordFigure
+def test_backup_is_refused_or_loses_no_value_when_a_member_is_missing_records(
+    members: RealCluster, incomplete: IncompleteMember, row: RecordFigure
 ) -> None:
     cluster = members
     run = cluster.play("backup")
@@ -117,125 +120,133 @@ def test_a_backup_of_a_hollow_member_loses_nothing(
             f"refused for another reason: {run.failure()['msg']}"
         )
         return
-    made = run.last_result("pc_backup")
+    backup = run.last_result("pc_backup")
     row(
         "backup",
-        f"of member {made['member']}, level {made['level']}; member {hollow.ordinal} is the hollow one",
+        f"of member {backup['member']}, level {backup['level']}; member {incomplete.ordinal} is incomplete",
     )
-    if made["member"] == hollow.ordinal:
-        restored = restore_runs.run_restore(cluster, made["id"], pc_step_timeout=300)
-        assert restored.exit_code == 0, restored.output
+    if backup["member"] == incomplete.ordinal:
+        restore_run = restore_runs.run_restore(cluster, backup["id"], pc_step_timeout=300)
+        assert restore_run.exit_code == 0, restore_run.output
         cluster.wait_until_healthy()
-    lost = set(hollow.flood.acknowledged).intersection(
+    lost = set(incomplete.flood.acknowledged).intersection(
         *(
-            {*hollow.flood.acknowledged} - set(cluster.list_values(o, hollow.flood.name))
+            {*incomplete.flood.acknowledged} - set(cluster.list_values(o, incomplete.flood.name))
             for o in cluster.ordinals
         )
     )
     row(
         "after its restore",
-        f"{len(lost)} of {len(hollow.flood.acknowledged)} acknowledged values are on no member",
+        f"{len(lost)} of {len(incomplete.flood.acknowledged)} acknowledged values are on no member",
     )
-    assert not lost, f"{len(lost)} acknowledged values are gone for good"
+    assert not lost, f"{len(lost)} acknowledged values are permanently lost"
 
 
-def test_a_copy_of_a_whole_member_heals_it(
-    members: RealCluster, hollow: IncompleteMember, row: RecordFigure
+def test_replace_member_repairs_missing_records_with_a_copy_of_a_complete_member(
+    members: RealCluster, incomplete: IncompleteMember, row: RecordFigure
 ) -> None:
-    """Under a client that writes some forty values a second."""
+    """A client writes about 40 values per second during the repair."""
     with WriteFlood(members, "healing", writers=2, max_rate=35) as flood:
-        began = time.monotonic()
+        started_at = time.monotonic()
         run = members.play_successfully(
-            "replace_member", quick=False, pc_ordinal=hollow.ordinal, **STEP_TIMEOUTS
+            "replace_member", quick=False, pc_ordinal=incomplete.ordinal, **STEP_TIMEOUTS
         )
-        seconds = time.monotonic() - began
-    row("healed", f"{seconds:.1f} s, {flood.rate:.0f} writes a second meanwhile")
+        seconds = time.monotonic() - started_at
+    row("repaired", f"{seconds:.1f} s, {flood.rate:.0f} writes a second meanwhile")
     assert "copy" in {step["step"] for step in run.last_result("pc_replace_member")["plan"]}
-    assert (count_missing_values(members, hollow.flood), count_missing_values(members, flood)) == ({}, {})
+    assert (count_missing_values(members, incomplete.flood), count_missing_values(members, flood)) == ({}, {})
     assert members.wait_until_healthy()["healthy"]
 
 
-def test_an_update_ends_at_the_first_member_that_comes_back_hollow(
+def test_upgrade_stops_at_the_first_member_that_restarts_with_missing_records(
     fresh: RealCluster, row: RecordFigure
 ) -> None:
-    """Nothing prevents it yet; but no other member goes while one is incomplete."""
+    """The loss is not prevented yet, but no other member is restarted while a member is incomplete."""
     fresh.play_successfully("deploy", pc_log_hold=False)
     with (
         WriteFlood(fresh, "update", writers=6) as flood,
-        SlowStart(fresh, list_followers(fresh)[0], flood) as slow,
+        SlowStart(fresh, list_followers(fresh)[0], flood) as slow_start,
     ):
         run = fresh.play("upgrade", pc_image=fresh.server.next, pc_wait_patience=3)
     row(
         "written",
-        f"{len(flood.acknowledged)} values, {flood.rate:.0f} a second; member {slow.ordinal} started"
-        f" {slow.seconds:.1f} s late",
+        f"{len(flood.acknowledged)} values, {flood.rate:.0f} a second; member {slow_start.ordinal} started"
+        f" {slow_start.seconds:.1f} s late",
     )
-    found = count_missing_values(fresh, flood)
-    row("missing", ", ".join(f"{missing} on member {o}" for o, missing in found.items()) or "none")
-    assert set(found) == {slow.ordinal}, "the story did not happen, or went on to the next member"
+    missing_counts = count_missing_values(fresh, flood)
+    row("missing", ", ".join(f"{missing} on member {o}" for o, missing in missing_counts.items()) or "none")
+    assert set(missing_counts) == {slow_start.ordinal}, "only the delayed member must be missing values"
     row("upgrade", run.failure()["reason"])
     assert run.failure()["reason"] in ("content_missing", "filled_by_snapshot")
 
 
-def test_a_claim_that_was_made_again_is_not_called_healthy(fresh: RealCluster, row: RecordFigure) -> None:
+def test_health_reports_missing_records_on_a_member_whose_pvc_was_recreated(
+    fresh: RealCluster, row: RecordFigure
+) -> None:
     fresh.play_successfully("deploy", pc_log_hold=False)
     with WriteFlood(fresh, "claim") as flood:
         flood.wait_for_count(WRITES_TO_FORCE_SNAPSHOT)
     wait_for_catch_up(fresh)
     ordinal = list_followers(fresh)[0]
-    claim, pod, process = (
+    pvc_name, old_pod_uid, old_pid = (
         f"data-{NAME}-{ordinal}",
         read_pod_uid(fresh, ordinal),
         wait_for_server_pid(fresh, ordinal),
     )
-    kubectl("delete", "pvc", claim, "-n", fresh.namespace, "--wait=false")
+    kubectl("delete", "pvc", pvc_name, "-n", fresh.namespace, "--wait=false")
     kubectl("delete", "pod", f"{NAME}-{ordinal}", "-n", fresh.namespace)
-    wait_until(lambda: read_pod_uid(fresh, ordinal) not in ("", pod), message="its pod is not made again")
-    wait_for_server_pid(fresh, ordinal, other_than=process, seconds=90)
-    found = count_missing_values(fresh, flood)
-    assert set(found) == {ordinal}, f"member {ordinal} is not hollow on its new claim: {found}"
-    row("missing on it", f"{found[ordinal]} of {len(flood.acknowledged)}")
-    seen = fresh.probe_health()
-    row("status", format_health(seen))
-    assert ("content_missing", ordinal) in {(r["code"], r["member"]) for r in seen["reasons"]}
+    wait_until(
+        lambda: read_pod_uid(fresh, ordinal) not in ("", old_pod_uid),
+        message="the member's pod is not recreated",
+    )
+    wait_for_server_pid(fresh, ordinal, other_than=old_pid, seconds=90)
+    missing_counts = count_missing_values(fresh, flood)
+    assert set(missing_counts) == {ordinal}, (
+        f"member {ordinal} is missing no values on its new PVC: {missing_counts}"
+    )
+    row("missing on the member", f"{missing_counts[ordinal]} of {len(flood.acknowledged)}")
+    health = fresh.probe_health()
+    row("status", format_health(health))
+    assert ("content_missing", ordinal) in {(r["code"], r["member"]) for r in health["reasons"]}
 
 
-def let_go(cluster: RealCluster, row: RecordFigure, playbook: str, module: str, **wanted: t.Any) -> None:
-    """It holds while so much is written, and names the seconds for which writes have to stand still; with
-    them it ends well.
-    """
-    refused = cluster.play(playbook, **wanted)
-    assert refused.exit_code, f"the writers were too slow to hold the {playbook}"
-    refusal = refused.failure()
+def run_with_suggested_pause(
+    cluster: RealCluster, row: RecordFigure, playbook: str, module: str, **variables: t.Any
+) -> None:
+    """Assert that a playbook stops at a high write rate, and succeeds with the pause that it suggests."""
+    refused_run = cluster.play(playbook, **variables)
+    assert refused_run.exit_code, f"the writers were too slow to stop the {playbook}"
+    refusal = refused_run.failure()
     row(playbook, refusal["reason"])
     assert refusal["reason"] == "log_window", refusal["msg"]
 
     pause_seconds = parse_suggested_pause(refusal)
-    run = cluster.play_successfully(playbook, **wanted, pc_pause_writes=pause_seconds)
-    gap = run.last_result(module)["receipt"]["measured"]["write_gap_ms"] / 1000
-    row(f"{playbook} with pc_pause_writes={pause_seconds}", f"writes waited {gap:.1f} s in total")
+    run = cluster.play_successfully(playbook, **variables, pc_pause_writes=pause_seconds)
+    gap_seconds = run.last_result(module)["receipt"]["measured"]["write_gap_ms"] / 1000
+    row(f"{playbook} with pc_pause_writes={pause_seconds}", f"writes waited {gap_seconds:.1f} s in total")
 
 
-def test_fast_writers_hold_an_update_unless_they_may_stand_still(
+def test_upgrade_under_fast_writers_needs_a_write_pause_and_then_loses_no_record(
     fresh: RealCluster, row: RecordFigure
 ) -> None:
-    """With the seconds that the refusal names nobody lacks anything."""
+    """With the pause that the error suggests, no member is missing a record."""
     fresh.play_successfully("deploy", pc_log_hold=False)
     with WriteFlood(fresh, "fast", writers=16) as flood:
         flood.wait_for_count(WRITES_TO_FORCE_SNAPSHOT)
-        let_go(fresh, row, "upgrade", "pc_partition_step", pc_image=fresh.server.next, pc_wait_patience=3)
+        run_with_suggested_pause(
+            fresh, row, "upgrade", "pc_partition_step", pc_image=fresh.server.next, pc_wait_patience=3
+        )
     row("written", f"{flood.rate:.0f} a second")
-    assert count_missing_values(fresh, flood) == {}, "members lack values though writes stood still"
+    assert count_missing_values(fresh, flood) == {}, "members are missing values despite the write pause"
 
 
-def test_fast_writers_hold_a_rollback_unless_they_may_stand_still(
+def test_rollback_under_fast_writers_needs_a_write_pause_and_then_loses_no_record(
     fresh: RealCluster, row: RecordFigure
 ) -> None:
-    """The same on the way back."""
     fresh.play_successfully("deploy", pc_log_hold=False)
     fresh.play_successfully("upgrade", pc_image=fresh.server.next)
     with WriteFlood(fresh, "fast", writers=16) as flood:
         flood.wait_for_count(WRITES_TO_FORCE_SNAPSHOT)
-        let_go(fresh, row, "rollback", "pc_rollback", pc_wait_patience=3)
+        run_with_suggested_pause(fresh, row, "rollback", "pc_rollback", pc_wait_patience=3)
     row("written", f"{flood.rate:.0f} a second")
-    assert count_missing_values(fresh, flood) == {}, "members lack values though writes stood still"
+    assert count_missing_values(fresh, flood) == {}, "members are missing values despite the write pause"

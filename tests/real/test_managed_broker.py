@@ -38,7 +38,7 @@ with_topics_on_members = pytest.mark.parametrize(
 
 @pytest.fixture
 def broker(fresh, deploy_variables):
-    fresh.server.skip_unless_profile("v0_4", "its broker is another program")
+    fresh.server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
     fresh.play_successfully("deploy", pc_probes="quick", **deploy_variables)
     plan = fresh.play_successfully("broker").last_result("pc_broker")["plan"]
     assert not [line for line in plan if "MQTT user" in line], "the members must have created the superuser"
@@ -80,12 +80,12 @@ def test_every_acknowledged_message_survives_a_total_loss(fresh, broker, row, tm
     )
 
 
-def test_sessions_outlive_a_restart_and_ended_subscriptions_stay_ended(fresh, broker):
+def test_mqtt_sessions_survive_a_broker_restart_and_ended_subscriptions_stay_ended(fresh, broker):
     context = ssl.create_default_context(cadata=login.read_secret(fresh, "broker-tls")["tls.crt"])
     with socket.create_connection((broker.address, 1885), 10) as stream:
         context.wrap_socket(stream, server_hostname=f"broker.{fresh.namespace}.svc").close()
 
-    def run_old_client(*words):
+    def run_old_client(*arguments):
         user, password = broker.superuser
         command = [
             "mosquitto_sub",
@@ -102,7 +102,7 @@ def test_sessions_outlive_a_restart_and_ended_subscriptions_stay_ended(fresh, br
             "old",
         ]
         return subprocess.check_output(
-            [*command, "-q", "1", *words], env=build_mosquitto_environment(), text=True
+            [*command, "-q", "1", *arguments], env=build_mosquitto_environment(), text=True
         )
 
     broker.assert_delivers()
@@ -120,7 +120,7 @@ def test_sessions_outlive_a_restart_and_ended_subscriptions_stay_ended(fresh, br
 
 
 @with_topics_on_members
-def test_a_freeze_misdelivers_nothing(fresh, broker, row):
+def test_suspended_member_causes_no_lost_mqtt5_message_and_no_delivery_on_a_wrong_topic(fresh, broker, row):
     with Sensors(broker.address, broker.superuser) as sensors:
         assert run_status(fresh, pc_status_probe=True)["messages_flow"]
         with faults.suspend_members(fresh, 3):
@@ -131,7 +131,9 @@ def test_a_freeze_misdelivers_nothing(fresh, broker, row):
 
 
 @with_topics_on_members
-def test_status_finds_the_effects_of_a_partition_and_a_restart_ends_them(fresh, broker, row):
+def test_status_detects_misdelivery_after_a_network_partition_and_a_broker_restart_ends_it(
+    fresh, broker, row
+):
     with Sensors(broker.address, broker.superuser) as sensors:
         assert run_status(fresh, pc_status_probe=True)["messages_flow"]
         with faults.drop_port_packets(fresh, "placement-center-3", 1779):

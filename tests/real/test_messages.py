@@ -28,25 +28,25 @@ from tests.real.support.servers import Server
 
 from .conftest import RecordFigure
 
-Check = t.Callable[..., None]
-FIRST = f"{NAME}-1"  # creates the system topics, so its volume has all retained messages
+DataLossCheck = t.Callable[..., None]
+FIRST_POD = f"{NAME}-1"  # creates the system topics, so its volume has all retained messages
 HEARTBEAT_TIMEOUT_SECONDS = 30  # after this the server marks an absent member's shards as unavailable
 
 
 @pytest.fixture(scope="module", autouse=True)
-def generation(server: Server) -> None:
+def required_profile(server: Server) -> None:
     """Skip before anything is deployed."""
-    server.skip_unless_profile("v0_4", "its broker is another program")
+    server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
 
 
 @pytest.fixture(scope="module")
 def broker(members: RealCluster, tmp_path_factory: pytest.TempPathFactory) -> Broker:
-    """The broker of the documentation, connected to the file's members."""
+    """Install the broker of the documentation, connected to this file's members."""
     return Broker.install(members, tmp_path_factory.mktemp("broker"))
 
 
 @pytest.fixture
-def check(cluster: RealCluster, broker: Broker, row: RecordFigure) -> Check:
+def check_no_data_loss(cluster: RealCluster, broker: Broker, row: RecordFigure) -> DataLossCheck:
     """Run an operation and its control, add both to the table, and require that nothing was lost."""
 
     def run(operation: t.Callable[[Sample], str], **options: bool) -> None:
@@ -65,7 +65,7 @@ def play(cluster: RealCluster, playbook: str, **variables: t.Any) -> str:
     return "done"
 
 
-def refuse(cluster: RealCluster, sample: Sample, playbook: str, **variables: t.Any) -> str:
+def play_expecting_refusal(cluster: RealCluster, sample: Sample, playbook: str, **variables: t.Any) -> str:
     """Run a playbook that must change nothing and name topics that it would lose."""
     failure = cluster.play(playbook, quick=False, **STEP_TIMEOUTS | variables).failure()
     assert (failure["reason"], failure["changed"]) == ("messages_at_risk", False), failure["msg"]
@@ -93,62 +93,72 @@ def test_a_qos_1_subscription_to_a_retained_message_delays_other_subscribers(
         subscriber.subscribe("delay/live")
 
         def measure_delivery_seconds(payload: str) -> float:
-            started = time.monotonic()
+            started_at = time.monotonic()
             assert wait_for(lambda: publisher.publish("delay/live", payload) == SUCCESS, 60)
             assert wait_for(lambda: Message("delay/live", payload) in subscriber.received, 90)
-            return time.monotonic() - started
+            return time.monotonic() - started_at
 
         assert wait_for(lambda: publisher.publish("delay/retained", "kept", retain=True) == SUCCESS, 60)
         measure_delivery_seconds("creates the topic")
         usual = measure_delivery_seconds("usual")
-        with broker.connect() as newcomer:
-            newcomer.request_retained("delay/retained", qos=1)
-            assert wait_for(lambda: len(newcomer.received) >= 2, 30)  # retained, and replayed from the topic
+        with broker.connect() as new_client:
+            new_client.request_retained("delay/retained", qos=1)
+            assert wait_for(
+                lambda: len(new_client.received) >= 2, 30
+            )  # retained, and replayed from the topic
             delayed = measure_delivery_seconds("delayed")
     row("delivery", f"{usual:.1f} s, and {delayed:.1f} s after another client subscribed")
     assert delayed > usual + 10
 
 
 @pytest.mark.core
-def test_upgrade(cluster: RealCluster, check: Check) -> None:
-    check(lambda _sample: play(cluster, "upgrade", pc_image=cluster.server.next))
+def test_upgrade_loses_no_mqtt_data(cluster: RealCluster, check_no_data_loss: DataLossCheck) -> None:
+    check_no_data_loss(lambda _sample: play(cluster, "upgrade", pc_image=cluster.server.next))
 
 
-def test_restart(cluster: RealCluster, check: Check) -> None:
-    check(lambda _sample: play(cluster, "restart"))
+def test_restart_loses_no_mqtt_data(cluster: RealCluster, check_no_data_loss: DataLossCheck) -> None:
+    check_no_data_loss(lambda _sample: play(cluster, "restart"))
 
 
-def test_hibernate_and_wake(cluster: RealCluster, check: Check) -> None:
+def test_hibernate_and_wake_lose_no_mqtt_data(
+    cluster: RealCluster, check_no_data_loss: DataLossCheck
+) -> None:
     def hibernate_and_wake(_sample: Sample) -> str:
         play(cluster, "hibernate")
         return play(cluster, "wake")
 
-    check(hibernate_and_wake)
+    check_no_data_loss(hibernate_and_wake)
 
 
-def test_fence(cluster: RealCluster, check: Check) -> None:
+def test_fence_needs_a_confirmation_and_loses_no_mqtt_data_once_lifted(
+    cluster: RealCluster, check_no_data_loss: DataLossCheck
+) -> None:
     def fence_and_lift(sample: Sample) -> str:
-        refusal = refuse(cluster, sample, "fence", pc_ordinal=1)
-        play(cluster, "fence", pc_ordinal=1, pc_discard_messages=FIRST)
+        refusal = play_expecting_refusal(cluster, sample, "fence", pc_ordinal=1)
+        play(cluster, "fence", pc_ordinal=1, pc_discard_messages=FIRST_POD)
         time.sleep(HEARTBEAT_TIMEOUT_SECONDS + 10)
         return f"{refusal}, then confirmed: {play(cluster, 'fence', pc_ordinal=1, pc_fence=False)}"
 
-    check(fence_and_lift)
+    check_no_data_loss(fence_and_lift)
 
 
-def test_gather(cluster: RealCluster, check: Check) -> None:
+def test_gather_loses_no_mqtt_data(cluster: RealCluster, check_no_data_loss: DataLossCheck) -> None:
     split_leaders(cluster)
-    check(lambda _sample: play(cluster, "gather"))
+    check_no_data_loss(lambda _sample: play(cluster, "gather"))
 
 
 @pytest.mark.core
-def test_replace_member(cluster: RealCluster, check: Check) -> None:
-    options = {"pc_ordinal": 1, "pc_fill": "seed", "pc_discard": FIRST}
-    check(lambda sample: refuse(cluster, sample, "replace_member", **options))
+def test_replace_member_refuses_to_discard_mqtt_messages(
+    cluster: RealCluster, check_no_data_loss: DataLossCheck
+) -> None:
+    options = {"pc_ordinal": 1, "pc_fill": "seed", "pc_discard": FIRST_POD}
+    check_no_data_loss(lambda sample: play_expecting_refusal(cluster, sample, "replace_member", **options))
 
 
 @pytest.mark.parametrize("method", [pytest.param("snapshot", marks=pytest.mark.core), "restic"])
-def test_backup_and_restore(cluster: RealCluster, check: Check, method: str) -> None:
+def test_backup_and_restore_lose_no_mqtt_data(
+    cluster: RealCluster, check_no_data_loss: DataLossCheck, method: str
+) -> None:
     options = backup_runs.RESTIC if method == "restic" else {}
     if options:
         backup_runs.create_repository(cluster)
@@ -160,28 +170,34 @@ def test_backup_and_restore(cluster: RealCluster, check: Check, method: str) -> 
         assert run.exit_code == 0, run.output
         return "done"
 
-    check(back_up_and_restore, restores=True)
+    check_no_data_loss(back_up_and_restore, restores=True)
 
 
-def test_recover_from_released_volumes(cluster: RealCluster, check: Check) -> None:
+def test_recover_from_released_volumes_loses_no_mqtt_data(
+    cluster: RealCluster, check_no_data_loss: DataLossCheck
+) -> None:
     def delete_pvcs_and_recover(_sample: Sample) -> str:
         stop_all_members(cluster)
         kubectl("delete", "pvc", "-n", cluster.namespace, *(f"data-{NAME}-{o}" for o in cluster.ordinals))
         return play(cluster, "recover", pc_confirm=NAME)
 
-    check(delete_pvcs_and_recover)
+    check_no_data_loss(delete_pvcs_and_recover)
 
 
-def test_scale_out(cluster: RealCluster, check: Check) -> None:
+def test_scale_out_loses_no_mqtt_data(cluster: RealCluster, check_no_data_loss: DataLossCheck) -> None:
     def add_two_members(_sample: Sample) -> str:
         outcome = play(cluster, "scale", pc_replicas=5, pc_gather=True)
         assert_member_count(cluster, 5)
         return outcome
 
-    check(add_two_members)
+    check_no_data_loss(add_two_members)
 
 
-def test_scale_in(cluster: RealCluster, check: Check) -> None:
-    play(cluster, "scale", pc_replicas=5, pc_gather=True)  # changes nothing after test_scale_out
+def test_scale_in_refuses_to_discard_mqtt_messages(
+    cluster: RealCluster, check_no_data_loss: DataLossCheck
+) -> None:
+    play(cluster, "scale", pc_replicas=5, pc_gather=True)  # changes nothing after the previous test
     assert_member_count(cluster, 5)
-    check(lambda sample: refuse(cluster, sample, "scale", pc_replicas=3, pc_gather=True))
+    check_no_data_loss(
+        lambda sample: play_expecting_refusal(cluster, sample, "scale", pc_replicas=3, pc_gather=True)
+    )

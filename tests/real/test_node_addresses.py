@@ -13,26 +13,28 @@ from tests.real.support.broker import Broker
 from tests.real.support.messages import Sample
 
 
-def test_a_cluster_with_ip_addresses_gets_names_and_a_broker_can_be_down_or_removed(fresh, row, tmp_path):
+def test_switch_from_ip_addresses_to_names_keeps_messages_and_the_broker_can_stop_or_be_removed(
+    fresh, row, tmp_path
+):
     fresh.server.skip_unless_profile("v0_4", "its members store no messages")
     fresh.play_successfully("deploy", pc_config={"meta_runtime": {"heartbeat_timeout_ms": 30000}})
     broker = Broker.install(fresh, tmp_path)
-    old = Sample(broker)
-    written = old.write()
+    old_sample = Sample(broker)
+    written_counts = old_sample.write()
 
     fresh.play_successfully("deploy", pc_config={"meta_runtime": {"heartbeat_timeout_ms": 1000000000000}})
     run_successfully(fresh, "restart")
     broker.restart()
-    row("after the change", kept := old.read(subscribes_again=True))
-    assert kept == written == old.expected
+    row("after the change", kept_counts := old_sample.read(subscribes_again=True))
+    assert kept_counts == written_counts == old_sample.expected
 
-    new = Sample(broker)
-    assert new.write() == new.expected, "new topics reach every member"
+    new_sample = Sample(broker)
+    assert new_sample.write() == new_sample.expected, "new topics must reach every member"
     broker.stop()
     time.sleep(40)  # longer than the server's default timeout
     broker.start()
-    row("after the broker was down", kept := new.read(subscribes_again=True))
-    assert kept == new.expected
+    row("after the broker was down", kept_counts := new_sample.read(subscribes_again=True))
+    assert kept_counts == new_sample.expected
 
     broker.stop()
     fresh.play_successfully("broker", pc_broker_action="remove", pc_discard_messages="broker-101")

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A set as RobustMQ's own operator makes it: one configuration for all pods, so that each says that it is
-member 1 and founds a cluster of its own.
+"""A StatefulSet as RobustMQ's own operator creates it.
+
+All pods share one configuration, so each pod reports that it is member 1 and bootstraps its own cluster.
 """
 
 from __future__ import annotations
@@ -36,8 +37,8 @@ data_path = ["/robustmq/data/engine"]
 """
 
 
-def as_the_operator_does(cluster: RealCluster) -> list[Object]:
-    """Labels, container, configuration and claim in its shape; no probe, no strategy, no gate."""
+def build_operator_objects(cluster: RealCluster) -> list[Object]:
+    """Return the operator's ConfigMap, Service and StatefulSet, without probes, update strategy or gate."""
     container = {
         "name": "robustmq-meta",
         "image": cluster.server.image,
@@ -49,7 +50,7 @@ def as_the_operator_does(cluster: RealCluster) -> list[Object]:
             {"name": "data", "mountPath": "/robustmq/data"},
         ],
     }
-    claim = {
+    pvc_spec = {
         "accessModes": ["ReadWriteOnce"],
         "storageClassName": "ssd",
         "resources": {"requests": {"storage": "1Gi"}},
@@ -64,7 +65,7 @@ def as_the_operator_does(cluster: RealCluster) -> list[Object]:
         "serviceName": "robustmq-meta-service",
         "selector": {"matchLabels": LABELS},
         "template": {"metadata": {"labels": LABELS}, "spec": pod},
-        "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": claim}],
+        "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": pvc_spec}],
     }
     ports = [{"name": "grpc", "port": 1228}]
     return [
@@ -89,24 +90,24 @@ def as_the_operator_does(cluster: RealCluster) -> list[Object]:
     ]
 
 
-def test_a_set_whose_pods_all_say_that_they_are_member_1_is_refused_by_name(
+def test_statefulset_whose_pods_share_one_member_id_is_reported_and_left_unchanged(
     fresh: RealCluster, row: RecordFigure
 ) -> None:
-    fresh.server.skip_unless_profile("v0_4", "its operator makes no set of it")
+    fresh.server.skip_unless_profile("v0_4", "RobustMQ's operator creates no StatefulSet for this version")
     kubectl("create", "namespace", fresh.namespace)
-    items = {"apiVersion": "v1", "kind": "List", "items": as_the_operator_does(fresh)}
+    items = {"apiVersion": "v1", "kind": "List", "items": build_operator_objects(fresh)}
     kubectl("apply", "-n", fresh.namespace, "-f", "-", text=json.dumps(items))
     kubectl("rollout", "status", f"statefulset/{NAME}", "-n", fresh.namespace, "--timeout=110s")
-    written = fresh.read_resource_versions()
-    found = wait_until(
-        lambda: fresh.probe_health(name=NAME), lambda said: "two_of_one_id" in reason_codes(said), 60
+    versions = fresh.read_resource_versions()
+    health = wait_until(
+        lambda: fresh.probe_health(name=NAME), lambda result: "two_of_one_id" in reason_codes(result), 60
     )
-    same = next(reason for reason in found["reasons"] if reason["code"] == "two_of_one_id")
-    row("pc_health", f"{', '.join(sorted(reason_codes(found)))}; {same['message']}")
-    assert not found["healthy"]
+    duplicate_id = next(reason for reason in health["reasons"] if reason["code"] == "two_of_one_id")
+    row("pc_health", f"{', '.join(sorted(reason_codes(health)))}; {duplicate_id['message']}")
+    assert not health["healthy"]
     for playbook in ("deploy", "upgrade"):
-        given = {"pc_name": NAME, "pc_image": fresh.server.next, "pc_storage_size": "1Gi"}
-        failure = fresh.play(playbook, quick=False, **STEP_TIMEOUTS, **given).failure()
-        refused = [failure["reason"], *(each["reason"] for each in failure.get("refusals", []))]
-        row(playbook, f"refused: {', '.join(dict.fromkeys(refused))}")
-    assert fresh.read_resource_versions() == written, "nothing of it is touched"
+        variables = {"pc_name": NAME, "pc_image": fresh.server.next, "pc_storage_size": "1Gi"}
+        failure = fresh.play(playbook, quick=False, **STEP_TIMEOUTS, **variables).failure()
+        refusal_codes = [failure["reason"], *(each["reason"] for each in failure.get("refusals", []))]
+        row(playbook, f"refused: {', '.join(dict.fromkeys(refusal_codes))}")
+    assert fresh.read_resource_versions() == versions, "no object may be changed"

@@ -18,8 +18,8 @@ from tests.real.support.missing_records import count_missing_values, repair_inco
 from .conftest import RecordFigure
 
 ROUNDS = int(os.environ.get("ROUNDS", "10"))
-TOO_FAST = 250  # writes a second; on a busy machine no writer gets there
-RATES = (50, 200, None)  # writes a second; None: as many as the server takes
+TOO_FAST_RATE = 250  # writes a second; on a busy machine no writer reaches this rate
+RATES = (50, 200, None)  # writes a second; None: as many as the server accepts
 NO_PAUSE = "too fast for a pause"  # the upgrade can only finish at a lower write rate
 
 
@@ -30,8 +30,8 @@ def deploy_variables() -> dict[str, object]:
 
 def upgrade(cluster: RealCluster, image: str) -> list[str]:
     """Upgrade, and repeat with a write pause if the error suggests one. Return why each run stopped."""
-    wanted = {"pc_image": image, "pc_allow_downgrade": True, "pc_wait_patience": 3}
-    run = cluster.play("upgrade", **wanted)
+    variables = {"pc_image": image, "pc_allow_downgrade": True, "pc_wait_patience": 3}
+    run = cluster.play("upgrade", **variables)
     if not run.exit_code:
         return []
 
@@ -40,33 +40,35 @@ def upgrade(cluster: RealCluster, image: str) -> list[str]:
         return [refusal["reason"]]
     if Phrase.PAUSE_DOES_NOT_HELP in refusal["msg"]:
         return ["log_window", NO_PAUSE]
-    run = cluster.play("upgrade", **wanted, pc_pause_writes=parse_suggested_pause(refusal))
+    run = cluster.play("upgrade", **variables, pc_pause_writes=parse_suggested_pause(refusal))
     return ["log_window", *([run.failure()["reason"]] if run.exit_code else [])]
 
 
 @pytest.mark.parametrize("number", range(ROUNDS))
-def test_an_upgrade_under_fast_writers_loses_nothing(
+def test_upgrade_under_fast_writers_loses_no_record(
     members: RealCluster, number: int, row: RecordFigure
 ) -> None:
-    members.server.skip_unless_profile("v0_4", "its snapshots bring everything")
+    members.server.skip_unless_profile("v0_4", "its snapshots contain all records")
     rate = RATES[-1 - number % len(RATES)]
     image = members.server.image if number % 2 else members.server.next
 
     members.wait_until_healthy()
     with WriteFlood(members, f"rate{number}-", writers=16, max_rate=rate) as flood:
-        stops = upgrade(members, image)
+        stop_reasons = upgrade(members, image)
     missing = count_missing_values(members, flood)
     row(
         f"{rate or 'all'} a second",
-        f"{flood.rate:.0f} with the stops; stopped by {stops}; missing: {missing}",
+        f"{flood.rate:.0f} with the stops; stopped by {stop_reasons}; missing: {missing}",
     )
 
     try:
         reasons = members.probe_health()["reasons"]
         assert {each["member"] for each in reasons if each["code"] == "content_missing"} == set(missing)
         assert missing == {}
-        assert set(stops) <= {"log_window", NO_PAUSE}
-        assert flood.rate < TOO_FAST or stops[:1] == ["log_window"], "fast writers did not stop the upgrade"
+        assert set(stop_reasons) <= {"log_window", NO_PAUSE}
+        assert flood.rate < TOO_FAST_RATE or stop_reasons[:1] == ["log_window"], (
+            "fast writers did not stop the upgrade"
+        )
     finally:
         repair_incomplete_members(members)  # so that a loss does not also fail the next round
 

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member of a real server gets a new volume: in one round, and with no more volumes set aside than the
-one.
-"""
+"""A member of a real server gets a new volume in one attempt, and only its old volume is retained."""
 
 from __future__ import annotations
 
@@ -18,33 +16,34 @@ from tests.real.support.members import RealCluster
 
 from .conftest import RecordFigure
 
-VALUES = 50
+VALUE_COUNT = 50
 
 
-def mine(cluster: RealCluster) -> set[str]:
-    """Every volume that belongs, or has belonged, to a claim of this cluster."""
+def list_cluster_pv_names(cluster: RealCluster) -> set[str]:
+    """Return the names of all PersistentVolumes that are, or were, bound to a PVC of this cluster."""
     return {
         name
-        for name, v in read_all_pvs().items()
-        if v["spec"].get("claimRef", {}).get("namespace") == cluster.namespace
+        for name, volume in read_all_pvs().items()
+        if volume["spec"].get("claimRef", {}).get("namespace") == cluster.namespace
     }
 
 
 @pytest.mark.core
-def test_a_replacement_ends_in_one_round_and_sets_one_volume_aside(
+def test_replace_member_finishes_in_one_attempt_and_retains_only_the_old_volume(
     fresh: RealCluster, row: RecordFigure
 ) -> None:
-    """A young cluster that nobody writes to: what comes of it later is told by the stories of hollow
-    members.
-    """
+    """The cluster is new and gets no writes meanwhile. The tests of missing records cover older clusters."""
     fresh.play_successfully("deploy")
     fresh.wait_until_healthy()
-    for number in range(VALUES):
+    for number in range(VALUE_COUNT):
         fresh.write_key(f"w{number}", str(number))
     leaders = set(fresh.wait_for_leaders().values())
     victim = max(set(fresh.ordinals) - leaders)
-    before, old = mine(fresh), fresh.get("pvc", f"data-{NAME}-{victim}")["spec"]["volumeName"]
-    start = time.monotonic()
+    volumes_before, old_volume = (
+        list_cluster_pv_names(fresh),
+        fresh.get("pvc", f"data-{NAME}-{victim}")["spec"]["volumeName"],
+    )
+    started_at = time.monotonic()
     run = fresh.play_successfully(
         "replace_member",
         quick=False,
@@ -56,13 +55,14 @@ def test_a_replacement_ends_in_one_round_and_sets_one_volume_aside(
     rounds = run.output.count(Phrase.PVC_SET_ASIDE)
     row(
         "replacement",
-        f"{time.monotonic() - start:.1f} s, {rounds} round, {len(mine(fresh) - before)} new volume",
+        f"{time.monotonic() - started_at:.1f} s, {rounds} round,"
+        f" {len(list_cluster_pv_names(fresh) - volumes_before)} new volume",
     )
     fresh.wait_until_healthy()
     result = run.last_result("pc_replace_member")
-    assert result["state"] == "done" and [kept["volume"] for kept in result["kept"]] == [old]
-    assert rounds == 1 and len(mine(fresh) - before) == 1
-    assert fresh.get("pvc", f"data-{NAME}-{victim}")["spec"]["volumeName"] != old
+    assert result["state"] == "done" and [kept["volume"] for kept in result["kept"]] == [old_volume]
+    assert rounds == 1 and len(list_cluster_pv_names(fresh) - volumes_before) == 1
+    assert fresh.get("pvc", f"data-{NAME}-{victim}")["spec"]["volumeName"] != old_volume
     assert set(map(tuple, fresh.read_voters(victim).values())) == {(1, 2, 3)}
-    wanted = {str(number) for number in range(VALUES)}
-    wait_until(lambda: wanted - set(fresh.list_values(victim)), lambda lacking: not lacking, 30)
+    expected = {str(number) for number in range(VALUE_COUNT)}
+    wait_until(lambda: expected - set(fresh.list_values(victim)), lambda missing: not missing, 30)

@@ -47,7 +47,7 @@ def count_readable(cluster: RealCluster) -> int:
 def wait_for_replicas(cluster: RealCluster) -> list[Shard]:
     """Return the shards of the test's topics, once every shard has two in-sync replicas."""
     shards = wait_until(
-        Messages(cluster).list_shards, lambda found: all(len(s.in_sync) == 2 for s in found), 180, 2
+        Messages(cluster).list_shards, lambda listed: all(len(s.in_sync) == 2 for s in listed), 180, 2
     )
     return [shard for shard in shards if shard.topic in TOPICS]
 

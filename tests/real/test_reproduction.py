@@ -40,7 +40,7 @@ def run_script(binary: str, temporary_folder: pathlib.Path) -> str:
                 os.killpg(process.pid, signal.SIGKILL)
 
 
-def test_a_frozen_member_catches_up_without_the_records(
+def test_reproduction_script_shows_that_a_suspended_member_catches_up_without_the_records(
     server: Server, tmp_path: pathlib.Path, row: RecordFigure
 ) -> None:
     server.skip_unless_profile("v0_4", "only 0.4 installs snapshots without records")

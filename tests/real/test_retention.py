@@ -23,12 +23,12 @@ SCAN_SECONDS = 600  # the server deletes old messages at its start, and then thi
 
 
 def copy_clock_library(members):
-    def find():
+    def find_library():
         return next(pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
 
-    if not find():
+    if not find_library():
         apt.install_packages(REQUIREMENTS / "clock-packages.txt")
-    shutil.copy(find(), f"/proc/{find_server_pid_in_pod(members, POD)}/root{LIBRARY_IN_POD}")
+    shutil.copy(find_library(), f"/proc/{find_server_pid_in_pod(members, POD)}/root{LIBRARY_IN_POD}")
 
 
 def restart_on_day(members, broker, day):
@@ -62,7 +62,7 @@ def count_stored_wills(members):
 
 @pytest.mark.long
 def test_old_messages_are_deleted_while_retained_messages_and_wills_stay(fresh):
-    fresh.server.skip_unless_profile("v0_4", "its broker is another program")
+    fresh.server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
     fresh.play_successfully("deploy")
     broker = ManagedBroker.deploy(fresh, pc_broker_message_retention="1d")
     copy_clock_library(fresh)

@@ -29,28 +29,30 @@ ROUNDS = int(os.environ.get("ROUNDS", "10"))
 
 
 @pytest.fixture(autouse=True)
-def generation(server: Server) -> None:
-    """A member of the other one that comes back may be cut off for minutes."""
-    server.skip_unless_profile("v0_4", "no pause keeps a member that is cut off within the log")
+def required_profile(server: Server) -> None:
+    """Skip on RobustMQ 0.1, where a restarted member may be cut off for minutes."""
+    server.skip_unless_profile("v0_4", "a member that is cut off outlasts any write pause")
 
 
-class Stop(t.NamedTuple):
+class WritePause(t.NamedTuple):
     """Seconds without writes, as a writer measured them and as the plan forecast them."""
 
     measured: float
     forecast: float
 
 
-def healed(cluster: RealCluster, ordinal: int, code: str, **variables: t.Any) -> Stop:
-    """It is refused with ``code``, and ends well with the seconds that this names."""
-    asked = {"quick": False, "pc_ordinal": ordinal, **STEP_TIMEOUTS, **variables}
-    refusal = cluster.play("replace_member", **asked).failure()
+def repair_with_suggested_pause(
+    cluster: RealCluster, ordinal: int, code: str, **variables: t.Any
+) -> WritePause:
+    """Assert that ``replace_member`` fails with ``code``, and succeeds with the pause that it suggests."""
+    replace_variables = {"quick": False, "pc_ordinal": ordinal, **STEP_TIMEOUTS, **variables}
+    refusal = cluster.play("replace_member", **replace_variables).failure()
     assert refusal["reason"] == code, refusal["msg"]
 
     with RealWriter(cluster) as writer:
         wait_for_writes(writer)
         run = cluster.play_successfully(
-            "replace_member", **asked, pc_pause_writes=parse_suggested_pause(refusal)
+            "replace_member", **replace_variables, pc_pause_writes=parse_suggested_pause(refusal)
         )
         wait_for_writes(writer)
     assert writer.count_lost_by_member() == {}
@@ -58,44 +60,48 @@ def healed(cluster: RealCluster, ordinal: int, code: str, **variables: t.Any) ->
     forecast = sum(
         step["seconds"] for step in run.last_result("pc_replace_member")["plan"] if step["step"] == "pause"
     )
-    return Stop(writer.longest_gap_seconds, forecast)
+    return WritePause(writer.longest_gap_seconds, forecast)
 
 
-def test_each_frozen_follower_is_found_and_healed_under_fast_writers(
+def test_each_suspended_follower_is_detected_and_repaired_under_fast_writers(
     fresh: RealCluster, row: RecordFigure
 ) -> None:
-    """In turn the higher and the lower one; snapshots are of bare blocks."""
+    """The two followers are suspended in turn. The volume snapshots are taken without a freeze."""
     fresh.play_successfully("deploy", pc_log_hold=False)
-    stops, floods = list[Stop](), list[WriteFlood]()
+    pauses, floods = list[WritePause](), list[WriteFlood]()
     for number in range(ROUNDS):
         incomplete = make_follower_miss_records(
             fresh, list_followers(fresh)[-(number % 2)], f"frozen{number}-"
         )
-        found = {(reason["code"], reason["member"]) for reason in fresh.probe_health()["reasons"]}
-        assert ("content_missing", incomplete.ordinal) in found
+        findings = {(reason["code"], reason["member"]) for reason in fresh.probe_health()["reasons"]}
+        assert ("content_missing", incomplete.ordinal) in findings
 
         with WriteFlood(fresh, f"fast{number}-", writers=4, max_rate=160) as flood:
-            stops.append(healed(fresh, incomplete.ordinal, "log_window", **UNFROZEN_SNAPSHOTS))
+            pauses.append(
+                repair_with_suggested_pause(fresh, incomplete.ordinal, "log_window", **UNFROZEN_SNAPSHOTS)
+            )
         floods += [incomplete.flood, flood]
         row(
-            f"member {incomplete.ordinal} lacked {incomplete.missing}",
-            f"writes stood still for {stops[-1].measured:.1f} s, {stops[-1].forecast:.1f} s were forecast",
+            f"member {incomplete.ordinal} was missing {incomplete.missing}",
+            f"writes paused for {pauses[-1].measured:.1f} s, {pauses[-1].forecast:.1f} s were forecast",
         )
 
     assert [count_missing_values(fresh, each) for each in floods] == [{}] * len(floods)
-    off = statistics.median(
-        abs(stop.forecast - stop.measured) / stop.measured for stop in stops if stop.forecast
+    error = statistics.median(
+        abs(pause.forecast - pause.measured) / pause.measured for pause in pauses if pause.forecast
     )
     row("missing at the end", f"0 of {sum(len(each.acknowledged) for each in floods)}")
     row(
-        "in the median",
-        f"{statistics.median(stop.measured for stop in stops):.1f} s, forecast {100 * off:.0f} % off",
+        "median pause",
+        f"{statistics.median(pause.measured for pause in pauses):.1f} s, forecast {100 * error:.0f} % off",
     )
 
 
-def test_one_is_healed_where_the_storage_makes_no_snapshots(fresh: RealCluster, row: RecordFigure) -> None:
+def test_member_with_missing_records_is_repaired_on_storage_without_volume_snapshots(
+    fresh: RealCluster, row: RecordFigure
+) -> None:
     fresh.play_successfully("deploy", pc_log_hold=False, **NO_SNAPSHOTS)
     incomplete = make_follower_miss_records(fresh, list_followers(fresh)[0], "frozen")
-    stop = healed(fresh, incomplete.ordinal, "no_snapshot_class")
-    row("writes stood still", f"for {stop.measured:.1f} s, {stop.forecast:.1f} s were forecast")
+    pause = repair_with_suggested_pause(fresh, incomplete.ordinal, "no_snapshot_class")
+    row("writes paused", f"for {pause.measured:.1f} s, {pause.forecast:.1f} s were forecast")
     assert count_missing_values(fresh, incomplete.flood) == {}

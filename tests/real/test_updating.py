@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Updates of a real server there and back, under a client that knows nothing of them."""
+"""Upgrade and downgrade a real server while an independent client writes."""
 
 from __future__ import annotations
 
@@ -20,127 +20,135 @@ from tests.real.support.stress import CpuLoad
 from .conftest import RecordFigure
 
 
-class Update(t.NamedTuple):
-    """One update: what the writer saw and what the receipt says."""
+class UpgradeResult(t.NamedTuple):
+    """The writer's measurements and the receipt of one upgrade."""
 
-    stopped: float
-    longest: float
+    stalled_seconds: float
+    longest_gap_seconds: float
     acknowledged: int
-    lacking: dict[int, int]
-    absence: float  # how long the leader itself took no connection
+    lost_by_member: dict[int, int]
+    leader_downtime_seconds: float  # how long the leader itself accepted no connection
     receipt: Object
 
-    def line(self) -> str:
-        """For the table."""
+    def format_summary(self) -> str:
+        """Return a one-line summary for the table of measurements."""
         measured = self.receipt["measured"]
-        said = (
+        forecast = (
             f"{self.receipt['forecast']['write_gap_ms'] / 1000:.1f} s were forecast"
             if self.receipt.get("forecast")
             else "no forecast"
         )
         lost = (
             f"0 of {self.acknowledged} lost"
-            if not self.lacking
-            else f"of {self.acknowledged} lacking {self.lacking}"
+            if not self.lost_by_member
+            else f"of {self.acknowledged} missing {self.lost_by_member}"
         )
         return (
-            f"writes stopped for {self.stopped:.2f} s (longest {self.longest:.2f} s; {said}; leader away"
-            f" {self.absence:.2f} s), elections {measured['elections']}, {lost}"
+            f"writes stopped for {self.stalled_seconds:.2f} s (longest {self.longest_gap_seconds:.2f} s;"
+            f" {forecast}; leader down {self.leader_downtime_seconds:.2f} s),"
+            f" elections {measured['elections']}, {lost}"
         )
 
 
-def upgrade_under_writer(cluster: RealCluster, image: str, **variables: t.Any) -> Update:
+def upgrade_under_writer(cluster: RealCluster, image: str, **variables: t.Any) -> UpgradeResult:
     """Upgrade under a writer, and assert that the first run succeeds. No member is repaired."""
     cluster.wait_until_healthy()
     leader = cluster.wait_for_leaders()[PROFILES[cluster.profile].kv_raft_group]
-    with DowntimeMonitor(cluster, leader) as away, RealWriter(cluster) as writer:
+    with DowntimeMonitor(cluster, leader) as downtime, RealWriter(cluster) as writer:
         wait_for_writes(writer)
-        wanted = {"pc_image": image, **STEP_TIMEOUTS, "pc_allow_downgrade": True, **variables}
-        run = cluster.play_successfully("upgrade", quick=False, **wanted)
+        upgrade_variables = {"pc_image": image, **STEP_TIMEOUTS, "pc_allow_downgrade": True, **variables}
+        run = cluster.play_successfully("upgrade", quick=False, **upgrade_variables)
         wait_for_writes(writer)
     assert set(read_member_versions(cluster)) == {image}
     receipt = run.last_result("pc_partition_step")["receipt"]
-    return Update(
+    return UpgradeResult(
         writer.stalled_seconds,
         writer.longest_gap_seconds,
         len(writer.acknowledged),
         writer.count_lost_by_member(),
-        away.seconds,
+        downtime.seconds,
         receipt,
     )
 
 
 def measure_restart_by_hand(cluster: RealCluster) -> float:
-    """Seconds beyond the leader's own absence for which writes stop where somebody deletes one pod after the
-    other, the leader's last: what this server on this machine costs whoever restarts it.
+    """Delete one pod after the other, the leader's last, and measure for how long writes stop.
+
+    Return the seconds beyond the leader's own downtime. Any restart of this server on this machine costs that
+    much.
     """
     cluster.wait_until_healthy()
     leader = cluster.wait_for_leaders()[PROFILES[cluster.profile].kv_raft_group]
-    with DowntimeMonitor(cluster, leader) as away, RealWriter(cluster) as writer:
+    with DowntimeMonitor(cluster, leader) as downtime, RealWriter(cluster) as writer:
         wait_for_writes(writer)
         for ordinal in sorted(cluster.ordinals, key=lambda each: (each == leader, -each)):
             kubectl("delete", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace)
             cluster.wait_until_healthy()
         wait_for_writes(writer)
-    return writer.stalled_seconds - away.seconds
+    return writer.stalled_seconds - downtime.seconds
 
 
-def _get_upgrade_gap(done: Update) -> float:
-    """What a forecast is held against: without an election writes wait once, and whatever else stops them
-    for a moment on a busy machine is not the update's.
+def _get_upgrade_gap(result: UpgradeResult) -> float:
+    """Return the write gap in seconds that the forecast is compared with.
+
+    Without an election, writes wait only once. Other short stalls come from a busy machine and do not count.
     """
-    return done.stopped if done.receipt["measured"]["elections"] else done.longest
+    return result.stalled_seconds if result.receipt["measured"]["elections"] else result.longest_gap_seconds
 
 
-def _assert_lossless(cluster: RealCluster, done: Update) -> None:
+def _assert_lossless(cluster: RealCluster, result: UpgradeResult) -> None:
     """Assert that the update lost no write and, on v0_4, caused no election."""
-    assert not done.lacking, f"members lack acknowledged writes: {done.lacking}"
+    assert not result.lost_by_member, f"members are missing acknowledged writes: {result.lost_by_member}"
     if cluster.profile == "v0_4":
-        assert done.receipt["measured"]["elections"] == 0
+        assert result.receipt["measured"]["elections"] == 0
 
 
 @pytest.mark.core
-def test_an_update_there_and_back_loses_nothing(cluster: RealCluster, row: RecordFigure) -> None:
-    there = upgrade_under_writer(cluster, cluster.server.next)
-    row("there", there.line())
-    back = upgrade_under_writer(cluster, cluster.server.image)
-    row("back", back.line())
-    for done in (there, back):
-        _assert_lossless(cluster, done)
+def test_upgrade_and_downgrade_lose_no_write(cluster: RealCluster, row: RecordFigure) -> None:
+    upgrade = upgrade_under_writer(cluster, cluster.server.next)
+    row("upgrade", upgrade.format_summary())
+    downgrade = upgrade_under_writer(cluster, cluster.server.image)
+    row("downgrade", downgrade.format_summary())
+    for result in (upgrade, downgrade):
+        _assert_lossless(cluster, result)
 
 
-def test_an_update_with_the_leader_last_loses_nothing(cluster: RealCluster, row: RecordFigure) -> None:
-    done = upgrade_under_writer(cluster, cluster.server.next, pc_order="leader_last")
-    row("leader last", done.line())
-    _assert_lossless(cluster, done)
-    returned = cluster.play_successfully("rollback", quick=False, **STEP_TIMEOUTS)
-    assert returned.changed and set(read_member_versions(cluster)) == {cluster.server.image}
+def test_upgrade_with_the_leader_last_loses_no_write(cluster: RealCluster, row: RecordFigure) -> None:
+    result = upgrade_under_writer(cluster, cluster.server.next, pc_order="leader_last")
+    row("leader last", result.format_summary())
+    _assert_lossless(cluster, result)
+    rollback = cluster.play_successfully("rollback", quick=False, **STEP_TIMEOUTS)
+    assert rollback.changed and set(read_member_versions(cluster)) == {cluster.server.image}
 
 
-def test_ten_updates_lose_nothing_two_of_them_beside_a_process_at_full_load(
+def test_ten_upgrades_lose_no_write_including_two_under_full_cpu_load(
     cluster: RealCluster, row: RecordFigure
 ) -> None:
-    done: list[Update] = []
+    results: list[UpgradeResult] = []
     for number in range(10):
         image = cluster.server.next if number % 2 == 0 else cluster.server.image
         with CpuLoad() if number in (4, 5) else contextlib.nullcontext():
-            done.append(upgrade_under_writer(cluster, image))
-        row(f"update {number + 1}{', one process at full load' if number in (4, 5) else ''}", done[-1].line())
-    for each in done:
+            results.append(upgrade_under_writer(cluster, image))
+        row(
+            f"update {number + 1}{', one process at full load' if number in (4, 5) else ''}",
+            results[-1].format_summary(),
+        )
+    for each in results:
         _assert_lossless(cluster, each)
 
-    by_hand = min(measure_restart_by_hand(cluster) for _time in range(2))  # a hang is no measure
-    over = statistics.median(each.stopped - each.absence for each in done)
+    manual_seconds = min(measure_restart_by_hand(cluster) for _time in range(2))  # ignores a run that hangs
+    extra_seconds = statistics.median(each.stalled_seconds - each.leader_downtime_seconds for each in results)
     row(
-        "beyond the leader's own absence",
-        f"{over:+.2f} s in the median; {by_hand:+.2f} s where pods are deleted by hand",
+        "beyond the leader's own downtime",
+        f"{extra_seconds:+.2f} s in the median; {manual_seconds:+.2f} s where pods are deleted by hand",
     )
-    off = [
-        abs(e.receipt["forecast"]["write_gap_ms"] / 1000 - _get_upgrade_gap(e)) / _get_upgrade_gap(e)
-        for e in done
-        if e.longest
+    errors = [
+        abs(result.receipt["forecast"]["write_gap_ms"] / 1000 - _get_upgrade_gap(result))
+        / _get_upgrade_gap(result)
+        for result in results
+        if result.longest_gap_seconds
     ]
     row(
         "forecast against the writer",
-        f"first {100 * off[0]:.0f} % off, then {100 * statistics.median(off[1:]):.0f} %",
+        f"first {100 * errors[0]:.0f} % off, then {100 * statistics.median(errors[1:]):.0f} %",
     )

@@ -53,16 +53,16 @@ def compare(broker: Broker, operation: t.Callable[[Sample], str], *, restores: b
         f"lost without an operation: {control_before}, {before}"
     )
 
-    def read(written: Sample) -> Counts:
+    def read(written_sample: Sample) -> Counts:
         if restores:
             broker.restart()
-        return written.read(subscribes_again=restores)
+        return written_sample.read(subscribes_again=restores)
 
     control = read(control_sample)
 
-    started = time.monotonic()
+    started_at = time.monotonic()
     with contextlib.nullcontext() if restores else Publisher(sample):
         outcome = operation(sample)
-    seconds = time.monotonic() - started
+    seconds = time.monotonic() - started_at
     before = before._replace(stored=len(sample.acknowledged))
     return Comparison(before, read(sample), control_before, control, outcome, seconds)

@@ -30,14 +30,19 @@ class RawClient:
     """One connection, as a context that ends with DISCONNECT. A closed connection raises OSError."""
 
     def __init__(
-        self, address: str, login: Credentials, client_id: str, clean: bool = False, keep_alive: int = 60
+        self,
+        address: str,
+        credentials: Credentials,
+        client_id: str,
+        clean: bool = False,
+        keep_alive: int = 60,
     ) -> None:
         self._socket = socket.create_connection((address, PORT), TIMEOUT_SECONDS)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self._stream = self._socket.makefile("rb")
-        self.pending: list[Delivery] = []  # those that arrived while the client waited for another packet
+        self.pending: list[Delivery] = []  # messages that arrived during a wait for another packet
         header = _encode_strings("MQTT") + bytes([4, 0xC0 | clean << 1]) + keep_alive.to_bytes(2, "big")
-        self._send(CONNECT, 0, header + _encode_strings(client_id, *login))
+        self._send(CONNECT, 0, header + _encode_strings(client_id, *credentials))
         self.has_session, code = self._wait_for(CONNACK)
         assert code == 0
 

@@ -119,7 +119,7 @@ class SensorLog:
         refused = sum(r.is_refused for r in sent)
         delays = [min(r.delivered_at, default=now) - r.sent_at for r in acknowledged]
         return SensorFigures(
-            longest_gap_seconds=max(_find_longest_gap(of_sensor, end) for of_sensor in times.values()),
+            longest_gap_seconds=max(_find_longest_gap(sensor_times, end) for sensor_times in times.values()),
             longest_delay_seconds=max(delays, default=0.0),
             acknowledged=len(acknowledged),
             missing=sum(not r.delivered_at for r in acknowledged),
