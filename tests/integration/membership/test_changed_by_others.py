@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A cluster that another tool has created, scaled or restored: the advice leads to a healthy one."""
+"""Another tool has created, scaled or restored the cluster. The playbooks' hints make it healthy again."""
 
 from __future__ import annotations
 
@@ -40,30 +40,30 @@ def read_config_versions(cluster: Cluster) -> dict[str, object]:
     return {"generation": meta["generation"], "annotations": meta.get("annotations"), **config_maps}
 
 
-def test_scale_names_the_owner_of_the_configuration_and_takes_it_over_on_request(cluster: Cluster) -> None:
-    three = deploy_generation(cluster, "contract")
+def test_scale_names_the_configmap_field_manager_and_takes_ownership_on_request(cluster: Cluster) -> None:
+    members = deploy_generation(cluster, "contract")
     # As in a chart: one mutable ConfigMap that Helm owns, and the update strategy OnDelete.
-    config_map = three.get("configmap", f"{NAME}-config")
+    config_map = members.get("configmap", f"{NAME}-config")
     chart_config = {**config_map, "metadata": {"name": f"{NAME}-config"}}
-    apply = ["apply", "--server-side", "--field-manager=helm", "-n", three.namespace, "-f", "-"]
+    apply = ["apply", "--server-side", "--field-manager=helm", "-n", members.namespace, "-f", "-"]
     kubectl(*apply, text=json.dumps(chart_config))
     strategy = {"spec": {"updateStrategy": {"type": "OnDelete", "rollingUpdate": None}}}
-    kubectl("patch", "statefulset", NAME, "-n", three.namespace, "--type=merge", "-p", json.dumps(strategy))
+    kubectl("patch", "statefulset", NAME, "-n", members.namespace, "--type=merge", "-p", json.dumps(strategy))
 
-    before, pods = read_config_versions(three), list_pod_restarts(three)
+    before, pods = read_config_versions(members), list_pod_restarts(members)
     for flags in (["--check"], []):
-        failure = three.play("scale", *flags, quick=False, pc_replicas=5).failure()
+        failure = members.play("scale", *flags, quick=False, pc_replicas=5).failure()
         assert failure["reason"] == "field_conflict" and '"helm"' in failure["msg"], failure
-    assert read_config_versions(three) == before
+    assert read_config_versions(members) == before
 
-    run = follow_hint(three, failure, "scale", pc_replicas=5)
+    run = follow_hint(members, failure, "scale", pc_replicas=5)
     assert run.exit_code == 0, run.output
-    assert_member_count(three, 5)
-    assert list_pod_restarts(three)[:3] == pods
-    assert three.get("statefulset", NAME)["spec"]["updateStrategy"]["type"] == "OnDelete"
+    assert_member_count(members, 5)
+    assert list_pod_restarts(members)[:3] == pods
+    assert members.get("statefulset", NAME)["spec"]["updateStrategy"]["type"] == "OnDelete"
 
 
-def expect_the_same_way_back(cluster: RealCluster, *runs: tuple[str, Object]) -> Object:
+def assert_manual_scaling_is_reported(cluster: RealCluster, *runs: tuple[str, Object]) -> Object:
     """Assert that each playbook reports the manual scaling without writing. Return the last failure."""
     before = read_config_versions(cluster)
     for playbook, variables in runs:
@@ -74,13 +74,13 @@ def expect_the_same_way_back(cluster: RealCluster, *runs: tuple[str, Object]) ->
     return failure
 
 
-def check_manual_scaling_is_undone(three: RealCluster) -> None:
+def check_manual_scaling_is_undone(members: RealCluster) -> None:
     status = ("status", {"pc_must_pass": True, "pc_min_free_percent": 0})
-    with expect_no_lost_writes(three):
-        three.scale(5)
-        wait_until(lambda: three.find("pod", f"{NAME}-3").get("status", {}).get("containerStatuses"))
-        failure = expect_the_same_way_back(
-            three,
+    with expect_no_lost_writes(members):
+        members.scale(5)
+        wait_until(lambda: members.find("pod", f"{NAME}-3").get("status", {}).get("containerStatuses"))
+        failure = assert_manual_scaling_is_reported(
+            members,
             status,
             ("recover", {"pc_wait_patience": 1}),
             ("scale", {"pc_replicas": 5}),
@@ -88,17 +88,17 @@ def check_manual_scaling_is_undone(three: RealCluster) -> None:
             ("deploy", {}),
         )
         assert mentions(failure["hint"], "scale", "pc_replicas=3")
-        run_successfully(three, "scale", pc_replicas=3)
-        assert_member_count(three, 3)
-        assert len(three.get("pvc")["items"]) == 3
+        run_successfully(members, "scale", pc_replicas=3)
+        assert_member_count(members, 3)
+        assert len(members.get("pvc")["items"]) == 3
 
-        three.scale(1)
-        wait_until(lambda: len(three.get("pods")["items"]) == 1)
-        failure = expect_the_same_way_back(
-            three, status, ("scale", {"pc_replicas": 3}), ("deploy", {"pc_replicas": 1})
+        members.scale(1)
+        wait_until(lambda: len(members.get("pods")["items"]) == 1)
+        failure = assert_manual_scaling_is_reported(
+            members, status, ("scale", {"pc_replicas": 3}), ("deploy", {"pc_replicas": 1})
         )
-        assert follow_hint(three, failure, "status").exit_code == 0
-        assert_member_count(three, 3)
+        assert follow_hint(members, failure, "status").exit_code == 0
+        assert_member_count(members, 3)
 
 
 def add_fourth_member_to_mounted_config(cluster: Cluster) -> None:
@@ -118,51 +118,51 @@ def add_fourth_member_to_mounted_config(cluster: Cluster) -> None:
 
 
 def test_pods_that_joined_raft_after_a_manual_scale_up_are_removed_from_raft(cluster: Cluster) -> None:
-    three = deploy_generation(cluster, "v0_4")
-    add_fourth_member_to_mounted_config(three)
-    three.scale(4)
-    wait_until(lambda: all(4 in voters for voters in three.read_voters(1).values()), seconds=120)
-    three.scale(3)
-    wait_until(lambda: not three.find("pod", f"{NAME}-4"), seconds=120)
-    wait_until(three.probe_health, lambda health: "voter_unexpected" in reason_codes(health))
+    members = deploy_generation(cluster, "v0_4")
+    add_fourth_member_to_mounted_config(members)
+    members.scale(4)
+    wait_until(lambda: all(4 in voters for voters in members.read_voters(1).values()), seconds=120)
+    members.scale(3)
+    wait_until(lambda: not members.find("pod", f"{NAME}-4"), seconds=120)
+    wait_until(members.probe_health, lambda health: "voter_unexpected" in reason_codes(health))
 
-    three.scale(4)
-    kubectl("rollout", "status", "statefulset", NAME, "-n", three.namespace)
-    failure = three.play("deploy").failure()
+    members.scale(4)
+    kubectl("rollout", "status", "statefulset", NAME, "-n", members.namespace)
+    failure = members.play("deploy").failure()
     assert failure["reason"] == "replicas_changed" and "kubectl" not in failure["hint"], failure
-    run = follow_hint(three, failure, "scale", pc_gather=True)
+    run = follow_hint(members, failure, "scale", pc_gather=True)
     assert run.exit_code == 0, run.output
-    assert_member_count(three, 3)
+    assert_member_count(members, 3)
 
 
-def check_restored_volumes_are_accepted(three: RealCluster) -> None:
-    three.write_key("before", "kept")
-    stop_all_members(three)
-    recreate_pvcs_from_snapshots(three)
-    three.scale(3)
+def check_restored_volumes_are_accepted(members: RealCluster) -> None:
+    members.write_key("before", "kept")
+    stop_all_members(members)
+    recreate_pvcs_from_snapshots(members)
+    members.scale(3)
     wait_until(
-        lambda: {reason["code"] for reason in three.probe_health()["reasons"]} == {"claim_unknown"},
+        lambda: {reason["code"] for reason in members.probe_health()["reasons"]} == {"claim_unknown"},
         seconds=150,
     )
-    volumes = [read_pv_name(three, ordinal) for ordinal in three.ordinals]
+    volumes = [read_pv_name(members, ordinal) for ordinal in members.ordinals]
 
-    failure = three.play("deploy", pc_wait_patience=2).failure()
+    failure = members.play("deploy", pc_wait_patience=2).failure()
     assert mentions(failure["hint"], "recover"), failure
-    assert run_successfully(three, "recover").changed == 0
-    assert run_successfully(three, "recover", pc_confirm=NAME).changed and three.wait_until_healthy()
+    assert run_successfully(members, "recover").changed == 0
+    assert run_successfully(members, "recover", pc_confirm=NAME).changed and members.wait_until_healthy()
 
     # A single unrecorded volume can be compared with the others, so the recovery records it.
     key = "placement-center.robustmq.io/claims"
-    record = json.loads(three.get("statefulset", NAME)["metadata"]["annotations"][key])
+    record = json.loads(members.get("statefulset", NAME)["metadata"]["annotations"][key])
     one_unknown = json.dumps({**record, f"data-{NAME}-1": ["earlier", "earlier"]})
-    kubectl("annotate", "statefulset", NAME, "-n", three.namespace, "--overwrite", f"{key}={one_unknown}")
-    assert run_successfully(three, "recover", pc_confirm=NAME).changed
-    assert json.loads(three.get("statefulset", NAME)["metadata"]["annotations"][key]) == record
-    assert [read_pv_name(three, ordinal) for ordinal in three.ordinals] == volumes
-    assert three.list_values(2, "before") == ["kept"]
+    kubectl("annotate", "statefulset", NAME, "-n", members.namespace, "--overwrite", f"{key}={one_unknown}")
+    assert run_successfully(members, "recover", pc_confirm=NAME).changed
+    assert json.loads(members.get("statefulset", NAME)["metadata"]["annotations"][key]) == record
+    assert [read_pv_name(members, ordinal) for ordinal in members.ordinals] == volumes
+    assert members.list_values(2, "before") == ["kept"]
 
 
 def test_manual_scaling_is_undone_and_restored_volumes_are_accepted(cluster: Cluster) -> None:
-    three = deploy_generation(cluster, "contract")
-    check_manual_scaling_is_undone(three)
-    check_restored_volumes_are_accepted(three)
+    members = deploy_generation(cluster, "contract")
+    check_manual_scaling_is_undone(members)
+    check_restored_volumes_are_accepted(members)

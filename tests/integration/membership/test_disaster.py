@@ -55,9 +55,11 @@ EXAMPLE_BACKUP_ID = "20261125-080910-405c"
 EXAMPLE_REPOSITORY = "s3:https://s3.example.com/bucket/folder"
 
 
-def test_one_member_is_replaced_and_a_backup_restores_all(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_runbook_replaces_one_lost_member_and_restores_a_backup_after_all_are_lost(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
     three = deploy_generation(cluster, "contract")
-    old, runbook = write_past_log_retention(three), open_runbook(three, tmp_path)
+    earlier_writes, runbook = write_past_log_retention(three), open_runbook(three, tmp_path)
 
     # One member is lost.
     with expect_no_lost_writes(three):
@@ -68,15 +70,15 @@ def test_one_member_is_replaced_and_a_backup_restores_all(cluster: Cluster, tmp_
     runbook.run("verify")
     runbook.run("afterwards")
     _history_run, backup_run, _drill_run = runbook.playbook_runs[-3:]
-    backup = backup_run.last_result("pc_backup")["id"]
+    backup_id = backup_run.last_result("pc_backup")["id"]
 
     # All members are lost, and only that backup is left.
     stop_all_members(three)
     delete_member_volumes(three, *three.ordinals)
     assert run_expecting_refusal(three, "recover", pc_confirm=NAME) == "no_survivor"
-    assert backup in runbook.run("restore-plan")
-    assert "allowing clients to connect again" in runbook.run("restore", {EXAMPLE_BACKUP_ID: backup})
-    assert count_missing_values(three, old) == {}
+    assert backup_id in runbook.run("restore-plan")
+    assert "allowing clients to connect again" in runbook.run("restore", {EXAMPLE_BACKUP_ID: backup_id})
+    assert count_missing_values(three, earlier_writes) == {}
 
 
 @pytest.mark.parametrize("is_guarded", [False, True], ids=["unguarded", "guarded"])
@@ -86,33 +88,35 @@ def test_a_member_keeps_the_volume_of_its_deleted_pvc(cluster, is_guarded, tmp_p
     kubectl("patch", "pv", *volumes, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
     with expect_no_lost_writes(three, choose_write_pause(three)):
         kubectl("delete", "pvc", f"data-{NAME}-2", "--wait=false", "-n", three.namespace)
-        others = list_pod_restarts(three)[::2]
+        other_restarts = list_pod_restarts(three)[::2]
         assert run_successfully(three, "recover").changed == 0
         runbook.run("deleted-pvc")
-    assert list_pv_names(three) == volumes and list_pod_restarts(three)[::2] == others
+    assert list_pv_names(three) == volumes and list_pod_restarts(three)[::2] == other_restarts
     assert "claim_unknown" not in runbook.run("verify")
     finalizers = three.get("pvc", f"data-{NAME}-2")["metadata"]["finalizers"]
     assert ("placement-center.robustmq.io/guard" in finalizers) == is_guarded
 
 
-def test_a_recovery_continues_after_the_blocking_pvc_was_bound_to_the_copy(cluster):
+def test_recover_continues_after_the_blocking_pvc_was_bound_to_the_volume_copy(cluster):
     """Kubernetes tries to bind each Pending PVC every 15 seconds, even a PVC that is terminating."""
     three = deploy_generation(cluster, "v0_4")
-    old = write_past_log_retention(three)  # so that the member needs a copy
+    earlier_writes = write_past_log_retention(three)  # so that the member needs a copy
     stop_all_members(three)
     delete_member_volumes(three, 1)
     writes = []
     while "ReserveClonedVolume: patch PersistentVolume claimRef" not in writes:
         writes.append(run_until_killed(three, "pc_recover", writes, confirm=NAME, **KILLED_RUN_OPTIONS))
         assert writes[-1], f"the recovery ended without reserving a copy: {writes}"
-    copy = wait_until(lambda: three.get("pvc", f"data-{NAME}-1")["spec"].get("volumeName"))
+    copy_volume = wait_until(lambda: three.get("pvc", f"data-{NAME}-1")["spec"].get("volumeName"))
 
     run_successfully(three, "recover", pc_confirm=NAME)
     assert_member_count(three, 3)
-    assert read_pv_name(three, 1) == copy and count_missing_values(three, old) == {}
+    assert read_pv_name(three, 1) == copy_volume and count_missing_values(three, earlier_writes) == {}
 
 
-def test_all_members_run_out_of_memory_and_then_of_space(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_runbook_recovers_members_that_all_run_out_of_memory_and_then_of_disk_space(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
     three = deploy_generation(cluster, "contract", **XFS)
     runbook = open_runbook(three, tmp_path)
     runbook.edit_variables_file(**XFS)
@@ -126,17 +130,20 @@ def test_all_members_run_out_of_memory_and_then_of_space(cluster: Cluster, tmp_p
 
     # All volumes are full.
     with faults.fill_all_volumes(three):
-        wanted = {("volume_full", ordinal) for ordinal in three.ordinals}
+        expected = {("volume_full", ordinal) for ordinal in three.ordinals}
         wait_until(
-            lambda: wanted <= reason_codes_with_members(three.probe_health(min_free_percent=10)), seconds=180
+            lambda: expected <= reason_codes_with_members(three.probe_health(min_free_percent=10)),
+            seconds=180,
         )
         runbook.run("disk")
         three.write_key("room", "again")
-    assert {claim["status"]["capacity"]["storage"] for claim in three.get("pvc")["items"]} == {"40Gi"}
+    assert {pvc["status"]["capacity"]["storage"] for pvc in three.get("pvc")["items"]} == {"40Gi"}
 
 
-def test_the_first_volume_is_lost_while_all_are_down(three: RealCluster, tmp_path: pathlib.Path) -> None:
-    old, runbook = write_past_log_retention(three), open_runbook(three, tmp_path)
+def test_runbook_recovers_a_stopped_cluster_whose_first_volume_is_lost(
+    three: RealCluster, tmp_path: pathlib.Path
+) -> None:
+    earlier_writes, runbook = write_past_log_retention(three), open_runbook(three, tmp_path)
     with expect_no_lost_writes(three, choose_write_pause(three)):
         stop_all_members(three)
         delete_member_volumes(three, three.ordinals[0])
@@ -145,21 +152,23 @@ def test_the_first_volume_is_lost_while_all_are_down(three: RealCluster, tmp_pat
         assert runbook.playbook_runs[-1].changed == 0 and three.read_resource_versions() == before
         assert "A majority of the members has elected a leader" in runbook.run("majority")
     assert (
-        count_missing_values(three, old) == {}
+        count_missing_values(three, earlier_writes) == {}
         and run_successfully(three, "recover", pc_confirm=NAME).changed == 0
     )
 
 
 @pytest.mark.parametrize("profile", ["contract", "v0_1", pytest.param("v0_4", marks=pytest.mark.core)])
-def test_two_volumes_are_lost_and_the_survivor_has_more_than_the_backup(cluster, profile, tmp_path):
+def test_runbook_recovers_from_the_last_volume_when_that_volume_is_newer_than_the_backup(
+    cluster, profile, tmp_path
+):
     three = deploy_generation(cluster, profile)
     lines = three.play_successfully("backup").output.splitlines()
     hashed = [line for line in lines if Phrase.FILES_HASHED in line and Phrase.STILL_WAITING not in line]
     assert hashed and all(line.startswith("  member ") for line in hashed), hashed
-    old = write_past_log_retention(three)
-    assert count_missing_values(three, old) == {}
+    earlier_writes = write_past_log_retention(three)
+    assert count_missing_values(three, earlier_writes) == {}
     survivor = list_followers(three)[0]
-    own, applied = read_pv_name(three, survivor), three.read_applied_indexes(survivor)
+    survivor_volume, applied = read_pv_name(three, survivor), three.read_applied_indexes(survivor)
     stop_all_members(three)
     delete_member_volumes(three, *set(three.ordinals) - {survivor})
 
@@ -167,7 +176,10 @@ def test_two_volumes_are_lost_and_the_survivor_has_more_than_the_backup(cluster,
     runbook.run("minority", {" -e pc_lost=1,2": ""})  # as the page says for PVCs that are gone
     entries = runbook.playbook_runs[-1].last_result("pc_recover")["entries"]
     assert all(row["last"] >= applied[row["group"]] >= row["backup"] for row in entries)
-    assert count_missing_values(three, old) == {} and three.get("pv", own)["status"]["phase"] == "Released"
+    assert (
+        count_missing_values(three, earlier_writes) == {}
+        and three.get("pv", survivor_volume)["status"]["phase"] == "Released"
+    )
     assert_member_count(three, 3)
 
 
@@ -176,10 +188,10 @@ def test_two_volumes_are_lost_and_the_survivor_has_more_than_the_backup(cluster,
     [(), (Phrase.FILES_HASHED, Phrase.DRILL_STARTS_MEMBERS, Phrase.RESTORE_STOPS_MEMBERS)],
     ids=["uninterrupted", "killed"],
 )
-def test_two_damaged_volumes_are_recovered(cluster, kill_phrases, tmp_path):
+def test_runbook_recovers_a_cluster_with_two_damaged_volumes(cluster, kill_phrases, tmp_path):
     three = deploy_generation(cluster, "contract")
-    old, runbook = write_past_log_retention(three), open_runbook(three, tmp_path)
-    assert count_missing_values(three, old) == {}
+    earlier_writes, runbook = write_past_log_retention(three), open_runbook(three, tmp_path)
+    assert count_missing_values(three, earlier_writes) == {}
     for ordinal in (1, 2):
         faults.corrupt_member(three, ordinal)
     volumes = list_pv_names(three)
@@ -193,19 +205,21 @@ def test_two_damaged_volumes_are_recovered(cluster, kill_phrases, tmp_path):
         run.wait_for_output(phrase)
         run.kill()
     assert "allowing clients to connect again" in runbook.run("minority")
-    assert count_missing_values(three, old) == {}
+    assert count_missing_values(three, earlier_writes) == {}
     assert {three.get("pv", volume)["status"]["phase"] for volume in volumes} == {"Released"}
     assert run_successfully(three, "recover", **variables).changed == 0
 
 
-def test_two_of_five_are_lost_and_it_is_killed_at_every_action(cluster: Cluster) -> None:
-    five = deploy_generation(cluster, "contract", pc_replicas=5)
-    with expect_no_lost_writes(five):
-        stop_all_members(five)
-        delete_member_volumes(five, 0, 3)
-        kills = rerun_until_complete(five, "pc_recover", confirm=NAME, **KILLED_RUN_OPTIONS)
+def test_recover_of_two_lost_volumes_out_of_five_resumes_after_a_kill_at_every_action(
+    cluster: Cluster,
+) -> None:
+    members = deploy_generation(cluster, "contract", pc_replicas=5)
+    with expect_no_lost_writes(members):
+        stop_all_members(members)
+        delete_member_volumes(members, 0, 3)
+        kills = rerun_until_complete(members, "pc_recover", confirm=NAME, **KILLED_RUN_OPTIONS)
         print(f"killed {len(kills)} times")
-        assert_member_count(five, 5)
+        assert_member_count(members, 5)
 
 
 def delete_pvcs_and_pods(cluster: Cluster) -> None:
@@ -213,9 +227,9 @@ def delete_pvcs_and_pods(cluster: Cluster) -> None:
     kubectl("delete", "pods", "--all", "-n", cluster.namespace)
 
 
-def test_the_volumes_of_deleted_pvcs_are_bound_again(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_runbook_binds_the_volumes_of_deleted_pvcs_again(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     three = deploy_generation(cluster, "contract")
-    old, volumes = write_past_log_retention(three), list_pv_names(three)
+    earlier_writes, volumes = write_past_log_retention(three), list_pv_names(three)
     runbook = open_runbook(three, tmp_path)
 
     # The objects are deleted while the members are stopped.
@@ -230,25 +244,25 @@ def test_the_volumes_of_deleted_pvcs_are_bound_again(cluster: Cluster, tmp_path:
     # The cluster is destroyed. The variables file sets the size that the volumes have.
     run_successfully(three, "destroy", pc_confirm=NAME, pc_destroy_claims=True)
     runbook.run("volumes")
-    assert list_pv_names(three) == volumes and count_missing_values(three, old) == {}
+    assert list_pv_names(three) == volumes and count_missing_values(three, earlier_writes) == {}
 
     # The PVCs and pods are deleted, and the StatefulSet starts the members on empty volumes.
     delete_pvcs_and_pods(three)
     wait_until(lambda: "claim_unknown" in reason_codes(three.probe_health()), seconds=120)
     runbook.run("volumes")
-    assert list_pv_names(three) == volumes and count_missing_values(three, old) == {}
+    assert list_pv_names(three) == volumes and count_missing_values(three, earlier_writes) == {}
 
 
-def test_the_volumes_of_two_destroyed_clusters_are_not_mixed(cluster: Cluster) -> None:
+def test_recover_refuses_to_mix_the_volumes_of_two_destroyed_clusters(cluster: Cluster) -> None:
     volumes = []
     for value in ("first", "second"):
         three = deploy_generation(cluster, "contract")
         three.write_key("cluster", value)
         volumes.append(list_pv_names(three))
         run_successfully(three, "destroy", pc_confirm=NAME, pc_destroy_claims=True)
-    first, second = volumes
-    wait_until(lambda: all(three.get("pv", name)["status"]["phase"] == "Released" for name in second))
-    mixture = {"pc_volumes": [second[0], *first[1:]], "pc_confirm": NAME}
+    first_volumes, second_volumes = volumes
+    wait_until(lambda: all(three.get("pv", name)["status"]["phase"] == "Released" for name in second_volumes))
+    mixture = {"pc_volumes": [second_volumes[0], *first_volumes[1:]], "pc_confirm": NAME}
     assert run_expecting_refusal(three, "recover", **mixture) == "bad_input"
 
     three.play_successfully("deploy")
@@ -256,11 +270,11 @@ def test_the_volumes_of_two_destroyed_clusters_are_not_mixed(cluster: Cluster) -
 
     # Earlier releases recorded nothing on the volumes.
     record = "placement-center.robustmq.io/claims"
-    assert mentions(three.get("pv", first[0])["metadata"]["annotations"][record], *first)
-    kubectl("annotate", "pv", *first, *second, f"{record}-")
+    assert mentions(three.get("pv", first_volumes[0])["metadata"]["annotations"][record], *first_volumes)
+    kubectl("annotate", "pv", *first_volumes, *second_volumes, f"{record}-")
     assert run_expecting_refusal(three, "recover", **mixture) == "bad_input"
-    run_successfully(three, "recover", pc_volumes=first, pc_confirm=NAME)
-    assert list_pv_names(three) == first and three.list_values(2, "cluster") == ["first"]
+    run_successfully(three, "recover", pc_volumes=first_volumes, pc_confirm=NAME)
+    assert list_pv_names(three) == first_volumes and three.list_values(2, "cluster") == ["first"]
 
 
 def start_namespace_deletion(cluster: Cluster) -> None:
@@ -271,10 +285,12 @@ def start_namespace_deletion(cluster: Cluster) -> None:
     )
 
 
-def test_guarded_volumes_are_recovered_after_each_deletion(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_guarded_volumes_are_recovered_after_the_namespace_cluster_or_pvcs_are_deleted(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
     three = deploy_generation(cluster, "contract", pc_guard_claims=True)
     three.write_key("before", "kept")
-    old, volumes = write_past_log_retention(three), list_pv_names(three)
+    earlier_writes, volumes = write_past_log_retention(three), list_pv_names(three)
     runbook, placeholders = open_runbook(three, tmp_path), {"VOLUMES": " ".join(volumes)}
     runbook.edit_variables_file(pc_guard_claims=True)
 
@@ -302,32 +318,32 @@ def test_guarded_volumes_are_recovered_after_each_deletion(cluster: Cluster, tmp
     assert run_expecting_refusal(three, "recover", pc_confirm=NAME, pc_storage_size="2Gi") == "claim_taken"
     runbook.edit_variables_file(pc_storage_size="")
     runbook.run("volumes")
-    assert list_pv_names(three) == volumes and count_missing_values(three, old) == {}
+    assert list_pv_names(three) == volumes and count_missing_values(three, earlier_writes) == {}
     assert three.wait_until_healthy() and three.list_values(2, "before") == ["kept"]
 
     # The PVCs and pods are deleted while the StatefulSet exists. The guard keeps the PVCs in Terminating.
     runbook = open_runbook(three, tmp_path)  # the variables file has a size again, and no pc_guard_claims
     delete_pvcs_and_pods(three)
     runbook.run("volumes", pc_guard_claims=True)
-    assert list_pv_names(three) == volumes and count_missing_values(three, old) == {}
+    assert list_pv_names(three) == volumes and count_missing_values(three, earlier_writes) == {}
 
     # The namespace is deleted again, and is recovered without pc_guard_claims.
     start_namespace_deletion(three)
     assert len(three.get("pvc")["items"]) == 3
     runbook.run("namespace")
-    assert list_pv_names(three) == volumes and count_missing_values(three, old) == {}
+    assert list_pv_names(three) == volumes and count_missing_values(three, earlier_writes) == {}
 
 
-def test_a_quorum_that_comes_back_meanwhile_is_not_restored_over(cluster: Cluster) -> None:
+def test_recover_stops_and_keeps_the_volumes_when_the_quorum_returns_meanwhile(cluster: Cluster) -> None:
     three = deploy_generation(cluster, "contract")
-    before = list_pv_names(three)
+    volumes = list_pv_names(three)
     with faults.isolate_members(three, 1, 2):
         run = three.start_playbook("recover", pc_confirm=NAME, pc_lost="1,2")
         run.wait_for_output(Phrase.FILES_HASHED)
     assert run.wait_for_exit(400) and "quorum_lives" in run.output, run.output
     assert [
         read_pv_name(three, ordinal) for ordinal in three.ordinals
-    ] == before and three.wait_until_healthy()
+    ] == volumes and three.wait_until_healthy()
 
 
 @pytest.fixture
@@ -339,11 +355,15 @@ def backup_site(cluster: Cluster) -> t.Iterator[Cluster]:
     site.remove()
 
 
-def test_only_a_repository_and_the_keys_are_left(
+def test_runbook_restores_a_cluster_from_only_the_repository_and_the_keys(
     cluster: Cluster, backup_site: Cluster, tmp_path: pathlib.Path
 ) -> None:
     three = deploy_generation(cluster, "contract")
-    old, runbook, s3 = write_past_log_retention(three), open_runbook(three, tmp_path), S3(backup_site)
+    earlier_writes, runbook, s3 = (
+        write_past_log_retention(three),
+        open_runbook(three, tmp_path),
+        S3(backup_site),
+    )
     files = {
         "password.txt": PASSWORD,
         "id.txt": ACCESS_KEY,
@@ -356,19 +376,21 @@ def test_only_a_repository_and_the_keys_are_left(
     run = three.play_successfully(
         "backup", pc_backup_signing_key_file=f"{tmp_path}/{NAME}.key", **s3.backup_variables
     )
-    backup = run.last_result("pc_backup")["id"]
+    backup_id = run.last_result("pc_backup")["id"]
     three.remove()
     wait_until(lambda: not three.find("namespace", three.namespace), seconds=180, pause=2)
 
     repository = {EXAMPLE_REPOSITORY: s3.backup_variables["pc_backup_repository"]}
     runbook.run("repository-secret")
-    assert backup in runbook.run("repository-plan", repository)
-    runbook.run("repository-restore", {**repository, EXAMPLE_BACKUP_ID: backup})
-    assert count_missing_values(three, old) == {}
+    assert backup_id in runbook.run("repository-plan", repository)
+    runbook.run("repository-restore", {**repository, EXAMPLE_BACKUP_ID: backup_id})
+    assert count_missing_values(three, earlier_writes) == {}
 
 
-def test_a_version_is_rolled_out_past_the_collection(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    """The annotation of the earlier upgrade names another revision as the previous one."""
+def test_runbook_rolls_back_a_crashing_image_that_was_set_with_kubectl(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
+    """The annotation of the earlier upgrade names a different revision as the previous revision."""
     three = deploy_generation(cluster, "contract", pc_image=f"{IMAGE_PREFIX}0.3.0")
     run_successfully(three, "upgrade", pc_image=f"{IMAGE_PREFIX}0.4.0")
     with expect_no_lost_writes(three):
@@ -380,16 +402,16 @@ def test_a_version_is_rolled_out_past_the_collection(cluster: Cluster, tmp_path:
 
 
 @pytest.mark.parametrize("profile", ["contract", "v0_4"])  # on v0_1, one empty member bootstraps nothing
-def test_a_member_has_founded_a_cluster_of_its_own(cluster, profile, tmp_path):
+def test_runbook_repairs_a_split_brain_after_a_member_bootstraps_its_own_cluster(cluster, profile, tmp_path):
     three = deploy_generation(cluster, profile)
-    old, runbook = write_past_log_retention(three), open_runbook(three, tmp_path)
+    earlier_writes, runbook = write_past_log_retention(three), open_runbook(three, tmp_path)
     cause_split_brain(three)
 
-    alone = read_pv_name(three, three.ordinals[0])
+    separate_volume = read_pv_name(three, three.ordinals[0])
     runbook.run("split-brain")
-    assert count_missing_values(three, old) == {} and three.probe_health()["healthy"]
+    assert count_missing_values(three, earlier_writes) == {} and three.probe_health()["healthy"]
     # A `contract` member usually rejoins by itself before the playbook starts, and then keeps its volume.
-    is_replaced = read_pv_name(three, three.ordinals[0]) != alone
+    is_replaced = read_pv_name(three, three.ordinals[0]) != separate_volume
     assert is_replaced or profile == "contract"
-    assert three.get("pv", alone)["status"]["phase"] == ("Released" if is_replaced else "Bound")
+    assert three.get("pv", separate_volume)["status"]["phase"] == ("Released" if is_replaced else "Bound")
     assert_member_count(three, 3)

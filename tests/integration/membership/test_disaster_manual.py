@@ -61,19 +61,21 @@ def wait_for_writable_members(cluster: RealCluster, *ordinals: int) -> None:
     wait_until(cluster.probe_health, lambda health: health["writes_possible"], 120)
 
 
-def test_the_memory_limit_and_the_volume_size_are_raised(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    three = deploy_generation(cluster, "v0_4", **XFS)
-    runbook = open_runbook(three, tmp_path)
+def test_manual_runbook_steps_raise_the_memory_limit_and_the_volume_size(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
+    members = deploy_generation(cluster, "v0_4", **XFS)
+    runbook = open_runbook(members, tmp_path)
     runbook.edit_variables_file(**XFS)
-    write_marker(three)
+    write_marker(members)
 
     # All members run out of memory.
-    with break_new_pods(three, HAS_OLD_LIMIT, TOO_LITTLE_MEMORY):
-        crash_members(three, *three.ordinals)
+    with break_new_pods(members, HAS_OLD_LIMIT, TOO_LITTLE_MEMORY):
+        crash_members(members, *members.ordinals)
         runbook.run("crashing-edit")
         runbook.run("crashing-delete")
-        three.wait_until_healthy()
-    assert list_memory_limits(three) == ["8Gi"] * 3 and has_marker_on_all_members(three)
+        members.wait_until_healthy()
+    assert list_memory_limits(members) == ["8Gi"] * 3 and has_marker_on_all_members(members)
 
     resources = QUICK_VARIABLES["pc_resources"]
     runbook.edit_variables_file(
@@ -81,52 +83,54 @@ def test_the_memory_limit_and_the_volume_size_are_raised(cluster: Cluster, tmp_p
     )
     runbook.run("crashing")
     runbook.run("crashing-strategy")
-    assert three.get("statefulset", NAME)["spec"]["updateStrategy"]["type"] == "RollingUpdate"
-    three.wait_until_healthy()
+    assert members.get("statefulset", NAME)["spec"]["updateStrategy"]["type"] == "RollingUpdate"
+    members.wait_until_healthy()
 
     # All volumes are full.
-    with faults.fill_all_volumes(three):
+    with faults.fill_all_volumes(members):
         runbook.run("disk-manual")
         wait_until(
-            lambda: {pvc["status"]["capacity"]["storage"] for pvc in three.get("pvc")["items"]},
+            lambda: {pvc["status"]["capacity"]["storage"] for pvc in members.get("pvc")["items"]},
             lambda sizes: sizes == {"40Gi"},
             240,
         )
-        three.write_key("afterwards")
+        members.write_key("afterwards")
 
     runbook.run("disk-template")
-    (template,) = three.get("statefulset", NAME)["spec"]["volumeClaimTemplates"]
+    (template,) = members.get("statefulset", NAME)["spec"]["volumeClaimTemplates"]
     assert template["spec"]["resources"]["requests"]["storage"] == "40Gi"
 
 
 @pytest.mark.parametrize("lost", [1, 3], ids=["first", "last"])
-def test_two_members_start_without_the_lost_one(cluster: Cluster, tmp_path: pathlib.Path, lost: int) -> None:
-    three = deploy_generation(cluster, "v0_4")
-    runbook = open_runbook(three, tmp_path)
-    write_marker(three)
-    stop_all_members(three)
-    delete_member_volumes(three, lost)
+def test_manual_runbook_steps_start_two_members_without_the_lost_member(
+    cluster: Cluster, tmp_path: pathlib.Path, lost: int
+) -> None:
+    members = deploy_generation(cluster, "v0_4")
+    runbook = open_runbook(members, tmp_path)
+    write_marker(members)
+    stop_all_members(members)
+    delete_member_volumes(members, lost)
 
     if lost == 1:
         runbook.run("skip-first-member")
     else:
         runbook.run("skip-last-member")
-    wait_for_writable_members(three, *set(three.ordinals) - {lost})
+    wait_for_writable_members(members, *set(members.ordinals) - {lost})
 
     runbook.run("majority")
-    assert_member_count(three, 3)
-    assert has_marker_on_all_members(three)
+    assert_member_count(members, 3)
+    assert has_marker_on_all_members(members)
 
 
-def test_the_last_volume_is_copied_to_all_members_and_accepted(
+def test_manual_runbook_steps_copy_the_last_volume_to_all_members_and_accept_the_copies(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
-    three = deploy_generation(cluster, "v0_4")
-    runbook, volumes = open_runbook(three, tmp_path), list_pv_names(three)
-    write_marker(three)
+    members = deploy_generation(cluster, "v0_4")
+    runbook, volumes = open_runbook(members, tmp_path), list_pv_names(members)
+    write_marker(members)
     kubectl("patch", "pv", *volumes, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
     for ordinal in (1, 2):
-        faults.corrupt_member(three, ordinal)
+        faults.corrupt_member(members, ordinal)
 
     listing = runbook.run("list-volumes")
     assert all(volume in listing for volume in volumes)
@@ -135,38 +139,40 @@ def test_the_last_volume_is_copied_to_all_members_and_accepted(
     runbook.run("copy-snapshot")
     runbook.save("pvc-file", "pvc.yml", {"STORAGE_CLASS": "ssd", "SIZE": QUICK_VARIABLES["pc_storage_size"]})
     runbook.run("copy-start")
-    wait_until(three.probe_health, lambda health: reason_codes(health) == {"claim_unknown"}, 180)
-    three.write_key("afterwards")
-    assert has_marker_on_all_members(three)
-    assert {three.get("pv", volume)["status"]["phase"] for volume in volumes} == {"Released"}
+    wait_until(members.probe_health, lambda health: reason_codes(health) == {"claim_unknown"}, 180)
+    members.write_key("afterwards")
+    assert has_marker_on_all_members(members)
+    assert {members.get("pv", volume)["status"]["phase"] for volume in volumes} == {"Released"}
 
-    pods = list_pod_restarts(three)
+    pods = list_pod_restarts(members)
     runbook.run("accept-volumes")
-    assert three.wait_until_healthy() and list_pod_restarts(three) == pods
+    assert members.wait_until_healthy() and list_pod_restarts(members) == pods
 
 
-def test_a_partial_and_a_complete_rollout_are_undone(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    three = deploy_generation(cluster, "contract")
-    runbook, image = open_runbook(three, tmp_path), f"{IMAGE_PREFIX}0.4.2-exit-at-start"
+def test_runbook_steps_undo_a_partial_and_a_complete_rollout(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
+    members = deploy_generation(cluster, "contract")
+    runbook, image = open_runbook(members, tmp_path), f"{IMAGE_PREFIX}0.4.2-exit-at-start"
 
     # A crashing image has reached one member, and is rolled back by hand.
-    with expect_no_lost_writes(three):
-        kubectl("set", "image", f"statefulset/{NAME}", f"{NAME}={image}", "-n", three.namespace)
-        wait_until(three.probe_health, lambda health: "pod_crashing" in reason_codes(health), 90)
+    with expect_no_lost_writes(members):
+        kubectl("set", "image", f"statefulset/{NAME}", f"{NAME}={image}", "-n", members.namespace)
+        wait_until(members.probe_health, lambda health: "pod_crashing" in reason_codes(health), 90)
 
         (pod,) = [line.split()[0] for line in runbook.run("version-stop").splitlines() if image in line]
         runbook.run("version-delete", {"POD_NAME": pod})
         runbook.run("version-resume")
-        three.wait_until_healthy()
-    assert read_member_versions(three) == ["0.4.0"] * 3
+        members.wait_until_healthy()
+    assert read_member_versions(members) == ["0.4.0"] * 3
 
     # A wrong version has reached all members, and the playbook rolls it back.
-    target = (f"statefulset/{NAME}", "-n", three.namespace)
-    with expect_no_lost_writes(three):
+    target = (f"statefulset/{NAME}", "-n", members.namespace)
+    with expect_no_lost_writes(members):
         kubectl("set", "image", *target, f"{NAME}={IMAGE_PREFIX}0.4.1")
         kubectl("rollout", "status", *target)
         runbook.run("rollback")
-    assert read_member_versions(three) == ["0.4.0"] * 3
+    assert read_member_versions(members) == ["0.4.0"] * 3
 
 
 def create_idle_broker(cluster: RealCluster) -> None:
@@ -189,25 +195,29 @@ def create_idle_broker(cluster: RealCluster) -> None:
     kubectl("create", "-n", cluster.namespace, "-f", "-", text=json.dumps(statefulset))
 
 
-def test_the_member_of_a_separate_cluster_is_stopped(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    three = deploy_generation(cluster, "v0_4")
-    runbook = open_runbook(three, tmp_path)
-    write_marker(three)
-    create_idle_broker(three)
-    cause_split_brain(three)
-    separate_volume = read_pv_name(three, 1)
+def test_manual_runbook_steps_stop_the_member_that_caused_a_split_brain(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
+    members = deploy_generation(cluster, "v0_4")
+    runbook = open_runbook(members, tmp_path)
+    write_marker(members)
+    create_idle_broker(members)
+    cause_split_brain(members)
+    separate_volume = read_pv_name(members, 1)
 
     assert separate_volume in runbook.run("split-brain-brokers")
-    assert three.get("statefulset", "broker")["spec"]["replicas"] == 0
+    assert members.get("statefulset", "broker")["spec"]["replicas"] == 0
     runbook.run("split-brain-stop")
-    wait_until(lambda: "InvalidImageName" in json.dumps(three.get("pod", f"{NAME}-1")["status"]), seconds=120)
     wait_until(
-        three.probe_health,
+        lambda: "InvalidImageName" in json.dumps(members.get("pod", f"{NAME}-1")["status"]), seconds=120
+    )
+    wait_until(
+        members.probe_health,
         lambda health: health["writes_possible"] and "split_brain" not in reason_codes(health),
         120,
     )
 
     runbook.run("split-brain")
-    assert_member_count(three, 3)
-    assert has_marker_on_all_members(three)
-    assert three.get("pv", separate_volume)["status"]["phase"] == "Released"
+    assert_member_count(members, 3)
+    assert has_marker_on_all_members(members)
+    assert members.get("pv", separate_volume)["status"]["phase"] == "Released"

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Leaders that are apart are gathered, and a member that is lost can then leave and join."""
+"""``gather`` moves all raft leaders to one member, after which a lost member can leave and join again."""
 
 from __future__ import annotations
 
@@ -33,8 +33,8 @@ from .support import (
 
 
 @pytest.fixture
-def three(cluster: Cluster) -> RealCluster:
-    """Three groups; of the reference member with elections of seconds."""
+def members(cluster: Cluster) -> RealCluster:
+    """Deploy three members with three raft groups. The reference member's elections take only seconds."""
     if REAL_SERVER:
         return deploy_generation(cluster, "v0_4")
     return deploy_generation(cluster, "contract", pc_env={"REFERENCE_GROUPS": "3"})
@@ -68,57 +68,69 @@ def has_settled_leaders(cluster: RealCluster, lost: int) -> bool:
 
 
 @pytest.mark.core
-def test_leaders_are_gathered_while_all_serve(three: RealCluster) -> None:
-    split_leaders(three)
-    assert run_expecting_refusal(three, "scale", pc_replicas=5) == "join_blocked"
-    with expect_no_lost_writes(three, pause=0.2):
-        print(run_successfully(three, "gather").output)
-    assert len(set(three.wait_for_leaders().values())) == 1 and run_successfully(three, "gather").changed == 0
+def test_gather_moves_all_raft_leaders_to_one_member_without_lost_writes(members: RealCluster) -> None:
+    split_leaders(members)
+    assert run_expecting_refusal(members, "scale", pc_replicas=5) == "join_blocked"
+    with expect_no_lost_writes(members, pause=0.2):
+        print(run_successfully(members, "gather").output)
+    assert (
+        len(set(members.wait_for_leaders().values())) == 1
+        and run_successfully(members, "gather").changed == 0
+    )
 
 
-def test_a_volume_is_lost_while_leaders_are_apart_and_is_replaced_after_gathering(three: RealCluster) -> None:
-    split_leaders(three)
-    lost = (list_followers(three) or three.ordinals)[0]
-    asked = {"pc_ordinal": lost, "pc_fill": "join", "pc_discard": f"{NAME}-{lost}"}
-    asked["pc_stable_seconds"] = 10  # v0.4.11 may exit once, five seconds after it has joined empty
-    asked["pc_discard_messages"] = f"{NAME}-{lost}"  # a member that is down cannot report empty shards
-    faults.restart_with_changed_data(three, lost, faults.corrupt_files)
+def test_replace_member_gathers_split_raft_leaders_before_replacing_a_lost_volume(
+    members: RealCluster,
+) -> None:
+    split_leaders(members)
+    lost = (list_followers(members) or members.ordinals)[0]
+    variables = {"pc_ordinal": lost, "pc_fill": "join", "pc_discard": f"{NAME}-{lost}"}
+    variables["pc_stable_seconds"] = 10  # v0.4.11 may exit once, five seconds after it has joined empty
+    variables["pc_discard_messages"] = f"{NAME}-{lost}"  # a member that is down cannot report empty shards
+    faults.restart_with_changed_data(members, lost, faults.corrupt_files)
     wait_until(
-        three.probe_health,
-        lambda said: (
-            ("pod_not_ready", lost) in reason_codes_with_members(said) or "pod_crashing" in reason_codes(said)
+        members.probe_health,
+        lambda health: (
+            ("pod_not_ready", lost) in reason_codes_with_members(health)
+            or "pod_crashing" in reason_codes(health)
         ),
         90,
     )
-    split_remaining_leaders(three, lost)
+    split_remaining_leaders(members, lost)
 
-    assert run_expecting_refusal(three, "replace_member", **asked, pc_gather=True) == "writes_would_stop"
-    with expect_no_lost_writes(three, pause=1.0):
-        print(run_successfully(three, "replace_member", **asked, pc_gather=True, pc_confirm=NAME).output)
-    assert_member_count(three, 3)
-
-
-@pytest.mark.long
-def test_leaders_are_gathered_killed_at_every_action(three: RealCluster) -> None:
-    split_leaders(three)
-    with expect_no_lost_writes(three):
-        assert len(rerun_until_complete(three, "pc_gather", **KILLED_RUN_OPTIONS)) >= 3
-        three.wait_until_healthy()
-    assert len(set(three.wait_for_leaders().values())) == 1 and len(three.get("pods")["items"]) == 3
+    assert (
+        run_expecting_refusal(members, "replace_member", **variables, pc_gather=True) == "writes_would_stop"
+    )
+    with expect_no_lost_writes(members, pause=1.0):
+        print(
+            run_successfully(members, "replace_member", **variables, pc_gather=True, pc_confirm=NAME).output
+        )
+    assert_member_count(members, 3)
 
 
 @pytest.mark.long
-def test_a_leader_that_would_miss_too_much_comes_back_on_a_copy(cluster: Cluster, monkeypatch) -> None:
+def test_gather_resumes_after_a_kill_at_every_action(members: RealCluster) -> None:
+    split_leaders(members)
+    with expect_no_lost_writes(members):
+        assert len(rerun_until_complete(members, "pc_gather", **KILLED_RUN_OPTIONS)) >= 3
+        members.wait_until_healthy()
+    assert len(set(members.wait_for_leaders().values())) == 1 and len(members.get("pods")["items"]) == 3
+
+
+@pytest.mark.long
+def test_gather_restarts_a_leader_on_a_volume_copy_if_the_leader_would_miss_too_many_writes(
+    cluster: Cluster, monkeypatch
+) -> None:
     if REAL_SERVER:  # its elections cannot be shortened, so a round with two copies takes two minutes
         monkeypatch.setattr(playbook_runs, "TIMEOUT_SECONDS", 120 * gather.MAX_ELECTION_ROUNDS)
     # The plan still expects an election to take 33 s.
-    three = deploy_generation(cluster, "v0_4", pc_env=QUICK_ELECTIONS, pc_log_hold=False)
-    split_leaders(three)
+    members = deploy_generation(cluster, "v0_4", pc_env=QUICK_ELECTIONS, pc_log_hold=False)
+    split_leaders(members)
     # A copy is needed from about 16 writes per second. On a busy machine, a single client is slower.
-    with WriteFlood(three, "during", max_rate=30) as flood:
+    with WriteFlood(members, "during", max_rate=30) as flood:
         flood.wait_for_count(30)
-        print(output := run_successfully(three, "gather").output)
+        print(output := run_successfully(members, "gather").output)
         assert Phrase.GATHER_USES_COPY in output and "already leads" not in output
         flood.wait_for_count(len(flood.acknowledged) + 30)
-    wait_until(lambda: count_missing_values(three, flood), lambda missing: missing == {})
-    assert len(set(three.wait_for_leaders().values())) == 1
+    wait_until(lambda: count_missing_values(members, flood), lambda missing: missing == {})
+    assert len(set(members.wait_for_leaders().values())) == 1

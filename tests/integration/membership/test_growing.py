@@ -21,47 +21,51 @@ from .support import (
 )
 
 
-def check_deferred_resize_is_reported_and_undone(three: RealCluster) -> None:
-    before = list_pod_restarts(three)
-    whole_node = three.get("nodes")["items"][0]["status"]["allocatable"]["cpu"]
-    failure = three.play(
-        "upgrade", **STEP_TIMEOUTS, pc_resources=build_resources(whole_node), pc_evidence=False
+def check_deferred_resize_is_reported_and_undone(members: RealCluster) -> None:
+    before = list_pod_restarts(members)
+    node_cpu = members.get("nodes")["items"][0]["status"]["allocatable"]["cpu"]
+    failure = members.play(
+        "upgrade", **STEP_TIMEOUTS, pc_resources=build_resources(node_cpu), pc_evidence=False
     ).failure()
     assert failure["reason"] == "not_resized" and "Deferred: Node didn't have enough" in failure["msg"], (
         failure
     )
-    assert three.list_member_pods()[-1]["spec"]["containers"][0]["resources"]["requests"]["cpu"] == "20m"
+    assert members.list_member_pods()[-1]["spec"]["containers"][0]["resources"]["requests"]["cpu"] == "20m"
 
-    three.run_module("pc_stage", resources=build_resources("30m"))
+    members.run_module("pc_stage", resources=build_resources("30m"))
     first_resize, label, *other_resizes = rerun_until_complete(
-        three, "pc_partition_step", to="all", **KILLED_RUN_OPTIONS
+        members, "pc_partition_step", to="all", **KILLED_RUN_OPTIONS
     )
     assert [first_resize, *other_resizes] == [f"patch Pod {NAME}-{ordinal}" for ordinal in (2, 1, 0)]
     assert "labelling the pod" in label
-    assert list_pod_restarts(three) == before and read_annotation(three, "state") == "done"
+    assert list_pod_restarts(members) == before and read_annotation(members, "state") == "done"
 
 
-def check_offline_expansion_restarts_each_member(three: RealCluster) -> None:
-    before = list_pod_restarts(three)
-    held = three.play("expand", **STEP_TIMEOUTS, pc_storage_size="2Gi", pc_expand_restart=False).failure()
-    assert held["reason"] == "resize_offline" and list_pod_restarts(three) == before
+def check_offline_expansion_restarts_each_member(members: RealCluster) -> None:
+    before = list_pod_restarts(members)
+    failure = members.play(
+        "expand", **STEP_TIMEOUTS, pc_storage_size="2Gi", pc_expand_restart=False
+    ).failure()
+    assert failure["reason"] == "resize_offline" and list_pod_restarts(members) == before
 
-    with expect_no_lost_writes(three):
-        run = run_successfully(three, "expand", pc_storage_size="2Gi", pc_measure=False)
+    with expect_no_lost_writes(members):
+        run = run_successfully(members, "expand", pc_storage_size="2Gi", pc_measure=False)
     print(run.output)
-    assert [claim["capacity"] for claim in run.last_result("pc_pvc_grow")["claims"]] == ["2Gi"] * 3
-    assert not set(list_pod_restarts(three)) & set(before)
+    assert [pvc["capacity"] for pvc in run.last_result("pc_pvc_grow")["claims"]] == ["2Gi"] * 3
+    assert not set(list_pod_restarts(members)) & set(before)
 
 
 @pytest.mark.long
-def test_a_deferred_resize_is_undone_and_volumes_expand_offline(cluster: Cluster) -> None:
+def test_deferred_pod_resize_is_undone_and_offline_volume_expansion_restarts_each_member(
+    cluster: Cluster,
+) -> None:
     offline = {"type": "gp3", "csi.storage.k8s.io/fstype": "xfs", "growth": "offline"}
-    three = deploy_generation(
+    members = deploy_generation(
         cluster,
         "contract",
         pc_storage_class="offline",
         pc_storage_provisioner="loop.csi.testbed",
         pc_storage_parameters=offline,
     )
-    check_deferred_resize_is_reported_and_undone(three)
-    check_offline_expansion_restarts_each_member(three)
+    check_deferred_resize_is_reported_and_undone(members)
+    check_offline_expansion_restarts_each_member(members)

@@ -16,19 +16,25 @@ from .support import deploy_generation, run_successfully
 
 
 @pytest.mark.long
-def test_a_second_copy_repairs_a_member_that_got_a_raft_snapshot_on_its_first(cluster: Cluster) -> None:
-    three = deploy_generation(cluster, "v0_4", pc_log_hold=False)
-    lost = list_followers(three)[0]
-    faults.restart_with_changed_data(three, lost, faults.corrupt_files)
-    with WriteFlood(three, "before") as before:
-        before.wait_for_count(WRITES_TO_FORCE_SNAPSHOT)
+def test_replace_member_copies_again_when_the_member_gets_a_raft_snapshot_on_its_first_copy(
+    cluster: Cluster,
+) -> None:
+    members = deploy_generation(cluster, "v0_4", pc_log_hold=False)
+    lost = list_followers(members)[0]
+    faults.restart_with_changed_data(members, lost, faults.corrupt_files)
+    with WriteFlood(members, "before") as earlier_writes:
+        earlier_writes.wait_for_count(WRITES_TO_FORCE_SNAPSHOT)
 
     # The leader takes a raft snapshot every 100 entries, so one is newer than the copy.
-    with WriteFlood(three, "during", max_rate=20) as during:
+    with WriteFlood(members, "during", max_rate=20) as concurrent_writes:
         pod = f"{NAME}-{lost}"
         run = run_successfully(
-            three, "replace_member", pc_ordinal=lost, pc_discard=pod, pc_discard_messages=pod
+            members, "replace_member", pc_ordinal=lost, pc_discard=pod, pc_discard_messages=pod
         )
 
     assert Phrase.RETRIES_FOR_RECORDS in run.output
-    assert count_missing_values(three, before) == count_missing_values(three, during) == {}
+    assert (
+        count_missing_values(members, earlier_writes)
+        == count_missing_values(members, concurrent_writes)
+        == {}
+    )

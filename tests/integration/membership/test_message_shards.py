@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""No operation discards a message shard without naming its topic and being told to."""
+"""No operation discards a message shard without naming its topic and getting a confirmation."""
 
 from __future__ import annotations
 
@@ -43,10 +43,12 @@ def deploy(cluster: Cluster, **variables: t.Any) -> tuple[RealCluster, Messages]
     return members, Messages(members)
 
 
-def topics_only_on(messages: Messages, *nodes: int) -> set[str]:
+def list_topics_only_on(messages: Messages, *nodes: int) -> set[str]:
     """Return the topics with messages whose replicas are all on these nodes."""
-    written = {topic for topic, _shard in messages.acknowledged}
-    return {shard.topic for shard in messages.list_shards() if set(shard.replicas) <= set(nodes)} & written
+    written_topics = {topic for topic, _shard in messages.acknowledged}
+    return {
+        shard.topic for shard in messages.list_shards() if set(shard.replicas) <= set(nodes)
+    } & written_topics
 
 
 def assert_refused(
@@ -60,18 +62,18 @@ def assert_refused(
 
 
 @pytest.mark.core
-def test_a_replacement_loses_only_the_topics_that_it_named(cluster: Cluster) -> None:
+def test_replace_member_loses_only_the_topics_that_its_plan_names(cluster: Cluster) -> None:
     members, messages = deploy(cluster)
     assert members.probe_health()["single_copy_topics"] == [], "the system shards are empty"
     messages.publish(topics=2, replicas=1)
     messages.publish(topics=4, replicas=2)
-    doomed = topics_only_on(messages, 2)
+    topics_at_risk = list_topics_only_on(messages, 2)
     assert any(shard.leader == 2 and len(shard.in_sync) == 2 for shard in messages.list_shards())
 
     health = members.wait_until_healthy()
     at_risk = {row["member"]: set(row["topics"]) for row in health["single_copy_topics"]}
     assert (
-        at_risk == {node: topics_only_on(messages, node) for node in (1, 2, 3)}
+        at_risk == {node: list_topics_only_on(messages, node) for node in (1, 2, 3)}
         and RETAINED_TOPIC in at_risk[1]
     )
     assert {each["member"] for each in health["concerns"] if each["code"] == "single_copy_topics"} == {
@@ -80,40 +82,42 @@ def test_a_replacement_loses_only_the_topics_that_it_named(cluster: Cluster) -> 
         3,
     }
 
-    asked = {"pc_ordinal": 2, "pc_discard": f"{NAME}-2"}
-    assert_refused(members, doomed, "replace_member", **asked, pc_discard_messages=f"{NAME}-3")
-    run = run_successfully(members, "replace_member", **asked, pc_discard_messages=f"{NAME}-2")
+    variables = {"pc_ordinal": 2, "pc_discard": f"{NAME}-2"}
+    assert_refused(members, topics_at_risk, "replace_member", **variables, pc_discard_messages=f"{NAME}-3")
+    run = run_successfully(members, "replace_member", **variables, pc_discard_messages=f"{NAME}-2")
     step = run.last_result("pc_replace_member")["plan"][0]
-    assert (step["step"], set(step["topics"])) == ("discard_messages", doomed)
-    assert set(messages.count_lost()) == doomed, "followers did not truncate the replicated shards"
+    assert (step["step"], set(step["topics"])) == ("discard_messages", topics_at_risk)
+    assert set(messages.count_lost()) == topics_at_risk, "followers did not truncate the replicated shards"
 
 
-def test_a_seeded_replacement_resumes_without_a_new_confirmation(cluster: Cluster) -> None:
+def test_killed_replacement_with_a_volume_copy_resumes_without_a_new_discard_confirmation(
+    cluster: Cluster,
+) -> None:
     members, messages = deploy(cluster)
     messages.publish(topics=2, replicas=1)
     messages.publish(topics=4, replicas=2)
-    doomed, pod = topics_only_on(messages, 2), f"{NAME}-2"
-    asked = {"pc_ordinal": 2, "pc_discard": pod, "pc_fill": "seed"}
-    assert_refused(members, doomed, "replace_member", "--check", **asked)
+    topics_at_risk, pod = list_topics_only_on(messages, 2), f"{NAME}-2"
+    variables = {"pc_ordinal": 2, "pc_discard": pod, "pc_fill": "seed"}
+    assert_refused(members, topics_at_risk, "replace_member", "--check", **variables)
     assert (
-        run_expecting_refusal(members, "replace_member", **asked, pc_discard_messages="true")
+        run_expecting_refusal(members, "replace_member", **variables, pc_discard_messages="true")
         == "not_confirmed"
     )
-    planned = run_successfully(members, "replace_member", "--check", **asked, pc_discard_messages=pod)
-    assert set(planned.last_result("pc_replace_member")["plan"][0]["topics"]) == doomed
+    dry_run = run_successfully(members, "replace_member", "--check", **variables, pc_discard_messages=pod)
+    assert set(dry_run.last_result("pc_replace_member")["plan"][0]["topics"]) == topics_at_risk
 
     options = {"ordinal": 2, "discard": pod, "fill": "seed", **KILLED_RUN_OPTIONS}
-    died = [run_until_killed(members, "pc_replace_member", [], discard_messages=[pod], **options)]
-    while not died[-1].startswith("StopMember"):
-        died.append(run_until_killed(members, "pc_replace_member", died, **options))
-    run_successfully(members, "replace_member", **asked)
-    assert set(messages.count_lost()) == doomed
+    kill_points = [run_until_killed(members, "pc_replace_member", [], discard_messages=[pod], **options)]
+    while not kill_points[-1].startswith("StopMember"):
+        kill_points.append(run_until_killed(members, "pc_replace_member", kill_points, **options))
+    run_successfully(members, "replace_member", **variables)
+    assert set(messages.count_lost()) == topics_at_risk
 
 
-def test_scaling_in_moves_replicated_shards_and_names_the_others(cluster: Cluster) -> None:
+def test_scale_in_moves_replicated_shards_and_names_the_topics_that_would_be_lost(cluster: Cluster) -> None:
     members, messages = deploy(cluster, pc_replicas=5)
     messages.publish(topics=4, replicas=2)
-    assert topics_only_on(messages, 4, 5), "a shard has both copies on the members that leave"
+    assert list_topics_only_on(messages, 4, 5), "a shard has both copies on the members that leave"
     rerun_until_complete(members, "pc_scale", replicas=3, gather=True, **KILLED_RUN_OPTIONS)
     assert_member_count(members, 3)
     assert messages.count_lost() == {}
@@ -122,46 +126,51 @@ def test_scaling_in_moves_replicated_shards_and_names_the_others(cluster: Cluste
 
     run_successfully(members, "scale", pc_replicas=5, pc_gather=True)
     messages.publish(topics=2, replicas=1)
-    doomed, both = topics_only_on(messages, 4, 5), f"{NAME}-4,{NAME}-5"
-    assert_refused(members, doomed, "scale", pc_replicas=3, pc_discard_messages=f"{NAME}-5")
-    plan = run_successfully(members, "scale", pc_replicas=3, pc_discard_messages=both).last_result(
+    topics_at_risk, leaving_pods = list_topics_only_on(messages, 4, 5), f"{NAME}-4,{NAME}-5"
+    assert_refused(members, topics_at_risk, "scale", pc_replicas=3, pc_discard_messages=f"{NAME}-5")
+    plan = run_successfully(members, "scale", pc_replicas=3, pc_discard_messages=leaving_pods).last_result(
         "pc_scale"
     )["plan"]
-    assert all(topic in plan[-1] for topic in doomed)
-    assert set(messages.count_lost()) == doomed
+    assert all(topic in plan[-1] for topic in topics_at_risk)
+    assert set(messages.count_lost()) == topics_at_risk
     assert messages.read_registered_hosts().keys() == {1, 2, 3}, (
         "new topics would go to a member that is gone"
     )
-    assert_refused(members, doomed, "scale", pc_replicas=5)
+    assert_refused(members, topics_at_risk, "scale", pc_replicas=5)
 
 
-def test_a_fence_keeps_the_shards_unless_the_member_needs_a_copy(cluster: Cluster) -> None:
+def test_fence_keeps_the_message_shards_unless_the_member_needs_a_volume_copy(cluster: Cluster) -> None:
     members, messages = deploy(cluster, pc_log_hold=False)  # so that the fenced member needs a copy
     messages.publish(topics=2, replicas=1)
-    doomed, confirmed = topics_only_on(messages, 3), {"pc_discard_messages": f"{NAME}-3"}
-    assert_refused(members, doomed, "fence", pc_ordinal=3)
-    run_successfully(members, "fence", pc_ordinal=3, **confirmed)
+    topics_at_risk, confirmation = list_topics_only_on(messages, 3), {"pc_discard_messages": f"{NAME}-3"}
+    assert_refused(members, topics_at_risk, "fence", pc_ordinal=3)
+    run_successfully(members, "fence", pc_ordinal=3, **confirmation)
     run_successfully(members, "fence", pc_ordinal=3, pc_fence=False)
     assert messages.count_lost() == {}
 
-    run_successfully(members, "fence", pc_ordinal=3, **confirmed)
+    run_successfully(members, "fence", pc_ordinal=3, **confirmation)
     write_past_log_retention(members)
     assert run_expecting_refusal(members, "fence", pc_ordinal=3, pc_fence=False) == "messages_at_risk"
-    run_successfully(members, "fence", pc_ordinal=3, pc_fence=False, **confirmed)
-    assert set(messages.count_lost()) == doomed
+    run_successfully(members, "fence", pc_ordinal=3, pc_fence=False, **confirmation)
+    assert set(messages.count_lost()) == topics_at_risk
 
 
-def test_a_dead_cluster_is_recovered_and_the_survivors_keep_their_shards(cluster: Cluster) -> None:
+def test_recover_of_a_stopped_cluster_keeps_the_message_shards_of_the_surviving_members(
+    cluster: Cluster,
+) -> None:
     members, messages = deploy(cluster)
     messages.publish(topics=2, replicas=1)
     messages.publish(topics=4, replicas=2)
-    doomed, own = topics_only_on(messages, 3), [read_pv_name(members, ordinal) for ordinal in (1, 2)]
+    topics_at_risk, survivor_volumes = (
+        list_topics_only_on(messages, 3),
+        [read_pv_name(members, ordinal) for ordinal in (1, 2)],
+    )
     stop_all_members(members)
     delete_member_volumes(members, 3)
 
     plan = run_successfully(members, "recover").last_result("pc_recover")["plan"]
     assert "unknown" in plan[-1] and f"{NAME}-3" in plan[-1]
     result = run_successfully(members, "recover", pc_confirm=NAME).last_result("pc_recover")
-    assert doomed and all(topic in " ".join(result["concerns"]) for topic in doomed)
-    assert [read_pv_name(members, ordinal) for ordinal in (1, 2)] == own
-    assert set(messages.count_lost()) == doomed
+    assert topics_at_risk and all(topic in " ".join(result["concerns"]) for topic in topics_at_risk)
+    assert [read_pv_name(members, ordinal) for ordinal in (1, 2)] == survivor_volumes
+    assert set(messages.count_lost()) == topics_at_risk

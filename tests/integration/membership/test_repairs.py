@@ -30,66 +30,69 @@ pytestmark = pytest.mark.long
 
 
 def test_wake_accepts_restored_volumes_after_a_confirmation(cluster):
-    three = deploy_generation(cluster, "v0_4")
-    with expect_no_lost_writes(three):
-        run_successfully(three, "hibernate", pc_backup_first=False)
-        recreate_pvcs_from_snapshots(three)
-        assert run_expecting_refusal(three, "recover", pc_confirm=NAME) == "asleep"
-        assert run_expecting_refusal(three, "wake") == "volume_changed"
-        run_successfully(three, "wake", pc_confirm=NAME)
-    status = run_status(three)
+    members = deploy_generation(cluster, "v0_4")
+    with expect_no_lost_writes(members):
+        run_successfully(members, "hibernate", pc_backup_first=False)
+        recreate_pvcs_from_snapshots(members)
+        assert run_expecting_refusal(members, "recover", pc_confirm=NAME) == "asleep"
+        assert run_expecting_refusal(members, "wake") == "volume_changed"
+        run_successfully(members, "wake", pc_confirm=NAME)
+    status = run_status(members)
     assert status["healthy"] and "claim_unknown" not in status["codes"]
 
 
 def test_wake_starts_no_member_if_one_restored_volume_is_older(cluster):
-    three = deploy_generation(cluster, "contract")
-    backup = create_backup(three, pc_ordinal=2)
-    three.write_key("after the snapshot")
-    run_successfully(three, "hibernate", pc_backup_first=False)
-    delete_member_volumes(three, 2)
-    snapshot = read_verified_manifest(three, backup["id"])["data"]["snapshot"]["name"]
+    members = deploy_generation(cluster, "contract")
+    backup = create_backup(members, pc_ordinal=2)
+    members.write_key("after the snapshot")
+    run_successfully(members, "hibernate", pc_backup_first=False)
+    delete_member_volumes(members, 2)
+    snapshot = read_verified_manifest(members, backup["id"])["data"]["snapshot"]["name"]
     source = {"apiGroup": "snapshot.storage.k8s.io", "kind": "VolumeSnapshot", "name": snapshot}
-    create_pvc(three, f"data-{NAME}-2", "1Gi", dataSource=source)
-    assert three.play("wake", quick=False, pc_confirm=NAME).failure()["reason"] == "woke_behind"
-    assert not three.get("pods")["items"] and len(three.get("pvc")["items"]) == 3
+    create_pvc(members, f"data-{NAME}-2", "1Gi", dataSource=source)
+    assert members.play("wake", quick=False, pc_confirm=NAME).failure()["reason"] == "woke_behind"
+    assert not members.get("pods")["items"] and len(members.get("pvc")["items"]) == 3
 
 
 @pytest.mark.parametrize("fault", ["scaled by hand", "crashes"])
 def test_scale_removes_voters_that_cannot_start(cluster, fault):
-    five = deploy_generation(cluster, "v0_4", pc_replicas=5)
-    with expect_no_lost_writes(five):
+    members = deploy_generation(cluster, "v0_4", pc_replicas=5)
+    with expect_no_lost_writes(members):
         if fault == "crashes":
-            faults.corrupt_member(five, 4)
+            faults.corrupt_member(members, 4)
         else:
-            five.scale(3)
-            delete_member_volumes(five, 5)
-            wait_until(lambda: not five.find("pod", f"{NAME}-4"))
-        print(rerun_until_complete(five, "pc_scale", replicas=3, **KILLED_RUN_OPTIONS))
-        assert_member_count(five, 3)
-    assert len(five.get("pvc")["items"]) == 3 and run_successfully(five, "scale", pc_replicas=3).changed == 0
+            members.scale(3)
+            delete_member_volumes(members, 5)
+            wait_until(lambda: not members.find("pod", f"{NAME}-4"))
+        print(rerun_until_complete(members, "pc_scale", replicas=3, **KILLED_RUN_OPTIONS))
+        assert_member_count(members, 3)
+    assert (
+        len(members.get("pvc")["items"]) == 3
+        and run_successfully(members, "scale", pc_replicas=3).changed == 0
+    )
 
 
-def test_one_member_is_updated_and_restored_with_the_current_password(cluster):
-    one = deploy_generation(cluster, "v0_4", pc_replicas=1)
-    one.ordinals = (1,)
-    one.write_key("before", "kept")
-    backup, credentials = create_backup(one), login.read_secret(one)
-    login.apply_secret(one, **{**credentials, "password": "the-current-password"})
-    assert "DOWNTIME" in one.play_successfully("deploy").output
+def test_single_member_cluster_is_updated_and_restored_with_the_current_password(cluster):
+    members = deploy_generation(cluster, "v0_4", pc_replicas=1)
+    members.ordinals = (1,)
+    members.write_key("before", "kept")
+    backup, credentials = create_backup(members), login.read_secret(members)
+    login.apply_secret(members, **{**credentials, "password": "the-current-password"})
+    assert "DOWNTIME" in members.play_successfully("deploy").output
 
-    kubectl("delete", "statefulset,pvc", "--all", "-n", one.namespace)
-    restore(one, backup["id"])
-    assert one.list_values(1, "before") == ["kept"]
-    assert login.can_log_in(read_member_ip(one, 1), "admin", "the-current-password")
-    assert not login.can_log_in(read_member_ip(one, 1), "admin", credentials["password"])
+    kubectl("delete", "statefulset,pvc", "--all", "-n", members.namespace)
+    restore(members, backup["id"])
+    assert members.list_values(1, "before") == ["kept"]
+    assert login.can_log_in(read_member_ip(members, 1), "admin", "the-current-password")
+    assert not login.can_log_in(read_member_ip(members, 1), "admin", credentials["password"])
 
 
-def test_one_member_is_rolled_back_from_an_image_that_crashes(cluster):
-    one = deploy_generation(cluster, "contract", pc_replicas=1)
-    one.ordinals = (0,)
-    one.write_key("before", "kept")
-    run = one.play("upgrade", quick=False, pc_image=f"{IMAGE_PREFIX}0.4.2-exit-at-start", **STEP_TIMEOUTS)
+def test_single_member_cluster_is_rolled_back_from_an_image_that_crashes(cluster):
+    members = deploy_generation(cluster, "contract", pc_replicas=1)
+    members.ordinals = (0,)
+    members.write_key("before", "kept")
+    run = members.play("upgrade", quick=False, pc_image=f"{IMAGE_PREFIX}0.4.2-exit-at-start", **STEP_TIMEOUTS)
     assert run.failure()["reason"] == "pod_crashing", run.output
-    run_successfully(one, "rollback")
-    run_successfully(one, "restart")
-    assert one.list_values(0, "before") == ["kept"]
+    run_successfully(members, "rollback")
+    run_successfully(members, "restart")
+    assert members.list_values(0, "before") == ["kept"]

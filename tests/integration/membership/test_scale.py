@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Members join and leave under a writer; who has left never votes from its volume again."""
+"""Members join and leave while a client writes. A removed member never votes from its old volume again."""
 
 from __future__ import annotations
 
@@ -30,39 +30,44 @@ from .support import (
 )
 
 
-def test_one_that_has_left_never_votes_from_its_volume(cluster: Cluster) -> None:
-    five = deploy_generation(cluster, "contract", pc_replicas=5)
-    old = read_pv_name(five, 3)
-    kept = run_successfully(five, "scale", pc_replicas=3, pc_gather=True).last_result("pc_scale")["kept"]
-    assert old in [each["volume"] for each in kept] and not five.find("pvc", f"data-{NAME}-3")
+def test_scale_out_never_reuses_the_old_volume_of_a_removed_member(cluster: Cluster) -> None:
+    members = deploy_generation(cluster, "contract", pc_replicas=5)
+    old_volume = read_pv_name(members, 3)
+    kept = run_successfully(members, "scale", pc_replicas=3, pc_gather=True).last_result("pc_scale")["kept"]
+    assert old_volume in [each["volume"] for each in kept] and not members.find("pvc", f"data-{NAME}-3")
 
-    # Somebody gives it its claim back.
-    kubectl("patch", "pv", old, "-p", '{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}')
-    claim = five.get("pvc", f"data-{NAME}-0")
-    claim |= {"metadata": {"name": f"data-{NAME}-3"}, "spec": {**claim["spec"], "volumeName": old}}
-    kubectl("create", "-n", five.namespace, "-f", "-", text=json.dumps(claim))
-    assert run_expecting_refusal(five, "scale", pc_replicas=5) == "volume_left"
-    assert run_expecting_refusal(five, "deploy", pc_replicas=5) == "replicas_changed"
+    # An administrator recreates the member's PVC on the old volume.
+    kubectl("patch", "pv", old_volume, "-p", '{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}')
+    pvc = members.get("pvc", f"data-{NAME}-0")
+    pvc |= {"metadata": {"name": f"data-{NAME}-3"}, "spec": {**pvc["spec"], "volumeName": old_volume}}
+    kubectl("create", "-n", members.namespace, "-f", "-", text=json.dumps(pvc))
+    assert run_expecting_refusal(members, "scale", pc_replicas=5) == "volume_left"
+    assert run_expecting_refusal(members, "deploy", pc_replicas=5) == "replicas_changed"
 
-    # Or has the volume wait for the next one.
-    kubectl("delete", "pvc", f"data-{NAME}-3", "-n", five.namespace)
-    wait_until(lambda: five.get("pv", old)["status"]["phase"] == "Released")
-    kubectl("patch", "pv", old, "-p", '{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}')
-    run_successfully(five, "scale", pc_replicas=5)
-    assert_member_count(five, 5)
-    assert read_pv_name(five, 3) != old and five.get("pv", old)["status"]["phase"] == "Released"
+    # An administrator reserves the old volume for the member's next PVC.
+    kubectl("delete", "pvc", f"data-{NAME}-3", "-n", members.namespace)
+    wait_until(lambda: members.get("pv", old_volume)["status"]["phase"] == "Released")
+    kubectl("patch", "pv", old_volume, "-p", '{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}')
+    run_successfully(members, "scale", pc_replicas=5)
+    assert_member_count(members, 5)
+    assert (
+        read_pv_name(members, 3) != old_volume
+        and members.get("pv", old_volume)["status"]["phase"] == "Released"
+    )
 
 
-def test_three_become_five_and_three_and_nobody_restarts(three: RealCluster) -> None:
-    old, before = write_past_log_retention(three), list_pod_restarts(three)
+def test_scale_from_three_to_five_members_and_back_restarts_no_member(three: RealCluster) -> None:
+    earlier_writes, restarts = write_past_log_retention(three), list_pod_restarts(three)
     with expect_no_lost_writes(three, choose_write_pause(three)):
         plan = run_successfully(three, "scale", "--check", pc_replicas=5).last_result("pc_scale")["plan"]
         run = run_successfully(three, "scale", pc_replicas=5, pc_gather=True)
         print(run.output)
         assert run.last_result("pc_scale")["plan"] == plan
         assert_member_count(three, 5)
-    assert count_missing_values(three, old) == {} and list_pod_restarts(three)[:3] == before
-    assert three.play_successfully("deploy").changed == 0, "it is what a deployment of five makes, unasked"
+    assert count_missing_values(three, earlier_writes) == {} and list_pod_restarts(three)[:3] == restarts
+    assert three.play_successfully("deploy").changed == 0, (
+        "deploy without pc_replicas must accept the five members"
+    )
 
     with expect_no_lost_writes(three):
         print(run_successfully(three, "scale", pc_replicas=3, pc_gather=True).output)
@@ -72,28 +77,36 @@ def test_three_become_five_and_three_and_nobody_restarts(three: RealCluster) -> 
 
 @pytest.mark.long
 @pytest.mark.parametrize("profile", ["contract", "v0_4"])
-def test_one_becomes_five_and_three_killed_at_every_action(cluster: Cluster, profile: str) -> None:
-    one = deploy_generation(cluster, profile, pc_replicas=1, pc_guard_claims=True)
-    with expect_no_lost_writes(one, choose_write_pause(one)):
-        died = rerun_until_complete(one, "pc_scale", replicas=5, gather=True, **KILLED_RUN_OPTIONS)
-        assert_member_count(one, 5)
-        died += rerun_until_complete(one, "pc_scale", replicas=3, gather=True, **KILLED_RUN_OPTIONS)
-        assert_member_count(one, 3)
-    print(f"killed {len(died)} times")
-    assert len(died) > 15 and len(one.get("pvc")["items"]) == 3
+def test_scale_from_one_to_five_to_three_members_resumes_after_a_kill_at_every_action(
+    cluster: Cluster, profile: str
+) -> None:
+    members = deploy_generation(cluster, profile, pc_replicas=1, pc_guard_claims=True)
+    with expect_no_lost_writes(members, choose_write_pause(members)):
+        kill_points = rerun_until_complete(members, "pc_scale", replicas=5, gather=True, **KILLED_RUN_OPTIONS)
+        assert_member_count(members, 5)
+        kill_points += rerun_until_complete(
+            members, "pc_scale", replicas=3, gather=True, **KILLED_RUN_OPTIONS
+        )
+        assert_member_count(members, 3)
+    print(f"killed {len(kill_points)} times")
+    assert len(kill_points) > 15 and len(members.get("pvc")["items"]) == 3
 
 
-def test_what_is_half_done_holds_others_up_and_is_undone_by_the_number_of_before(cluster: Cluster) -> None:
-    three = deploy_generation(cluster, "contract")
-    assert run_expecting_refusal(three, "scale", pc_replicas=4) == "replicas_even"
-    assert run_expecting_refusal(three, "scale", pc_replicas=1) == "replicas_too_few"
+def test_unfinished_scale_blocks_deploy_and_is_undone_by_scaling_to_the_previous_count(
+    cluster: Cluster,
+) -> None:
+    members = deploy_generation(cluster, "contract")
+    assert run_expecting_refusal(members, "scale", pc_replicas=4) == "replicas_even"
+    assert run_expecting_refusal(members, "scale", pc_replicas=1) == "replicas_too_few"
 
-    died: list[str] = []
-    while not died or not died[-1].endswith(Phrase.NEW_MEMBER_STARTS):
-        died.append(run_until_killed(three, "pc_scale", died, replicas=5, **KILLED_RUN_OPTIONS))
-        assert died[-1], f"scaling finished before the test saw a new member start: {died}"
-    assert run_expecting_refusal(three, "deploy") == "scale_unfinished"
+    kill_points: list[str] = []
+    while not kill_points or not kill_points[-1].endswith(Phrase.NEW_MEMBER_STARTS):
+        kill_points.append(
+            run_until_killed(members, "pc_scale", kill_points, replicas=5, **KILLED_RUN_OPTIONS)
+        )
+        assert kill_points[-1], f"scaling finished before the test saw a new member start: {kill_points}"
+    assert run_expecting_refusal(members, "deploy") == "scale_unfinished"
 
-    run_successfully(three, "scale", pc_replicas=3)
-    assert_member_count(three, 3)
-    assert run_expecting_refusal(three, "rollback") == "replicas_changed"
+    run_successfully(members, "scale", pc_replicas=3)
+    assert_member_count(members, 3)
+    assert run_expecting_refusal(members, "rollback") == "replicas_changed"

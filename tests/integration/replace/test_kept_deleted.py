@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Snapshots of RobustMQ 0.1 delete nothing: whoever was filled by one still has what was deleted meanwhile.
+"""Raft snapshots of RobustMQ 0.1 delete nothing, so a member that installs one keeps deleted records.
 
-It may lead afterwards, and is the odd one all the same; a copy of another's volume heals it.
+That member is reported even if it becomes the leader. A copy of another member's volume repairs it.
 """
 
 from __future__ import annotations
@@ -21,53 +21,62 @@ from tests.integration.support.playbooks.call_health import probe_health, reason
 from tests.integration.support.playbooks.health_cases import find_roles, poll_until_healthy, read_member_ip
 from tests.integration.support.playbooks.replace_runs import run_replace
 
-SOON: Object = {"REFERENCE_SNAPSHOT_EVERY": "50", "REFERENCE_LOG_KEPT": "50"}
-MANY = 100  # values; whoever is more than 50 entries behind is filled by a snapshot
+FREQUENT_SNAPSHOTS: Object = {"REFERENCE_SNAPSHOT_EVERY": "50", "REFERENCE_LOG_KEPT": "50"}
+VALUE_COUNT = 100  # a member that is more than 50 entries behind receives a snapshot
 
 
-def write(address: str, word: str) -> None:
-    """So many values, each acknowledged by the leader."""
-    line = MemberConnection(address, service=V0_1_KV_SERVICE)
-    for number in range(MANY):
-        line.put(f"{word}/{number}", f"{word} {number}")
-    line.close()
+def write_values(address: str, prefix: str) -> None:
+    """Write ``VALUE_COUNT`` keys with the prefix. The leader acknowledges each write."""
+    connection = MemberConnection(address, service=V0_1_KV_SERVICE)
+    for number in range(VALUE_COUNT):
+        connection.put(f"{prefix}/{number}", f"{prefix} {number}")
+    connection.close()
 
 
-def held(cluster: Cluster, word: str) -> list[str]:
-    """What each member itself has as the last of these values."""
+def read_last_values(cluster: Cluster, prefix: str) -> list[str]:
+    """Return the value of the last key with the prefix, from each member's own store."""
     return [
-        get_key(read_member_ip(cluster, o), f"{word}/{MANY - 1}", service=V0_1_KV_SERVICE)
+        get_key(read_member_ip(cluster, o), f"{prefix}/{VALUE_COUNT - 1}", service=V0_1_KV_SERVICE)
         for o in cluster.ordinals
     ]
 
 
 @pytest.mark.long
-def test_what_a_leader_alone_holds_was_deleted_and_a_copy_of_another_heals_it(cluster: Cluster) -> None:
+def test_deleted_records_on_the_leader_are_reported_as_surplus_and_a_volume_copy_removes_them(
+    cluster: Cluster,
+) -> None:
     cluster.profile, image, _groups = GENERATIONS[1]
     cluster.ordinals, cluster.service = (1, 2, 3), V0_1_KV_SERVICE
-    run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image, pc_env=SOON)
+    run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image, pc_env=FREQUENT_SNAPSHOTS)
     assert run.exit_code == 0, run.output
 
-    def ask(**options: t.Any) -> Object:
+    def read_health(**options: t.Any) -> Object:
         return probe_health(cluster.namespace, profile=cluster.profile, request_timeout=5, **options)
 
-    first = find_roles(poll_until_healthy(cluster, request_timeout=5))
-    odd, address = first.follower, read_member_ip(cluster, first.leader)
-    write(address, "gone")
-    wait_until(lambda: held(cluster, "gone"), lambda found: "" not in found)
-    with suspend_until_log_is_purged(cluster, odd, first.leader):
-        for number in range(MANY):
-            delete_key(address, f"gone/{number}", service=V0_1_KV_SERVICE)
-        write(address, "new")
-    wait_until(ask, lambda found: ("content_surplus", odd) in reason_codes_with_members(found))
+    roles = find_roles(poll_until_healthy(cluster, request_timeout=5))
+    follower, leader_ip = roles.follower, read_member_ip(cluster, roles.leader)
+    write_values(leader_ip, "gone")
+    wait_until(lambda: read_last_values(cluster, "gone"), lambda result: "" not in result)
+    with suspend_until_log_is_purged(cluster, follower, roles.leader):
+        for number in range(VALUE_COUNT):
+            delete_key(leader_ip, f"gone/{number}", service=V0_1_KV_SERVICE)
+        write_values(leader_ip, "new")
+    wait_until(read_health, lambda result: ("content_surplus", follower) in reason_codes_with_members(result))
 
-    make_leader(cluster, odd)
-    told = wait_until(ask, lambda found: reason_codes_with_members(found) == {("content_surplus", odd)})
-    assert [m["content"]["missing"] for m in told["members"]] == [0, 0, 0], "nobody lacks what was deleted"
+    make_leader(cluster, follower)
+    health = wait_until(
+        read_health, lambda result: reason_codes_with_members(result) == {("content_surplus", follower)}
+    )
+    assert [m["content"]["missing"] for m in health["members"]] == [0, 0, 0], (
+        "deleted records must not count as missing"
+    )
 
-    healed = run_replace(cluster, odd, pc_fill="seed", **UNFROZEN_SNAPSHOTS)
-    assert healed.exit_code == 0, healed.output
-    assert "copy" in {step["step"] for step in healed.last_result("pc_replace_member")["plan"]}
-    same = wait_until(lambda: ask(content="full"), lambda found: bool(found["healthy"]))
-    assert [m["content"]["surplus"] for m in same["members"]] == [0, 0, 0]
-    assert (held(cluster, "gone"), held(cluster, "new")) == ([""] * 3, [f"new {MANY - 1}"] * 3)
+    repair_run = run_replace(cluster, follower, pc_fill="seed", **UNFROZEN_SNAPSHOTS)
+    assert repair_run.exit_code == 0, repair_run.output
+    assert "copy" in {step["step"] for step in repair_run.last_result("pc_replace_member")["plan"]}
+    repaired_health = wait_until(lambda: read_health(content="full"), lambda result: bool(result["healthy"]))
+    assert [m["content"]["surplus"] for m in repaired_health["members"]] == [0, 0, 0]
+    assert (read_last_values(cluster, "gone"), read_last_values(cluster, "new")) == (
+        [""] * 3,
+        [f"new {VALUE_COUNT - 1}"] * 3,
+    )

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member is given a copy of another's volume on a real cluster, and whoever does it dies after each of its
-writes: nobody ever starts on anything else, and the next run goes on.
+"""A member gets a copy of another member's volume, and the run is killed after each of its API writes.
+
+The member never starts on any other volume, and the next run continues the replacement.
 """
 
 from __future__ import annotations
@@ -22,9 +23,9 @@ from tests.integration.support.playbooks.replace_runs import find_member_pvc, re
 from tests.integration.support.playbooks.upgrade_runs import list_unready_members, read_pod_uid
 from tests.phrases import Phrase
 
-HOLD = "placement-center.robustmq.io/replacing"
-LABEL = f"placement-center.robustmq.io/seed={NAME}"
-COPY: Object = {
+FINALIZER = "placement-center.robustmq.io/replacing"
+SEED_LABEL = f"placement-center.robustmq.io/seed={NAME}"
+COPY_OPTIONS: Object = {
     "fill": "seed",
     "snapshot_class": UNFROZEN_SNAPSHOTS["pc_snapshot_class"],
     "stable_seconds": 1,
@@ -39,17 +40,18 @@ ACTIONS = {
         "SaveReplacementRecord done",
     ),
 }
-PAUSE = 0.1  # seconds between two writes: a copy may be so old that more would be missing from the log
+# The time between two writes. At a higher rate, the raft log could lose the entries that follow the copy.
+WRITE_INTERVAL_SECONDS = 0.1
 
 
-def meta(cluster: Cluster, ordinal: int) -> Object:
-    """Of a member's claim; empty where it has none."""
+def read_pvc_metadata(cluster: Cluster, ordinal: int) -> Object:
+    """Return the metadata of a member's PVC; empty if the PVC does not exist."""
     return t.cast(Object, find_member_pvc(cluster, ordinal).get("metadata", {}))
 
 
 @pytest.mark.long
 def test_an_isolated_member_and_a_leader_get_volume_copies_without_lost_writes(cluster: Cluster) -> None:
-    cluster.profile, image, _groups = GENERATIONS[-1]  # whose snapshots bring nothing
+    cluster.profile, image, _groups = GENERATIONS[-1]  # its raft snapshots contain no records
     cluster.ordinals = (1, 2, 3)
     run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image)
     assert run.exit_code == 0, run.output
@@ -58,8 +60,8 @@ def test_an_isolated_member_and_a_leader_get_volume_copies_without_lost_writes(c
 
 
 def check_isolated_member_stops_before_the_copy(cluster: Cluster) -> None:
-    """Its process runs, and would acknowledge writes again with the vote that the copy has too."""
-    with Writer(cluster, PAUSE) as writer, isolate_members(cluster, 3):
+    """The isolated process still runs, and could acknowledge writes with the same vote as the copy."""
+    with Writer(cluster, WRITE_INTERVAL_SECONDS) as writer, isolate_members(cluster, 3):
         run = run_replace(cluster, 3, pc_fill="seed", pc_discard=f"{NAME}-3", **UNFROZEN_SNAPSHOTS)
     assert run.exit_code == 0, run.output
     assert run.output.index(Phrase.POD_STOPPED) < run.output.index(Phrase.GETS_COPY)
@@ -67,34 +69,46 @@ def check_isolated_member_stops_before_the_copy(cluster: Cluster) -> None:
 
 
 def check_leader_replacement_resumes_after_every_write(cluster: Cluster) -> None:
-    """The member leads. Its own vote must not be in the copy, or it would lead on in a term in which others
-    have written since.
+    """Replace the leader's volume.
+
+    The copy must not contain the leader's own vote. Otherwise the member would continue to lead in a term in
+    which other members have written since.
     """
     member = find_roles(poll_until_healthy(cluster, request_timeout=5)).leader
-    name, old = f"{NAME}-{member}", meta(cluster, member)["uid"]
-    others = [read_pod_uid(cluster, o) for o in cluster.ordinals if o != member]
-    died: list[str] = []
-    with Writer(cluster, PAUSE) as writer:
+    pod_name, old_uid = f"{NAME}-{member}", read_pvc_metadata(cluster, member)["uid"]
+    other_pod_uids = [read_pod_uid(cluster, o) for o in cluster.ordinals if o != member]
+    kill_points: list[str] = []
+    with Writer(cluster, WRITE_INTERVAL_SECONDS) as writer:
         while True:
-            given_up = meta(cluster, member).get("uid") not in (None, old)
-            write = run_replace_until_killed(cluster, member, died, discard="" if given_up else name, **COPY)
+            has_new_pvc = read_pvc_metadata(cluster, member).get("uid") not in (None, old_uid)
+            write = run_replace_until_killed(
+                cluster, member, kill_points, discard="" if has_new_pvc else pod_name, **COPY_OPTIONS
+            )
             if not write:
                 break
             print(f"killed after {write}", flush=True)
-            died.append(write)
-            assert set(list_unready_members(cluster)) <= {name}, "the others serve"
-    assert {write.partition(":")[0] for write in died} >= ACTIONS
+            kill_points.append(write)
+            assert set(list_unready_members(cluster)) <= {pod_name}, "the other members must stay Ready"
+    assert {write.partition(":")[0] for write in kill_points} >= ACTIONS
 
-    wanted = {"profile": cluster.profile, "request_timeout": 5, "content": "full"}
-    found = wait_until(lambda: probe_health(cluster.namespace, **wanted), lambda said: bool(said["healthy"]))
-    assert [m["content"]["missing"] for m in found["members"]] == [0, 0, 0], found["members"]
-    assert find_roles(found).leader != member
-    assert [read_pod_uid(cluster, o) for o in cluster.ordinals if o != member] == others, (
-        "nobody else was touched"
+    options = {"profile": cluster.profile, "request_timeout": 5, "content": "full"}
+    health = wait_until(
+        lambda: probe_health(cluster.namespace, **options), lambda result: bool(result["healthy"])
+    )
+    assert [m["content"]["missing"] for m in health["members"]] == [0, 0, 0], health["members"]
+    assert find_roles(health).leader != member
+    assert [read_pod_uid(cluster, o) for o in cluster.ordinals if o != member] == other_pod_uids, (
+        "no other pod may be recreated"
     )
 
-    mine = meta(cluster, member)
-    assert mine["uid"] != old and "deletionTimestamp" not in mine and HOLD not in mine.get("finalizers", [])
-    left = kubectl("get", "pvc,pod,volumesnapshot", "-n", cluster.namespace, "-l", LABEL, "-o", "name")
-    assert (read_replace_phase(cluster), left) == ("done", ""), "nothing is left of the copy's making"
+    metadata = read_pvc_metadata(cluster, member)
+    assert (
+        metadata["uid"] != old_uid
+        and "deletionTimestamp" not in metadata
+        and FINALIZER not in metadata.get("finalizers", [])
+    )
+    leftovers = kubectl(
+        "get", "pvc,pod,volumesnapshot", "-n", cluster.namespace, "-l", SEED_LABEL, "-o", "name"
+    )
+    assert (read_replace_phase(cluster), leftovers) == ("done", ""), "no temporary object may remain"
     assert writer.acknowledged and writer.find_lost_writes() == []

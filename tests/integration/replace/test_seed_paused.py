@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the storage makes no snapshots, another member is stopped and copied: with consent, and for no longer
-than that, whatever becomes of the run.
+"""On storage without snapshots, another member is stopped so that its files can be copied.
+
+That needs the user's permission, and never lasts longer than permitted, even if the run is killed.
 """
 
 from __future__ import annotations
@@ -26,13 +27,13 @@ from tests.integration.support.playbooks.replace_runs import (
 )
 from tests.integration.support.playbooks.upgrade_runs import read_pod_uid
 
-LABEL = f"placement-center.robustmq.io/seed={NAME}"
-COPY: Object = {"fill": "seed", "stable_seconds": 1, "step_timeout": 120}
-PAUSE = 0.1  # seconds between two writes
+SEED_LABEL = f"placement-center.robustmq.io/seed={NAME}"
+COPY_OPTIONS: Object = {"fill": "seed", "stable_seconds": 1, "step_timeout": 120}
+WRITE_INTERVAL_SECONDS = 0.1
 
 
-def deployed(cluster: Cluster) -> Cluster:
-    """Three of a server whose snapshots bring nothing; the first one leads."""
+def deploy_without_snapshots(cluster: Cluster) -> Cluster:
+    """Deploy three members whose raft snapshots contain no records. The first member is the leader."""
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     run = cluster.play(
@@ -42,80 +43,91 @@ def deployed(cluster: Cluster) -> Cluster:
     return cluster
 
 
-def ended_right(cluster: Cluster, writer: Writer) -> None:
-    found = poll_until_healthy(cluster, request_timeout=5, content="full", min_free_percent=0)
-    assert [m["content"]["missing"] for m in found["members"]] == [0, 0, 0]
+def assert_replacement_finished(cluster: Cluster, writer: Writer) -> None:
+    health = poll_until_healthy(cluster, request_timeout=5, content="full", min_free_percent=0)
+    assert [m["content"]["missing"] for m in health["members"]] == [0, 0, 0]
     assert writer.acknowledged and writer.find_lost_writes() == []
     assert read_replace_phase(cluster) == "done"
 
-    wait_until(lambda: not kubectl("get", "pvc,pod", "-n", cluster.namespace, "-l", LABEL, "-o", "name"))
+    wait_until(lambda: not kubectl("get", "pvc,pod", "-n", cluster.namespace, "-l", SEED_LABEL, "-o", "name"))
     wait_until(lambda: cluster.get("statefulset", NAME)["status"].get("updatedReplicas") == 3)
 
 
 @pytest.mark.core
-def test_the_files_of_a_stopped_member_are_copied_once_that_is_allowed(
+def test_replace_member_copies_the_files_of_a_stopped_member_only_with_a_write_pause(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    """The source is above the member, where the controller makes no pod."""
+    """The source has a higher ordinal than the replaced member, so the controller does not create its pod."""
     account = operator("observe", "replace_member")
-    members = deployed(cluster)
+    members = deploy_without_snapshots(cluster)
     members.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
-    asked = {"pc_seed_from": 3, "pc_discard": f"{NAME}-2"}
-    pods = [read_pod_uid(members, ordinal) for ordinal in members.ordinals]
+    options = {"pc_seed_from": 3, "pc_discard": f"{NAME}-2"}
+    pod_uids = [read_pod_uid(members, ordinal) for ordinal in members.ordinals]
 
-    refusal = run_replace(members, 2, **asked).failure()
+    refusal = run_replace(members, 2, **options).failure()
     assert refusal["reason"] == "no_snapshot_class" and "128 MiB" in refusal["msg"]
-    assert [read_pod_uid(members, ordinal) for ordinal in members.ordinals] == pods
+    assert [read_pod_uid(members, ordinal) for ordinal in members.ordinals] == pod_uids
 
-    allowed = 3 * parse_suggested_pause(refusal)  # other tests share the machine
-    with Writer(members, PAUSE) as writer:
-        run = run_replace(members, 2, **asked, pc_pause_writes=allowed)
+    pause_seconds = 3 * parse_suggested_pause(refusal)  # other tests share the machine
+    with Writer(members, WRITE_INTERVAL_SECONDS) as writer:
+        run = run_replace(members, 2, **options, pc_pause_writes=pause_seconds)
     assert run.exit_code == 0, run.output
 
     plan = run.last_result("pc_replace_member")["plan"]
     assert [step["step"] for step in plan][-4:] == ["pause", "copy", "release", "start"]
-    assert read_pod_uid(members, 1) == pods[0] and 0 < writer.longest_gap_seconds < allowed
-    ended_right(members, writer)
+    assert read_pod_uid(members, 1) == pod_uids[0] and 0 < writer.longest_gap_seconds < pause_seconds
+    assert_replacement_finished(members, writer)
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("member, source", [(2, 3), (3, 2)], ids=["from above", "from below"])
-def test_killed_after_every_write_of_a_pause_the_next_run_goes_on(
+@pytest.mark.parametrize(
+    "member, source", [(2, 3), (3, 2)], ids=["source has higher ordinal", "source has lower ordinal"]
+)
+def test_replacement_with_a_write_pause_resumes_after_a_kill_at_every_api_write(
     cluster: Cluster, member: int, source: int
 ) -> None:
-    members = deployed(cluster)
-    old = find_member_pvc(members, member)["metadata"]["uid"]
-    died: list[str] = []
-    with Writer(members, PAUSE) as writer:
+    members = deploy_without_snapshots(cluster)
+    old_uid = find_member_pvc(members, member)["metadata"]["uid"]
+    kill_points: list[str] = []
+    with Writer(members, WRITE_INTERVAL_SECONDS) as writer:
         while True:
-            given_up = find_member_pvc(members, member).get("metadata", {}).get("uid") not in (None, old)
-            discard = "" if given_up else f"{NAME}-{member}"
+            has_new_pvc = find_member_pvc(members, member).get("metadata", {}).get("uid") not in (
+                None,
+                old_uid,
+            )
+            discard = "" if has_new_pvc else f"{NAME}-{member}"
             write = run_replace_until_killed(
-                members, member, died, discard=discard, seed_from=source, pause_writes=200, **COPY
+                members,
+                member,
+                kill_points,
+                discard=discard,
+                seed_from=source,
+                pause_writes=200,
+                **COPY_OPTIONS,
             )
             if not write:
                 break
-            died.append(write)
+            kill_points.append(write)
 
-    assert {"CopyVolume: delete Pod a member's", "UnblockMembers: delete Pod the hold"} <= set(died)
-    ended_right(members, writer)
+    assert {"CopyVolume: delete Pod a member's", "UnblockMembers: delete Pod the hold"} <= set(kill_points)
+    assert_replacement_finished(members, writer)
 
 
 @pytest.mark.long
-def test_writes_go_on_by_themselves_where_nobody_runs_it_again(cluster: Cluster) -> None:
-    members = deployed(cluster)
-    asked = {"discard": f"{NAME}-2", "seed_from": 3, **COPY}
-    with Writer(members, PAUSE) as writer:
-        died: list[str] = []
-        while "CopyVolume: create PersistentVolumeClaim" not in died:
-            died.append(run_replace_until_killed(members, 2, died, pause_writes=40, **asked))
-            assert died[-1]
+def test_write_pause_of_a_killed_replacement_ends_without_another_run(cluster: Cluster) -> None:
+    members = deploy_without_snapshots(cluster)
+    options = {"discard": f"{NAME}-2", "seed_from": 3, **COPY_OPTIONS}
+    with Writer(members, WRITE_INTERVAL_SECONDS) as writer:
+        kill_points: list[str] = []
+        while "CopyVolume: create PersistentVolumeClaim" not in kill_points:
+            kill_points.append(run_replace_until_killed(members, 2, kill_points, pause_writes=40, **options))
+            assert kill_points[-1]
 
-        first = probe_health(members.namespace, profile=members.profile)["reasons"][0]
-        assert (first["code"], first["member"]) == ("member_held", 3)
-        before = len(writer.acknowledged)
-        wait_until(lambda: len(writer.acknowledged) > before, seconds=90)
+        first_reason = probe_health(members.namespace, profile=members.profile)["reasons"][0]
+        assert (first_reason["code"], first_reason["member"]) == ("member_held", 3)
+        write_count = len(writer.acknowledged)
+        wait_until(lambda: len(writer.acknowledged) > write_count, seconds=90)
 
         run = run_replace(members, 2, pc_pause_writes=90)
     assert run.exit_code == 0, run.output
-    ended_right(members, writer)
+    assert_replacement_finished(members, writer)

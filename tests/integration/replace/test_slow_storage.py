@@ -55,7 +55,7 @@ def wait_for_temporary_volumes_to_disappear(cluster: Cluster) -> None:
 
 
 @pytest.mark.long
-def test_slow_snapshots_are_found_before_a_member_stops_and_the_offered_pause_works(
+def test_slow_snapshots_are_detected_before_a_member_stops_and_the_suggested_pause_works(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     """The write rate would be low enough for a copy that takes 20 seconds."""
@@ -73,23 +73,25 @@ def test_slow_snapshots_are_found_before_a_member_stops_and_the_offered_pause_wo
         pod_uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
 
         with Writer(cluster, 0.025) as writer:
-            unmeasured = run_replace(cluster, 2, "--check", **options)
-            assert get_plan_by_step(unmeasured)["copy"]["seconds"] is None
-            assert Phrase.STORAGE_NOT_MEASURED in unmeasured.last_result("pc_replace_member")["summary"]
+            dry_run = run_replace(cluster, 2, "--check", **options)
+            assert get_plan_by_step(dry_run)["copy"]["seconds"] is None
+            assert Phrase.STORAGE_NOT_MEASURED in dry_run.last_result("pc_replace_member")["summary"]
             assert not read_annotation(cluster, "measured-snapshot-copy")
 
-            refused = run_replace(cluster, 2, **options)
-            print(refused.output)
-            assert refused.failure()["reason"] == "log_window"
-            assert TRANSIENT_SNAPSHOT_ERROR in refused.output
+            refused_run = run_replace(cluster, 2, **options)
+            print(refused_run.output)
+            assert refused_run.failure()["reason"] == "log_window"
+            assert TRANSIENT_SNAPSHOT_ERROR in refused_run.output
             assert [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals] == pod_uids
             wait_for_temporary_volumes_to_disappear(cluster)
 
-            scaled = cluster.play("scale", quick=False, pc_replicas=5)
-            assert scaled.failure()["reason"] == "log_window"
-            assert Phrase.MEASURES_STORAGE not in scaled.output
+            scale_run = cluster.play("scale", quick=False, pc_replicas=5)
+            assert scale_run.failure()["reason"] == "log_window"
+            assert Phrase.MEASURES_STORAGE not in scale_run.output
 
-            run = run_replace(cluster, 2, **options, pc_pause_writes=parse_suggested_pause(refused.failure()))
+            run = run_replace(
+                cluster, 2, **options, pc_pause_writes=parse_suggested_pause(refused_run.failure())
+            )
             forecast_seconds = get_plan_by_step(run)["pause"]["seconds"]
             assert Phrase.MEASURES_STORAGE not in run.output
 
@@ -109,8 +111,8 @@ def test_scale_measures_once_and_backup_waits_out_a_transient_snapshot_error(clu
         assert backup.exit_code == 0 and TRANSIENT_SNAPSHOT_ERROR in backup.output, backup.output
 
         with Writer(cluster, 0.2) as writer:
-            planned = cluster.play("scale", "--check", quick=False, pc_replicas=5)
-            assert Phrase.STORAGE_NOT_MEASURED in planned.last_result("pc_scale")["summary"]
+            dry_run = cluster.play("scale", "--check", quick=False, pc_replicas=5)
+            assert Phrase.STORAGE_NOT_MEASURED in dry_run.last_result("pc_scale")["summary"]
             run = cluster.play("scale", quick=False, pc_replicas=5, **REPLACE_TIMEOUTS)
         print(run.output)
         assert run.exit_code == 0 and run.output.count(Phrase.MEASURES_STORAGE) == 1
@@ -122,7 +124,7 @@ def test_scale_measures_once_and_backup_waits_out_a_transient_snapshot_error(clu
 
 
 @pytest.mark.long
-def test_a_chosen_file_copy_recovers_from_a_false_measurement_and_works_with_the_longest_name(
+def test_file_copy_recovers_from_a_false_measurement_and_works_with_the_longest_cluster_name(
     cluster: Cluster,
 ) -> None:
     """The first pause ends while the new volume is being provisioned. A VolumeSnapshotClass exists."""
@@ -135,18 +137,21 @@ def test_a_chosen_file_copy_recovers_from_a_false_measurement_and_works_with_the
         kubectl("annotate", "statefulset", LONGEST_NAME, "-n", cluster.namespace, annotation)
 
         plan = get_plan_by_step(run_replace(cluster, 2, "--check", **options, pc_pause_writes=600))
-        too_short = run_replace(
+        too_short_run = run_replace(
             cluster, 2, **options, pc_pause_writes=math.ceil(plan["pause"]["seconds"]) + 3
         )
-        print(too_short.output)
-        assert too_short.failure()["reason"] == "pause_exceeded"
+        print(too_short_run.output)
+        assert too_short_run.failure()["reason"] == "pause_exceeded"
         wait_for_temporary_volumes_to_disappear(cluster)
 
-        refused = run_replace(cluster, 2, **options)
-        print(refused.output)
-        assert refused.failure()["reason"] == "pause_required" and Phrase.MEASURES_STORAGE in refused.output
+        refused_run = run_replace(cluster, 2, **options)
+        print(refused_run.output)
+        assert (
+            refused_run.failure()["reason"] == "pause_required"
+            and Phrase.MEASURES_STORAGE in refused_run.output
+        )
 
-        run = run_replace(cluster, 2, **options, pc_pause_writes=parse_suggested_pause(refused.failure()))
+        run = run_replace(cluster, 2, **options, pc_pause_writes=parse_suggested_pause(refused_run.failure()))
         print(run.output)
         assert get_plan_by_step(run)["pause"]["bytes"]
 

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A backup restored beside the cluster that it was made of: proven, signed, gone again, and that cluster none
-the wiser.
+"""A drill (restore test) restores a backup alongside its cluster, verifies it and signs the result.
+
+The drill then deletes everything that it created. The running cluster is not affected.
 """
 
 from __future__ import annotations
@@ -28,8 +29,8 @@ from tests.phrases import Phrase
 KINDS = "statefulsets,configmaps,secrets,services,persistentvolumeclaims,networkpolicies"
 
 
-def untouched(cluster: Cluster, but: str) -> Object:
-    """Every object of the cluster and its pods, with their versions; without the one that may change."""
+def read_object_versions(cluster: Cluster, ignored_config_map: str) -> Object:
+    """Return the objects' resourceVersions and the member pods' UIDs, except for one ConfigMap."""
     pods = {
         p["metadata"]["name"]: p["metadata"]["uid"]
         for p in cluster.get("pods")["items"]
@@ -39,43 +40,43 @@ def untouched(cluster: Cluster, but: str) -> Object:
         **{
             name: version
             for name, version in cluster.read_resource_versions().items()
-            if name != f"ConfigMap/{but}"
+            if name != f"ConfigMap/{ignored_config_map}"
         },
         **pods,
     }
 
 
 @pytest.mark.long
-def test_a_drill_proves_a_backup_and_touches_nothing(
+def test_drill_verifies_a_backup_and_changes_nothing_in_the_running_cluster(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     kubeconfig = operator("observe", "backup", "drill-anywhere").kubeconfig
     deploy_cluster(cluster)
     wait_healthy(cluster)
-    backup = create_backup(cluster)["id"]
+    backup_id = create_backup(cluster)["id"]
     check_namespace_policy_rejects_a_drill_before_copying(cluster)
 
-    refused = run_upgrade(cluster, "0.4.0", pc_proof_max_age=1).failure()
-    assert refused["reason"] == "proof_too_old", refused
-    before = untouched(cluster, f"{NAME}-b-{backup}")
+    failure = run_upgrade(cluster, "0.4.0", pc_proof_max_age=1).failure()
+    assert failure["reason"] == "proof_too_old", failure
+    before = read_object_versions(cluster, f"{NAME}-b-{backup_id}")
     with Writer(cluster) as writer:
         run = start_upgrade(cluster, "", "drill", pc_step_timeout=120)
         run.wait_for_output(Phrase.DRILL_STARTS_MEMBERS)
         run.kill()
         assert any(each.startswith("Namespace/") for each in list_drill_leftovers(cluster))
         cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
-        again = cluster.play("drill")
-        assert again.exit_code == 0, again.output
-    result = again.last_result("pc_drill")
+        second_run = cluster.play("drill")
+        assert second_run.exit_code == 0, second_run.output
+    result = second_run.last_result("pc_drill")
     assert (
-        result["id"] == backup
+        result["id"] == backup_id
         and result["proven"]
         and any(each.startswith("Namespace/") for each in result["cleaned"])
     )
-    wait_for_condition(lambda: list_drill_leftovers(cluster) == [], "all of it is gone")
-    assert untouched(cluster, f"{NAME}-b-{backup}") == before
-    (known,) = cluster.run_module("pc_backup_info")["backups"]
-    assert (known["level"], known["proven"]) == (3, result["proven"])
+    wait_for_condition(lambda: list_drill_leftovers(cluster) == [], "the drill's objects are deleted")
+    assert read_object_versions(cluster, f"{NAME}-b-{backup_id}") == before
+    (listed_backup,) = cluster.run_module("pc_backup_info")["backups"]
+    assert (listed_backup["level"], listed_backup["proven"]) == (3, result["proven"])
     del cluster.env["K8S_AUTH_KUBECONFIG"]
     assert run_upgrade(cluster, "0.4.0", "--check", pc_proof_max_age=1, pc_backup_max_age=1).exit_code == 0
     assert writer.find_lost_writes() == []
@@ -83,59 +84,64 @@ def test_a_drill_proves_a_backup_and_touches_nothing(
     check_drill_reads_a_repository_on_a_pvc(cluster)
 
 
-def test_in_a_prepared_namespace_two_roles_and_a_fence_are_enough(
+def test_drill_in_a_prepared_namespace_needs_only_two_roles_and_an_admission_policy(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    account, scratch = operator("observe", "backup"), f"{cluster.namespace}-drill"
+    account, drill_namespace = operator("observe", "backup"), f"{cluster.namespace}-drill"
     deploy_cluster(cluster)
     wait_healthy(cluster)
-    backup = create_backup(cluster)["id"]
-    for wrong in (scratch, cluster.namespace):  # one is not there yet, in the other the members live
-        told = cluster.run_module("pc_drill", "--check", scratch=wrong)
-        assert told["reason"] == "bad_input" and wrong in told["msg"], told
-    kubectl("create", "namespace", scratch)
+    backup_id = create_backup(cluster)["id"]
+    for invalid_namespace in (
+        drill_namespace,
+        cluster.namespace,
+    ):  # a missing namespace, and the members' namespace
+        failure = cluster.run_module("pc_drill", "--check", scratch=invalid_namespace)
+        assert failure["reason"] == "bad_input" and invalid_namespace in failure["msg"], failure
+    kubectl("create", "namespace", drill_namespace)
     try:
-        for space in (cluster.namespace, scratch):
-            kubectl("label", "namespace", space, "pod-security.kubernetes.io/enforce=restricted")
-        account.grant_in_namespace(scratch, "drill")
-        account.apply_admission_policy(cluster.namespace, scratch)
-        kubectl("create", "configmap", "owners", "-n", scratch)
-        there = kubectl("get", KINDS, "-n", scratch, "-o", "name")
+        for namespace in (cluster.namespace, drill_namespace):
+            kubectl("label", "namespace", namespace, "pod-security.kubernetes.io/enforce=restricted")
+        account.grant_in_namespace(drill_namespace, "drill")
+        account.apply_admission_policy(cluster.namespace, drill_namespace)
+        kubectl("create", "configmap", "owners", "-n", drill_namespace)
+        objects_before = kubectl("get", KINDS, "-n", drill_namespace, "-o", "name")
         cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
-        begun = start_upgrade(cluster, "", "drill", pc_step_timeout=120, pc_drill_namespace=scratch)
-        begun.wait_for_output(Phrase.DRILL_STARTS_MEMBERS)
-        begun.kill()
+        killed_run = start_upgrade(
+            cluster, "", "drill", pc_step_timeout=120, pc_drill_namespace=drill_namespace
+        )
+        killed_run.wait_for_output(Phrase.DRILL_STARTS_MEMBERS)
+        killed_run.kill()
 
-        run = cluster.play("drill", pc_drill_namespace=scratch)
+        run = cluster.play("drill", pc_drill_namespace=drill_namespace)
         assert run.exit_code == 0, run.output
-        found = run.last_result("pc_drill")
-        assert (found["id"], found["scratch"]) == (backup, scratch)
-        assert f"StatefulSet/{NAME}" in found["cleaned"]
-        assert kubectl("get", KINDS, "-n", scratch, "-o", "name") == there
-        wait_for_condition(lambda: list_drill_leftovers(cluster) == [], "all of it is gone")
+        result = run.last_result("pc_drill")
+        assert (result["id"], result["scratch"]) == (backup_id, drill_namespace)
+        assert f"StatefulSet/{NAME}" in result["cleaned"]
+        assert kubectl("get", KINDS, "-n", drill_namespace, "-o", "name") == objects_before
+        wait_for_condition(lambda: list_drill_leftovers(cluster) == [], "the drill's objects are deleted")
     finally:
-        kubectl("delete", "namespace", scratch, "--wait=false")
+        kubectl("delete", "namespace", drill_namespace, "--wait=false")
 
 
 def check_drill_reads_a_repository_on_a_pvc(cluster: Cluster) -> None:
     create_repository(cluster)
-    backup = create_backup(cluster, **RESTIC)["id"]
+    backup_id = create_backup(cluster, **RESTIC)["id"]
     run = cluster.play("drill", **RESTIC)
-    assert run.exit_code == 0 and run.last_result("pc_drill")["id"] == backup, run.output
-    wait_for_condition(lambda: list_drill_leftovers(cluster) == [], "all of it is gone")
+    assert run.exit_code == 0 and run.last_result("pc_drill")["id"] == backup_id, run.output
+    wait_for_condition(lambda: list_drill_leftovers(cluster) == [], "the drill's objects are deleted")
 
 
-def only_owned_namespaces(cluster: Cluster) -> list[Object]:
-    """A policy that refuses the namespaces of this cluster's drills."""
+def build_owner_label_policy(cluster: Cluster) -> list[Object]:
+    """Return an admission policy and its binding, which reject the namespaces of this cluster's drills."""
     api, name = "admissionregistration.k8s.io/v1", f"owned-{cluster.namespace}"
-    of_drills = (
+    is_drill_namespace = (
         "has(object.metadata.labels) && 'placement-center.robustmq.io/drill' in object.metadata.labels &&"
         f" object.metadata.labels['placement-center.robustmq.io/drill'] == '{cluster.namespace}'"
     )
     rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["namespaces"]}
     policy = {
         "matchConstraints": {"resourceRules": [rule]},
-        "matchConditions": [{"name": "drills", "expression": of_drills}],
+        "matchConditions": [{"name": "drills", "expression": is_drill_namespace}],
         "validations": [
             {"expression": "'owner' in object.metadata.labels", "message": "a label owner is missing"}
         ],
@@ -153,11 +159,11 @@ def only_owned_namespaces(cluster: Cluster) -> list[Object]:
 
 
 def check_namespace_policy_rejects_a_drill_before_copying(cluster: Cluster) -> None:
-    policy = only_owned_namespaces(cluster)
+    policy = build_owner_label_policy(cluster)
     try:
         for each in policy:
             kubectl("apply", "-f", "-", text=json.dumps(each))
-        time.sleep(5)  # until the API server goes by it
+        time.sleep(5)  # until the API server enforces the policy
         run = cluster.play("drill")
         assert "a label owner is missing" in run.failure()["msg"], run.output
         assert not any(Phrase.VOLUME_FILLED in line for line in run.output.splitlines()), run.output

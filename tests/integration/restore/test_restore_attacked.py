@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Somebody who may edit ConfigMaps, and nothing more, has the operator neither touch a volume of another team
-nor start a pod.
-"""
+"""A user who can edit only ConfigMaps cannot make a playbook change another team's volume or start a pod."""
 
 from __future__ import annotations
 
@@ -18,28 +16,28 @@ from tests.integration.support.playbooks.expand_runs import run_expand
 from tests.integration.support.playbooks.restore_runs import roll_back_restore
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, wait_for_condition
 
-VOLUME = "pc-restore-volume-of-team-b"
+FOREIGN_VOLUME = "pc-restore-volume-of-team-b"
 
 
-def planted(cluster: Cluster, found: Object) -> None:
-    """Left in the cluster's namespace."""
-    kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(found))
+def apply_object(cluster: Cluster, manifest: Object) -> None:
+    """Apply an object in the cluster's namespace."""
+    kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(manifest))
 
 
 def check_forged_journal_changes_no_volume(cluster: Cluster) -> None:
-    old = {"uid": "x", "labels": {}, "spec": {}}
-    with another_team.temporary_released_pv(VOLUME):
-        before = another_team.read_pv_spec(VOLUME)
-        for changes in ({"new": {"0": VOLUME}}, {"old": {"0": [old, VOLUME]}}):
-            planted(cluster, build_forged_journal(cluster.namespace, **changes))
+    old_pvc = {"uid": "x", "labels": {}, "spec": {}}
+    with another_team.temporary_released_pv(FOREIGN_VOLUME):
+        before = another_team.read_pv_spec(FOREIGN_VOLUME)
+        for changes in ({"new": {"0": FOREIGN_VOLUME}}, {"old": {"0": [old_pvc, FOREIGN_VOLUME]}}):
+            apply_object(cluster, build_forged_journal(cluster.namespace, **changes))
             assert roll_back_restore(cluster, FAKE_BACKUP_ID).failure()["reason"] == "volume_foreign"
-        planted(cluster, build_forged_journal("kube-system"))
+        apply_object(cluster, build_forged_journal("kube-system"))
         assert roll_back_restore(cluster, FAKE_BACKUP_ID).failure()["reason"] == "journal_foreign"
-        assert another_team.read_pv_spec(VOLUME) == before
+        assert another_team.read_pv_spec(FOREIGN_VOLUME) == before
 
     kubectl("delete", "configmap", f"{NAME}-restore", "-n", cluster.namespace)
-    create_backup(cluster)  # and with it a key
-    planted(cluster, build_forged_journal(cluster.namespace))
+    create_backup(cluster)  # also creates the signing key
+    apply_object(cluster, build_forged_journal(cluster.namespace))
     assert roll_back_restore(cluster, FAKE_BACKUP_ID).failure()["reason"] == "journal_unproven"
     kubectl("delete", "configmap", f"{NAME}-restore", "-n", cluster.namespace)
     wait_healthy(cluster)
@@ -47,21 +45,24 @@ def check_forged_journal_changes_no_volume(cluster: Cluster) -> None:
 
 def check_forged_configmap_creates_no_other_statefulset(cluster: Cluster) -> None:
     live = cluster.get("statefulset", NAME)
-    kept = {"apiVersion": "apps/v1", "kind": "StatefulSet", "spec": live["spec"]}
-    kept["metadata"] = {key: live["metadata"][key] for key in ("name", "namespace", "labels", "annotations")}
+    original = {"apiVersion": "apps/v1", "kind": "StatefulSet", "spec": live["spec"]}
+    original["metadata"] = {
+        key: live["metadata"][key] for key in ("name", "namespace", "labels", "annotations")
+    }
     kubectl("delete", "statefulset", NAME, "-n", cluster.namespace, "--cascade=orphan")
     wait_for_condition(
-        lambda: not kubectl("get", "statefulset", "-n", cluster.namespace, "-o", "name"), "the set gone"
+        lambda: not kubectl("get", "statefulset", "-n", cluster.namespace, "-o", "name"),
+        "the StatefulSet is deleted",
     )
 
-    evil = json.loads(json.dumps(kept))
-    evil["spec"]["template"]["spec"]["hostNetwork"] = True
-    note = {"uid": live["metadata"]["uid"], "managers": []}
-    planted(cluster, build_config_map(f"{NAME}-recreate", {**note, "set": evil}))
+    forged = json.loads(json.dumps(original))
+    forged["spec"]["template"]["spec"]["hostNetwork"] = True
+    record = {"uid": live["metadata"]["uid"], "managers": []}
+    apply_object(cluster, build_config_map(f"{NAME}-recreate", {**record, "set": forged}))
     assert run_expand(cluster, "1Gi").failure()["reason"] == "recreate_pending"
     assert not kubectl("get", "statefulset", "-n", cluster.namespace, "-o", "name")
 
-    planted(cluster, build_config_map(f"{NAME}-recreate", {**note, "set": kept}))
+    apply_object(cluster, build_config_map(f"{NAME}-recreate", {**record, "set": original}))
     run = run_expand(cluster, "1Gi")
     assert run.exit_code == 0 and run.last_result("pc_pvc_grow")["repaired"], run.output
     wait_healthy(cluster)

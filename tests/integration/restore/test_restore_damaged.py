@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A backup that is not what it was is told by its reason; nothing is restored, and the running cluster is as
-it was.
-"""
+"""A damaged backup fails with its reason code. Nothing is restored, and the running cluster is unchanged."""
 
 from __future__ import annotations
 
@@ -36,21 +34,21 @@ from tests.integration.support.playbooks.restore_runs import (
 )
 from tests.integration.support.playbooks.upgrade_runs import read_pod_uid, wait_for_condition
 
-STATE = pathlib.Path(os.environ.get("PC_TESTBED_STATE", "/var/lib/robustmq-testbed")) / "csi"
+CSI_STATE_DIR = pathlib.Path(os.environ.get("PC_TESTBED_STATE", "/var/lib/robustmq-testbed")) / "csi"
 
 
-class Before:
-    """What a refusal must not have touched."""
+class ClusterState:
+    """The state of the cluster that a refused restore must not change."""
 
     def __init__(self, cluster: Cluster) -> None:
-        self.cluster, self.bound, self.versions = (
+        self.cluster, self.bound_volumes, self.versions = (
             cluster,
             read_bound_pv_names(cluster),
-            self._versions(cluster),
+            self._read_versions(cluster),
         )
-        self.pods = {read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals}
+        self.pod_uids = {read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals}
 
-    def _pods(self) -> set[str]:
+    def _read_pod_uids(self) -> set[str]:
         return {
             p["metadata"]["uid"]
             for p in self.cluster.get("pods")["items"]
@@ -58,15 +56,23 @@ class Before:
         }
 
     @staticmethod
-    def _versions(cluster: Cluster) -> dict[str, str]:
-        # What a restore may write, and a claim in which Kubernetes notes when it is used.
-        own = (f"ConfigMap/{NAME}-restore", f"ConfigMap/{NAME}-receipts", "PersistentVolumeClaim/repository")
-        return {k: v for k, v in cluster.read_resource_versions().items() if k not in own}
+    def _read_versions(cluster: Cluster) -> dict[str, str]:
+        # A restore may write these ConfigMaps, and Kubernetes records on the PVC when it is used.
+        ignored = (
+            f"ConfigMap/{NAME}-restore",
+            f"ConfigMap/{NAME}-receipts",
+            "PersistentVolumeClaim/repository",
+        )
+        return {k: v for k, v in cluster.read_resource_versions().items() if k not in ignored}
 
-    def stands(self) -> None:
-        wait_for_condition(lambda: self._versions(self.cluster) == self.versions, "everything as it was")
-        assert read_bound_pv_names(self.cluster) == self.bound
-        wait_for_condition(lambda: self._pods() == self.pods, "the same members, and no pod of a Job")
+    def assert_unchanged(self) -> None:
+        wait_for_condition(
+            lambda: self._read_versions(self.cluster) == self.versions, "all resourceVersions are unchanged"
+        )
+        assert read_bound_pv_names(self.cluster) == self.bound_volumes
+        wait_for_condition(
+            lambda: self._read_pod_uids() == self.pod_uids, "the same members, and no pod of a Job"
+        )
         wait_for_condition(
             lambda: (
                 len(
@@ -76,36 +82,36 @@ class Before:
                         if v["spec"]["claimRef"]["namespace"] == self.cluster.namespace
                     ]
                 )
-                == len(self.claims())
+                == len(self.list_pvc_names())
             ),
             "no copy is left",
         )
         wait_healthy(self.cluster)
 
-    def claims(self) -> list[str]:
+    def list_pvc_names(self) -> list[str]:
         return [c["metadata"]["name"] for c in self.cluster.get("pvc")["items"]]
 
 
-def refused(cluster: Cluster, backup: str, reason: str, **variables: t.Any) -> None:
-    failure = run_restore(cluster, backup, **variables).failure()
+def assert_restore_fails(cluster: Cluster, backup_id: str, reason: str, **variables: t.Any) -> None:
+    failure = run_restore(cluster, backup_id, **variables).failure()
     assert failure["reason"] == reason, failure
 
 
-def flipped(image: pathlib.Path, marker: bytes) -> None:
-    """Change one letter of a word wherever it stands in a volume's image."""
+def corrupt_image(image: pathlib.Path, marker: bytes) -> None:
+    """Change the last byte of every occurrence of the marker in a volume's image."""
     data = image.read_bytes()
     assert marker in data
     image.write_bytes(data.replace(marker, marker[:-1] + b"?"))
 
 
 @contextlib.contextmanager
-def opened(cluster: Cluster, claim: str) -> t.Iterator[pathlib.Path]:
-    """The files of a claim that no pod mounts any more."""
-    found = read_all_pvs()[cluster.get("pvc", claim)["spec"]["volumeName"]]["spec"]["csi"]
-    image = STATE / found["driver"] / "volumes" / f"{found['volumeHandle']}.img"
+def mount_volume(cluster: Cluster, pvc_name: str) -> t.Iterator[pathlib.Path]:
+    """Wait until no pod mounts the PVC, then mount its volume and yield the folder."""
+    csi = read_all_pvs()[cluster.get("pvc", pvc_name)["spec"]["volumeName"]]["spec"]["csi"]
+    image = CSI_STATE_DIR / csi["driver"] / "volumes" / f"{csi['volumeHandle']}.img"
     wait_for_condition(
         lambda: not subprocess.run(["losetup", "-j", str(image)], capture_output=True, check=True).stdout,
-        "nobody has it",
+        "the volume is detached",
     )
     with tempfile.TemporaryDirectory() as folder:
         subprocess.run(["mount", "-o", "loop", str(image), folder], check=True)
@@ -115,25 +121,27 @@ def opened(cluster: Cluster, claim: str) -> t.Iterator[pathlib.Path]:
             subprocess.run(["umount", folder], check=True)
 
 
-def packs(folder: pathlib.Path) -> list[pathlib.Path]:
-    """The files in which restic keeps data."""
+def list_pack_files(folder: pathlib.Path) -> list[pathlib.Path]:
+    """Return restic's pack files, which contain the data."""
     return [file for file in (folder / "pc/data").rglob("*") if file.is_file()]
 
 
 @pytest.mark.core
 @pytest.mark.long
-def test_a_manifest_or_a_snapshot_that_was_changed_is_never_restored(
+def test_restore_refuses_a_backup_whose_manifest_or_snapshot_was_changed(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     deploy_and_read_log_end(cluster)
-    backup = create_backup(cluster)["id"]
-    name = f"{NAME}-b-{backup}"
+    backup_id = create_backup(cluster)["id"]
+    name = f"{NAME}-b-{backup_id}"
     stored = cluster.get("configmap", name)["data"]
     (tmp_path / "key").write_text("another key, and long enough")
-    before = Before(cluster)
-    refused(cluster, backup, "signature_bad", pc_backup_signing_key_file=str(tmp_path / "key"))
-    refused(cluster, "20200101-000000-aaaa", "backup_missing")
-    changed = stored["manifest.json"].replace('"replicas":3', '"replicas":1')
+    before = ClusterState(cluster)
+    assert_restore_fails(
+        cluster, backup_id, "signature_bad", pc_backup_signing_key_file=str(tmp_path / "key")
+    )
+    assert_restore_fails(cluster, "20200101-000000-aaaa", "backup_missing")
+    changed_manifest = stored["manifest.json"].replace('"replicas":3', '"replicas":1')
     kubectl(
         "patch",
         "configmap",
@@ -141,33 +149,37 @@ def test_a_manifest_or_a_snapshot_that_was_changed_is_never_restored(
         "-n",
         cluster.namespace,
         "-p",
-        json.dumps({"data": {"manifest.json": changed}}),
+        json.dumps({"data": {"manifest.json": changed_manifest}}),
     )
-    found = json.loads(stored["manifest.json"])["data"]["snapshot"]
-    beside = cluster.get("volumesnapshotcontent", found["content"])["metadata"]["annotations"][
+    snapshot = json.loads(stored["manifest.json"])["data"]["snapshot"]
+    annotated_manifest = cluster.get("volumesnapshotcontent", snapshot["content"])["metadata"]["annotations"][
         MANIFEST_ANNOTATION
     ]
-    # Of two papers the one that is as it was signed counts.
-    kubectl("annotate", "volumesnapshotcontent", found["content"], "--overwrite", f"{MANIFEST_ANNOTATION}=x")
-    refused(cluster, backup, "manifest_damaged")
+    # The manifest is stored twice, and an intact copy would be used. So damage the second copy too.
+    kubectl(
+        "annotate", "volumesnapshotcontent", snapshot["content"], "--overwrite", f"{MANIFEST_ANNOTATION}=x"
+    )
+    assert_restore_fails(cluster, backup_id, "manifest_damaged")
     kubectl(
         "annotate",
         "volumesnapshotcontent",
-        found["content"],
+        snapshot["content"],
         "--overwrite",
-        f"{MANIFEST_ANNOTATION}={beside}",
+        f"{MANIFEST_ANNOTATION}={annotated_manifest}",
     )
     kubectl("patch", "configmap", name, "-n", cluster.namespace, "-p", json.dumps({"data": stored}))
     before.versions[f"ConfigMap/{name}"] = cluster.get("configmap", name)["metadata"]["resourceVersion"]
-    before.stands()
-    flipped(STATE / found["driver"] / "snapshots" / f"{found['handle']}.img", backup.encode())
-    refused(cluster, backup, "data_damaged")
+    before.assert_unchanged()
+    corrupt_image(
+        CSI_STATE_DIR / snapshot["driver"] / "snapshots" / f"{snapshot['handle']}.img", backup_id.encode()
+    )
+    assert_restore_fails(cluster, backup_id, "data_damaged")
     assert read_journal(cluster)["ended"] == "rolled_back" and list_restore_leftovers(cluster) == [
         f"configmap/{NAME}-restore"
     ]
-    before.stands()
-    content = found["content"]
-    kubectl("delete", "volumesnapshot", found["name"], "-n", cluster.namespace)
+    before.assert_unchanged()
+    content = snapshot["content"]
+    kubectl("delete", "volumesnapshot", snapshot["name"], "-n", cluster.namespace)
     kubectl(
         "patch",
         "volumesnapshotcontent",
@@ -177,33 +189,33 @@ def test_a_manifest_or_a_snapshot_that_was_changed_is_never_restored(
         '{"spec":{"deletionPolicy":"Delete"}}',
     )
     kubectl("delete", "volumesnapshotcontent", content)
-    refused(cluster, backup, "snapshot_gone")
-    before.stands()
+    assert_restore_fails(cluster, backup_id, "snapshot_gone")
+    before.assert_unchanged()
 
 
 @pytest.mark.long
-def test_a_repository_that_was_damaged_is_never_restored_from(cluster: Cluster) -> None:
+def test_restore_refuses_a_damaged_repository_and_a_wrong_password(cluster: Cluster) -> None:
     deploy_and_read_log_end(cluster)
     create_repository(cluster)
-    backup = create_backup(cluster, **RESTIC)["id"]
-    before = Before(cluster)
+    backup_id = create_backup(cluster, **RESTIC)["id"]
+    before = ClusterState(cluster)
     apply_restic_secret(cluster, RESTIC_PASSWORD="wrong")
-    refused(cluster, backup, "repository_password")
+    assert_restore_fails(cluster, backup_id, "repository_password")
     apply_restic_secret(cluster, RESTIC_PASSWORD="correct horse battery staple")
     before.versions[f"Secret/{NAME}-backup"] = cluster.get("secret", f"{NAME}-backup")["metadata"][
         "resourceVersion"
     ]
-    before.stands()
-    with opened(cluster, "repository") as folder:
-        for pack in packs(folder):
-            whole = pack.read_bytes()
+    before.assert_unchanged()
+    with mount_volume(cluster, "repository") as folder:
+        for pack in list_pack_files(folder):
+            data = pack.read_bytes()
             pack.chmod(0o600)
-            pack.write_bytes(whole[:50] + bytes([whole[50] ^ 1]) + whole[51:])
-    refused(cluster, backup, "data_damaged")
-    before.stands()
-    with opened(cluster, "repository") as folder:
-        for pack in packs(folder):
+            pack.write_bytes(data[:50] + bytes([data[50] ^ 1]) + data[51:])
+    assert_restore_fails(cluster, backup_id, "data_damaged")
+    before.assert_unchanged()
+    with mount_volume(cluster, "repository") as folder:
+        for pack in list_pack_files(folder):
             pack.unlink()
-    refused(cluster, backup, "data_damaged")
+    assert_restore_fails(cluster, backup_id, "data_damaged")
     assert list_restore_leftovers(cluster) == [f"configmap/{NAME}-restore"]
-    before.stands()
+    before.assert_unchanged()

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A restore is killed, at places that matter and at random ones; the next run ends it, and nothing is left
-over.
-"""
+"""A restore is killed at its key steps and at random times. The next run finishes it without leftovers."""
 
 from __future__ import annotations
 
@@ -34,49 +32,55 @@ from tests.integration.support.playbooks.restore_runs import (
 )
 
 
-def ends_right(cluster: Cluster, writer: Writer, backup: str, began: LogEnd) -> None:
-    """Restored, healthy, and every entry accounted for."""
-    last = run_restore(cluster, backup)
-    assert last.exit_code == 0 and last.last_result("pc_restore")["state"] == "done", last.output
+def finish_restore_and_verify(cluster: Cluster, writer: Writer, backup_id: str, log_start: LogEnd) -> None:
+    """Run the restore again, and assert that the cluster is healthy and every log entry is accounted for."""
+    run = run_restore(cluster, backup_id)
+    assert run.exit_code == 0 and run.last_result("pc_restore")["state"] == "done", run.output
     wait_healthy(cluster)
-    assert_writes_match_log(cluster, writer, read_verified_manifest(cluster, backup), began)
+    assert_writes_match_log(cluster, writer, read_verified_manifest(cluster, backup_id), log_start)
     assert list_restore_leftovers(cluster) == [f"configmap/{NAME}-restore"]
 
 
-def filling(cluster: Cluster) -> bool:
+def is_filling_volumes(cluster: Cluster) -> bool:
     return bool(list_restore_leftovers(cluster, "job"))
 
 
-def compared(cluster: Cluster) -> bool:
+def has_verified_volume(cluster: Cluster) -> bool:
     return len(read_journal(cluster).get("new", {})) >= 1
 
 
-def stopped(cluster: Cluster) -> bool:
+def has_stopped_members(cluster: Cluster) -> bool:
     return bool(read_journal(cluster).get("stopped"))
 
 
-def exchanged(cluster: Cluster) -> bool:
-    new = set(read_journal(cluster).get("new", {}).values())
-    return bool(new & set(read_bound_pv_names(cluster).values()))
+def has_swapped_volume(cluster: Cluster) -> bool:
+    new_volumes = set(read_journal(cluster).get("new", {}).values())
+    return bool(new_volumes & set(read_bound_pv_names(cluster).values()))
 
 
-def starting(cluster: Cluster) -> bool:
-    return exchanged(cluster) and cluster.get("statefulset", NAME)["spec"]["replicas"] == 3
+def is_starting_members(cluster: Cluster) -> bool:
+    return has_swapped_volume(cluster) and cluster.get("statefulset", NAME)["spec"]["replicas"] == 3
 
 
-PLACES: list[t.Callable[[Cluster], bool]] = [filling, compared, stopped, exchanged, starting]
+KILL_POINTS: list[t.Callable[[Cluster], bool]] = [
+    is_filling_volumes,
+    has_verified_volume,
+    has_stopped_members,
+    has_swapped_volume,
+    is_starting_members,
+]
 
 
 @pytest.mark.long
-def test_killed_at_the_places_that_matter_it_goes_on(cluster: Cluster) -> None:
-    began = deploy_and_read_log_end(cluster)
+def test_restore_resumes_after_a_kill_at_each_key_step(cluster: Cluster) -> None:
+    log_start = deploy_and_read_log_end(cluster)
     with Writer(cluster) as writer:
-        backup = create_backup(cluster)["id"]
-    for place in PLACES:
-        run = start_restore(cluster, backup)
-        run.wait_until(lambda place=place: place(cluster), place.__name__, 240)
+        backup_id = create_backup(cluster)["id"]
+    for kill_point in KILL_POINTS:
+        run = start_restore(cluster, backup_id)
+        run.wait_until(lambda kill_point=kill_point: kill_point(cluster), kill_point.__name__, 240)
         run.kill()
-        if place is exchanged:
+        if kill_point is has_swapped_volume:
             status = cluster.play("status")
             assert status.last_result("pc_health")["reasons"][0]["code"] == "restore_unfinished", (
                 status.output
@@ -85,30 +89,30 @@ def test_killed_at_the_places_that_matter_it_goes_on(cluster: Cluster) -> None:
                 "placement_center.restore " in status.output
                 and "placement_center.deploy" not in status.output
             )
-    ends_right(cluster, writer, backup, began)
+    finish_restore_and_verify(cluster, writer, backup_id, log_start)
 
 
 @pytest.mark.long
-def test_killed_at_any_moment_a_lost_cluster_comes_back_all_the_same(cluster: Cluster) -> None:
-    began = deploy_and_read_log_end(cluster)
+def test_restore_of_a_lost_cluster_finishes_after_kills_at_random_times(cluster: Cluster) -> None:
+    log_start = deploy_and_read_log_end(cluster)
     with Writer(cluster) as writer:
-        backup = create_backup(cluster)["id"]
+        backup_id = create_backup(cluster)["id"]
         destroy_members_and_data(cluster)
     for _kill in range(int(os.environ.get("KILLS", "4"))):
-        run = start_restore(cluster, backup)
+        run = start_restore(cluster, backup_id)
         time.sleep(random.uniform(3, 25))
         run.kill()
-    ends_right(cluster, writer, backup, began)
+    finish_restore_and_verify(cluster, writer, backup_id, log_start)
 
 
 @pytest.mark.long
-def test_a_repository_is_read_again_where_it_was_left_off(cluster: Cluster) -> None:
-    began = deploy_and_read_log_end(cluster)
+def test_restore_from_a_repository_resumes_after_a_kill_while_filling_a_volume(cluster: Cluster) -> None:
+    log_start = deploy_and_read_log_end(cluster)
     create_repository(cluster)
     with Writer(cluster) as writer:
-        backup = create_backup(cluster, **RESTIC)["id"]
+        backup_id = create_backup(cluster, **RESTIC)["id"]
         destroy_members_and_data(cluster)
-    run = start_restore(cluster, backup)
-    run.wait_until(lambda: filling(cluster), "a volume being filled", 180)
+    run = start_restore(cluster, backup_id)
+    run.wait_until(lambda: is_filling_volumes(cluster), "a volume being filled", 180)
     run.kill()
-    ends_right(cluster, writer, backup, began)
+    finish_restore_and_verify(cluster, writer, backup_id, log_start)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The canary writer of an upgrade on a real cluster: what it measures, what it finds lost, what is no gap."""
+"""An upgrade's write probe on a cluster: the gaps that it measures or ignores, and lost writes."""
 
 from __future__ import annotations
 
@@ -29,11 +29,13 @@ CONTRACT = PROFILES["contract"]
 
 
 @contextlib.contextmanager
-def writing(cluster: Cluster, profile: str = "contract", kube: Kube | None = None) -> t.Iterator[WriteProbe]:
-    """A writer on a whole cluster; at the end nothing that it wrote may be missing."""
-    shape = PROFILES[profile]
-    pods = [f"{NAME}-{shape.first_ordinal + at}" for at in range(3)]
-    writer = WriteProbe(kube or Kube({}, 3), cluster.namespace, shape, pods, "test").start()
+def run_write_probe(
+    cluster: Cluster, profile: str = "contract", kube: Kube | None = None
+) -> t.Iterator[WriteProbe]:
+    """Yield a write probe on a healthy cluster, then assert that none of its writes is missing."""
+    server_profile = PROFILES[profile]
+    pods = [f"{NAME}-{server_profile.first_ordinal + offset}" for offset in range(3)]
+    writer = WriteProbe(kube or Kube({}, 3), cluster.namespace, server_profile, pods, "test").start()
     try:
         wait_until(lambda: writer.acknowledged_write_count > 20, seconds=20)
         writer.start_measurement_window()
@@ -43,31 +45,31 @@ def writing(cluster: Cluster, profile: str = "contract", kube: Kube | None = Non
     assert writer.request_count > writer.acknowledged_write_count
 
 
-def lead(cluster: Cluster, profile: str = "contract") -> int:
-    """The leader's ordinal, once the members name one."""
-    found = probe_health(cluster.namespace, profile=profile)
-    return int(next(g["leader"] for g in found["groups"] if g["name"] == PROFILES[profile].kv_raft_group))
+def read_leader(cluster: Cluster, profile: str = "contract") -> int:
+    """Return the ordinal of the leader of the key-value raft group. The group must have a leader."""
+    health = probe_health(cluster.namespace, profile=profile)
+    return int(next(g["leader"] for g in health["groups"] if g["name"] == PROFILES[profile].kv_raft_group))
 
 
-def calm(writer: WriteProbe) -> None:
-    """Two seconds without a gap, which a busy machine has sooner or later."""
+def wait_for_steady_writes(writer: WriteProbe) -> None:
+    """Wait for two seconds without a write gap, which even a busy machine has sooner or later."""
 
-    def longest() -> float:
+    def measure_longest_gap_ms() -> float:
         writer.start_measurement_window()
         time.sleep(2)
         return writer.longest_gap_ms
 
-    wait_until(longest, lambda gap: gap < 500)
+    wait_until(measure_longest_gap_ms, lambda gap: gap < 500)
 
 
 @contextlib.contextmanager
-def outage(writer: WriteProbe, longer_than_ms: int) -> t.Iterator[None]:
+def expect_write_gap(writer: WriteProbe, longer_than_ms: int) -> t.Iterator[None]:
     """Wait for writes to resume after the block. The writer must report a gap that has ended."""
     started_at = time.monotonic()
     writer.start_measurement_window()
     yield
-    before = writer.acknowledged_write_count
-    wait_until(lambda: writer.acknowledged_write_count > before + 20, seconds=20)
+    write_count = writer.acknowledged_write_count
+    wait_until(lambda: writer.acknowledged_write_count > write_count + 20, seconds=20)
     assert longer_than_ms < writer.longest_gap_ms < 1000 * (time.monotonic() - started_at), (
         writer.build_summary()
     )
@@ -75,25 +77,25 @@ def outage(writer: WriteProbe, longer_than_ms: int) -> t.Iterator[None]:
 
 
 @pytest.mark.core
-def test_the_canary_measures_what_clients_see(running: Cluster) -> None:
-    with writing(running) as writer:
-        calm(writer)
-        with outage(writer, longer_than_ms=100):
-            kill_member(running, lead(running))
-        calm(writer)
+def test_write_probe_measures_the_gap_when_the_leader_is_killed_or_suspended(running: Cluster) -> None:
+    with run_write_probe(running) as writer:
+        wait_for_steady_writes(writer)
+        with expect_write_gap(writer, longer_than_ms=100):
+            kill_member(running, read_leader(running))
+        wait_for_steady_writes(writer)
         wait_healthy(running)
-        with contextlib.ExitStack() as frozen, outage(writer, longer_than_ms=500):
-            frozen.enter_context(suspend_members(running, lead(running)))
-        calm(writer)
+        with contextlib.ExitStack() as stack, expect_write_gap(writer, longer_than_ms=500):
+            stack.enter_context(suspend_members(running, read_leader(running)))
+        wait_for_steady_writes(writer)
 
 
-def test_a_write_that_the_cluster_forgot_is_lost_by_number_and_key(running: Cluster) -> None:
+def test_write_probe_reports_a_lost_write_with_its_number_and_key(running: Cluster) -> None:
     writer = WriteProbe(
         Kube({}, 3), running.namespace, CONTRACT, [f"{NAME}-{o}" for o in range(3)], "test"
     ).start()
     wait_until(lambda: writer.acknowledged_write_count > 5, seconds=20)
     writer.stop()
-    host = running.get("pod", f"{NAME}-{lead(running)}")["status"]["podIP"]
+    host = running.get("pod", f"{NAME}-{read_leader(running)}")["status"]["podIP"]
     raw_grpc.put_key(host, "placement-center-canary/test/0", "2")
     (lost,) = writer.verify_acknowledged_writes()
     assert (
@@ -103,35 +105,37 @@ def test_a_write_that_the_cluster_forgot_is_lost_by_number_and_key(running: Clus
     )
 
 
-def test_silence_of_the_api_server_and_of_ourselves_is_no_gap(running: Cluster) -> None:
-    with faulty_api_proxy() as api, writing(running, kube=Kube(api[0], 3)) as writer:
-        mood = api[1]
-        mood.failure_rate = 1.0
+def test_write_probe_counts_no_gap_when_the_api_server_fails_or_the_probe_is_suspended(
+    running: Cluster,
+) -> None:
+    with faulty_api_proxy() as api, run_write_probe(running, kube=Kube(api[0], 3)) as writer:
+        proxy_faults = api[1]
+        proxy_faults.failure_rate = 1.0
         time.sleep(8)
-        mood.failure_rate = 0.0
-        before = writer.acknowledged_write_count
-        wait_until(lambda: writer.acknowledged_write_count > before + 10, seconds=20)
+        proxy_faults.failure_rate = 0.0
+        write_count = writer.acknowledged_write_count
+        wait_until(lambda: writer.acknowledged_write_count > write_count + 10, seconds=20)
         assert writer.longest_gap_ms < 3000, writer.build_summary()
         writer.start_measurement_window()
-        asleep(8)
+        suspend_own_process(8)
         assert writer.longest_gap_ms < 3000, writer.build_summary()
 
 
-def asleep(seconds: float) -> None:
-    """This whole process, stopped and continued from outside."""
+def suspend_own_process(seconds: float) -> None:
+    """Suspend this entire process from outside, and continue it after this many seconds."""
     script = f"kill -STOP {os.getpid()}; sleep {seconds}; kill -CONT {os.getpid()}"
     subprocess.run(["setsid", "sh", "-c", script], check=True)
     time.sleep(1)
 
 
 @pytest.mark.parametrize("profile, image, groups", GENERATIONS[1:], ids=[g[0] for g in GENERATIONS[1:]])
-def test_every_generation_takes_the_canarys_writes(
+def test_write_probe_measures_a_leader_kill_on_every_server_generation(
     cluster: Cluster, profile: str, image: str, groups: int
 ) -> None:
     run = cluster.play("deploy", pc_profile=profile, pc_image=image)
     assert run.exit_code == 0, run.output
-    with writing(cluster, profile) as writer:
-        kill_member(cluster, lead(cluster, profile))
-        before = writer.acknowledged_write_count
-        wait_until(lambda: writer.acknowledged_write_count > before + 40, seconds=60)
+    with run_write_probe(cluster, profile) as writer:
+        kill_member(cluster, read_leader(cluster, profile))
+        write_count = writer.acknowledged_write_count
+        wait_until(lambda: writer.acknowledged_write_count > write_count + 40, seconds=60)
         assert 100 < writer.longest_gap_ms < 45000, writer.build_summary()

@@ -78,7 +78,7 @@ def assert_not_measured(run: PlaybookResult, cause: str) -> None:
 @pytest.mark.core
 @pytest.mark.long
 @pytest.mark.usefixtures("long_dns_cache")
-def test_no_client_stalls_and_the_reported_figures_match_those_of_independent_sensors(
+def test_upgrade_stalls_no_client_and_reports_the_same_figures_as_independent_sensors(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     broker = install_broker(cluster, tmp_path)
@@ -155,7 +155,7 @@ def test_a_killed_restart_still_waits_for_clients(cluster: Cluster, tmp_path: pa
 
 
 @pytest.mark.long
-def test_a_rollback_is_measured_and_the_probe_topics_are_not_data(
+def test_rollback_is_measured_by_the_client_probe_and_status_and_backup_omit_probe_topics(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     install_broker(cluster, tmp_path)
@@ -171,7 +171,7 @@ def test_a_rollback_is_measured_and_the_probe_topics_are_not_data(
 
 
 @pytest.mark.long
-def test_a_probe_that_cannot_log_in_only_warns(
+def test_client_probe_that_cannot_log_in_only_warns(
     cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     def restart(**variables: t.Any) -> PlaybookResult:

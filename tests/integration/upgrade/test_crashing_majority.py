@@ -33,24 +33,26 @@ pytestmark = pytest.mark.long
 def test_a_higher_memory_limit_goes_to_the_crashed_majority_first_and_survives_kills(
     cluster: Cluster,
 ) -> None:
-    three = deploy_generation(cluster, "contract")
-    with expect_no_lost_writes(three), break_new_pods(three, HAS_OLD_LIMIT, TOO_LITTLE_MEMORY):
-        crash_members(three, 1, 2)
-        assert three.find("pod", f"{NAME}-2") == {}, "OrderedReady creates no pod above the crashed member"
-        survivor_uid = read_pod_uid(three, 0)
-        generation = three.get("statefulset", NAME)["metadata"]["generation"]
+    members = deploy_generation(cluster, "contract")
+    with expect_no_lost_writes(members), break_new_pods(members, HAS_OLD_LIMIT, TOO_LITTLE_MEMORY):
+        crash_members(members, 1, 2)
+        assert members.find("pod", f"{NAME}-2") == {}, "OrderedReady creates no pod above the crashed member"
+        survivor_uid = read_pod_uid(members, 0)
+        generation = members.get("statefulset", NAME)["metadata"]["generation"]
 
-        failure = three.play("upgrade", pc_resources=MORE_MEMORY, pc_image=f"{IMAGE_PREFIX}0.4.1").failure()
-        assert mentions(failure["hint"], f"pc_image={three.server.image}"), failure
-        plan = run_successfully(three, "upgrade", "--check", pc_resources=MORE_MEMORY).last_result("pc_stage")
+        failure = members.play("upgrade", pc_resources=MORE_MEMORY, pc_image=f"{IMAGE_PREFIX}0.4.1").failure()
+        assert mentions(failure["hint"], f"pc_image={members.server.image}"), failure
+        plan = run_successfully(members, "upgrade", "--check", pc_resources=MORE_MEMORY).last_result(
+            "pc_stage"
+        )
         assert plan["changed"] and plan["plan"]["members"][-1]["ordinal"] == 0
-        assert three.get("statefulset", NAME)["metadata"]["generation"] == generation
+        assert members.get("statefulset", NAME)["metadata"]["generation"] == generation
 
-        staged = three.run_module("pc_stage", resources=MORE_MEMORY)
+        staged = members.run_module("pc_stage", resources=MORE_MEMORY)
         assert staged["changed"], staged
         kill_points: list[str] = []
         while write := run_until_killed(
-            three,
+            members,
             "pc_partition_step",
             kill_points,
             to="all",
@@ -59,27 +61,30 @@ def test_a_higher_memory_limit_goes_to_the_crashed_majority_first_and_survives_k
             **{**KILLED_RUN_OPTIONS, "wait_patience": 30},
         ):
             kill_points.append(write)
-            assert read_pod_uid(three, 0) == survivor_uid
+            assert read_pod_uid(members, 0) == survivor_uid
         assert any(write.startswith("Delete") for write in kill_points), kill_points
-        assert list_memory_limits(three) == ["2Gi"] * 3 and read_annotation(three, "state") == "done"
-    assert run_successfully(three, "upgrade", pc_resources=MORE_MEMORY).changed == 0
+        assert list_memory_limits(members) == ["2Gi"] * 3 and read_annotation(members, "state") == "done"
+    assert run_successfully(members, "upgrade", pc_resources=MORE_MEMORY).changed == 0
 
 
 def test_deploy_gives_a_corrected_configuration_to_members_that_are_all_down(cluster: Cluster) -> None:
-    three = deploy_generation(cluster, "v0_4")
-    volumes = three.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"]
+    members = deploy_generation(cluster, "v0_4")
+    volumes = members.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"]
     config_map = next(volume["configMap"]["name"] for volume in volumes if "configMap" in volume)
     has_old_config = f'object.spec.volumes.exists(v, has(v.configMap) && v.configMap.name == "{config_map}")'
-    with expect_no_lost_writes(three), break_new_pods(three, has_old_config, UNREADABLE_CONFIG):
-        crash_members(three, *three.ordinals)
+    with expect_no_lost_writes(members), break_new_pods(members, has_old_config, UNREADABLE_CONFIG):
+        crash_members(members, *members.ordinals)
         crash = wait_until(
             lambda: [
-                reason for reason in three.probe_health()["reasons"] if reason["code"] == "pod_crashing"
+                reason for reason in members.probe_health()["reasons"] if reason["code"] == "pod_crashing"
             ],
             seconds=120,
         )[0]
         assert mentions(crash["next"], "OOMKilled", "pc_resources", "pc_config")
 
-        run = three.play_successfully("deploy", pc_log_level="debug")
+        run = members.play_successfully("deploy", pc_log_level="debug")
         print(run.output)
-    assert three.wait_until_healthy() and three.play_successfully("deploy", pc_log_level="debug").changed == 0
+    assert (
+        members.wait_until_healthy()
+        and members.play_successfully("deploy", pc_log_level="debug").changed == 0
+    )

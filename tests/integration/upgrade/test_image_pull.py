@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An image is brought to the nodes before a member is moved: there, pulled, missing, late, or forbidden."""
+"""Pull an image on the nodes before a member restarts: present, pulled, missing, late or forbidden."""
 
 from __future__ import annotations
 
@@ -22,23 +22,25 @@ CONTRACT = PROFILES["contract"]
 
 
 @pytest.fixture
-def forgetful(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Nodes that do not list their images, so that a pod must show it."""
+def unlisted_images(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Pretend that nodes do not list their images, so that a pod must verify the image."""
     monkeypatch.setattr(images, "is_image_on_node", lambda node, image: False)
 
 
-def bring(
-    made: Object, image: str, timeout: float = 30.0, kube: Kube | None = None
+def pull_image(
+    statefulset: Object, image: str, timeout: float = 30.0, kube: Kube | None = None
 ) -> tuple[dict[str, float], list[str]]:
-    told: list[str] = []
-    return pre_pull_image(kube or Kube({}), CONTRACT, made, image, [node_name()], timeout, told.append), told
+    log_lines: list[str] = []
+    return pre_pull_image(
+        kube or Kube({}), CONTRACT, statefulset, image, [read_node_name()], timeout, log_lines.append
+    ), log_lines
 
 
-def node_name() -> str:
+def read_node_name() -> str:
     return str(json.loads(kubectl("get", "nodes", "-o", "json"))["items"][0]["metadata"]["name"])
 
 
-def pods(space: str) -> list[Object]:
+def list_live_pods(space: str) -> list[Object]:
     return [
         p
         for p in json.loads(kubectl("get", "pods", "-n", space, "-o", "json"))["items"]
@@ -46,38 +48,42 @@ def pods(space: str) -> list[Object]:
     ]
 
 
-def test_an_image_that_a_node_lists_needs_no_pod(stateful_set: Object, space: str) -> None:
-    assert bring(stateful_set, "robustmq/placement-center:0.4.0") == ({}, [])
+def test_pre_pull_creates_no_pod_for_an_image_that_the_node_lists(stateful_set: Object, space: str) -> None:
+    assert pull_image(stateful_set, "robustmq/placement-center:0.4.0") == ({}, [])
 
 
-@pytest.mark.usefixtures("forgetful")
-def test_an_image_is_shown_to_be_there_by_a_pod_that_ends(stateful_set: Object, space: str) -> None:
-    left = images.build_image_puller_pod(
-        stateful_set, CONTRACT, "robustmq/placement-center:0.3.0", node_name(), 60
+@pytest.mark.usefixtures("unlisted_images")
+def test_pre_pull_verifies_an_unlisted_image_with_a_pod_and_leaves_no_pod(
+    stateful_set: Object, space: str
+) -> None:
+    leftover_pod = images.build_image_puller_pod(
+        stateful_set, CONTRACT, "robustmq/placement-center:0.3.0", read_node_name(), 60
     )
-    Kube({}).create(left)
-    took, told = bring(stateful_set, "robustmq/placement-center:0.4.0")
-    assert 0 < took[node_name()] < 20 and len(told) == 2
-    assert pods(space) == []
+    Kube({}).create(leftover_pod)
+    seconds_by_node, log_lines = pull_image(stateful_set, "robustmq/placement-center:0.4.0")
+    assert 0 < seconds_by_node[read_node_name()] < 20 and len(log_lines) == 2
+    assert list_live_pods(space) == []
 
 
 @pytest.mark.core
-def test_an_image_that_does_not_exist_is_refused_in_the_kubelets_words(
-    stateful_set: Object, space: str
-) -> None:
-    with pytest.raises(Refused, match=r"localhost:1/no/such:1.*ErrImagePull: .+") as refused:
-        bring(stateful_set, "localhost:1/no/such:1")
-    assert refused.value.reason == "image_unavailable" and pods(space) == []
+def test_pre_pull_of_a_missing_image_fails_with_the_kubelets_error(stateful_set: Object, space: str) -> None:
+    with pytest.raises(Refused, match=r"localhost:1/no/such:1.*ErrImagePull: .+") as caught:
+        pull_image(stateful_set, "localhost:1/no/such:1")
+    assert caught.value.reason == "image_unavailable" and list_live_pods(space) == []
 
 
-def test_a_node_that_does_not_answer_is_a_refusal_in_time(stateful_set: Object, space: str) -> None:
-    begun = time.monotonic()
-    with pytest.raises(Refused, check=lambda error: mentions(error, "i:2", 3, "nowhere")) as refused:
+def test_pre_pull_times_out_on_a_node_that_does_not_answer(stateful_set: Object, space: str) -> None:
+    started_at = time.monotonic()
+    with pytest.raises(Refused, check=lambda error: mentions(error, "i:2", 3, "nowhere")) as caught:
         pre_pull_image(Kube({}), CONTRACT, stateful_set, "i:2", ["nowhere"], 3, lambda line: None)
-    assert refused.value.reason == "image_not_brought" and time.monotonic() - begun < 6 and pods(space) == []
+    assert (
+        caught.value.reason == "image_not_brought"
+        and time.monotonic() - started_at < 6
+        and list_live_pods(space) == []
+    )
 
 
-def test_a_quota_that_forbids_the_pod_is_named(stateful_set: Object, space: str) -> None:
+def test_pre_pull_names_the_resource_quota_that_forbids_its_pod(stateful_set: Object, space: str) -> None:
     kubectl("create", "quota", "none", "--hard=pods=0", "-n", space)
     wait_until(
         lambda: (
@@ -88,6 +94,6 @@ def test_a_quota_that_forbids_the_pod_is_named(stateful_set: Object, space: str)
         ),
         seconds=10,
     )
-    with pytest.raises(Refused, match="exceeded quota") as refused:
-        bring(stateful_set, "robustmq/placement-center:9")
-    assert refused.value.reason == "image_not_brought"
+    with pytest.raises(Refused, match="exceeded quota") as caught:
+        pull_image(stateful_set, "robustmq/placement-center:9")
+    assert caught.value.reason == "image_not_brought"

@@ -108,7 +108,9 @@ def read_pod_nodes(cluster: Cluster) -> dict[str, str]:
 
 
 @pytest.mark.long
-def test_a_move_is_measured_once_and_then_fits_the_write_rate(cluster: Cluster, account: Operator) -> None:
+def test_drain_measures_a_member_move_once_and_then_accepts_the_write_rate(
+    cluster: Cluster, account: Operator
+) -> None:
     namespace, kubeconfig = cluster.namespace, str(account.kubeconfig)
     volume_names, versions = list_volume_names(cluster), cluster.read_resource_versions()
     failure = cluster.play("drain", quick=False, pc_node="no-such-node").failure()
@@ -135,7 +137,7 @@ def test_a_move_is_measured_once_and_then_fits_the_write_rate(cluster: Cluster, 
 
 
 @pytest.mark.long
-def test_a_move_that_outlasts_the_log_needs_a_pause_that_also_ends_after_a_kill(
+def test_member_move_that_outlasts_the_raft_log_needs_a_write_pause_that_ends_after_a_kill(
     cluster: Cluster, account: Operator
 ) -> None:
     options: Object = {"kubeconfig": str(account.kubeconfig)}

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Members restarted as they are, one at a time, while nobody else may evict one; and nodes that they cannot
-leave.
-"""
+"""``restart`` restarts one member at a time and blocks evictions. ``drain`` refuses the last node."""
 
 from __future__ import annotations
 
@@ -23,101 +21,111 @@ from tests.integration.support.playbooks.upgrade_runs import (
 )
 
 
-def pods(cluster: Cluster) -> list[str]:
+def read_pod_uids(cluster: Cluster) -> list[str]:
     return [read_pod_uid(cluster, ordinal) for ordinal in range(3)]
 
 
-def allowed(cluster: Cluster) -> int:
-    """How many members others may evict at a time."""
-    found: int = cluster.get("pdb", NAME)["spec"]["maxUnavailable"]
-    return found
+def read_max_unavailable(cluster: Cluster) -> int:
+    """Return how many members the PodDisruptionBudget allows to be evicted at a time."""
+    max_unavailable: int = cluster.get("pdb", NAME)["spec"]["maxUnavailable"]
+    return max_unavailable
 
 
 def test_a_killed_restart_blocks_evictions_and_restarts_each_member_once(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
-    before, there = pods(cluster), cluster.read_resource_versions()
+    before, versions = read_pod_uids(cluster), cluster.read_resource_versions()
     plan = cluster.play("restart", "--check", quick=False, **STEP_TIMEOUTS)
-    assert plan.exit_code == 0 and cluster.read_resource_versions() == there and pods(cluster) == before, (
-        plan.output
-    )
+    assert (
+        plan.exit_code == 0
+        and cluster.read_resource_versions() == versions
+        and read_pod_uids(cluster) == before
+    ), plan.output
     assert sorted(m["ordinal"] for m in plan.last_result("pc_restart")["plan"]["members"]) == [0, 1, 2]
 
     with Writer(cluster) as writer:
         run = start_upgrade(cluster, playbook="restart")
         check_restart_blocks_evictions(cluster, run)
         run.wait_until(
-            lambda: read_pod_uid(cluster, 1) not in ("", before[1]), "the second member is another"
+            lambda: read_pod_uid(cluster, 1) not in ("", before[1]), "the second member has a new pod"
         )
         run.kill()
-        assert allowed(cluster) == 0 and len(list_unready_members(cluster)) <= 1
+        assert read_max_unavailable(cluster) == 0 and len(list_unready_members(cluster)) <= 1
         concerns = {each["code"] for each in cluster.run_module("pc_health")["concerns"]}
         assert "budget_closed" in concerns, concerns
-        halfway = pods(cluster)
+        halfway = read_pod_uids(cluster)
 
-        ended = cluster.play("restart", quick=False, **STEP_TIMEOUTS)
-        after = pods(cluster)
-        assert ended.exit_code == 0, ended.output
-        assert not set(after) & set(before), "each is another one"
-        assert {new for new in halfway if new and new not in before} <= set(after), "and nobody went twice"
+        final_run = cluster.play("restart", quick=False, **STEP_TIMEOUTS)
+        after = read_pod_uids(cluster)
+        assert final_run.exit_code == 0, final_run.output
+        assert not set(after) & set(before), "every member must have a new pod"
+        assert {new for new in halfway if new and new not in before} <= set(after), (
+            "no member may restart twice"
+        )
         assert (
             read_annotation(cluster, "state"),
             read_annotation(cluster, "restarting"),
-            allowed(cluster),
+            read_max_unavailable(cluster),
         ) == ("done", "", 1)
 
-        plan, one = (
+        plan, single_member_run = (
             cluster.play("restart", *f, quick=False, pc_ordinal=1, **STEP_TIMEOUTS) for f in (["--check"], [])
         )
         assert (
-            one.exit_code == 0
-            and one.last_result("pc_restart")["plan"] == plan.last_result("pc_restart")["plan"]
-        ), one.output
-        assert [new != old for new, old in zip(pods(cluster), after, strict=True)] == [False, True, False]
+            single_member_run.exit_code == 0
+            and single_member_run.last_result("pc_restart")["plan"] == plan.last_result("pc_restart")["plan"]
+        ), single_member_run.output
+        assert [new != old for new, old in zip(read_pod_uids(cluster), after, strict=True)] == [
+            False,
+            True,
+            False,
+        ]
     assert writer.acknowledged and writer.find_lost_writes() == []
     revisions = {
         pod["metadata"]["labels"]["controller-revision-hash"] for pod in cluster.get("pods")["items"]
     }
-    assert len(revisions) == 1, "nothing of the template has changed"
+    assert len(revisions) == 1, "the pod template must not change"
     check_only_one_of_two_evictions_succeeds(cluster)
 
 
-def test_the_last_node_is_not_drained_and_not_cordoned(running: Cluster) -> None:
-    before = pods(running)
+def test_drain_refuses_the_last_node_and_does_not_cordon_the_node(running: Cluster) -> None:
+    before = read_pod_uids(running)
     node = running.get("pod", f"{NAME}-0")["spec"]["nodeName"]
-    for given, code in (
+    for variables, code in (
         ({"pc_node": node, "pc_cordon": True}, "nowhere_to_go"),
         ({"pc_node": node}, "node_open"),
         ({"pc_node": f"{node},nobody", "pc_cordon": True}, "node_missing"),
         ({}, "bad_input"),
     ):
         for flags in ((), ("--check",)):
-            refused = running.play("drain", *flags, quick=False, **STEP_TIMEOUTS, **given).failure()
-            assert refused["reason"] == code, refused
-    assert pods(running) == before and allowed(running) == 1
+            failure = running.play("drain", *flags, quick=False, **STEP_TIMEOUTS, **variables).failure()
+            assert failure["reason"] == code, failure
+    assert read_pod_uids(running) == before and read_max_unavailable(running) == 1
     assert "unschedulable" not in json.loads(kubectl("get", "node", node, "-o", "json"))["spec"]
 
 
 def check_restart_blocks_evictions(cluster: Cluster, run: PlaybookProcess) -> None:
-    run.wait_until(lambda: allowed(cluster) == 0, "the budget is closed")
+    run.wait_until(lambda: read_max_unavailable(cluster) == 0, "the PodDisruptionBudget blocks evictions")
     wait_for_condition(
-        lambda: cluster.get("pdb", NAME)["status"]["disruptionsAllowed"] == 0, "the controller has seen it"
+        lambda: cluster.get("pdb", NAME)["status"]["disruptionsAllowed"] == 0,
+        "the PodDisruptionBudget's status allows no disruption",
     )
-    refused = [
-        evicted(cluster, ordinal)
+    eviction_results = [
+        evict_member(cluster, ordinal)
         for ordinal in range(3)
         if f"{NAME}-{ordinal}" not in list_unready_members(cluster)
     ]
-    assert refused and not any(refused), run.output
+    assert eviction_results and not any(eviction_results), run.output
 
 
 def check_only_one_of_two_evictions_succeeds(cluster: Cluster) -> None:
     wait_for_condition(
-        lambda: cluster.get("pdb", NAME)["status"]["disruptionsAllowed"] == 1, "it is open again"
+        lambda: cluster.get("pdb", NAME)["status"]["disruptionsAllowed"] == 1,
+        "the PodDisruptionBudget allows an eviction again",
     )
-    assert evicted(cluster, 2) and not evicted(cluster, 1)
+    assert evict_member(cluster, 2) and not evict_member(cluster, 1)
 
 
-def evicted(cluster: Cluster, ordinal: int) -> bool:
-    """Has the API server let it be evicted?"""
+def evict_member(cluster: Cluster, ordinal: int) -> bool:
+    """Try to evict a member's pod, and return whether the API server allowed the eviction."""
     return not try_to_evict(cluster, f"{NAME}-{ordinal}")

@@ -62,7 +62,9 @@ def update_with_kubectl(cluster, partition):
     )
 
 
-def test_the_cluster_stays_manageable_and_an_unfinished_update_is_rolled_back(cluster, messages):
+def test_cluster_on_an_old_storage_format_stays_manageable_and_a_partial_update_is_rolled_back(
+    cluster, messages
+):
     assert_rejected(cluster, "upgrade", pc_image=NEW, pc_allow_downgrade=True, pc_allow_unknown_version=True)
     assert_rejected(cluster, "deploy", pc_image=NEW)
     assert cluster.play_successfully("deploy", pc_image=OLD).changed == 0
@@ -77,7 +79,7 @@ def test_the_cluster_stays_manageable_and_an_unfinished_update_is_rolled_back(cl
     assert play(cluster, "rollback").changed == 0  # a repeated rollback must not return to the new version
 
 
-def test_a_backup_is_restored_with_its_own_image_after_a_finished_update(cluster, messages):
+def test_backup_in_an_old_storage_format_is_restored_with_its_own_image_after_an_update(cluster, messages):
     backup_id = play(cluster, "backup").last_result("pc_backup")["id"]
     restore = {"pc_backup_id": backup_id, "pc_confirm": NAME, "pc_confirm_backup": backup_id}
     update_with_kubectl(cluster, partition=0)

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The staged update on a real cluster, under a writer that knows nothing of it: one member at a time, no
-acknowledged write lost.
-"""
+"""A staged upgrade restarts one member at a time, and an independent client loses no acknowledged write."""
 
 from __future__ import annotations
 
@@ -26,7 +24,9 @@ from tests.integration.support.playbooks.upgrade_runs import (
 
 @pytest.mark.core
 @pytest.mark.long
-def test_an_update_moves_one_member_at_a_time_and_comes_back_with_its_config(cluster: Cluster) -> None:
+def test_upgrade_restarts_one_member_at_a_time_and_rollback_restores_the_configuration(
+    cluster: Cluster,
+) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
     before = cluster.read_resource_versions()
@@ -34,47 +34,50 @@ def test_an_update_moves_one_member_at_a_time_and_comes_back_with_its_config(clu
     assert plan.exit_code == 0 and plan.last_result("pc_stage")["plan"]["members"][0]["to"] == "0.4.0", (
         plan.output
     )
-    assert cluster.read_resource_versions() == before, "a plan changes nothing"
+    assert cluster.read_resource_versions() == before, "a dry run must change nothing"
     with Writer(cluster) as writer:
         run = run_upgrade(cluster, "0.4.0")
         assert run.exit_code == 0, run.output
-        created = [cluster.get("pod", f"{NAME}-{o}")["metadata"]["creationTimestamp"] for o in range(3)]
-        assert read_member_versions(cluster) == ["0.4.0"] * 3 and sorted(created, reverse=True) == created, (
-            "the highest ordinal first"
-        )
+        creation_times = [
+            cluster.get("pod", f"{NAME}-{o}")["metadata"]["creationTimestamp"] for o in range(3)
+        ]
+        assert (
+            read_member_versions(cluster) == ["0.4.0"] * 3
+            and sorted(creation_times, reverse=True) == creation_times
+        ), "the highest ordinal must restart first"
         receipt = run.last_result("pc_partition_step")["receipt"]
         assert [s["ordinal"] for s in receipt["steps"]] == [2, 1, 0] and receipt["writer"]["acknowledged"] > 0
         assert all(
             {"gone", "ready", "joined", "caught_up", "stable"} <= set(s["durations"])
             for s in receipt["steps"]
         )
-        again = cluster.read_resource_versions()
-        assert run_upgrade(cluster, "0.4.0").changed == 0 and cluster.read_resource_versions() == again, (
-            "a second run writes nothing"
-        )
-        changed = run_upgrade(
+        versions_after = cluster.read_resource_versions()
+        assert (
+            run_upgrade(cluster, "0.4.0").changed == 0 and cluster.read_resource_versions() == versions_after
+        ), "a second run must write nothing"
+        config_run = run_upgrade(
             cluster,
             pc_config={"raft": {"heartbeat_interval_ms": 150}},
             pc_resources={"requests": {"cpu": "10m", "memory": "32Mi"}},
         )
-        assert changed.exit_code == 0, changed.output
+        assert config_run.exit_code == 0, config_run.output
         assert (
-            changed.last_result("pc_stage")["changes"] != []
+            config_run.last_result("pc_stage")["changes"] != []
             and read_member_versions(cluster) == ["0.4.0"] * 3
-        ), "what was not named stays"
-        mounted = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"][0]["configMap"][
-            "name"
-        ]
-        assert "heartbeat_interval_ms = 150" in json.dumps(cluster.get("configmap", mounted)["data"])
-        back = run_rollback(cluster)
-        assert back.exit_code == 0, back.output
-        remounted = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"][0]["configMap"][
-            "name"
-        ]
-        assert remounted != mounted and "150" not in json.dumps(
+        ), "the image must stay unchanged if it is not set"
+        new_config_map = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"][0][
+            "configMap"
+        ]["name"]
+        assert "heartbeat_interval_ms = 150" in json.dumps(cluster.get("configmap", new_config_map)["data"])
+        rollback = run_rollback(cluster)
+        assert rollback.exit_code == 0, rollback.output
+        restored_config_map = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"][0][
+            "configMap"
+        ]["name"]
+        assert restored_config_map != new_config_map and "150" not in json.dumps(
             cluster.get("configmap", f"{NAME}-config")["data"]
         )
-        assert run_rollback(cluster).changed == 0, "back is back"
+        assert run_rollback(cluster).changed == 0, "a second rollback must change nothing"
     assert writer.acknowledged and writer.find_lost_writes() == []
 
 
@@ -89,7 +92,9 @@ def test_a_crashing_version_is_rolled_back_and_a_staged_upgrade_loses_no_write(c
 
 
 @pytest.mark.long
-def test_rejected_broken_canary_and_leader_last_upgrades(cluster: Cluster) -> None:
+def test_upgrade_rejects_bad_input_rolls_back_a_broken_version_and_honours_canary_and_order(
+    cluster: Cluster,
+) -> None:
     deploy_cluster(cluster)
     check_impossible_upgrades_change_nothing(cluster)
     check_broken_version_is_rolled_back(cluster, "0.4.2-never-ready", "step_timeout", pc_step_timeout=12)
@@ -112,27 +117,29 @@ def check_impossible_upgrades_change_nothing(cluster: Cluster) -> None:
         assert {
             k: v for k, v in cluster.read_resource_versions().items() if not k.startswith("Lease")
         } == before
-    with suspend_members(cluster, 0, 1):  # pods that are deleted may be back before anybody looks
-        refused = run_upgrade(cluster, "0.4.0").failure()
-    assert refused["refusals"], "two members are away"
+    with suspend_members(cluster, 0, 1):  # deleted pods could be back before the health check
+        refusal = run_upgrade(cluster, "0.4.0").failure()
+    assert refusal["refusals"], "the upgrade must be refused while two members are down"
     wait_healthy(cluster)
     assert read_member_versions(cluster) == ["0.3.0"] * 3 and read_annotation(cluster, "state") == ""
 
 
 def check_broken_version_is_rolled_back(cluster: Cluster, version: str, reason: str, **variables) -> None:
     with Writer(cluster) as writer:
-        held = run_upgrade(cluster, version, **variables)
-        assert held.last_result("pc_partition_step")["reason"] == reason, held.output
+        failed_run = run_upgrade(cluster, version, **variables)
+        assert failed_run.last_result("pc_partition_step")["reason"] == reason, failed_run.output
         assert (
             read_member_versions(cluster) == ["0.3.0", "0.3.0", version]
             and read_annotation(cluster, "state") == "held"
             and read_annotation(cluster, "reason") == reason
         )
-        back = run_rollback(cluster)
-        assert back.exit_code == 0, back.output
+        rollback = run_rollback(cluster)
+        assert rollback.exit_code == 0, rollback.output
         assert read_member_versions(cluster) == ["0.3.0"] * 3 and read_annotation(cluster, "state") == "done"
-        by_itself = run_upgrade(cluster, version, pc_on_failure="rollback", **variables)
-        assert by_itself.exit_code != 0 and read_member_versions(cluster) == ["0.3.0"] * 3, by_itself.output
+        auto_rollback_run = run_upgrade(cluster, version, pc_on_failure="rollback", **variables)
+        assert auto_rollback_run.exit_code != 0 and read_member_versions(cluster) == ["0.3.0"] * 3, (
+            auto_rollback_run.output
+        )
     wait_healthy(cluster)
     assert writer.find_lost_writes() == []
 
@@ -157,11 +164,11 @@ def check_canary_and_pause_stop_after_one_member(cluster: Cluster) -> None:
 
 
 def check_leader_is_upgraded_last(cluster: Cluster) -> None:
-    lead = wait_healthy(cluster)["groups"][0]["leader"]
+    leader = wait_healthy(cluster)["groups"][0]["leader"]
     run = run_upgrade(cluster, "0.4.1", pc_order="leader_last")
     assert (
         run.exit_code == 0
-        and [s["ordinal"] for s in run.last_result("pc_partition_step")["receipt"]["steps"]][-1] == lead
+        and [s["ordinal"] for s in run.last_result("pc_partition_step")["receipt"]["steps"]][-1] == leader
     ), run.output
     strategy = cluster.get("statefulset", NAME)["spec"]["updateStrategy"]
     assert (
@@ -172,21 +179,26 @@ def check_leader_is_upgraded_last(cluster: Cluster) -> None:
 
 
 @pytest.mark.core
-def test_what_others_do_meanwhile(cluster: Cluster) -> None:
-    """A second update, and at last a template that somebody changes by hand."""
+def test_upgrade_blocks_a_second_upgrade_and_stops_when_the_pod_template_is_changed_by_hand(
+    cluster: Cluster,
+) -> None:
+    """First a second upgrade starts. Then an administrator changes the pod template by hand."""
     deploy_cluster(cluster)
     with Writer(cluster) as writer:
         run = start_upgrade(cluster, "0.4.0", pc_stable_seconds=15)  # must outlast the second run's start
         wait_for_pod_deletion(cluster, run, 2)
-        second = run_upgrade(cluster, "0.4.1").failure()
-        assert second["reason"] in ("operation_running", "changed_meanwhile") or second["refusals"], second
+        second_failure = run_upgrade(cluster, "0.4.1").failure()
+        assert (
+            second_failure["reason"] in ("operation_running", "changed_meanwhile")
+            or second_failure["refusals"]
+        ), second_failure
         assert run.wait_for_exit() == 0 and read_member_versions(cluster) == ["0.4.0"] * 3
         run = start_upgrade(cluster, "0.4.1")
         wait_for_pod_deletion(cluster, run, 2)
         patch = '{"spec":{"template":{"metadata":{"annotations":{"somebody":"else"}}}}}'
         kubectl("patch", "statefulset", NAME, "-n", cluster.namespace, "--type=merge", "-p", patch)
         assert run.wait_for_exit() != 0 and read_annotation(cluster, "reason") == "foreign_change"
-        assert read_member_versions(cluster)[:2] == ["0.4.0", "0.4.0"], "no further member was let go"
-        refused = run_upgrade(cluster, "0.4.1").failure()
-        assert refused["reason"] == "foreign_change", refused
+        assert read_member_versions(cluster)[:2] == ["0.4.0", "0.4.0"], "no further member may be restarted"
+        refusal = run_upgrade(cluster, "0.4.1").failure()
+        assert refusal["reason"] == "foreign_change", refusal
     assert writer.find_lost_writes() == []

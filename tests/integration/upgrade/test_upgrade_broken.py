@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""New versions that are no good in ways of their own: each stops at the first member, two of three serve on,
-and the way back is open.
+"""Upgrades to versions that are broken in different ways.
+
+Each upgrade stops at the first member, two of three members keep serving, and a rollback succeeds.
 """
 
 from __future__ import annotations
@@ -30,80 +31,80 @@ from tests.integration.support.playbooks.upgrade_runs import (
 VERSION = "0.4.0"
 
 
-def nearly_all_memory() -> str:
-    """Less than the node has, and more than it has left beside any two members."""
+def compute_oversized_memory_request() -> str:
+    """Return a memory request that fits on the empty node, but not alongside any two members."""
     (node,) = json.loads(kubectl("get", "nodes", "-o", "json"))["items"]
     kibibytes = int(node["status"]["allocatable"]["memory"].removesuffix("Ki"))
     return f"{kibibytes - 16 * 1024}Ki"
 
 
 @dataclass(frozen=True)
-class Broken:
-    """One way: the reason that is told first, those that may stand behind it, and what makes it so."""
+class BrokenUpgrade:
+    """One broken upgrade: its main reason code, the possible underlying codes, and how it is broken."""
 
-    first: str
+    reason: str
     causes: tuple[str, ...]
     variables: Object = field(default_factory=dict)
-    memory: bool = False
-    later: str = ""  # a fault that begins once the new pod is Ready
-    by_itself: bool = False  # the way back is asked for beforehand
+    needs_all_memory: bool = False
+    late_fault: str = ""  # a fault that begins once the new pod is Ready
+    has_auto_rollback: bool = False  # the upgrade runs with pc_on_failure=rollback
 
-    def given(self) -> Object:
-        """The update's variables."""
+    def build_variables(self) -> Object:
+        """Return the variables for the upgrade."""
         return {
             **self.variables,
             **(
-                {"pc_resources": {"requests": {"cpu": "20m", "memory": nearly_all_memory()}}}
-                if self.memory
+                {"pc_resources": {"requests": {"cpu": "20m", "memory": compute_oversized_memory_request()}}}
+                if self.needs_all_memory
                 else {}
             ),
         }
 
 
-WAYS = {
-    "never_catches_up": Broken(
+BROKEN_UPGRADES = {
+    "never_catches_up": BrokenUpgrade(
         "step_timeout",
         ("not_caught_up", "lagging"),
         {"pc_env": {"REFERENCE_FAULT": "slow_catch_up=400"}, "pc_step_timeout": 12},
-        by_itself=True,
+        has_auto_rollback=True,
     ),
-    "breaks_when_watched": Broken(
+    "unready_in_stability_window": BrokenUpgrade(
         "step_timeout",
         ("raft_not_ready", "pod_not_ready"),
         {"pc_stable_seconds": 10, "pc_step_timeout": 14},
-        later="never_ready",
+        late_fault="never_ready",
     ),
-    "crashes_when_watched": Broken(
+    "crashes_in_stability_window": BrokenUpgrade(
         "pod_crashing",
         ("pod_crashing",),
         {"pc_stable_seconds": 10, "pc_step_timeout": 60},
-        later="crash",
-        by_itself=True,
+        late_fault="crash",
+        has_auto_rollback=True,
     ),
-    "fits_no_more": Broken("pod_unschedulable", ("pod_unschedulable",), memory=True),
+    "does_not_fit_on_the_node": BrokenUpgrade(
+        "pod_unschedulable", ("pod_unschedulable",), needs_all_memory=True
+    ),
 }
 
 
-class Breaker(Background):
-    """Waits until the new pod of the first member is Ready, and breaks it, again and again, as long as its
-    block lasts.
-    """
+class FaultInjector(Background):
+    """Injects a fault repeatedly during the block, whenever the first upgraded member's new pod is Ready."""
 
     def __init__(self, cluster: Cluster, fault: str) -> None:
         super().__init__()
-        self.cluster, self.fault, self.broken = cluster, fault, 0
+        self.cluster, self.fault, self.injection_count = cluster, fault, 0
 
     def run(self) -> None:
         while self.fault and not self.stop_event.wait(0.2):
             if is_ready_on_version(self.cluster, 2, VERSION):
-                with_luck(set_fault, self.cluster, 2, self.fault)
-                self.broken += 1
+                call_ignoring_failure(set_fault, self.cluster, 2, self.fault)
+                self.injection_count += 1
 
 
-def with_luck(do: t.Callable[..., None], *given: t.Any) -> None:
+def call_ignoring_failure(function: t.Callable[..., None], *arguments: t.Any) -> None:
     """Call the function and ignore a kubectl failure, because the pod may be stopping."""
     try:
-        do(*given)
+        function(*arguments)
     except AssertionError:
         pass
 
@@ -112,45 +113,50 @@ def with_luck(do: t.Callable[..., None], *given: t.Any) -> None:
 def test_each_broken_upgrade_stops_at_the_first_member_and_rolls_back(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
-    for name, way in WAYS.items():
+    for name, case in BROKEN_UPGRADES.items():
         try:
-            check_upgrade_stops_and_rolls_back(cluster, way)
+            check_upgrade_stops_and_rolls_back(cluster, case)
         except AssertionError as error:
             raise AssertionError(f"case {name} failed") from error
 
 
-def check_upgrade_stops_and_rolls_back(cluster: Cluster, way: Broken) -> None:
+def check_upgrade_stops_and_rolls_back(cluster: Cluster, case: BrokenUpgrade) -> None:
     """Run one broken upgrade, and leave a healthy cluster on version 0.3.0."""
     with Writer(cluster) as writer:
-        with Breaker(cluster, way.later) as breaker:
-            held = run_upgrade(
-                cluster, VERSION, pc_on_failure="rollback" if way.by_itself else "hold", **way.given()
+        with FaultInjector(cluster, case.late_fault) as injector:
+            failed_run = run_upgrade(
+                cluster,
+                VERSION,
+                pc_on_failure="rollback" if case.has_auto_rollback else "hold",
+                **case.build_variables(),
             )
-        result = held.last_result("pc_partition_step")
-        assert held.exit_code and result["reason"] == way.first, held.output
-        assert {r["code"] for r in result["reasons"]} & set(way.causes), result["reasons"]
-        assert bool(way.later) == bool(breaker.broken)
-        assert [step["ordinal"] for step in result["receipt"]["steps"]] == [2], "nobody else was let go"
+        result = failed_run.last_result("pc_partition_step")
+        assert failed_run.exit_code and result["reason"] == case.reason, failed_run.output
+        assert {r["code"] for r in result["reasons"]} & set(case.causes), result["reasons"]
+        assert bool(case.late_fault) == bool(injector.injection_count)
+        assert [step["ordinal"] for step in result["receipt"]["steps"]] == [2], "no other member may restart"
         wait_for_writes(writer)
-        if not way.by_itself:
+        if not case.has_auto_rollback:
             assert read_member_versions(cluster) == ["0.3.0", "0.3.0", VERSION] and (
                 read_annotation(cluster, "state"),
                 read_annotation(cluster, "reason"),
-            ) == ("held", way.first)
-            back = run_rollback(cluster)
-            assert back.exit_code == 0, back.output
+            ) == ("held", case.reason)
+            rollback = run_rollback(cluster)
+            assert rollback.exit_code == 0, rollback.output
         assert (
             read_member_versions(cluster) == ["0.3.0"] * 3 and read_annotation(cluster, "state") == "done"
-        ), held.output
+        ), failed_run.output
         wait_healthy(cluster)
     assert writer.find_lost_writes() == []
 
 
 @pytest.mark.long
-def test_one_that_is_ill_is_cured_when_it_is_its_turn_and_never_passed_over(cluster: Cluster) -> None:
+def test_upgrade_replaces_an_unhealthy_member_only_when_that_member_is_next_in_order(
+    cluster: Cluster,
+) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
-    # All but the set, whose status tells of the illness.
+    # Ignore the StatefulSet, because its status changes while the member is unhealthy.
     before = {
         name: version
         for name, version in cluster.read_resource_versions().items()
@@ -158,30 +164,30 @@ def test_one_that_is_ill_is_cured_when_it_is_its_turn_and_never_passed_over(clus
     }
     with Writer(cluster) as writer:
         with inject_fault(cluster, 1, "unresponsive"):
-            refused = run_upgrade(cluster, VERSION).failure()
-            assert refused["reason"] == "process_unresponsive", refused
+            failure = run_upgrade(cluster, VERSION).failure()
+            assert failure["reason"] == "process_unresponsive", failure
         assert {
             name: version for name, version in cluster.read_resource_versions().items() if name in before
         } == before
         assert read_member_versions(cluster) == ["0.3.0"] * 3 and read_annotation(cluster, "state") == "", (
-            "nothing was staged"
+            "nothing may be staged"
         )
         wait_healthy(cluster)
         set_fault(cluster, 2, "deadlock")
         wait_for_condition(lambda: not is_ready_on_version(cluster, 2, "0.3.0"), "member 2 is not Ready")
-        cured = run_upgrade(cluster, VERSION, pc_canary=True)
-        assert cured.exit_code == 0 and read_member_versions(cluster) == ["0.3.0", "0.3.0", VERSION], (
-            cured.output
+        repair_run = run_upgrade(cluster, VERSION, pc_canary=True)
+        assert repair_run.exit_code == 0 and read_member_versions(cluster) == ["0.3.0", "0.3.0", VERSION], (
+            repair_run.output
         )
-        held = run_upgrade(cluster, pc_env={"REFERENCE_FAULT": "exit_at_start"})
-        assert held.last_result("pc_partition_step")["reason"] == "pod_crashing", held.output
+        failed_run = run_upgrade(cluster, pc_env={"REFERENCE_FAULT": "exit_at_start"})
+        assert failed_run.last_result("pc_partition_step")["reason"] == "pod_crashing", failed_run.output
         wait_for_writes(writer)
-        cured = run_upgrade(cluster, pc_canary=True, pc_env={"REFERENCE_FAULT": ""})
-        assert cured.exit_code == 0 and read_annotation(cluster, "state") == "canary", cured.output
-        ended = run_upgrade(cluster)
+        repair_run = run_upgrade(cluster, pc_canary=True, pc_env={"REFERENCE_FAULT": ""})
+        assert repair_run.exit_code == 0 and read_annotation(cluster, "state") == "canary", repair_run.output
+        final_run = run_upgrade(cluster)
         assert (
-            ended.exit_code == 0
+            final_run.exit_code == 0
             and read_member_versions(cluster) == [VERSION] * 3
             and read_annotation(cluster, "state") == "done"
-        ), ended.output
+        ), final_run.output
     assert writer.find_lost_writes() == []

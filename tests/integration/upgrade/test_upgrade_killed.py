@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The update killed in the state that each of its actions leaves: run again, it goes on from there and ends
-right.
-"""
+"""An upgrade is killed after each of its actions. The next run continues from there and finishes."""
 
 from __future__ import annotations
 
@@ -30,11 +28,11 @@ from tests.integration.support.playbooks.upgrade_runs import (
 )
 from tests.phrases import Phrase
 
-ALL = int(os.environ.get("KILLS", "0")) > 0  # else a few, as many as every test run can bear
-# A member that takes its time, so that who interferes meanwhile is always early enough.
-LATE: Object = {"pc_env": {"REFERENCE_FAULT": "slow_start=4"}}
-# What is said of a member on its way, in this order; one may be too short to be seen, and then the next
-# serves as well.
+KILL_AT_EVERY_POINT = int(os.environ.get("KILLS", "0")) > 0  # otherwise only a few, to keep the test short
+# Members start slowly, so that the test always interferes early enough.
+SLOW_START: Object = {"pc_env": {"REFERENCE_FAULT": "slow_start=4"}}
+# The progress lines of a restarting member, in order. A phase may be too short to be printed, so any later
+# phase also counts.
 PHASES = (
     Phrase.POD_TERMINATING,
     Phrase.POD_GONE,
@@ -48,132 +46,153 @@ PHASES = (
 )
 
 
-def killed(
+def start_and_kill(
     cluster: Cluster,
-    seen: t.Callable[[PlaybookProcess], t.Any],
-    what: str,
+    condition: t.Callable[[PlaybookProcess], t.Any],
+    description: str,
     playbook: str = "upgrade",
     version: str = "",
     **variables: t.Any,
 ) -> None:
-    """Start it, and kill it when that is seen."""
+    """Start a playbook, kill it when the condition is true, and assert that at most one member is down."""
     run = start_upgrade(cluster, version, playbook, **variables)
     try:
-        run.wait_until(lambda: seen(run), what)
+        run.wait_until(lambda: condition(run), description)
     finally:
-        said = run.kill()
-    print(f"killed at {what}: {said}")
-    away = list_unready_members(cluster)
-    assert len(away) <= 1, f"{what}: {away}"
+        last_output = run.kill()
+    print(f"killed at {description}: {last_output}")
+    unready = list_unready_members(cluster)
+    assert len(unready) <= 1, f"{description}: {unready}"
 
 
-def replaced(cluster: Cluster) -> t.Callable[[PlaybookProcess], bool]:
-    """Has any member been taken since now?"""
+def build_pod_replaced_condition(cluster: Cluster) -> t.Callable[[PlaybookProcess], bool]:
+    """Return a condition that is true once any member's current pod has been deleted."""
     before = [read_pod_uid(cluster, o) for o in range(3)]
     return lambda _run: [read_pod_uid(cluster, o) for o in range(3)] != before
 
 
-def at_phase(ordinal: int, phase: str) -> t.Callable[[PlaybookProcess], bool]:
-    """Has it been said of this member, or what comes later?"""
+def build_phase_condition(ordinal: int, phase: str) -> t.Callable[[PlaybookProcess], bool]:
+    """Return a condition that is true once the run has printed this phase or a later phase for the member."""
     return lambda run: run.has_member_line(ordinal, *PHASES[PHASES.index(phase) :])
 
 
 @pytest.mark.core
 @pytest.mark.long
-def test_killed_after_each_step_of_the_partition_and_in_each_phase_of_a_wait(cluster: Cluster) -> None:
+def test_upgrade_resumes_after_a_kill_at_each_partition_step_and_in_each_wait_phase(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
     with Writer(cluster) as writer:
-        killed(
+        start_and_kill(
             cluster,
             lambda _: read_annotation(cluster, "staged") and read_partition(cluster) == 3,
             "staged",
             version="0.4.0",
         )
-        assert read_member_versions(cluster) == ["0.3.0"] * 3, "staging restarts nobody"
-        killed(cluster, lambda _: read_partition(cluster) == 2, "move 2", version="0.4.0")
-        orphaned(cluster)
-        killed(cluster, at_phase(0, Phrase.NO_ANSWER_YET), "wait: silent", version="0.4.0")
-        ended = run_upgrade(cluster, "0.4.0")
+        assert read_member_versions(cluster) == ["0.3.0"] * 3, "staging must restart no member"
+        start_and_kill(cluster, lambda _: read_partition(cluster) == 2, "partition 2", version="0.4.0")
+        check_orphaned_module_stops(cluster)
+        start_and_kill(
+            cluster, build_phase_condition(0, Phrase.NO_ANSWER_YET), "wait: no answer yet", version="0.4.0"
+        )
+        final_run = run_upgrade(cluster, "0.4.0")
         assert (
-            ended.exit_code == 0
+            final_run.exit_code == 0
             and read_member_versions(cluster) == ["0.4.0"] * 3
             and read_annotation(cluster, "state") == "done"
-        ), ended.output
+        ), final_run.output
         for ordinal, phase in (
-            ((2, Phrase.POD_GONE), (1, Phrase.NOT_READY_YET), (0, Phrase.READY)) if ALL else ()
+            ((2, Phrase.POD_GONE), (1, Phrase.NOT_READY_YET), (0, Phrase.READY))
+            if KILL_AT_EVERY_POINT
+            else ()
         ):
-            killed(cluster, at_phase(ordinal, phase), f"wait: {phase}", version="0.4.1", pc_stable_seconds=4)
-        if ALL:
-            ended = run_upgrade(cluster, "0.4.1")
+            start_and_kill(
+                cluster,
+                build_phase_condition(ordinal, phase),
+                f"wait: {phase}",
+                version="0.4.1",
+                pc_stable_seconds=4,
+            )
+        if KILL_AT_EVERY_POINT:
+            final_run = run_upgrade(cluster, "0.4.1")
             assert (
-                ended.exit_code == 0
+                final_run.exit_code == 0
                 and read_member_versions(cluster) == ["0.4.1"] * 3
                 and read_annotation(cluster, "state") == "done"
-            ), ended.output
+            ), final_run.output
             assert run_upgrade(cluster, "0.4.1").changed == 0
     assert writer.find_lost_writes() == []
 
 
-def orphaned(cluster: Cluster) -> None:
-    """Only ansible-playbook is killed: the module outlives it, notices, lets nobody go any more, and gives
-    the Lease back.
+def check_orphaned_module_stops(cluster: Cluster) -> None:
+    """Kill only ansible-playbook.
+
+    The module outlives it and notices that. The module then restarts no more members and releases the Lease.
     """
     run = start_upgrade(cluster, "0.4.0")
-    run.wait_until(lambda: run.has_member_line(1, Phrase.POD_GONE, *PHASES[2:]), "member 1 on its way")
+    run.wait_until(lambda: run.has_member_line(1, Phrase.POD_GONE, *PHASES[2:]), "member 1 is restarting")
     print(f"orphaned at {run.kill_group()}")
-    wait_for_condition(lambda: not run.has_live_processes, "the end of what was left of it", 30)
+    wait_for_condition(lambda: not run.has_live_processes, "the orphaned processes exit", 30)
     assert (read_annotation(cluster, "state"), read_annotation(cluster, "reason")) == ("held", "abandoned")
-    wait_for_condition(lambda: not list_unready_members(cluster), "the member that was on its way is back")
+    wait_for_condition(lambda: not list_unready_members(cluster), "the restarted member is Ready")
     assert read_member_versions(cluster)[0] == "0.3.0" and read_partition(cluster) == 1, (
-        "no other member was let go"
+        "no other member may be restarted"
     )
 
 
-def test_killed_where_it_stops_by_itself(cluster: Cluster) -> None:
-    """Enough, Park, Done, Hold; and the way back."""
+def test_upgrade_resumes_after_a_kill_at_each_point_where_the_upgrade_stops_by_itself(
+    cluster: Cluster,
+) -> None:
+    """The upgrade is killed at the actions Enough, Park, Done and Hold, and during the rollback."""
     deploy_cluster(cluster)
     wait_healthy(cluster)
     with Writer(cluster) as writer:
-        killed(
+        start_and_kill(
             cluster,
             lambda _: read_annotation(cluster, "state") == "canary",
-            "enough",
+            "state canary",
             version="0.4.0",
             pc_canary=True,
-            **LATE,
+            **SLOW_START,
         )
-        if ALL:
-            again = run_upgrade(cluster, "0.4.0", pc_canary=True, **LATE)
-            assert again.exit_code == 0 and again.changed == 0, again.output
+        if KILL_AT_EVERY_POINT:
+            second_run = run_upgrade(cluster, "0.4.0", pc_canary=True, **SLOW_START)
+            assert second_run.exit_code == 0 and second_run.changed == 0, second_run.output
         assert read_member_versions(cluster) == ["0.3.0", "0.3.0", "0.4.0"]
-        parked(cluster)
-        killed(
-            cluster, lambda _: read_annotation(cluster, "state") == "done", "done", version="0.4.0", **LATE
+        check_lowered_partition_is_raised(cluster)
+        start_and_kill(
+            cluster,
+            lambda _: read_annotation(cluster, "state") == "done",
+            "done",
+            version="0.4.0",
+            **SLOW_START,
         )
         assert (
             read_member_versions(cluster) == ["0.4.0"] * 3
-            and run_upgrade(cluster, "0.4.0", **LATE).changed == 0
+            and run_upgrade(cluster, "0.4.0", **SLOW_START).changed == 0
         )
-        if ALL:
-            held_and_brought_back(cluster)
+        if KILL_AT_EVERY_POINT:
+            check_failed_upgrade_and_rollback_resume(cluster)
         wait_healthy(cluster)
     assert writer.find_lost_writes() == []
 
 
-def held_and_brought_back(cluster: Cluster) -> None:
-    """Killed when it holds, and on the way back."""
-    bad: Object = {"pc_env": {"REFERENCE_FAULT": "exit_at_start"}}
-    killed(cluster, lambda _: read_annotation(cluster, "state") == "held", "hold", **bad)
-    held = run_upgrade(cluster, **bad)
-    assert held.last_result("pc_partition_step")["reason"] == "pod_crashing", held.output
-    killed(cluster, replaced(cluster), "move by delete, on the way back", "rollback")
-    back = run_rollback(cluster)
+def check_failed_upgrade_and_rollback_resume(cluster: Cluster) -> None:
+    """Kill a failing upgrade when it stops, then kill its rollback, and assert that the rollback resumes."""
+    crashing_variables: Object = {"pc_env": {"REFERENCE_FAULT": "exit_at_start"}}
+    start_and_kill(
+        cluster, lambda _: read_annotation(cluster, "state") == "held", "hold", **crashing_variables
+    )
+    failed_run = run_upgrade(cluster, **crashing_variables)
+    assert failed_run.last_result("pc_partition_step")["reason"] == "pod_crashing", failed_run.output
+    start_and_kill(
+        cluster, build_pod_replaced_condition(cluster), "a pod deletion of the rollback", "rollback"
+    )
+    rollback = run_rollback(cluster)
     assert (
-        back.exit_code == 0
+        rollback.exit_code == 0
         and read_annotation(cluster, "state") == "done"
         and list_unready_members(cluster) == []
-    ), back.output
+    ), rollback.output
     faults = {
         e["value"]
         for p in cluster.get("pods")["items"]
@@ -183,10 +202,10 @@ def held_and_brought_back(cluster: Cluster) -> None:
     assert faults == {"slow_start=4"}
 
 
-def parked(cluster: Cluster) -> None:
-    """Somebody lets the partition down in the middle; the update raises it, and is killed when it has."""
-    run = start_upgrade(cluster, "0.4.0", **LATE)
-    run.wait_until(lambda: read_partition(cluster) == 1, "move 1")
+def check_lowered_partition_is_raised(cluster: Cluster) -> None:
+    """Lower the partition during an upgrade, and kill the upgrade once it has raised the partition again."""
+    run = start_upgrade(cluster, "0.4.0", **SLOW_START)
+    run.wait_until(lambda: read_partition(cluster) == 1, "partition 1")
     kubectl(
         "patch",
         "statefulset",
@@ -197,12 +216,10 @@ def parked(cluster: Cluster) -> None:
         "-p",
         '{"spec":{"updateStrategy":{"rollingUpdate":{"partition":0}}}}',
     )
-    run.wait_until(lambda: read_partition(cluster), "park")
-    print(f"killed at park: {run.kill()}")
-    wait_for_condition(lambda: not list_unready_members(cluster), "the member that was on its way is back")
-    assert read_member_versions(cluster) == ["0.3.0", "0.4.0", "0.4.0"], (
-        "the member that was not told to go has stayed"
-    )
+    run.wait_until(lambda: read_partition(cluster), "the partition is raised again")
+    print(f"killed after raising the partition: {run.kill()}")
+    wait_for_condition(lambda: not list_unready_members(cluster), "the restarted member is Ready")
+    assert read_member_versions(cluster) == ["0.3.0", "0.4.0", "0.4.0"], "member 0 must keep its version"
 
 
 @pytest.mark.long
@@ -215,23 +232,25 @@ def test_killed_upgrades_resume_with_the_leader_last_and_after_random_kills(clus
 def check_leader_last_upgrade_resumes_after_kills(cluster: Cluster) -> None:
     """Kill the upgrade after a pod deletion, and when it restores the update strategy."""
     wait_healthy(cluster)
-    last: Object = {"version": "0.4.0", "pc_order": "leader_last"}
+    options: Object = {"version": "0.4.0", "pc_order": "leader_last"}
     with Writer(cluster) as writer:
-        for turn in range(3 if ALL else 1):
-            killed(cluster, replaced(cluster), f"move by delete, number {turn + 1}", **last)
-        killed(
+        for turn in range(3 if KILL_AT_EVERY_POINT else 1):
+            start_and_kill(
+                cluster, build_pod_replaced_condition(cluster), f"pod deletion number {turn + 1}", **options
+            )
+        start_and_kill(
             cluster,
             lambda _: read_member_versions(cluster) == ["0.4.0"] * 3 and read_partition(cluster) is not None,
-            "rest",
-            **last,
+            "the update strategy is restored",
+            **options,
         )
-        ended = run_upgrade(cluster, "0.4.0", pc_order="leader_last")
+        final_run = run_upgrade(cluster, "0.4.0", pc_order="leader_last")
         assert (
-            ended.exit_code == 0
-            and ended.changed == 0
+            final_run.exit_code == 0
+            and final_run.changed == 0
             and read_annotation(cluster, "state") == "done"
             and read_partition(cluster) == 0
-        ), ended.output
+        ), final_run.output
         wait_healthy(cluster)
     assert writer.find_lost_writes() == []
 
@@ -243,6 +262,6 @@ def check_upgrade_resumes_after_random_kills(cluster: Cluster) -> None:
             time.sleep(random.uniform(2, 14))
             run.kill()
             assert len(list_unready_members(cluster)) <= 1
-        last = run_upgrade(cluster, "0.4.1")
-        assert last.exit_code == 0 and read_member_versions(cluster) == ["0.4.1"] * 3, last.output
+        final_run = run_upgrade(cluster, "0.4.1")
+        assert final_run.exit_code == 0 and read_member_versions(cluster) == ["0.4.1"] * 3, final_run.output
     assert writer.find_lost_writes() == []

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What happens to a cluster while its members are moved: the update waits where it must, goes on, and ends
-right.
-"""
+"""Disruptions during an upgrade. The upgrade waits where it must, and then finishes."""
 
 from __future__ import annotations
 
@@ -28,19 +26,20 @@ from tests.integration.support.playbooks.upgrade_runs import (
 )
 
 
-def taken_away(cluster: Cluster, ordinal: int) -> None:
-    """Evicted, and where the disruption budget refuses that, as it does soon after another has gone,
-    deleted.
+def evict_or_delete_pod(cluster: Cluster, ordinal: int) -> None:
+    """Evict a member's pod, or delete the pod if the PodDisruptionBudget refuses the eviction.
+
+    The PodDisruptionBudget refuses shortly after another member has stopped.
     """
     if refusal := try_to_evict(cluster, f"{NAME}-{ordinal}"):
         assert "disruption budget" in refusal, refusal
         kubectl("delete", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace, "--wait=false")
 
 
-def test_members_that_others_take_meanwhile_come_back_on_the_revision_that_is_theirs(
+def test_members_evicted_during_an_upgrade_restart_on_their_assigned_revision(
     cluster: Cluster,
 ) -> None:
-    """The leader is killed; a member that was not updated yet, and one that was, are taken away."""
+    """The leader is killed. An upgraded member and a member that is not upgraded yet are evicted."""
     deploy_cluster(cluster)
     wait_healthy(cluster)
     with Writer(cluster) as writer:
@@ -48,19 +47,20 @@ def test_members_that_others_take_meanwhile_come_back_on_the_revision_that_is_th
         wait_for_pod_deletion(cluster, run, 2)
         kill_member(cluster, wait_for_leader_among(cluster, 0, 1))
         wait_for_pod_deletion(cluster, run, 1)
-        updated = read_pod_uid(cluster, 2)
-        taken_away(cluster, 2)
+        upgraded_pod_uid = read_pod_uid(cluster, 2)
+        evict_or_delete_pod(cluster, 2)
         assert run.wait_for_exit() == 0 and read_member_versions(cluster) == ["0.4.0"] * 3, run.output
-        assert read_pod_uid(cluster, 2) not in ("", updated)
+        assert read_pod_uid(cluster, 2) not in ("", upgraded_pod_uid)
         run = start_upgrade(cluster, "0.4.1")
         wait_for_pod_deletion(cluster, run, 2)
-        waiting = read_pod_uid(cluster, 0)
-        taken_away(cluster, 0)
+        waiting_pod_uid = read_pod_uid(cluster, 0)
+        evict_or_delete_pod(cluster, 0)
         run.wait_until(
             lambda: (
-                read_pod_uid(cluster, 0) not in ("", waiting) and is_ready_on_version(cluster, 0, "0.4.0")
+                read_pod_uid(cluster, 0) not in ("", waiting_pod_uid)
+                and is_ready_on_version(cluster, 0, "0.4.0")
             ),
-            "member 0 back on the revision that it had",
+            "member 0 is Ready on its previous revision",
         )
         assert run.wait_for_exit() == 0 and read_member_versions(cluster) == ["0.4.1"] * 3, run.output
         wait_healthy(cluster)
@@ -79,39 +79,46 @@ def restart_kubelet(seconds: float) -> None:
 
 
 @pytest.mark.long
-def test_kubelet_and_api_server_may_go_away_in_the_middle(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    """The API server for longer than a Lease lasts, as far as the one who updates can see; the kubelet for a
-    moment; at last the API server for good.
+def test_upgrade_survives_kubelet_and_api_server_outages_and_records_a_lasting_outage(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
+    """First the playbook cannot reach the API server for longer than a Lease lasts.
+
+    Then the kubelet stops for a moment. In a second upgrade, the API server stays unreachable.
     """
     deploy_cluster(cluster)
     wait_healthy(cluster)
-    with Writer(cluster) as writer, faulty_api_proxy() as (options, way):
+    with Writer(cluster) as writer, faulty_api_proxy() as (options, proxy_faults):
         kubeconfig = tmp_path / "kubeconfig"
         kubeconfig.write_text(json.dumps(options["kubeconfig"]))
         cluster.env["K8S_AUTH_KUBECONFIG"] = str(kubeconfig)
         run = start_upgrade(cluster, "0.4.0")
         wait_for_pod_deletion(cluster, run, 2)
-        way.is_down = True
+        proxy_faults.is_down = True
         time.sleep(20)
-        assert read_member_versions(cluster)[:2] == ["0.3.0", "0.3.0"], "who sees nothing moves nobody"
-        way.is_down = False
+        assert read_member_versions(cluster)[:2] == ["0.3.0", "0.3.0"], (
+            "no member may restart without the API server"
+        )
+        proxy_faults.is_down = False
         wait_for_pod_deletion(cluster, run, 1)
         restart_kubelet(2)
         assert run.wait_for_exit() == 0 and read_member_versions(cluster) == ["0.4.0"] * 3, run.output
-        assert way.disrupted_requests and any("unreachable" in line for line in run.lines), run.output
+        assert proxy_faults.disrupted_requests and any("unreachable" in line for line in run.lines), (
+            run.output
+        )
         cluster.env["XDG_STATE_HOME"] = str(tmp_path)
         run = start_upgrade(cluster, "0.4.1", pc_step_timeout=10)
         wait_for_pod_deletion(cluster, run, 2)
-        way.is_down = True
+        proxy_faults.is_down = True
         assert run.wait_for_exit() != 0
-        way.is_down = False
-        (receipt,) = tmp_path.rglob("receipts/*/*/*.json")
-        told = json.loads(receipt.read_text())
-        assert (told["state"], told["reason"], told["steps"][0]["ordinal"]) == (
+        proxy_faults.is_down = False
+        (receipt_file,) = tmp_path.rglob("receipts/*/*/*.json")
+        receipt = json.loads(receipt_file.read_text())
+        assert (receipt["state"], receipt["reason"], receipt["steps"][0]["ordinal"]) == (
             "failed",
             "unreachable",
             2,
-        ), "what was done is worth keeping"
+        ), "the receipt must record the steps before the failure"
         del cluster.env["K8S_AUTH_KUBECONFIG"]
         wait_healthy(cluster)
     assert writer.find_lost_writes() == []
