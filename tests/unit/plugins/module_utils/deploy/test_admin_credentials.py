@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The administrator's login: what a Secret may hold, what the members' variables hold of it, and what the
-server then reads.
+"""The administrator credentials: valid Secrets, the members' environment variables, and the values that the
+server finally reads.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ from tests.messages import mentions
 from .test_render import DEFAULTS, cluster
 
 JWT = "an0therSecretOfTheTokens-0123456789"
-GOOD = {"username": "ops", "password": "correct horse", "jwt_secret": JWT}
+VALID_CREDENTIALS = {"username": "ops", "password": "correct horse", "jwt_secret": JWT}
 V0_4 = PROFILES["v0_4"]
 TEXTS = st.text(st.characters(codec="utf-8", exclude_categories=("Cs",)), min_size=1, max_size=40).filter(
     lambda text: not re.search(r"[\x00-\x1f\x7f]", text) and text != "admin"
@@ -48,8 +48,8 @@ TEXTS = st.text(st.characters(codec="utf-8", exclude_categories=("Cs",)), min_si
 CONFIG = deploy_config.render_config_files(cluster("v0_4"), {}, "", None)
 
 
-def secret(name: str = "placement-center-admin", **texts: str | bytes) -> dict[str, t.Any]:
-    raw = {key: text if isinstance(text, bytes) else text.encode() for key, text in texts.items()}
+def build_secret(name: str = "placement-center-admin", **values: str | bytes) -> dict[str, t.Any]:
+    raw = {key: text if isinstance(text, bytes) else text.encode() for key, text in values.items()}
     return {
         "kind": "Secret",
         "metadata": {"name": name},
@@ -57,64 +57,68 @@ def secret(name: str = "placement-center-admin", **texts: str | bytes) -> dict[s
     }
 
 
-def overridden(text: str, environment: t.Mapping[str, str]) -> str:
-    """A file after the server's own replacement: a variable PREFIX_TABLE_KEY stands for what is behind ``=``
-    on that key's line.
+def apply_env_overrides(text: str, environment: t.Mapping[str, str]) -> str:
+    """Return the configuration file after the server has applied its environment overrides.
 
-    Lines end at a line feed alone. Variables are looked for before any is put in, and the last line of a name
-    is the one that counts.
+    A variable PREFIX_TABLE_KEY replaces the text after ``=`` on that key's line. Only a line feed ends a
+    line. The server locates all keys before it replaces any value. If a key occurs more than once, the server
+    replaces the last occurrence.
     """
     lines = text.removesuffix("\n").split("\n")
-    table, places = "", {}
+    table, line_by_variable = "", {}
     for number, line in enumerate(lines):
-        bare = line.strip().replace(" ", "")
-        if bare.startswith("["):
-            table = bare[1:].removesuffix("]")
-        elif bare and not bare.startswith("#") and "=" in bare:
-            words = [*([table] if table else []), bare.partition("=")[0]]
-            places["_".join(["ROBUST_MQ_SERVER", *words]).upper().replace(".", "_")] = number
-    for name, number in places.items():
+        compact_line = line.strip().replace(" ", "")
+        if compact_line.startswith("["):
+            table = compact_line[1:].removesuffix("]")
+        elif compact_line and not compact_line.startswith("#") and "=" in compact_line:
+            name_parts = [*([table] if table else []), compact_line.partition("=")[0]]
+            line_by_variable["_".join(["ROBUST_MQ_SERVER", *name_parts]).upper().replace(".", "_")] = number
+    for name, number in line_by_variable.items():
         if name in environment:
             lines[number] = f"{lines[number].partition('=')[0]}={environment[name]}"
     return "\n".join(lines)
 
 
-def variables(copy: dict[str, t.Any]) -> dict[str, str]:
-    """What the kubelet makes of the template's variables and the copy."""
-    found = {}
-    for each in admin_credentials.build_credential_env_vars(V0_4, copy["metadata"]["name"]):
+def resolve_env_vars(secret_copy: dict[str, t.Any]) -> dict[str, str]:
+    """Return the environment that the kubelet builds from the pod template and the Secret copy."""
+    environment = {}
+    for each in admin_credentials.build_credential_env_vars(V0_4, secret_copy["metadata"]["name"]):
         reference = each["valueFrom"]["secretKeyRef"]
-        assert reference["name"] == copy["metadata"]["name"] and "optional" not in reference, (
-            "a member without its login does not start"
+        assert reference["name"] == secret_copy["metadata"]["name"] and "optional" not in reference, (
+            "a member must not start without its credentials"
         )
-        found[each["name"]] = base64.b64decode(copy["data"][reference["key"]]).decode()
-    return found
+        environment[each["name"]] = base64.b64decode(secret_copy["data"][reference["key"]]).decode()
+    return environment
 
 
-@given(username=TEXTS, password=TEXTS, more=TEXTS)
-def test_the_server_reads_what_the_secret_holds_whatever_is_in_it(
-    username: str, password: str, more: str
+@given(username=TEXTS, password=TEXTS, jwt_suffix=TEXTS)
+def test_server_reads_any_valid_admin_credentials_unchanged(
+    username: str, password: str, jwt_suffix: str
 ) -> None:
-    login = admin_credentials.parse_credentials(
-        secret(username=username, password=password, jwt_secret=JWT + more)
+    credentials = admin_credentials.parse_credentials(
+        build_secret(username=username, password=password, jwt_secret=JWT + jwt_suffix)
     )
-    text = overridden(
+    text = apply_env_overrides(
         CONFIG["server.toml"],
         {
-            **variables(admin_credentials.build_immutable_secret_copy(cluster("v0_4"), login)),
+            **resolve_env_vars(admin_credentials.build_immutable_secret_copy(cluster("v0_4"), credentials)),
             "ROBUST_MQ_SERVER_BROKER_ID": "3",
         },
     )
-    read = tomllib.loads(text)
-    assert read["admin"] == {"username": username, "password": password, "jwt_secret": JWT + more}
-    assert read["broker_id"] == 3
-    before = tomllib.loads(CONFIG["server.toml"])
-    assert {k: v for k, v in read.items() if k not in ("admin", "broker_id")} == {
-        k: v for k, v in before.items() if k not in ("admin", "broker_id")
+    effective_config = tomllib.loads(text)
+    assert effective_config["admin"] == {
+        "username": username,
+        "password": password,
+        "jwt_secret": JWT + jwt_suffix,
+    }
+    assert effective_config["broker_id"] == 3
+    original_config = tomllib.loads(CONFIG["server.toml"])
+    assert {k: v for k, v in effective_config.items() if k not in ("admin", "broker_id")} == {
+        k: v for k, v in original_config.items() if k not in ("admin", "broker_id")
     }
 
 
-HARD = [
+SPECIAL_PASSWORDS = [
     '"',
     "\\",
     '\\"',
@@ -134,21 +138,21 @@ HARD = [
 ]
 
 
-@pytest.mark.parametrize("text", HARD)
-def test_quotes_signs_and_far_letters_come_through(text: str) -> None:
-    login = admin_credentials.parse_credentials(secret(**{**GOOD, "password": text}))
+@pytest.mark.parametrize("text", SPECIAL_PASSWORDS)
+def test_admin_password_with_quotes_symbols_or_non_ascii_reaches_the_server_unchanged(text: str) -> None:
+    credentials = admin_credentials.parse_credentials(build_secret(**{**VALID_CREDENTIALS, "password": text}))
     assert (
         tomllib.loads(
-            overridden(
+            apply_env_overrides(
                 CONFIG["server.toml"],
-                variables(admin_credentials.build_immutable_secret_copy(cluster("v0_4"), login)),
+                resolve_env_vars(admin_credentials.build_immutable_secret_copy(cluster("v0_4"), credentials)),
             )
         )["admin"]["password"]
         == text
     )
 
 
-def test_the_files_own_values_are_no_text_so_that_a_server_without_the_variables_does_not_start() -> None:
+def test_admin_placeholders_are_not_strings_so_the_server_cannot_start_without_env_vars() -> None:
     assert tomllib.loads(CONFIG["server.toml"])["admin"] == {
         "username": False,
         "password": False,
@@ -156,64 +160,79 @@ def test_the_files_own_values_are_no_text_so_that_a_server_without_the_variables
     }
 
 
-BAD = [
-    ("no username", {**GOOD, "username": None}, "admin_secret_incomplete", "username"),
+INVALID_SECRETS = [
+    ("no username", {**VALID_CREDENTIALS, "username": None}, "admin_secret_incomplete", "username"),
     ("no key at all", {}, "admin_secret_incomplete", "username, password, jwt_secret"),
-    ("echo's line end", {**GOOD, "password": "correct\n"}, "secret_line_end", "password"),
-    ("a line end of Windows", {**GOOD, "username": "ops\r\n"}, "secret_line_end", "username"),
-    ("a line end within", {**GOOD, "password": "two\nlines"}, "admin_secret_invalid", "password"),
-    ("NUL", {**GOOD, "password": "a\0b"}, "admin_secret_invalid", "password"),
-    ("a tab", {**GOOD, "password": "a\tb"}, "admin_secret_invalid", "password"),
-    ("no UTF-8", {**GOOD, "password": b"\xff\xfe"}, "admin_secret_invalid", "password"),
-    ("nothing", {**GOOD, "username": ""}, "admin_secret_invalid", "username"),
-    ("too long", {**GOOD, "password": "x" * 5000}, "admin_secret_invalid", "password"),
-    ("the template's password", {**GOOD, "password": "admin"}, "admin_published", "password"),
     (
-        "the template's secret of tokens",
-        {**GOOD, "jwt_secret": "robustmq-change-me-in-production"},
+        "trailing newline from echo",
+        {**VALID_CREDENTIALS, "password": "correct\n"},
+        "secret_line_end",
+        "password",
+    ),
+    ("trailing CRLF", {**VALID_CREDENTIALS, "username": "ops\r\n"}, "secret_line_end", "username"),
+    ("embedded newline", {**VALID_CREDENTIALS, "password": "two\nlines"}, "admin_secret_invalid", "password"),
+    ("NUL", {**VALID_CREDENTIALS, "password": "a\0b"}, "admin_secret_invalid", "password"),
+    ("a tab", {**VALID_CREDENTIALS, "password": "a\tb"}, "admin_secret_invalid", "password"),
+    ("invalid UTF-8", {**VALID_CREDENTIALS, "password": b"\xff\xfe"}, "admin_secret_invalid", "password"),
+    ("empty username", {**VALID_CREDENTIALS, "username": ""}, "admin_secret_invalid", "username"),
+    ("too long", {**VALID_CREDENTIALS, "password": "x" * 5000}, "admin_secret_invalid", "password"),
+    ("published default password", {**VALID_CREDENTIALS, "password": "admin"}, "admin_published", "password"),
+    (
+        "published default JWT secret",
+        {**VALID_CREDENTIALS, "jwt_secret": "robustmq-change-me-in-production"},
         "admin_published",
         "jwt_secret",
     ),
     (
-        "a short secret of tokens",
-        {**GOOD, "jwt_secret": "short-but-various"},
+        "short JWT secret",
+        {**VALID_CREDENTIALS, "jwt_secret": "short-but-various"},
         "jwt_secret_weak",
         "jwt_secret",
     ),
-    ("a long one of one letter", {**GOOD, "jwt_secret": "a" * 64}, "jwt_secret_weak", "jwt_secret"),
+    (
+        "JWT secret of one repeated letter",
+        {**VALID_CREDENTIALS, "jwt_secret": "a" * 64},
+        "jwt_secret_weak",
+        "jwt_secret",
+    ),
 ]
 
 
-@pytest.mark.parametrize("texts, reason, key", [c[1:] for c in BAD], ids=[c[0] for c in BAD])
-def test_what_cannot_be_a_login_is_refused_by_its_key_and_never_by_its_value(
-    texts: dict[str, t.Any], reason: str, key: str
+@pytest.mark.parametrize(
+    "secret_data, reason, key", [c[1:] for c in INVALID_SECRETS], ids=[c[0] for c in INVALID_SECRETS]
+)
+def test_invalid_admin_secret_is_refused_with_the_key_name_but_not_the_value(
+    secret_data: dict[str, t.Any], reason: str, key: str
 ) -> None:
-    given = {k: v for k, v in texts.items() if v is not None}
-    with pytest.raises(Refused) as told:
-        admin_credentials.parse_credentials(secret(**given))
-    assert told.value.reason == reason and key in str(told.value) and told.value.hint
-    told_values = [v for v in given.values() if isinstance(v, str) and len(v) > 5]
-    assert not any(value in told.value.full_message for value in told_values)
+    values = {k: v for k, v in secret_data.items() if v is not None}
+    with pytest.raises(Refused) as caught:
+        admin_credentials.parse_credentials(build_secret(**values))
+    assert caught.value.reason == reason and key in str(caught.value) and caught.value.hint
+    secret_values = [v for v in values.values() if isinstance(v, str) and len(v) > 5]
+    assert not any(value in caught.value.full_message for value in secret_values)
 
 
 @given(password=TEXTS)
-def test_the_name_of_a_copy_tells_nothing_without_the_secret_of_the_tokens(password: str) -> None:
-    one, two = (admin_credentials.Credentials("ops", password, JWT + more) for more in ("", "."))
-    names = [admin_credentials.build_immutable_secret_name(cluster("v0_4"), login) for login in (one, two)]
+def test_secret_copy_name_depends_on_the_jwt_secret_so_it_does_not_reveal_the_password(password: str) -> None:
+    first, second = (admin_credentials.Credentials("ops", password, JWT + suffix) for suffix in ("", "."))
+    names = [
+        admin_credentials.build_immutable_secret_name(cluster("v0_4"), credentials)
+        for credentials in (first, second)
+    ]
     assert names[0] != names[1] and all(
         cluster_names.is_admin_secret_copy(name, "placement-center") for name in names
     )
-    assert admin_credentials.build_immutable_secret_name(cluster("v0_4"), one) == names[0]
-    assert repr(one) == "Credentials(username='ops')"
+    assert admin_credentials.build_immutable_secret_name(cluster("v0_4"), first) == names[0]
+    assert repr(first) == "Credentials(username='ops')"
 
 
-def facts(source: dict[str, t.Any] | None) -> plan.DeployFacts:
+def build_facts(source: dict[str, t.Any] | None) -> plan.DeployFacts:
     return plan.DeployFacts(
         None, None, None, None, admin_secret=admin_credentials.AdminSecret(source) if source else None
     )
 
 
-def params(**statefulset: t.Any) -> dict[str, t.Any]:
+def build_params(**statefulset: t.Any) -> dict[str, t.Any]:
     config = {"values": {}, "log_level": "", "versioned": True, "admin_secret": ""}
     return {
         "storage": None,
@@ -223,48 +242,57 @@ def params(**statefulset: t.Any) -> dict[str, t.Any]:
     }
 
 
-def test_a_new_cluster_gets_the_copy_and_a_template_that_names_it() -> None:
-    made = apply.build_desired_objects(cluster("v0_4"), params(), facts(secret(**GOOD)))
-    (copy,) = (o for o in made if o["kind"] == "Secret")
+def test_new_cluster_gets_an_immutable_secret_copy_that_the_pod_template_references() -> None:
+    objects = apply.build_desired_objects(
+        cluster("v0_4"), build_params(), build_facts(build_secret(**VALID_CREDENTIALS))
+    )
+    (copy,) = (o for o in objects if o["kind"] == "Secret")
     assert copy["immutable"] is True and cluster_names.is_admin_secret_copy(
         copy["metadata"]["name"], "placement-center"
     )
-    (members,) = (o for o in made if o["kind"] == "StatefulSet")
+    (statefulset,) = (o for o in objects if o["kind"] == "StatefulSet")
     assert (
-        admin_credentials.get_referenced_secret_name(V0_4, members["spec"]["template"])
+        admin_credentials.get_referenced_secret_name(V0_4, statefulset["spec"]["template"])
         == copy["metadata"]["name"]
     )
-    assert made.index(copy) < made.index(members)
-    assert "correct horse" not in json.dumps([o for o in made if o["kind"] != "Secret"])
+    assert objects.index(copy) < objects.index(statefulset)
+    assert "correct horse" not in json.dumps([o for o in objects if o["kind"] != "Secret"])
 
 
-def test_another_password_is_another_template() -> None:
-    sets = [
-        apply.build_desired_objects(cluster("v0_4"), params(), facts(secret(**{**GOOD, "password": word})))[
-            -1
-        ]
-        for word in ("one", "two")
+def test_changing_the_admin_password_changes_the_pod_template() -> None:
+    statefulsets = [
+        apply.build_desired_objects(
+            cluster("v0_4"),
+            build_params(),
+            build_facts(build_secret(**{**VALID_CREDENTIALS, "password": password})),
+        )[-1]
+        for password in ("one", "two")
     ]
-    assert sets[0]["spec"]["template"] != sets[1]["spec"]["template"]
+    assert statefulsets[0]["spec"]["template"] != statefulsets[1]["spec"]["template"]
 
 
-def test_a_set_whose_configuration_is_of_an_older_release_keeps_its_template() -> None:
-    older = deploy_config.render_config_files(cluster("v0_4"), {}, "", None, deploy_config.FIRST_GENERATION)
-    there = plan.DeployFacts(
+def test_cluster_with_a_first_generation_config_gets_a_warning_instead_of_an_admin_secret() -> None:
+    old_config = deploy_config.render_config_files(
+        cluster("v0_4"), {}, "", None, deploy_config.FIRST_GENERATION
+    )
+    existing_facts = plan.DeployFacts(
         None,
         {"spec": {"updateStrategy": {}, "template": {"spec": {"containers": [{"name": "server"}]}}}},
         None,
-        {"data": older},
-        admin_secret=admin_credentials.AdminSecret(secret(**GOOD)),
+        {"data": old_config},
+        admin_secret=admin_credentials.AdminSecret(build_secret(**VALID_CREDENTIALS)),
     )
-    made = apply.build_desired_objects(cluster("v0_4"), params(), there)
+    objects = apply.build_desired_objects(cluster("v0_4"), build_params(), existing_facts)
     assert not [
-        o for o in made if o["kind"] == "Secret"
-    ] and not admin_credentials.get_referenced_secret_name(V0_4, made[-1]["spec"]["template"])
+        o for o in objects if o["kind"] == "Secret"
+    ] and not admin_credentials.get_referenced_secret_name(V0_4, objects[-1]["spec"]["template"])
     assert mentions(
-        apply.list_default_credentials_warnings(cluster("v0_4"), params(), there)[0], "pc_admin_secret"
+        apply.list_default_credentials_warnings(cluster("v0_4"), build_params(), existing_facts)[0],
+        "pc_admin_secret",
     )
-    assert not apply.list_default_credentials_warnings(cluster("v0_4"), params(), facts(secret(**GOOD)))
+    assert not apply.list_default_credentials_warnings(
+        cluster("v0_4"), build_params(), build_facts(build_secret(**VALID_CREDENTIALS))
+    )
 
 
 @pytest.mark.parametrize(
@@ -272,58 +300,62 @@ def test_a_set_whose_configuration_is_of_an_older_release_keeps_its_template() -
     [{"values": {"admin": {"token_ttl_hours": 4}}}, {"admin_secret": "mine"}],
     ids=["another key", "a named Secret"],
 )
-def test_it_gets_the_login_with_the_next_change_that_is_asked_for(change: dict[str, t.Any]) -> None:
-    older = deploy_config.render_config_files(cluster("v0_4"), {}, "", None, deploy_config.FIRST_GENERATION)
-    there = plan.DeployFacts(
+def test_older_cluster_gets_the_admin_secret_with_the_next_requested_config_change(
+    change: dict[str, t.Any],
+) -> None:
+    old_config = deploy_config.render_config_files(
+        cluster("v0_4"), {}, "", None, deploy_config.FIRST_GENERATION
+    )
+    existing_facts = plan.DeployFacts(
         None,
         {"spec": {"updateStrategy": {}, "template": {"spec": {"containers": [{"name": "server"}]}}}},
         None,
-        {"data": older},
-        admin_secret=admin_credentials.AdminSecret(secret(**GOOD)),
+        {"data": old_config},
+        admin_secret=admin_credentials.AdminSecret(build_secret(**VALID_CREDENTIALS)),
     )
-    wish = params()
-    wish["config"] |= change
-    made = apply.build_desired_objects(cluster("v0_4"), wish, there)
-    assert admin_credentials.get_referenced_secret_name(V0_4, made[-1]["spec"]["template"])
+    options = build_params()
+    options["config"] |= change
+    objects = apply.build_desired_objects(cluster("v0_4"), options, existing_facts)
+    assert admin_credentials.get_referenced_secret_name(V0_4, objects[-1]["spec"]["template"])
 
 
 @pytest.mark.parametrize("profile", ["contract", "v0_1"])
-def test_other_servers_have_no_administrator(profile: str) -> None:
+def test_profiles_without_an_administrator_need_no_admin_secret_and_reject_the_option(profile: str) -> None:
     data = deploy_config.render_config_files(cluster(profile), {}, "", None)
     assert not admin_credentials.build_required_secrets(cluster(profile), None, data)
     assert render.build_statefulset(cluster(profile), DEFAULTS, "c", data) == render.build_statefulset(
         cluster(profile), DEFAULTS, "c", data, admin_secret_name=""
     )
-    with pytest.raises(BadInput) as told:
+    with pytest.raises(BadInput) as caught:
         admin_credentials.validate_secret_name(cluster(profile), "mine")
-    assert told.value.reason == "admin_unknown"
+    assert caught.value.reason == "admin_unknown"
 
 
 @pytest.mark.parametrize(
     "name, reason",
     [("placement-center-admin-0123456789", "admin_unknown"), ("Mine", "name_invalid"), ("-", "name_invalid")],
 )
-def test_a_name_that_cannot_be_the_secrets_is_refused(name: str, reason: str) -> None:
-    with pytest.raises(BadInput) as told:
+def test_invalid_or_reserved_admin_secret_name_is_rejected(name: str, reason: str) -> None:
+    with pytest.raises(BadInput) as caught:
         admin_credentials.validate_secret_name(cluster("v0_4"), name)
-    assert told.value.reason == reason
+    assert caught.value.reason == reason
 
 
 @pytest.mark.parametrize("key", ["username", "password", "jwt_secret"])
-def test_no_configuration_and_no_environment_of_the_operator_has_a_login(key: str) -> None:
-    for refused in (
+def test_admin_credentials_in_config_values_or_env_vars_are_rejected(key: str) -> None:
+    for validate in (
         lambda: deploy_config.render_config_files(cluster("v0_4"), {"admin": {key: "hunter22"}}, "", None),
         lambda: admin_credentials.reject_credentials_in_env(
             V0_4, {f"ROBUST_MQ_SERVER_ADMIN_{key.upper()}": "hunter22"}
         ),
     ):
-        with pytest.raises(BadInput) as told:
-            refused()
-        assert told.value.reason == "admin_secret_in_config" and "hunter22" not in told.value.full_message
+        with pytest.raises(BadInput) as caught:
+            validate()
+        assert caught.value.reason == "admin_secret_in_config" and "hunter22" not in caught.value.full_message
     deploy_config.render_config_files(cluster("v0_4"), {"admin": {"token_ttl_hours": 1}}, "", None)
 
 
-OWN_VARIABLES = [
+MANAGED_ENV_VARS = [
     ("v0_4", "ROBUST_MQ_SERVER_BROKER_ID"),
     ("v0_4", "ROBUST_MQ_SERVER_DATA_PATH"),
     ("v0_4", "ROBUST_MQ_SERVER_META_ADDRS"),
@@ -333,26 +365,30 @@ OWN_VARIABLES = [
 ]
 
 
-@pytest.mark.parametrize("profile, name", OWN_VARIABLES)
-def test_no_variable_takes_the_place_of_what_members_need(profile: str, name: str) -> None:
-    with pytest.raises(BadInput) as told:
+@pytest.mark.parametrize("profile, name", MANAGED_ENV_VARS)
+def test_env_var_that_overrides_a_managed_setting_is_rejected(profile: str, name: str) -> None:
+    with pytest.raises(BadInput) as caught:
         deploy_config.validate_user_env(cluster(profile).profile, [name])
-    assert told.value.reason == "config_owned"
+    assert caught.value.reason == "config_owned"
     deploy_config.validate_user_env(cluster(profile).profile, ["TZ", "RUST_BACKTRACE"])
 
 
-@pytest.mark.parametrize("profile, own", [("contract", {"node": {"node_id": 1}}), ("v0_4", {"broker_id": 2})])
-def test_no_configuration_gives_all_members_one_id(profile: str, own: dict[str, t.Any]) -> None:
-    with pytest.raises(BadInput) as told:
-        deploy_config.render_config_files(cluster(profile), own, "", None)
-    assert told.value.reason == "config_owned"
+@pytest.mark.parametrize(
+    "profile, overrides", [("contract", {"node": {"node_id": 1}}), ("v0_4", {"broker_id": 2})]
+)
+def test_config_value_that_gives_all_members_the_same_id_is_rejected(
+    profile: str, overrides: dict[str, t.Any]
+) -> None:
+    with pytest.raises(BadInput) as caught:
+        deploy_config.render_config_files(cluster(profile), overrides, "", None)
+    assert caught.value.reason == "config_owned"
 
 
-BROKERS = [
+BROKER_CASES = [
     ("no broker", {}, False),
-    ("nothing said", {"roles": ["meta", "broker"]}, True),
+    ("no password set", {"roles": ["meta", "broker"]}, True),
     (
-        "the template's",
+        "published default password",
         {
             "roles": ["meta", "broker"],
             "mqtt_runtime": {"auth": {"default_user": "u", "default_password": "robustmq"}},
@@ -360,7 +396,7 @@ BROKERS = [
         True,
     ),
     (
-        "another user alone",
+        "only the user is changed",
         {"roles": ["meta", "broker"], "mqtt_runtime": {"auth": {"default_user": "u"}}},
         True,
     ),
@@ -370,154 +406,177 @@ BROKERS = [
         False,
     ),
     (
-        "as before v0.4.10",
+        "another password, key before v0.4.10",
         {"roles": ["meta", "broker"], "mqtt_runtime": {"default_password": "mine-alone"}},
         False,
     ),
     (
-        "the template's before v0.4.10",
+        "published default password, key before v0.4.10",
         {"roles": ["meta", "broker"], "mqtt_runtime": {"default_password": "robustmq"}},
         True,
     ),
 ]
 
 
-@pytest.mark.parametrize("values, refused", [c[1:] for c in BROKERS], ids=[c[0] for c in BROKERS])
-def test_a_broker_whose_first_user_has_everybodys_password_is_refused(
-    values: dict[str, t.Any], refused: bool
+@pytest.mark.parametrize(
+    "values, is_refused", [c[1:] for c in BROKER_CASES], ids=[c[0] for c in BROKER_CASES]
+)
+def test_broker_role_with_the_published_default_mqtt_password_is_refused(
+    values: dict[str, t.Any], is_refused: bool
 ) -> None:
     try:
         deploy_config.render_config_files(cluster("v0_4"), values, "", None)
         reason = ""
     except PcError as exc:
         reason = exc.reason
-    assert reason == ("mqtt_published" if refused else "")
+    assert reason == ("mqtt_published" if is_refused else "")
 
 
-def test_a_diff_shows_of_a_secret_its_keys_alone() -> None:
+def test_diff_of_a_secret_shows_keys_but_no_values() -> None:
     copy = admin_credentials.build_immutable_secret_copy(
-        cluster("v0_4"), admin_credentials.parse_credentials(secret(**GOOD))
+        cluster("v0_4"), admin_credentials.parse_credentials(build_secret(**VALID_CREDENTIALS))
     )
     copy["metadata"]["annotations"] = {
         "kubectl.kubernetes.io/last-applied-configuration": json.dumps(copy["data"])
     }
-    told = json.dumps(redacted_diff.redact_old_and_new_object(None, copy))
-    assert all(key in told for key in GOOD) and not any(value in told for value in copy["data"].values())
+    diff_text = json.dumps(redacted_diff.redact_old_and_new_object(None, copy))
+    assert all(key in diff_text for key in VALID_CREDENTIALS) and not any(
+        value in diff_text for value in copy["data"].values()
+    )
 
 
-def test_a_plan_does_not_tell_a_name_that_is_random() -> None:
-    new, known = (admin_credentials.AdminSecret(secret(**GOOD), is_new) for is_new in (True, False))
+def test_check_mode_hides_the_name_hash_of_a_newly_generated_secret() -> None:
+    new_secret, existing_secret = (
+        admin_credentials.AdminSecret(build_secret(**VALID_CREDENTIALS), is_new) for is_new in (True, False)
+    )
     name = admin_credentials.build_immutable_secret_name(
-        cluster("v0_4"), admin_credentials.parse_credentials(secret(**GOOD))
+        cluster("v0_4"), admin_credentials.parse_credentials(build_secret(**VALID_CREDENTIALS))
     )
     assert (
-        admin_credentials.make_secret_hash_redactor(cluster("v0_4"), new, True)(f"Secret {name}")
+        admin_credentials.make_secret_hash_redactor(cluster("v0_4"), new_secret, True)(f"Secret {name}")
         == "Secret placement-center-admin-<hash>"
     )
     assert (
-        admin_credentials.make_secret_hash_redactor(cluster("v0_4"), new, False)(name)
-        == admin_credentials.make_secret_hash_redactor(cluster("v0_4"), known, True)(name)
+        admin_credentials.make_secret_hash_redactor(cluster("v0_4"), new_secret, False)(name)
+        == admin_credentials.make_secret_hash_redactor(cluster("v0_4"), existing_secret, True)(name)
         == name
     )
 
 
-class Shelf:
-    """The Secrets of a namespace, by name, as far as a restore asks for them."""
+class FakeKube:
+    """Serves the Secrets of one namespace by name. Supports only the requests that a restore sends."""
 
     exists = t.cast(t.Any, Kube.exists)
 
-    def __init__(self, *there: dict[str, t.Any], closed: bool = False) -> None:
-        self.there = {o["metadata"]["name"]: o for o in there}
-        self.closed = closed
+    def __init__(self, *secrets: dict[str, t.Any], is_forbidden: bool = False) -> None:
+        self.secrets = {o["metadata"]["name"]: o for o in secrets}
+        self.is_forbidden = is_forbidden
 
     def get(self, kind: str, name: str, namespace: str = "") -> dict[str, t.Any] | None:
-        return self.there.get(name)
+        return self.secrets.get(name)
 
     def create(self, obj: dict[str, t.Any], dry_run: bool = False) -> dict[str, t.Any]:
-        assert dry_run, "looking makes nothing"
-        if self.closed:
+        assert dry_run, "a check must not create objects"
+        if self.is_forbidden:
             raise Forbidden("create secrets")
-        if obj["metadata"]["name"] in self.there:
+        if obj["metadata"]["name"] in self.secrets:
             raise Conflict("it exists")
         return obj
 
 
-OLD = admin_credentials.build_immutable_secret_copy(
-    cluster("v0_4"), admin_credentials.parse_credentials(secret(**GOOD))
+OLD_COPY = admin_credentials.build_immutable_secret_copy(
+    cluster("v0_4"), admin_credentials.parse_credentials(build_secret(**VALID_CREDENTIALS))
 )
-SET = apply.build_desired_objects(cluster("v0_4"), params(), facts(secret(**GOOD)))[-1]
-PAPER = {"objects": [SET]}
-OTHER = secret(**{**GOOD, "password": "another one"})
-# what is there, whether the set is there, the Secrets that are made, whether the set that is made again names
-# another copy
-RESTORES: list[tuple[str, list[dict[str, t.Any]], bool, int | None, bool]] = [
-    ("all is there", [secret(**GOOD), OLD], True, 0, False),
-    ("the copy alone is gone", [secret(**GOOD)], True, 1, False),
-    ("the set as well", [secret(**GOOD)], False, 1, False),
-    ("the Secret has changed, and the set is gone", [OTHER], False, 1, True),
-    ("the Secret has changed, and the set names the old copy", [OTHER], True, None, False),
-    ("all is gone", [], False, 2, True),
-    ("both Secrets are gone, and the set names the copy", [], True, None, False),
+STATEFULSET = apply.build_desired_objects(
+    cluster("v0_4"), build_params(), build_facts(build_secret(**VALID_CREDENTIALS))
+)[-1]
+MANIFEST = {"objects": [STATEFULSET]}
+CHANGED_SECRET = build_secret(**{**VALID_CREDENTIALS, "password": "another one"})
+# Case, existing Secrets, whether the StatefulSet exists, number of Secrets to create (None if the restore is
+# refused), whether the recreated StatefulSet references a different Secret copy.
+RESTORE_CASES: list[tuple[str, list[dict[str, t.Any]], bool, int | None, bool]] = [
+    ("everything exists", [build_secret(**VALID_CREDENTIALS), OLD_COPY], True, 0, False),
+    ("only the copy is missing", [build_secret(**VALID_CREDENTIALS)], True, 1, False),
+    ("copy and StatefulSet are missing", [build_secret(**VALID_CREDENTIALS)], False, 1, False),
+    ("the Secret has changed, StatefulSet is missing", [CHANGED_SECRET], False, 1, True),
+    ("the Secret has changed, StatefulSet references the old copy", [CHANGED_SECRET], True, None, False),
+    ("everything is missing", [], False, 2, True),
+    ("both Secrets are missing, StatefulSet references the copy", [], True, None, False),
 ]
 
 
 @pytest.mark.parametrize(
-    "there, live, made, renamed", [c[1:] for c in RESTORES], ids=[c[0] for c in RESTORES]
+    "secrets, statefulset_exists, created_count, is_renamed",
+    [c[1:] for c in RESTORE_CASES],
+    ids=[c[0] for c in RESTORE_CASES],
 )
-def test_what_a_restore_makes_of_the_login(
-    there: list[dict[str, t.Any]], live: bool, made: int | None, renamed: bool
+def test_restore_recreates_missing_admin_secrets_or_refuses_when_it_cannot(
+    secrets: list[dict[str, t.Any]], statefulset_exists: bool, created_count: int | None, is_renamed: bool
 ) -> None:
-    kept = json.dumps(PAPER)
+    original_manifest = json.dumps(MANIFEST)
     try:
-        found = admin_secret.add_missing_secrets_to_backup_manifest(
-            t.cast(t.Any, Shelf(*there)), cluster("v0_4"), PAPER, SET if live else None, ""
+        manifest = admin_secret.add_missing_secrets_to_backup_manifest(
+            t.cast(t.Any, FakeKube(*secrets)),
+            cluster("v0_4"),
+            MANIFEST,
+            STATEFULSET if statefulset_exists else None,
+            "",
         )
     except Refused as exc:
-        assert made is None and exc.reason == "named_missing"
+        assert created_count is None and exc.reason == "named_missing"
         return
-    assert json.dumps(PAPER) == kept, "the paper that was signed stays as it is: it is written back"
-    fresh = [o for o in found["objects"] if o["kind"] == "Secret"]
-    assert len(fresh) == made
-    again = next(o for o in found["objects"] if o["kind"] == "StatefulSet")
-    name = admin_credentials.get_referenced_secret_name(V0_4, again["spec"]["template"])
-    assert (name != OLD["metadata"]["name"]) == renamed
-    assert not fresh or name in {o["metadata"]["name"] for o in fresh}
+    assert json.dumps(MANIFEST) == original_manifest, (
+        "the signed manifest is written back, so it must not change"
+    )
+    new_secrets = [o for o in manifest["objects"] if o["kind"] == "Secret"]
+    assert len(new_secrets) == created_count
+    statefulset = next(o for o in manifest["objects"] if o["kind"] == "StatefulSet")
+    name = admin_credentials.get_referenced_secret_name(V0_4, statefulset["spec"]["template"])
+    assert (name != OLD_COPY["metadata"]["name"]) == is_renamed
+    assert not new_secrets or name in {o["metadata"]["name"] for o in new_secrets}
 
 
 @pytest.mark.parametrize(
-    "there, known",
+    "objects, is_recovered",
     [
-        ((SET, OLD), True),
-        ((SET,), False),
-        ((OLD,), False),
-        ((SET, {**OLD, "data": {"username": "?"}}), False),
+        ((STATEFULSET, OLD_COPY), True),
+        ((STATEFULSET,), False),
+        ((OLD_COPY,), False),
+        ((STATEFULSET, {**OLD_COPY, "data": {"username": "?"}}), False),
     ],
 )
-def test_a_login_whose_secret_is_gone_stays_what_members_have(
-    there: tuple[dict[str, t.Any], ...], known: bool
+def test_deleted_admin_secret_is_recovered_from_the_copy_that_members_use(
+    objects: tuple[dict[str, t.Any], ...], is_recovered: bool
 ) -> None:
-    found = admin_secret.read_or_generate_secret(t.cast(t.Any, Shelf(*there)), cluster("v0_4"), "")
-    assert found is not None and found.needs_creation and found.is_recovered is known
+    result = admin_secret.read_or_generate_secret(t.cast(t.Any, FakeKube(*objects)), cluster("v0_4"), "")
+    assert result is not None and result.needs_creation and result.is_recovered is is_recovered
     assert (
-        admin_credentials.parse_credentials(found.secret)
-        == admin_credentials.parse_credentials(secret(**GOOD))
-    ) is known
-    assert admin_credentials.build_admin_secret_summary(found, {"Secret"})["made"] is not known
+        admin_credentials.parse_credentials(result.secret)
+        == admin_credentials.parse_credentials(build_secret(**VALID_CREDENTIALS))
+    ) is is_recovered
+    assert admin_credentials.build_admin_secret_summary(result, {"Secret"})["made"] is not is_recovered
 
 
-def test_who_may_not_know_whether_the_login_is_there_stops_no_member() -> None:
-    shelf = t.cast(t.Any, Shelf(OLD, closed=True))
+def test_restore_fails_when_it_may_not_check_whether_the_admin_secret_exists() -> None:
+    kube = t.cast(t.Any, FakeKube(OLD_COPY, is_forbidden=True))
     with pytest.raises(Forbidden):
-        admin_secret.add_missing_secrets_to_backup_manifest(shelf, cluster("v0_4"), PAPER, SET, "")
+        admin_secret.add_missing_secrets_to_backup_manifest(kube, cluster("v0_4"), MANIFEST, STATEFULSET, "")
     assert (
-        admin_secret.add_missing_secrets_to_backup_manifest(shelf, cluster("contract"), PAPER, None, "")
-        is PAPER
+        admin_secret.add_missing_secrets_to_backup_manifest(kube, cluster("contract"), MANIFEST, None, "")
+        is MANIFEST
     )
 
 
-def test_a_drills_copies_get_a_login_that_nobody_is_told() -> None:
-    (one,), (two,) = (admin_secret.build_restore_test_secrets(cluster("v0_4"), SET) for _time in range(2))
-    assert one["metadata"]["name"] == two["metadata"]["name"] == OLD["metadata"]["name"]
-    assert one["data"]["password"] != two["data"]["password"] and one["data"].keys() == OLD["data"].keys()
-    bare = apply.build_desired_objects(cluster("contract"), params(), facts(None))[-1]
-    assert not admin_secret.build_restore_test_secrets(cluster("contract"), bare)
+def test_restore_drill_gets_random_credentials_under_the_referenced_secret_name() -> None:
+    (first,), (second,) = (
+        admin_secret.build_restore_test_secrets(cluster("v0_4"), STATEFULSET) for _run in range(2)
+    )
+    assert first["metadata"]["name"] == second["metadata"]["name"] == OLD_COPY["metadata"]["name"]
+    assert (
+        first["data"]["password"] != second["data"]["password"]
+        and first["data"].keys() == OLD_COPY["data"].keys()
+    )
+    statefulset_without_secret = apply.build_desired_objects(
+        cluster("contract"), build_params(), build_facts(None)
+    )[-1]
+    assert not admin_secret.build_restore_test_secrets(cluster("contract"), statefulset_without_secret)

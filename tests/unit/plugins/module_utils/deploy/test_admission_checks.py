@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A first deployment into a namespace of its own leaves nothing behind a refusal."""
+"""Admission dry runs of a first deployment. After a rejection, the new namespace is deleted again."""
 
 from __future__ import annotations
 
@@ -22,8 +22,8 @@ from tests.messages import mentions
 
 Object = dict[str, t.Any]
 NAMESPACE: Object = {"kind": "Namespace", "metadata": {"name": "n"}}
-CLASS: Object = {"kind": "StorageClass", "metadata": {"name": "ssd"}}
-SET: Object = {
+STORAGE_CLASS: Object = {"kind": "StorageClass", "metadata": {"name": "ssd"}}
+STATEFULSET: Object = {
     "kind": "StatefulSet",
     "metadata": {"name": "pc", "namespace": "n"},
     "spec": {
@@ -34,95 +34,98 @@ SET: Object = {
         "volumeClaimTemplates": [{"metadata": {"name": "data"}}],
     },
 }
-CLAIM = "create_PersistentVolumeClaim"
-STEPS = [ObjectChange(each, None, each) for each in (CLASS, NAMESPACE, SET)]
+CREATE_PVC = "create_PersistentVolumeClaim"
+CHANGES = [ObjectChange(each, None, each) for each in (STORAGE_CLASS, NAMESPACE, STATEFULSET)]
 
 
-class Api:
-    """Answers by what is asked: an error, or the object; and remembers."""
+class FakeKube:
+    """Raises the error configured for a request, or returns the object.
 
-    def __init__(self, **answers: PcError) -> None:
-        self.answers, self.done = answers, []
+    Requests are recorded as ``verb_Kind``, in upper case unless they are dry runs.
+    """
 
-    def _asked(self, verb: str, obj: Object, dry_run: bool) -> Object:
-        what = f"{verb}_{obj['kind']}"
-        self.done.append(what if dry_run else what.upper())
-        if what in self.answers:
-            raise self.answers[what]
+    def __init__(self, **errors: PcError) -> None:
+        self.errors, self.requests = errors, []
+
+    def _handle_request(self, verb: str, obj: Object, dry_run: bool) -> Object:
+        request = f"{verb}_{obj['kind']}"
+        self.requests.append(request if dry_run else request.upper())
+        if request in self.errors:
+            raise self.errors[request]
         return {**obj, "metadata": {**obj["metadata"], "uid": "u"}}
 
     def create(self, obj: Object, dry_run: bool = False) -> Object:
-        return self._asked("create", obj, dry_run)
+        return self._handle_request("create", obj, dry_run)
 
     def apply(self, obj: Object, dry_run: bool = False, force: bool = False) -> Object:
-        return self._asked("apply", obj, dry_run)
+        return self._handle_request("apply", obj, dry_run)
 
     def delete(self, obj: Object) -> None:
         assert obj["metadata"]["uid"] == "u"
-        self._asked("delete", obj, False)
+        self._handle_request("delete", obj, False)
 
     def list_objects(self, kind: str, _namespace: str, _selector: str = "") -> ObjectList:
-        return ObjectList([{"kind": kind}] if f"used_{kind}" in self.answers else [], "")
+        return ObjectList([{"kind": kind}] if f"used_{kind}" in self.errors else [], "")
 
     def is_allowed(self, verb: str, _group: str, resource: str, _space: str) -> bool:
-        return f"may_{verb}_{resource}" not in self.answers
+        return f"may_{verb}_{resource}" not in self.errors
 
 
-def opened(api: Api) -> list[ObjectChange]:
-    def rehearse(objects: list[Object]) -> list[ObjectChange]:
+def create_namespace_and_dry_run(api: FakeKube) -> list[ObjectChange]:
+    def dry_run_objects(objects: list[Object]) -> list[ObjectChange]:
         return [ObjectChange(each, None, api.apply(each, dry_run=True)) for each in objects]
 
-    return admission_checks.create_namespace_and_dry_run_objects(t.cast(t.Any, api), STEPS, rehearse)
+    return admission_checks.create_namespace_and_dry_run_objects(t.cast(t.Any, api), CHANGES, dry_run_objects)
 
 
-def test_everything_is_rehearsed_once_the_namespace_is_there() -> None:
-    api = Api()
-    found = opened(api)
-    assert api.done == ["CREATE_NAMESPACE", "apply_StatefulSet", "create_Pod", CLAIM]
-    assert [step.desired for step in found] == [CLASS, NAMESPACE, SET]
+def test_statefulset_pod_and_pvc_are_dry_run_after_the_namespace_is_created() -> None:
+    api = FakeKube()
+    changes = create_namespace_and_dry_run(api)
+    assert api.requests == ["CREATE_NAMESPACE", "apply_StatefulSet", "create_Pod", CREATE_PVC]
+    assert [step.desired for step in changes] == [STORAGE_CLASS, NAMESPACE, STATEFULSET]
 
 
-@pytest.mark.parametrize("what", ["apply_StatefulSet", "create_Pod", CLAIM])
-def test_a_namespace_goes_again_where_something_in_it_is_refused(what: str) -> None:
-    api = Api(**{what: InvalidObject("a label owner is wanted")})
+@pytest.mark.parametrize("request", ["apply_StatefulSet", "create_Pod", CREATE_PVC])
+def test_new_namespace_is_deleted_when_a_dry_run_in_it_is_rejected(request: str) -> None:
+    api = FakeKube(**{request: InvalidObject("a label owner is wanted")})
     with pytest.raises(InvalidObject, match="owner"):
-        opened(api)
-    assert api.done[0] == "CREATE_NAMESPACE" and api.done[-1] == "DELETE_NAMESPACE"
+        create_namespace_and_dry_run(api)
+    assert api.requests[0] == "CREATE_NAMESPACE" and api.requests[-1] == "DELETE_NAMESPACE"
 
 
-def test_one_that_somebody_else_has_made_meanwhile_stays() -> None:
-    api = Api(create_Namespace=Conflict("it exists"), apply_StatefulSet=InvalidObject("no"))
+def test_namespace_created_concurrently_by_another_client_is_not_deleted() -> None:
+    api = FakeKube(create_Namespace=Conflict("it exists"), apply_StatefulSet=InvalidObject("no"))
     with pytest.raises(InvalidObject):
-        opened(api)
-    assert "DELETE_NAMESPACE" not in api.done
+        create_namespace_and_dry_run(api)
+    assert "DELETE_NAMESPACE" not in api.requests
 
 
-def test_one_that_another_cluster_was_deployed_into_meanwhile_stays() -> None:
-    api = Api(apply_StatefulSet=InvalidObject("no"), used_ConfigMap=Conflict(""))
+def test_new_namespace_is_kept_when_another_cluster_was_deployed_into_it() -> None:
+    api = FakeKube(apply_StatefulSet=InvalidObject("no"), used_ConfigMap=Conflict(""))
     with pytest.raises(InvalidObject, check=lambda error: mentions(error, "no", "n")):
-        opened(api)
-    assert "DELETE_NAMESPACE" not in api.done
+        create_namespace_and_dry_run(api)
+    assert "DELETE_NAMESPACE" not in api.requests
 
 
-def test_who_may_not_remove_it_is_told_so() -> None:
-    api = Api(apply_StatefulSet=InvalidObject("no"), delete_Namespace=Forbidden("you may not"))
+def test_error_reports_that_deleting_the_new_namespace_was_forbidden() -> None:
+    api = FakeKube(apply_StatefulSet=InvalidObject("no"), delete_Namespace=Forbidden("you may not"))
     with pytest.raises(InvalidObject, check=lambda error: mentions(error, "no", "n", "you may not")):
-        opened(api)
+        create_namespace_and_dry_run(api)
 
 
-def test_a_namespace_that_is_there_is_left_alone() -> None:
-    api = Api()
+def test_existing_namespace_causes_no_extra_requests() -> None:
+    api = FakeKube()
     assert (
         admission_checks.create_namespace_and_dry_run_objects(
-            t.cast(t.Any, api), [STEPS[2]], lambda _objects: []
+            t.cast(t.Any, api), [CHANGES[2]], lambda _objects: []
         )
-        == [STEPS[2]]
-        and not api.done
+        == [CHANGES[2]]
+        and not api.requests
     )
 
 
 @pytest.mark.parametrize(
-    "error, refused",
+    "error, is_rejected",
     [
         (InvalidObject("spec.x: Invalid value: 2: must be less"), True),
         (InvalidObject("spec.x: Forbidden: not here"), True),
@@ -132,31 +135,34 @@ def test_a_namespace_that_is_there_is_left_alone() -> None:
         (Forbidden("not in default"), False),
     ],
 )
-def test_what_is_wrong_with_an_object_is_learned_in_another_namespace_and_its_rules_are_not(
-    error: PcError, refused: bool
+def test_dry_run_in_the_default_namespace_reports_invalid_fields_but_not_policy_denials(
+    error: PcError, is_rejected: bool
 ) -> None:
-    api = Api(apply_StatefulSet=error)
-    if refused:
+    api = FakeKube(apply_StatefulSet=error)
+    if is_rejected:
         with pytest.raises(InvalidObject):
-            admission_checks.dry_run_before_namespace_exists(t.cast(t.Any, api), SET)
+            admission_checks.dry_run_before_namespace_exists(t.cast(t.Any, api), STATEFULSET)
     else:
-        assert admission_checks.dry_run_before_namespace_exists(t.cast(t.Any, api), SET).action == "create"
+        assert (
+            admission_checks.dry_run_before_namespace_exists(t.cast(t.Any, api), STATEFULSET).action
+            == "create"
+        )
 
 
-def test_a_right_that_is_missing_is_told_by_name() -> None:
+def test_missing_permission_error_names_the_verb_resource_and_namespace() -> None:
     with pytest.raises(Refused, check=lambda error: mentions(error, "patch", "statefulsets", "n")):
         admission_checks.dry_run_before_namespace_exists(
-            t.cast(t.Any, Api(may_patch_statefulsets=Forbidden("no"))), SET
+            t.cast(t.Any, FakeKube(may_patch_statefulsets=Forbidden("no"))), STATEFULSET
         )
 
 
 @pytest.mark.parametrize("error", [InvalidObject("the webhook does not support dry run"), Forbidden("no")])
-def test_a_pod_that_cannot_be_rehearsed_is_none_that_is_refused(error: PcError) -> None:
-    admission_checks.check_pod_and_pvc_admission(t.cast(t.Any, Api(create_Pod=error)), [STEPS[2]])
+def test_pod_that_cannot_be_dry_run_does_not_count_as_rejected(error: PcError) -> None:
+    admission_checks.check_pod_and_pvc_admission(t.cast(t.Any, FakeKube(create_Pod=error)), [CHANGES[2]])
 
 
 @pytest.mark.parametrize(
-    "error, told",
+    "error, is_reported",
     [
         (InvalidObject('violates PodSecurity "restricted:latest"'), True),
         (InvalidObject('error looking up service account n/x: serviceaccount "x" not found'), True),
@@ -165,39 +171,43 @@ def test_a_pod_that_cannot_be_rehearsed_is_none_that_is_refused(error: PcError) 
         (Forbidden("no"), False),
     ],
 )
-def test_a_member_goes_only_where_it_would_be_let_in_again(error: PcError, told: bool) -> None:
-    assert admission_checks.find_pod_admission_error(t.cast(t.Any, Api(create_Pod=error)), SET) == (
-        str(error) if told else ""
-    )
-    assert not admission_checks.find_pod_admission_error(t.cast(t.Any, Api()), SET)
+def test_pod_admission_check_reports_rejections_but_not_quota_or_dry_run_errors(
+    error: PcError, is_reported: bool
+) -> None:
+    assert admission_checks.find_pod_admission_error(
+        t.cast(t.Any, FakeKube(create_Pod=error)), STATEFULSET
+    ) == (str(error) if is_reported else "")
+    assert not admission_checks.find_pod_admission_error(t.cast(t.Any, FakeKube()), STATEFULSET)
 
 
-def test_the_account_of_a_new_namespace_is_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_pod_dry_run_is_retried_while_the_default_service_account_is_missing(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(admission_checks, "SERVICE_ACCOUNT_TIMEOUT_SECONDS", 0.05)
-    api = Api(
+    api = FakeKube(
         create_Pod=InvalidObject(
             'error looking up service account n/default: serviceaccount "default" not found'
         )
     )
-    admission_checks.check_pod_and_pvc_admission(t.cast(t.Any, api), [STEPS[2]])
-    assert len(api.done) > 1
+    admission_checks.check_pod_and_pvc_admission(t.cast(t.Any, api), [CHANGES[2]])
+    assert len(api.requests) > 1
 
 
-def test_the_first_pod_is_the_templates_with_every_volume() -> None:
-    pod = admission_checks.build_dry_run_pod(SET)
+def test_dry_run_pod_has_the_template_labels_and_all_volumes() -> None:
+    pod = admission_checks.build_dry_run_pod(STATEFULSET)
     assert pod["metadata"] == {"labels": {"a": "b"}, "generateName": "pc-rehearsal-", "namespace": "n"}
     assert [each["name"] for each in pod["spec"]["volumes"]] == ["c", "data"]
 
 
-def test_a_claim_is_rehearsed_as_the_controller_makes_it() -> None:
+def test_dry_run_pvc_gets_the_selector_labels_like_a_pvc_from_the_controller() -> None:
     template = {"metadata": {"name": "data", "labels": {"owner": "a"}}, "spec": {"storageClassName": "ssd"}}
     spec = {"selector": {"matchLabels": {"app": "x"}}, "volumeClaimTemplates": [template]}
-    (claim,) = admission_checks.build_dry_run_pvcs({**SET, "spec": spec})
-    assert claim["metadata"]["labels"] == {"owner": "a", "app": "x"} and claim["spec"] == template["spec"]
+    (pvc,) = admission_checks.build_dry_run_pvcs({**STATEFULSET, "spec": spec})
+    assert pvc["metadata"]["labels"] == {"owner": "a", "app": "x"} and pvc["spec"] == template["spec"]
 
 
-def test_what_is_met_again_is_not_counted_twice() -> None:
-    full = Api(create_Pod=InvalidObject("pods is forbidden: exceeded quota: q, requested: pods=1"))
-    admission_checks.check_pod_and_pvc_admission(t.cast(t.Any, full), [STEPS[2]], already_in_quota=True)
+def test_quota_error_is_ignored_when_the_quota_already_counts_the_reused_objects() -> None:
+    api = FakeKube(create_Pod=InvalidObject("pods is forbidden: exceeded quota: q, requested: pods=1"))
+    admission_checks.check_pod_and_pvc_admission(t.cast(t.Any, api), [CHANGES[2]], already_in_quota=True)
     with pytest.raises(InvalidObject, match="exceeded"):
-        admission_checks.check_pod_and_pvc_admission(t.cast(t.Any, full), [STEPS[2]])
+        admission_checks.check_pod_and_pvc_admission(t.cast(t.Any, api), [CHANGES[2]])

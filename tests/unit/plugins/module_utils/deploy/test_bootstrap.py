@@ -31,17 +31,17 @@ from ..cluster import test_recorded_v0_1 as v0_1
 from ..cluster.test_evaluation import LIMITS, member, observation, recorded
 from .test_render import DEFAULTS, cluster
 
-ALONE = recorded("1-first-alone").members[0]
-TWO = recorded("two-of-three-joined").members[:2]
-WHOLE = recorded("whole").members
+FIRST_MEMBER = recorded("1-first-alone").members[0]
+TWO_MEMBERS = recorded("two-of-three-joined").members[:2]
+ALL_MEMBERS = recorded("whole").members
 
 
 def decide(*members: Member, target: int = 3) -> bootstrap.Action:
-    seen: Observation = observation(members)
-    return bootstrap.decide_next_action(seen, evaluation.evaluate_health(seen, LIMITS), target)
+    state: Observation = observation(members)
+    return bootstrap.decide_next_action(state, evaluation.evaluate_health(state, LIMITS), target)
 
 
-def changed(original: Member, groups: t.Container[str] = (), **fields: t.Any) -> Member:
+def with_raft_fields(original: Member, groups: t.Container[str] = (), **fields: t.Any) -> Member:
     """Return the member with other values in these raft groups, or in all of them."""
     views = {
         name: dataclasses.replace(view, **fields) if not groups or name in groups else view
@@ -50,11 +50,11 @@ def changed(original: Member, groups: t.Container[str] = (), **fields: t.Any) ->
     return dataclasses.replace(original, raft=views)
 
 
-def test_members_start_one_at_a_time_as_raft_confirms_them() -> None:
-    assert decide(ALONE) == Scale(2)
-    assert decide(*TWO) == Scale(3)
-    assert decide(*WHOLE) == decide(ALONE, target=1) == FinishBootstrap()
-    assert decide(*WHOLE, target=5) == Scale(4)
+def test_bootstrap_starts_members_one_at_a_time_as_raft_confirms_them() -> None:
+    assert decide(FIRST_MEMBER) == Scale(2)
+    assert decide(*TWO_MEMBERS) == Scale(3)
+    assert decide(*ALL_MEMBERS) == decide(FIRST_MEMBER, target=1) == FinishBootstrap()
+    assert decide(*ALL_MEMBERS, target=5) == Scale(4)
 
 
 NO_DATA: t.Any = {"state": "Learner", "voters": (), "leader": None, "applied": None, "last_log": None}
@@ -64,12 +64,15 @@ NO_DATA: t.Any = {"state": "Learner", "voters": (), "leader": None, "applied": N
     "members",
     [
         [member(1, None)],
-        [changed(ALONE, **NO_DATA)],
-        [changed(ALONE, ["data_0"], **NO_DATA)],
-        [member(1, ALONE.raft, ready=False)],
-        [ALONE, member(2, None)],
-        [member(1, None, ready=False), TWO[1]],
-        [ALONE, changed(member(2, ALONE.raft), id=2, leader=2, voters=(frozenset({2}),))],
+        [with_raft_fields(FIRST_MEMBER, **NO_DATA)],
+        [with_raft_fields(FIRST_MEMBER, ["data_0"], **NO_DATA)],
+        [member(1, FIRST_MEMBER.raft, ready=False)],
+        [FIRST_MEMBER, member(2, None)],
+        [member(1, None, ready=False), TWO_MEMBERS[1]],
+        [
+            FIRST_MEMBER,
+            with_raft_fields(member(2, FIRST_MEMBER.raft), id=2, leader=2, voters=(frozenset({2}),)),
+        ],
     ],
     ids=[
         "Ready, but raft does not answer",
@@ -81,37 +84,39 @@ NO_DATA: t.Any = {"state": "Learner", "voters": (), "leader": None, "applied": N
         "the second is a cluster of its own",
     ],
 )
-def test_the_next_member_waits(members: list[Member]) -> None:
+def test_bootstrap_waits_until_the_started_members_form_one_healthy_cluster(members: list[Member]) -> None:
     assert isinstance(decide(*members), Wait)
 
 
 def test_a_member_without_data_stops_while_no_earlier_member_answers() -> None:
     assert decide(member(1, None), member(2, None)) == Scale(1)
-    assert decide(member(1, None), changed(TWO[1], **NO_DATA)) == Scale(1)
-    assert isinstance(decide(member(1, None), TWO[1], member(3, None)), Wait)
+    assert decide(member(1, None), with_raft_fields(TWO_MEMBERS[1], **NO_DATA)) == Scale(1)
+    assert isinstance(decide(member(1, None), TWO_MEMBERS[1], member(3, None)), Wait)
 
 
 def test_voters_that_cannot_elect_without_the_next_member_do_not_wait_for_a_leader() -> None:
     assert decide(v0_1.recorded("one-alone").members[0]) == Scale(2)
     assert decide(*v0_1.recorded("whole").members[:2]) == Scale(3)
-    assert decide(changed(WHOLE[0], state="Candidate", leader=None)) == Scale(2)
+    assert decide(with_raft_fields(ALL_MEMBERS[0], state="Candidate", leader=None)) == Scale(2)
 
 
-def test_an_interrupted_join_is_repeated() -> None:
-    first = changed(TWO[0], ["data_0"], voters=(frozenset({1}),))
-    action = decide(first, changed(TWO[1], ["data_0"], **NO_DATA))
+def test_bootstrap_repeats_an_interrupted_join() -> None:
+    first = with_raft_fields(TWO_MEMBERS[0], ["data_0"], voters=(frozenset({1}),))
+    action = decide(first, with_raft_fields(TWO_MEMBERS[1], ["data_0"], **NO_DATA))
     assert isinstance(action, FinishJoin) and action.member_id == 2 and first.pod
     assert action.leader_pod == first.pod.name
 
 
-def test_no_member_starts_that_could_not_join() -> None:
-    first = changed(TWO[0], ["data_0"], state="Follower", leader=2)
-    action = decide(first, changed(TWO[1], ["data_0"], state="Leader", leader=2, quorum_ack_ms=1))
+def test_bootstrap_is_blocked_when_the_next_member_could_not_join() -> None:
+    first = with_raft_fields(TWO_MEMBERS[0], ["data_0"], state="Follower", leader=2)
+    action = decide(
+        first, with_raft_fields(TWO_MEMBERS[1], ["data_0"], state="Leader", leader=2, quorum_ack_ms=1)
+    )
     assert isinstance(action, Wait) and action.blocked and action.reason.code == "join_blocked"
 
 
 def test_a_join_that_was_interrupted_before_the_member_had_data_is_blocked() -> None:
-    joining = changed(ALONE, ["metadata_0"], voters=(frozenset({1}), frozenset({1, 2})))
+    joining = with_raft_fields(FIRST_MEMBER, ["metadata_0"], voters=(frozenset({1}), frozenset({1, 2})))
     starting = member(2, None, ready=False)
     crashing = dataclasses.replace(
         starting, pod=dataclasses.replace(starting.pod, problem_code="pod_crashing")
@@ -119,12 +124,12 @@ def test_a_join_that_was_interrupted_before_the_member_had_data_is_blocked() -> 
     action = decide(joining, crashing)
     assert isinstance(action, Wait) and action.blocked and action.reason.code == "join_blocked"
     assert not decide(joining, starting).blocked
-    assert not decide(ALONE, crashing).blocked
+    assert not decide(FIRST_MEMBER, crashing).blocked
 
 
 @pytest.mark.parametrize(("seconds_running", "is_blocked"), [(None, True), (2, True), (60, False)])
 def test_a_join_stays_blocked_between_two_back_offs(seconds_running: int | None, is_blocked: bool) -> None:
-    joining = changed(ALONE, ["metadata_0"], voters=(frozenset({1}), frozenset({1, 2})))
+    joining = with_raft_fields(FIRST_MEMBER, ["metadata_0"], voters=(frozenset({1}), frozenset({1, 2})))
     newest = member(2, None, ready=False)
     pod = dataclasses.replace(newest.pod, restart_count=4, container_running=False, started_at="")
     if seconds_running is not None:
@@ -133,7 +138,7 @@ def test_a_join_stays_blocked_between_two_back_offs(seconds_running: int | None,
     assert decide(joining, dataclasses.replace(newest, pod=pod)).blocked == is_blocked
 
 
-def test_the_final_statefulset_is_the_one_without_a_bootstrap() -> None:
+def test_bootstrap_statefulset_starts_with_one_replica_and_ends_as_the_final_statefulset() -> None:
     final = render.build_statefulset(cluster("v0_4"), DEFAULTS, "c", {})
     first = bootstrap.build_bootstrapping_statefulset(final, None)
     assert (first["spec"]["replicas"], get_bootstrap_replica_count(first)) == (1, 3)
@@ -147,20 +152,20 @@ def test_the_final_statefulset_is_the_one_without_a_bootstrap() -> None:
     assert bootstrap.build_bootstrapping_statefulset(final, first)["spec"]["replicas"] == 2
 
 
-def test_the_join_guard_is_the_last_peer_and_leaves_no_trace() -> None:
-    where = cluster("v0_4")
-    files = config.render_config_files(where, {}, "", None)
-    guarded = bootstrap.set_split_brain_guard(where.profile, files, True)
-    assert max(config.parse_peer_addresses(where.profile, {"data": guarded}).items()) == (
+def test_split_brain_guard_is_the_last_peer_and_removing_it_restores_the_config() -> None:
+    spec = cluster("v0_4")
+    files = config.render_config_files(spec, {}, "", None)
+    guarded = bootstrap.set_split_brain_guard(spec.profile, files, True)
+    assert max(config.parse_peer_addresses(spec.profile, {"data": guarded}).items()) == (
         "999",
         "127.0.0.1:1228",
     )
-    assert bootstrap.set_split_brain_guard(where.profile, guarded, False) == files
+    assert bootstrap.set_split_brain_guard(spec.profile, guarded, False) == files
 
-    plain, copy = render.build_config_maps(where, files, True)
-    assert bootstrap.differs_only_by_split_brain_guard(where.profile, {"data": guarded}, copy)
-    assert not bootstrap.differs_only_by_split_brain_guard(where.profile, {"data": files}, plain)
-    assert not bootstrap.differs_only_by_split_brain_guard(where.profile, copy, copy)
+    plain, copy = render.build_config_maps(spec, files, True)
+    assert bootstrap.differs_only_by_split_brain_guard(spec.profile, {"data": guarded}, copy)
+    assert not bootstrap.differs_only_by_split_brain_guard(spec.profile, {"data": files}, plain)
+    assert not bootstrap.differs_only_by_split_brain_guard(spec.profile, copy, copy)
 
     commented = {"server.toml": "# ours\n" + files["server.toml"]}
-    assert bootstrap.set_split_brain_guard(where.profile, commented, True) == commented
+    assert bootstrap.set_split_brain_guard(spec.profile, commented, True) == commented

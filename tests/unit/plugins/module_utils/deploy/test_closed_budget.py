@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A deployment opens a budget that a killed operation has left closed, and none of one that is at work."""
+"""A deployment ignores the eviction block in a PodDisruptionBudget. The next Lease holder lifts the block."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 
 from ..operation import test_disruption_budget
 
-WHERE = ClusterSpec("ns", "pc", 3, "cluster.local", PROFILES["contract"])
+CLUSTER = ClusterSpec("ns", "pc", 3, "cluster.local", PROFILES["contract"])
 FACTS = DeployFacts({}, None, None, None)
 
 
-def test_a_closed_budget_is_none_that_differs_and_the_next_lease_opens_it() -> None:
+def test_blocked_pdb_is_unchanged_for_deploy_and_unblocked_by_the_next_lease_holder() -> None:
     kube = t.cast(t.Any, test_disruption_budget.Cluster({"maxUnavailable": 1}))
     disruption_budget.block_evictions(kube, "ns", "pc")
-    steps = apply.dry_run_objects(kube, WHERE, [render.build_pdb(WHERE)], FACTS, force=False)
-    assert [step.action for step in steps] == ["unchanged"] and kube.closed
+    changes = apply.dry_run_objects(kube, CLUSTER, [render.build_pdb(CLUSTER)], FACTS, force=False)
+    assert [change.action for change in changes] == ["unchanged"] and kube.closed
 
     test_disruption_budget.run(kube, closes=False)
     assert kube.allows == {"maxUnavailable": 1} and not kube.closed

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a pod template names, and which copies nobody names any more."""
+"""The ConfigMaps and Secrets that a pod template references, and the copies that are no longer referenced."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.pod_
     find_configmap_and_secret_references,
 )
 
-NAMED: list[tuple[str, dict[str, t.Any], dict[tuple[str, str], bool]]] = [
+REFERENCE_CASES: list[tuple[str, dict[str, t.Any], dict[tuple[str, str], bool]]] = [
     ("nothing", {"containers": [{}]}, {}),
     (
         "a volume",
@@ -20,7 +20,7 @@ NAMED: list[tuple[str, dict[str, t.Any], dict[tuple[str, str], bool]]] = [
         {("ConfigMap", "c"): True, ("Secret", "s"): True},
     ),
     (
-        "one that it can do without",
+        "an optional volume",
         {"volumes": [{"configMap": {"name": "c", "optional": True}}]},
         {("ConfigMap", "c"): False},
     ),
@@ -35,7 +35,7 @@ NAMED: list[tuple[str, dict[str, t.Any], dict[tuple[str, str], bool]]] = [
         {("Secret", "s"): True},
     ),
     (
-        "a whole environment",
+        "envFrom",
         {"initContainers": [{"envFrom": [{"configMapRef": {"name": "c"}}]}]},
         {("ConfigMap", "c"): True},
     ),
@@ -51,30 +51,34 @@ NAMED: list[tuple[str, dict[str, t.Any], dict[tuple[str, str], bool]]] = [
 ]
 
 
-@pytest.mark.parametrize("spec, named", [c[1:] for c in NAMED], ids=[c[0] for c in NAMED])
-def test_named(spec: dict[str, t.Any], named: dict[tuple[str, str], bool]) -> None:
-    assert find_configmap_and_secret_references({"spec": spec}) == named
+@pytest.mark.parametrize(
+    "spec, expected", [c[1:] for c in REFERENCE_CASES], ids=[c[0] for c in REFERENCE_CASES]
+)
+def test_config_map_and_secret_references_are_found_in_a_pod_template(
+    spec: dict[str, t.Any], expected: dict[tuple[str, str], bool]
+) -> None:
+    assert find_configmap_and_secret_references({"spec": spec}) == expected
 
 
-def test_one_that_is_named_twice_is_needed_if_either_needs_it() -> None:
+def test_config_map_referenced_twice_is_required_if_either_reference_is_required() -> None:
     volumes = [{"configMap": {"name": "c", "optional": True}}, {"configMap": {"name": "c"}}]
     assert find_configmap_and_secret_references({"spec": {"volumes": volumes}}) == {("ConfigMap", "c"): True}
 
 
-def obj(kind: str, name: str) -> dict[str, t.Any]:
+def build_object(kind: str, name: str) -> dict[str, t.Any]:
     return {"kind": kind, "metadata": {"name": name}}
 
 
-def test_what_no_revision_names_and_is_not_of_now_goes_and_nothing_that_is_no_copy() -> None:
-    there = [
-        *(obj("ConfigMap", f"pc-config-000000000{n}") for n in range(3)),
-        *(obj("Secret", f"pc-admin-000000000{n}") for n in range(3)),
+def test_only_config_copies_that_are_neither_current_nor_in_a_revision_are_unreferenced() -> None:
+    existing = [
+        *(build_object("ConfigMap", f"pc-config-000000000{n}") for n in range(3)),
+        *(build_object("Secret", f"pc-admin-000000000{n}") for n in range(3)),
         *(
-            obj("ConfigMap", name)
+            build_object("ConfigMap", name)
             for name in ("pc-config", "pc-receipts", "pc-config-mine", "pc-x-config-0000000009")
         ),
         *(
-            obj("Secret", name)
+            build_object("Secret", name)
             for name in ("pc-admin", "pc-backup-key", "pc-admin-mine", "pc-admin-old-0000000009")
         ),
     ]
@@ -87,5 +91,5 @@ def test_what_no_revision_names_and_is_not_of_now_goes_and_nothing_that_is_no_co
         }
     }
     current = {("ConfigMap", "pc-config-0000000001"), ("Secret", "pc-admin-0000000001")}
-    gone = config.list_unreferenced_config_copies(there, "pc", [revision], current)
-    assert [o["metadata"]["name"] for o in gone] == ["pc-config-0000000002", "pc-admin-0000000002"]
+    unreferenced = config.list_unreferenced_config_copies(existing, "pc", [revision], current)
+    assert [o["metadata"]["name"] for o in unreferenced] == ["pc-config-0000000002", "pc-admin-0000000002"]

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A claim is deleted on purpose although others write its status at the same moment: a race that no cluster
-makes on demand.
-"""
+"""Deleting a PVC while other clients update its status. A real cluster cannot produce this race on demand."""
 
 from __future__ import annotations
 
@@ -16,26 +14,26 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
 Object = dict[str, t.Any]
 
 
-class Contested:
-    """An API server on which somebody else writes first, so many times."""
+class FakeKube:
+    """An API server on which another client updates the PVC just before each of the first patches."""
 
-    def __init__(self, writes: int, uid: str = "u") -> None:
-        self.writes, self.uid, self.version, self.deleted = writes, uid, 1, ""
+    def __init__(self, conflict_count: int, uid: str = "u") -> None:
+        self.conflict_count, self.uid, self.version, self.deleted_uid = conflict_count, uid, 1, ""
 
     def get(self, _kind: str, _name: str, _namespace: str) -> Object:
-        return claim(self.uid, str(self.version))
+        return build_pvc(self.uid, str(self.version))
 
     def merge_patch(self, _kind: str, _namespace: str, _name: str, patch: Object, _dry_run: bool) -> None:
-        if self.writes:
-            self.writes, self.version = self.writes - 1, self.version + 1
+        if self.conflict_count:
+            self.conflict_count, self.version = self.conflict_count - 1, self.version + 1
         if patch["metadata"]["resourceVersion"] != str(self.version):
             raise Conflict("the object has been modified", "run again")
 
     def delete(self, obj: Object, _dry_run: bool) -> None:
-        self.deleted = obj["metadata"]["uid"]
+        self.deleted_uid = obj["metadata"]["uid"]
 
 
-def claim(uid: str = "u", version: str = "1") -> Object:
+def build_pvc(uid: str = "u", version: str = "1") -> Object:
     return {
         "metadata": {
             "name": "data-pc-0",
@@ -47,22 +45,22 @@ def claim(uid: str = "u", version: str = "1") -> Object:
     }
 
 
-@pytest.mark.parametrize("writes", [0, 1, 2])
-def test_a_guard_goes_although_others_write_meanwhile(writes: int) -> None:
-    kube = Contested(writes)
-    delete_pvc(t.cast(t.Any, kube), claim())
-    assert kube.deleted == "u"
+@pytest.mark.parametrize("conflict_count", [0, 1, 2])
+def test_guarded_pvc_is_deleted_despite_a_few_conflicting_updates(conflict_count: int) -> None:
+    kube = FakeKube(conflict_count)
+    delete_pvc(t.cast(t.Any, kube), build_pvc())
+    assert kube.deleted_uid == "u"
 
 
-def test_who_writes_without_end_is_told() -> None:
-    kube = Contested(9)
+def test_pvc_deletion_raises_conflict_when_conflicting_updates_never_stop() -> None:
+    kube = FakeKube(9)
     with pytest.raises(Conflict):
-        delete_pvc(t.cast(t.Any, kube), claim())
-    assert not kube.deleted
+        delete_pvc(t.cast(t.Any, kube), build_pvc())
+    assert not kube.deleted_uid
 
 
-def test_another_claim_of_the_same_name_is_left_alone() -> None:
-    kube = Contested(1, uid="another")
+def test_recreated_pvc_with_the_same_name_is_not_deleted() -> None:
+    kube = FakeKube(1, uid="another")
     with pytest.raises(Conflict):
-        delete_pvc(t.cast(t.Any, kube), claim())
-    assert not kube.deleted
+        delete_pvc(t.cast(t.Any, kube), build_pvc())
+    assert not kube.deleted_uid

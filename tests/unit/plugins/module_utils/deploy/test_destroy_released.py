@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What outlives a cluster is named, and named once."""
+"""``destroy`` lists each PVC and PersistentVolume that it keeps exactly once."""
 
 from __future__ import annotations
 
@@ -17,33 +17,33 @@ from tests.messages import mentions
 Object = dict[str, t.Any]
 
 
-def volume(
-    name: str, claim: str, reclaim: str = "Retain", namespace: str = "n", at: str = "2026-11-30T10:00:00Z"
+def build_pv(
+    name: str, pvc_name: str, reclaim: str = "Retain", namespace: str = "n", at: str = "2026-11-30T10:00:00Z"
 ) -> Object:
-    spec = {"claimRef": {"name": claim, "namespace": namespace}, "persistentVolumeReclaimPolicy": reclaim}
+    spec = {"claimRef": {"name": pvc_name, "namespace": namespace}, "persistentVolumeReclaimPolicy": reclaim}
     return {"metadata": {"name": name, "creationTimestamp": at}, "spec": spec}
 
 
-def claim(name: str, volume_name: str = "") -> Object:
+def build_pvc(name: str, volume_name: str = "") -> Object:
     return {"metadata": {"name": name}, "spec": {"volumeName": volume_name} if volume_name else {}}
 
 
-def test_volumes_that_stay_are_those_of_our_claims_that_nobody_deletes() -> None:
+def test_retained_volumes_are_the_retain_pvs_of_the_cluster_pvcs_oldest_first() -> None:
     volumes = [
-        volume("late", "data-pc-3", at="2026-11-30T11:00:00Z"),
-        volume("early", "data-pc-3"),
-        volume("goes", "data-pc-2", reclaim="Delete"),
-        volume("elsewhere", "data-pc-3", namespace="m"),
-        volume("another", "data-other-3"),
+        build_pv("late", "data-pc-3", at="2026-11-30T11:00:00Z"),
+        build_pv("early", "data-pc-3"),
+        build_pv("goes", "data-pc-2", reclaim="Delete"),
+        build_pv("elsewhere", "data-pc-3", namespace="m"),
+        build_pv("another", "data-other-3"),
         {"metadata": {"name": "free"}, "spec": {"persistentVolumeReclaimPolicy": "Retain"}},
     ]
-    found = filter_retained_volumes(volumes, "n", lambda name: name.startswith("data-pc-"))
-    assert list(found.items()) == [("early", "data-pc-3"), ("late", "data-pc-3")]
+    retained = filter_retained_volumes(volumes, "n", lambda name: name.startswith("data-pc-"))
+    assert list(retained.items()) == [("early", "data-pc-3"), ("late", "data-pc-3")]
 
 
-def test_claims_without_a_volume_are_each_named() -> None:
-    claims = [claim("data-pc-1", "v1"), claim("data-pc-2"), claim("data-pc-3")]
-    assert list_kept_pvcs_and_volumes(claims, {"v1": "data-pc-1", "old": "data-pc-3"}) == [
+def test_kept_objects_include_each_unbound_pvc_and_each_released_volume() -> None:
+    pvcs = [build_pvc("data-pc-1", "v1"), build_pvc("data-pc-2"), build_pvc("data-pc-3")]
+    assert list_kept_pvcs_and_volumes(pvcs, {"v1": "data-pc-1", "old": "data-pc-3"}) == [
         {"claim": "data-pc-1", "volume": "v1"},
         {"claim": "data-pc-2", "volume": ""},
         {"claim": "data-pc-3", "volume": ""},
@@ -51,11 +51,11 @@ def test_claims_without_a_volume_are_each_named() -> None:
     ]
 
 
-def test_what_stays_is_told_and_that_there_is_more_than_claims() -> None:
-    named = format_summary_of_kept_objects(
+def test_destroy_summary_lists_kept_objects_and_mentions_backups_and_receipts() -> None:
+    summary = format_summary_of_kept_objects(
         [{"claim": "data-pc-1", "volume": "v1"}, {"claim": "data-pc-2", "volume": ""}], ["pc-admin"]
     )
     assert mentions(
-        named, "PersistentVolume v1 (data of data-pc-1), PVC data-pc-2, pc-admin", "Backups", "receipts"
+        summary, "PersistentVolume v1 (data of data-pc-1), PVC data-pc-2, pc-admin", "Backups", "receipts"
     )
     assert mentions(format_summary_of_kept_objects([], []), "Backups", "receipts")

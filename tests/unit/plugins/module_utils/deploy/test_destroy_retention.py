@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Claims that Kubernetes would delete with their set outlive it, whoever has what part in that and when."""
+"""``destroy`` keeps PVCs that Kubernetes would delete with their StatefulSet, even if the controller lags."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import pvc_writes
 
 Object = dict[str, t.Any]
-NAMES = [f"data-pc-{ordinal}" for ordinal in range(3)]
+PVC_NAMES = [f"data-pc-{ordinal}" for ordinal in range(3)]
 
 
-def stateful_set(**policy: str) -> Object:
+def build_statefulset(**policy: str) -> Object:
     meta = {"name": "pc", "namespace": "n", "uid": "set", "resourceVersion": "1", "generation": 1}
     return {
         "kind": "StatefulSet",
@@ -34,22 +34,23 @@ def stateful_set(**policy: str) -> Object:
     }
 
 
-class World:
-    """An API server whose controller sees the policy after so many looks and then cares only for claims of
-    members that have a pod.
+class FakeKube:
+    """An API server whose StatefulSet controller notices a new retention policy after ``delay_reads`` reads.
+
+    The controller then updates only the PVCs of members that have a pod.
     """
 
-    def __init__(self, late: int, conflicts: int = 0) -> None:
-        self.set = stateful_set(whenDeleted="Delete")
-        self.late, self.conflicts = late, conflicts
-        self.owners = {name: ["set", "somebody"] for name in NAMES}
+    def __init__(self, delay_reads: int, conflicts: int = 0) -> None:
+        self.statefulset = build_statefulset(whenDeleted="Delete")
+        self.delay_reads, self.conflicts = delay_reads, conflicts
+        self.owners = {name: ["set", "somebody"] for name in PVC_NAMES}
 
     def get(self, _kind: str, _name: str, _namespace: str) -> Object:
-        self.late -= 1
-        if self.late < 0:
-            self.set["status"]["observedGeneration"] = self.set["metadata"]["generation"]
-            self.owners[NAMES[0]] = ["somebody"]
-        return self.set
+        self.delay_reads -= 1
+        if self.delay_reads < 0:
+            self.statefulset["status"]["observedGeneration"] = self.statefulset["metadata"]["generation"]
+            self.owners[PVC_NAMES[0]] = ["somebody"]
+        return self.statefulset
 
     def list_objects(self, _kind: str, _namespace: str) -> Listed:
         items = []
@@ -61,10 +62,12 @@ class World:
     def merge_patch(self, kind: str, _namespace: str, name: str, patch: Object) -> Object:
         if kind == "StatefulSet":
             assert patch["metadata"] == {"resourceVersion": "1"}
-            self.set["spec"] |= patch["spec"]
-            self.set["metadata"]["generation"] += 1
-            return self.set
-        assert self.set["status"]["observedGeneration"] == 2, "the controller would give the owner back"
+            self.statefulset["spec"] |= patch["spec"]
+            self.statefulset["metadata"]["generation"] += 1
+            return self.statefulset
+        assert self.statefulset["status"]["observedGeneration"] == 2, (
+            "the controller would restore the owner reference"
+        )
         assert patch["metadata"]["resourceVersion"] == "7"
         if self.conflicts:
             self.conflicts -= 1
@@ -74,54 +77,56 @@ class World:
 
 
 @pytest.fixture(autouse=True)
-def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
+def no_poll_interval(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(pvc_writes, "POLL_INTERVAL_SECONDS", 0.0)
 
 
-def retain(world: World, seconds: float) -> None:
-    pvc_writes.set_pvc_retention_to_retain(t.cast(t.Any, world), world.set, {"pod"}, seconds)
+def set_retention_to_retain(kube: FakeKube, timeout_seconds: float) -> None:
+    pvc_writes.set_pvc_retention_to_retain(t.cast(t.Any, kube), kube.statefulset, {"pod"}, timeout_seconds)
 
 
-@pytest.mark.parametrize("late, conflicts", [(0, 0), (3, 0), (0, 2)])
-def test_when_it_returns_the_set_owns_no_claim_and_other_owners_stay(late: int, conflicts: int) -> None:
-    world = World(late, conflicts)
-    retain(world, 5)
-    assert world.owners == {name: ["somebody"] for name in NAMES}
-    assert set(world.set["spec"]["persistentVolumeClaimRetentionPolicy"].values()) == {"Retain"}
+@pytest.mark.parametrize("delay_reads, conflicts", [(0, 0), (3, 0), (0, 2)])
+def test_setting_retain_removes_only_the_statefulset_from_the_pvc_owners(
+    delay_reads: int, conflicts: int
+) -> None:
+    kube = FakeKube(delay_reads, conflicts)
+    set_retention_to_retain(kube, 5)
+    assert kube.owners == {name: ["somebody"] for name in PVC_NAMES}
+    assert set(kube.statefulset["spec"]["persistentVolumeClaimRetentionPolicy"].values()) == {"Retain"}
 
 
-def test_a_controller_that_takes_no_notice_keeps_the_set_from_being_deleted() -> None:
-    with pytest.raises(Refused) as refused:
-        retain(World(late=10**9), 0.01)
-    assert refused.value.reason == "retention_delete"
+def test_destroy_refuses_when_the_controller_never_observes_the_retain_policy() -> None:
+    with pytest.raises(Refused) as caught:
+        set_retention_to_retain(FakeKube(delay_reads=10**9), 0.01)
+    assert caught.value.reason == "retention_delete"
 
 
-KEEP = {"whenDeleted": "Retain", "whenScaled": "Retain"}
+RETAIN_POLICY = {"whenDeleted": "Retain", "whenScaled": "Retain"}
 
 
 @pytest.mark.parametrize(
-    "policy, owners, is_so",
+    "policy, owners, is_owned",
     [
         ({}, [], False),
         ({"whenDeleted": "Retain", "whenScaled": "Delete"}, [], False),
         ({"whenDeleted": "Delete", "whenScaled": "Retain"}, [], True),
-        (KEEP, ["somebody"], False),
-        (KEEP, ["set"], True),  # the policy was changed a moment ago, or the member has no pod
-        (KEEP, ["somebody", "pod"], True),
+        (RETAIN_POLICY, ["somebody"], False),
+        (RETAIN_POLICY, ["set"], True),  # the policy was changed a moment ago, or the member has no pod
+        (RETAIN_POLICY, ["somebody", "pod"], True),
     ],
 )
-def test_claims_are_endangered_where_they_go_with_the_set(
-    policy: dict[str, str], owners: list[str], is_so: bool
+def test_pvcs_are_at_risk_when_the_retention_policy_or_an_owner_would_delete_them(
+    policy: dict[str, str], owners: list[str], is_owned: bool
 ) -> None:
-    live = stateful_set(**policy)
-    claim = {"metadata": {"name": NAMES[0], "ownerReferences": [{"uid": uid} for uid in owners]}}
+    live = build_statefulset(**policy)
+    pvc = {"metadata": {"name": PVC_NAMES[0], "ownerReferences": [{"uid": uid} for uid in owners]}}
     objects = [{"kind": "Service", "metadata": {}}, live]
-    found = destroy.ClusterResources(objects, [claim], frozenset({"pod"}), frozenset())
-    assert destroy.find_statefulset_owning_pvcs(found) is (live if is_so else None)
+    resources = destroy.ClusterResources(objects, [pvc], frozenset({"pod"}), frozenset())
+    assert destroy.find_statefulset_owning_pvcs(resources) is (live if is_owned else None)
 
 
-class Volumes:
-    """Those that there are, by their reclaim policy; the others are gone, or may not be looked at."""
+class FakeKubeWithVolumes:
+    """Serves PersistentVolumes with the given reclaim policies. Other volumes are missing or forbidden."""
 
     def __init__(self, **policies: str) -> None:
         self.policies = policies
@@ -133,48 +138,54 @@ class Volumes:
         return {"spec": {"persistentVolumeReclaimPolicy": policy}} if policy else None
 
 
-GOING = {"deletionTimestamp": "2026-12-21T10:00:00Z"}
+TERMINATING = {"deletionTimestamp": "2026-12-21T10:00:00Z"}
 
 
 @pytest.mark.parametrize(
-    "meta, volume, lost",
+    "meta, volume, is_at_risk",
     [
         ({}, "goes", False),
-        (GOING, "goes", True),
-        (GOING, "hidden", True),
-        (GOING, "stays", False),
-        (GOING, "gone", False),
-        (GOING, "", False),
-        ({**GOING, "finalizers": [names.GUARD_FINALIZER]}, "goes", False),
-        ({**GOING, "finalizers": ["kubernetes.io/pvc-protection"]}, "goes", True),
+        (TERMINATING, "goes", True),
+        (TERMINATING, "hidden", True),
+        (TERMINATING, "stays", False),
+        (TERMINATING, "gone", False),
+        (TERMINATING, "", False),
+        ({**TERMINATING, "finalizers": [names.GUARD_FINALIZER]}, "goes", False),
+        ({**TERMINATING, "finalizers": ["kubernetes.io/pvc-protection"]}, "goes", True),
     ],
 )
-def test_a_claim_that_somebody_has_deleted_is_not_called_kept(meta: Object, volume: str, lost: bool) -> None:
-    claim = {"metadata": {"name": NAMES[0], **meta}, "spec": {"volumeName": volume}}
-    kube = t.cast(t.Any, Volumes(goes="Delete", stays="Retain"))
-    found = list(destroy.check_terminating_pvcs(kube, [claim]))
-    assert [each.reason for each in found] == ["claim_terminating"] * lost
-    assert all(f"kubectl patch pv {volume} " in each.hint for each in found)
+def test_destroy_refuses_when_the_data_of_a_terminating_pvc_could_be_lost(
+    meta: Object, volume: str, is_at_risk: bool
+) -> None:
+    pvc = {"metadata": {"name": PVC_NAMES[0], **meta}, "spec": {"volumeName": volume}}
+    kube = t.cast(t.Any, FakeKubeWithVolumes(goes="Delete", stays="Retain"))
+    errors = list(destroy.check_terminating_pvcs(kube, [pvc]))
+    assert [each.reason for each in errors] == ["claim_terminating"] * is_at_risk
+    assert all(f"kubectl patch pv {volume} " in each.hint for each in errors)
 
 
-class Left:
-    """A volume whose claim was deleted."""
+class FakeKubeWithReleasedVolume:
+    """Serves one PersistentVolume whose PVC was deleted."""
 
-    def __init__(self, claim: str, given_up: str) -> None:
-        ref = {"namespace": "n", "name": NAMES[0], "uid": claim}
-        notes = {names.RETIRED_VOLUME_ANNOTATION: given_up} if given_up else {}
-        meta = {"name": "v", "resourceVersion": "7", "annotations": notes}
+    def __init__(self, pvc_uid: str, retired_uid: str) -> None:
+        ref = {"namespace": "n", "name": PVC_NAMES[0], "uid": pvc_uid}
+        annotations = {names.RETIRED_VOLUME_ANNOTATION: retired_uid} if retired_uid else {}
+        meta = {"name": "v", "resourceVersion": "7", "annotations": annotations}
         self.volume: Object = {"metadata": meta, "spec": {"claimRef": ref}}
 
     def get(self, _kind: str, _name: str) -> Object:
         return self.volume
 
-    def merge_patch(self, _kind: str, _space: str, _name: str, patch: Object, _dry_run: bool) -> None:
+    def merge_patch(self, _kind: str, _namespace: str, _name: str, patch: Object, _dry_run: bool) -> None:
         self.volume["metadata"]["annotations"] |= patch["metadata"]["annotations"]
 
 
-@pytest.mark.parametrize("before, marked", [("", ["v"]), ("old", ["v"]), ("new", [])])
-def test_a_volume_is_given_up_with_the_claim_that_it_had_last(before: str, marked: list[str]) -> None:
-    kube = Left("new", before)
-    assert destroy.mark_volumes_no_longer_needed(t.cast(t.Any, kube), "n", {"v": NAMES[0]}, False) == marked
+@pytest.mark.parametrize("retired_uid, marked", [("", ["v"]), ("old", ["v"]), ("new", [])])
+def test_retired_volume_is_annotated_with_the_uid_of_its_last_pvc(
+    retired_uid: str, marked: list[str]
+) -> None:
+    kube = FakeKubeWithReleasedVolume("new", retired_uid)
+    assert (
+        destroy.mark_volumes_no_longer_needed(t.cast(t.Any, kube), "n", {"v": PVC_NAMES[0]}, False) == marked
+    )
     assert kube.volume["metadata"]["annotations"] == {names.RETIRED_VOLUME_ANNOTATION: "new"}

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is applied to objects that are there: what is for life, and what others have decided, stays."""
+"""Applying to existing objects preserves immutable fields and choices that other tools have made."""
 
 from __future__ import annotations
 
@@ -15,29 +15,31 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.e
 from ..contract import CONTRACT_SET, LABELS
 
 SELECTOR = {"selector": {"matchLabels": LABELS}}
-OURS = {"kind": "PodDisruptionBudget", "spec": {"maxUnavailable": 1, **SELECTOR}}
+DESIRED_PDB = {"kind": "PodDisruptionBudget", "spec": {"maxUnavailable": 1, **SELECTOR}}
 
 
 @pytest.mark.parametrize(
-    "theirs, applied",
+    "live_spec, applied",
     [
-        (None, OURS["spec"]),
-        ({"maxUnavailable": 2}, OURS["spec"]),
+        (None, DESIRED_PDB["spec"]),
+        ({"maxUnavailable": 2}, DESIRED_PDB["spec"]),
         ({"minAvailable": 2, **SELECTOR}, SELECTOR),
         ({"minAvailable": "60%"}, SELECTOR),
     ],
 )
-def test_a_budget_in_other_words_stays(theirs: dict[str, t.Any] | None, applied: dict[str, t.Any]) -> None:
-    """Kubernetes refuses one that says both, and with it every further deployment."""
-    assert preserve_existing_fields(OURS, theirs and {"spec": theirs})["spec"] == applied
+def test_existing_pdb_with_min_available_does_not_also_get_max_unavailable(
+    live_spec: dict[str, t.Any] | None, applied: dict[str, t.Any]
+) -> None:
+    """Kubernetes rejects a PodDisruptionBudget that sets both fields, so every later deploy would fail."""
+    assert preserve_existing_fields(DESIRED_PDB, live_spec and {"spec": live_spec})["spec"] == applied
 
 
-def test_a_claim_template_is_for_life() -> None:
+def test_existing_volume_claim_template_is_preserved() -> None:
     live = copy.deepcopy(CONTRACT_SET)
-    claim = live["spec"]["volumeClaimTemplates"][0]["spec"]
-    claim["accessModes"] = ["ReadWriteOncePod"]
-    del claim["storageClassName"]
+    pvc_spec = live["spec"]["volumeClaimTemplates"][0]["spec"]
+    pvc_spec["accessModes"] = ["ReadWriteOncePod"]
+    del pvc_spec["storageClassName"]
     applied = preserve_existing_fields(CONTRACT_SET, live)["spec"]
-    assert [each["spec"] for each in applied["volumeClaimTemplates"]] == [claim]
+    assert [each["spec"] for each in applied["volumeClaimTemplates"]] == [pvc_spec]
     assert all(applied[key] == value for key, value in CONTRACT_SET["spec"].items() if "Claim" not in key)
     assert preserve_existing_fields(CONTRACT_SET, None) is CONTRACT_SET

@@ -72,7 +72,7 @@ def in_container(fields: Object) -> Object:
     return {"f:spec": {"f:containers": {'k:{"name":"placement-center"}': fields}}}
 
 
-def settle(current: Object, **options: t.Any) -> tuple[bool, list[str]]:
+def plan_template_change(current: Object, **options: t.Any) -> tuple[bool, list[str]]:
     """Return whether a deployment with these options changes the pod template, and the leftovers."""
     latest, first = (build_statefulset(generation, **options) for generation in (2, 1))
     change, leftovers = convergence.keep_template_unless_change_is_requested(
@@ -115,10 +115,10 @@ OPTIONAL_FIELDS = {
 def test_an_omitted_field_restarts_the_members_only_if_this_release_declared_it(name: str) -> None:
     options, owned = OPTIONAL_FIELDS[name]
     current = add_owner(build_statefulset(**options), FIELD_MANAGER, owned)
-    assert settle(current) == (False, [name])
-    assert settle(current, grace_period=5) == (True, [name])
-    assert settle(current, **options) == (False, [])
-    assert settle(field_ownership.record_declared_fields(current, None, "auto")) == (True, [])
+    assert plan_template_change(current) == (False, [name])
+    assert plan_template_change(current, grace_period=5) == (True, [name])
+    assert plan_template_change(current, **options) == (False, [])
+    assert plan_template_change(field_ownership.record_declared_fields(current, None, "auto")) == (True, [])
 
 
 @pytest.mark.parametrize("name", OPTIONAL_FIELDS)
@@ -142,7 +142,7 @@ def test_an_omitted_spread_option_undoes_only_a_hard_constraint_that_this_releas
 
 
 @pytest.mark.parametrize("text", ["", "{}", "[1, []]", "[" * 5000])
-def test_a_damaged_record_is_empty(text: str) -> None:
+def test_a_damaged_declared_fields_annotation_is_read_as_empty(text: str) -> None:
     statefulset = {"metadata": {"annotations": {DECLARED_FIELDS_ANNOTATION: text}}}
     assert field_ownership.read_field_names(statefulset, DECLARED_FIELDS_ANNOTATION) == set()
 
@@ -150,17 +150,19 @@ def test_a_damaged_record_is_empty(text: str) -> None:
 def test_a_template_that_mixes_the_forms_of_several_releases_is_kept() -> None:
     env = {"A": True, "B": True}
     current = build_statefulset(config.FIRST_GENERATION, env=env)
-    assert settle(current, env=env) == (False, [])
+    assert plan_template_change(current, env=env) == (False, [])
 
     variables = get_template(current)["spec"]["containers"][0]["env"]
     variables.append({**variables.pop(0), "value": "true"})  # as an upgrade rewrites a variable
-    assert settle(current, env=env) == (False, [])
-    assert settle(current, env={"A": True, "B": False}) == (True, [])
+    assert plan_template_change(current, env=env) == (False, [])
+    assert plan_template_change(current, env={"A": True, "B": False}) == (True, [])
 
 
 def test_probe_options_are_not_mistaken_for_the_first_releases_probes() -> None:
-    assert settle(build_statefulset(config.FIRST_GENERATION), probes={"startup": {"periodSeconds": 2}})[0]
-    assert settle(build_statefulset(probes="tcp"), probes="basic")[0]
+    assert plan_template_change(
+        build_statefulset(config.FIRST_GENERATION), probes={"startup": {"periodSeconds": 2}}
+    )[0]
+    assert plan_template_change(build_statefulset(probes="tcp"), probes="basic")[0]
 
 
 def test_the_order_of_variables_matters_only_if_one_refers_to_another() -> None:
@@ -235,7 +237,9 @@ SETTINGS: Object = {
 }
 
 
-def complete(statefulset: Object, image: str = "", **params: t.Any) -> tuple[Object, list[str]]:
+def complete_upgrade_template(
+    statefulset: Object, image: str = "", **params: t.Any
+) -> tuple[Object, list[str]]:
     options = upgrade.TemplateOptions(image=image, **params)
     requested = upgrade.build_updated_template(CLUSTER, get_template(statefulset), options, "")
     return member_settings.complete_template(statefulset, requested, options)
@@ -243,7 +247,7 @@ def complete(statefulset: Object, image: str = "", **params: t.Any) -> tuple[Obj
 
 def test_an_upgrade_adds_member_settings_once_and_records_them() -> None:
     current = field_ownership.record_declared_fields(build_statefulset(), None, "auto")
-    template, warnings = complete(current, member_settings=SETTINGS)
+    template, warnings = complete_upgrade_template(current, member_settings=SETTINGS)
     patch = field_ownership.build_annotation_patch_for_update(current, template)
     added = set(json.loads(patch[DECLARED_FIELDS_ANNOTATION] or "")) - field_ownership.read_field_names(
         current, DECLARED_FIELDS_ANNOTATION
@@ -253,23 +257,25 @@ def test_an_upgrade_adds_member_settings_once_and_records_them() -> None:
         *("priorityClassName", "imagePullSecrets.registry"),
     }
     current["spec"]["template"] = template
-    assert complete(current, member_settings=SETTINGS) == (template, [])
+    assert complete_upgrade_template(current, member_settings=SETTINGS) == (template, [])
     with pytest.raises(BadInput):
-        complete(current, member_settings={"labels": {"app": "other"}})
+        complete_upgrade_template(current, member_settings={"labels": {"app": "other"}})
 
 
 def test_member_settings_alone_never_restart_members_that_an_earlier_release_deployed() -> None:
     with pytest.raises(Refused) as refusal:
-        complete(build_statefulset(), member_settings=SETTINGS)
+        complete_upgrade_template(build_statefulset(), member_settings=SETTINGS)
     assert refusal.value.reason == "template_changed" and "labels.team" in str(refusal.value)
-    template, _warnings = complete(build_statefulset(), "robustmq:v0.4.13", member_settings=SETTINGS)
+    template, _warnings = complete_upgrade_template(
+        build_statefulset(), "robustmq:v0.4.13", member_settings=SETTINGS
+    )
     assert template["spec"]["priorityClassName"] == "high"
 
 
 def test_member_settings_stay_off_the_members_of_another_tool() -> None:
     adopted = build_statefulset()
     adopted["metadata"]["managedFields"].append({"manager": "helm", "fieldsV1": OWNS_SELECTOR})
-    template, (warning,) = complete(adopted, member_settings=SETTINGS)
+    template, (warning,) = complete_upgrade_template(adopted, member_settings=SETTINGS)
     assert template == get_template(adopted) and "nodeSelector" in warning
 
 
@@ -278,26 +284,32 @@ def test_an_upgrade_removes_reported_leftovers_only_if_it_restarts_the_members_a
     current["metadata"]["annotations"][LEFTOVER_FIELDS_ANNOTATION] = '["env.X"]'
 
     def keeps_leftover(image: str = "", **params: t.Any) -> bool:
-        return template_fields.get_field(complete(current, image, **params)[0], ("env", "X")) is not None
+        return (
+            template_fields.get_field(complete_upgrade_template(current, image, **params)[0], ("env", "X"))
+            is not None
+        )
 
     assert keeps_leftover()
     assert keeps_leftover(resources={"limits": {"memory": "2Gi"}})
     assert keeps_leftover("robustmq:v0.4.13", env={"X": "1"})
     assert not keeps_leftover("robustmq:v0.4.13")
     patch = field_ownership.build_annotation_patch_for_update(
-        current, complete(current, "robustmq:v0.4.13")[0]
+        current, complete_upgrade_template(current, "robustmq:v0.4.13")[0]
     )
     assert patch == {LEFTOVER_FIELDS_ANNOTATION: None}
 
 
-def test_undeclared_metadata_goes_unless_another_manager_owns_it() -> None:
-    def owning(manager: str, *keys: str) -> Object:
+def test_undeclared_labels_are_removed_unless_another_manager_owns_them() -> None:
+    def build_owner_entry(manager: str, *keys: str) -> Object:
         return {
             "manager": manager,
             "fieldsV1": {"f:metadata": {"f:labels": {f"f:{key}": {} for key in keys}}},
         }
 
-    owners = [owning(FIELD_MANAGER, "ours", "shared", "app"), owning("argocd", "shared")]
+    owners = [
+        build_owner_entry(FIELD_MANAGER, "ours", "shared", "app"),
+        build_owner_entry("argocd", "shared"),
+    ]
     service = {"metadata": {"labels": dict.fromkeys(("ours", "shared", "app"), "1"), "managedFields": owners}}
     cleaned = field_ownership.remove_undeclared_metadata(service, service, {"labels.ours", "labels.shared"})
     assert sorted(cleaned["metadata"]["labels"]) == ["app", "shared"]

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who may reach the members, port by port."""
+"""Which peers the NetworkPolicy admits to each port of the members."""
 
 from __future__ import annotations
 
@@ -25,142 +25,181 @@ from .test_render import cluster
 PEERS = {"podSelector": {"matchLabels": {"app": "robustmq", "component": "placement-center"}}}
 CLIENT = {"podSelector": {"matchLabels": {"app": "broker"}}}
 SCRAPER = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "monitoring"}}}
-BY_ADDRESS = {"ipBlock": {"cidr": "10.1.0.0/16"}}
+CIDR_CLIENT = {"ipBlock": {"cidr": "10.1.0.0/16"}}
 API = {"ipBlock": {"cidr": "10.0.0.1/32"}}
-ASKS = [API, *KONNECTIVITY_PEERS]
+API_SERVER_PEERS = [API, *KONNECTIVITY_PEERS]
 
 
-def rules(profile: str, clients: list[t.Any], http: list[t.Any], api: list[str]) -> dict[int, list[t.Any]]:
-    engine = [1779] if profile == "v0_4" else []
-    made = network.build_network_policy(cluster(profile), clients, http, api, engine_ports=engine)
-    assert made["spec"]["policyTypes"] == ["Ingress"] and made["spec"]["podSelector"] == PEERS["podSelector"]
-    assert all(rule["from"] for rule in made["spec"]["ingress"]), "a rule without a source lets everybody in"
-    return {port["port"]: rule["from"] for rule in made["spec"]["ingress"] for port in rule["ports"]}
+def build_peers_by_port(
+    profile: str, clients: list[t.Any], http_clients: list[t.Any], api_cidrs: list[str]
+) -> dict[int, list[t.Any]]:
+    engine_ports = [1779] if profile == "v0_4" else []
+    policy = network.build_network_policy(
+        cluster(profile), clients, http_clients, api_cidrs, engine_ports=engine_ports
+    )
+    assert (
+        policy["spec"]["policyTypes"] == ["Ingress"] and policy["spec"]["podSelector"] == PEERS["podSelector"]
+    )
+    assert all(rule["from"] for rule in policy["spec"]["ingress"]), (
+        "a rule without a source admits all traffic"
+    )
+    return {port["port"]: rule["from"] for rule in policy["spec"]["ingress"] for port in rule["ports"]}
 
 
-ENGINE = {1779: [PEERS, CLIENT]}  # members replicate to each other by it, and brokers read and write
+# Members replicate to each other through the engine port, and brokers use it to read and write.
+ENGINE_RULE = {1779: [PEERS, CLIENT]}
 
 
 @pytest.mark.parametrize(
-    "profile, http, more", [("contract", 1227, {}), ("v0_1", 1227, {}), ("v0_4", 58080, ENGINE)]
+    "profile, http_port, extra_rules",
+    [("contract", 1227, {}), ("v0_1", 1227, {}), ("v0_4", 58080, ENGINE_RULE)],
 )
-def test_each_port_has_its_own_clients_and_the_api_server_reaches_both(
-    profile: str, http: int, more: dict[int, t.Any]
+def test_each_port_admits_its_own_clients_and_the_api_server_reaches_grpc_and_http(
+    profile: str, http_port: int, extra_rules: dict[int, t.Any]
 ) -> None:
-    assert rules(profile, [CLIENT], [SCRAPER], ["10.0.0.1/32"]) == {
-        1228: [PEERS, CLIENT, *ASKS],
-        http: [SCRAPER, *ASKS],
-        **more,
+    assert build_peers_by_port(profile, [CLIENT], [SCRAPER], ["10.0.0.1/32"]) == {
+        1228: [PEERS, CLIENT, *API_SERVER_PEERS],
+        http_port: [SCRAPER, *API_SERVER_PEERS],
+        **extra_rules,
     }
 
 
 def test_only_the_engine_rule_of_our_own_policy_is_changed() -> None:
-    where = cluster("v0_4")
+    spec = cluster("v0_4")
 
-    def policy(manager: str, *ports: int) -> t.Any:
-        made = network.build_network_policy(where, [CLIENT], [SCRAPER], ["10.0.0.1/32"], engine_ports=ports)
-        made["metadata"] |= {"resourceVersion": "7", "managedFields": [{"manager": manager}]}
-        return made
+    def build_live_policy(manager: str, *ports: int) -> t.Any:
+        built = network.build_network_policy(spec, [CLIENT], [SCRAPER], ["10.0.0.1/32"], engine_ports=ports)
+        built["metadata"] |= {"resourceVersion": "7", "managedFields": [{"manager": manager}]}
+        return built
 
-    live = policy(FIELD_MANAGER, 1778)
-    assert network.list_open_engine_ports(live, where.profile) == [1778]
-    assert network.build_engine_ports_patch(live, where.profile, [1779, 2000]) == {
+    live = build_live_policy(FIELD_MANAGER, 1778)
+    assert network.list_open_engine_ports(live, spec.profile) == [1778]
+    assert network.build_engine_ports_patch(live, spec.profile, [1779, 2000]) == {
         "metadata": {"resourceVersion": "7"},
-        "spec": {"ingress": policy(FIELD_MANAGER, 1779, 2000)["spec"]["ingress"]},
+        "spec": {"ingress": build_live_policy(FIELD_MANAGER, 1779, 2000)["spec"]["ingress"]},
     }
-    assert network.list_open_engine_ports(policy("helm", 1778), where.profile) == []
-    assert network.list_open_engine_ports(None, where.profile) == []
+    assert network.list_open_engine_ports(build_live_policy("helm", 1778), spec.profile) == []
+    assert network.list_open_engine_ports(None, spec.profile) == []
 
 
-def test_with_nobody_named_http_is_for_nobody() -> None:
-    assert rules("v0_4", [], [], []) == {1228: [PEERS], 1779: [PEERS]}
+def test_policy_without_clients_admits_only_members_and_closes_the_http_port() -> None:
+    assert build_peers_by_port("v0_4", [], [], []) == {1228: [PEERS], 1779: [PEERS]}
 
 
-@pytest.mark.parametrize("client", [CLIENT, BY_ADDRESS], ids=["by label", "by address"])
-def test_while_a_cluster_is_restored_only_peers_and_the_api_server_get_in(client: t.Any) -> None:
+@pytest.mark.parametrize("client", [CLIENT, CIDR_CLIENT], ids=["by label", "by address"])
+def test_policy_admits_only_members_and_the_api_server_during_a_restore(client: t.Any) -> None:
     policy = network.build_network_policy(
         cluster("v0_4"), [client], [SCRAPER, client], ["10.0.0.1/32"], engine_ports=[1779]
     )
-    narrow = client_access.build_patch_to_block_clients(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"]
-    assert [rule["from"] for rule in narrow] == [[PEERS, *ASKS], [*ASKS], [PEERS]]
+    restricted_rules = client_access.build_patch_to_block_clients(policy, "b", ["10.0.0.1/32"])["spec"][
+        "ingress"
+    ]
+    assert [rule["from"] for rule in restricted_rules] == [
+        [PEERS, *API_SERVER_PEERS],
+        [*API_SERVER_PEERS],
+        [PEERS],
+    ]
     assert not client_isolation.describe_cidrs_not_blocked(policy, ["10.0.0.1/32"])
 
 
-def test_where_nobody_knows_the_api_server_its_way_stays_open_and_that_is_told() -> None:
-    policy = network.build_network_policy(cluster("contract"), [BY_ADDRESS], [], ["10.0.0.1/32"])
-    del policy["metadata"]["annotations"]  # an earlier version did not write whose addresses are whose
-    narrow = client_access.build_patch_to_block_clients(policy, "b")["spec"]["ingress"]
-    assert [rule["from"] for rule in narrow] == [[PEERS, BY_ADDRESS, *ASKS], [*ASKS]]
+def test_cidrs_stay_open_and_are_reported_when_the_api_server_address_is_unknown() -> None:
+    policy = network.build_network_policy(cluster("contract"), [CIDR_CLIENT], [], ["10.0.0.1/32"])
+    del policy["metadata"]["annotations"]  # an earlier release did not record the API server's CIDRs
+    restricted_rules = client_access.build_patch_to_block_clients(policy, "b")["spec"]["ingress"]
+    assert [rule["from"] for rule in restricted_rules] == [
+        [PEERS, CIDR_CLIENT, *API_SERVER_PEERS],
+        [*API_SERVER_PEERS],
+    ]
     assert mentions(client_isolation.describe_cidrs_not_blocked(policy, ()), "10.1.0.0/16", "10.0.0.1/32")
 
 
-def test_a_policy_that_lets_everybody_in_lets_the_api_server_in_when_narrowed() -> None:
+def test_blocking_clients_in_a_custom_policy_still_admits_members_and_the_api_server() -> None:
     policy = {"metadata": {}, "spec": {**PEERS, "ingress": [{}]}}
     assert client_access.build_patch_to_block_clients(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"] == [
-        {"from": [PEERS, *ASKS]}
+        {"from": [PEERS, *API_SERVER_PEERS]}
     ]
     policy["spec"]["ingress"] = [{"from": [SCRAPER, PEERS]}]
     assert client_access.build_patch_to_block_clients(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"] == [
-        {"from": [PEERS, *ASKS]}
+        {"from": [PEERS, *API_SERVER_PEERS]}
     ]
 
 
-def test_an_api_server_at_an_address_that_is_new_gets_in_too() -> None:
+def test_blocking_clients_also_admits_a_new_api_server_address() -> None:
     policy = network.build_network_policy(cluster("contract"), [], [], ["10.0.0.1/32"])
-    narrow = client_access.build_patch_to_block_clients(policy, "b", ["10.0.0.1/32", "10.0.0.2/32"])["spec"][
-        "ingress"
-    ]
+    restricted_rules = client_access.build_patch_to_block_clients(
+        policy, "b", ["10.0.0.1/32", "10.0.0.2/32"]
+    )["spec"]["ingress"]
     new = {"ipBlock": {"cidr": "10.0.0.2/32"}}
-    assert [rule["from"] for rule in narrow] == [[PEERS, *ASKS, new], [*ASKS, new]]
+    assert [rule["from"] for rule in restricted_rules] == [
+        [PEERS, *API_SERVER_PEERS, new],
+        [*API_SERVER_PEERS, new],
+    ]
 
 
-def beside(name: str, selector: t.Any, ingress: t.Any) -> t.Any:
+def build_other_policy(name: str, selector: t.Any, ingress: t.Any) -> t.Any:
     return {"metadata": {"name": name}, "spec": {"podSelector": selector, "ingress": ingress}}
 
 
-def test_other_policies_that_let_somebody_in_are_named() -> None:
+def test_other_network_policies_that_admit_traffic_to_members_are_named() -> None:
     labels = PEERS["podSelector"]["matchLabels"]
-    theirs = beside("theirs", {"matchLabels": {"app": "other"}}, [{}])
-    closed = beside("default-deny", {}, [])
-    there = [theirs, closed, beside("pc", {}, [{}]), beside("pc-restore", {}, [{}])]
-    assert client_isolation.describe_other_ingress_policies(there, "pc", labels) == ""
+    other_app_policy = build_other_policy("theirs", {"matchLabels": {"app": "other"}}, [{}])
+    default_deny = build_other_policy("default-deny", {}, [])
+    policies = [
+        other_app_policy,
+        default_deny,
+        build_other_policy("pc", {}, [{}]),
+        build_other_policy("pc-restore", {}, [{}]),
+    ]
+    assert client_isolation.describe_other_ingress_policies(policies, "pc", labels) == ""
     assert "everybody" in client_isolation.describe_other_ingress_policies(
-        [*there, beside("everybody", {}, [{}])], "pc", labels
+        [*policies, build_other_policy("everybody", {}, [{}])], "pc", labels
     )
 
 
 def test_a_restore_names_the_monitoring_policy_only_if_it_admits_more_than_prometheus() -> None:
     for peer, is_named in ((DEFAULT_SCRAPER_PEER, False), ({"podSelector": {}}, True)):
-        policy = beside("pc-monitoring", {}, [{"from": [peer]}])
+        policy = build_other_policy("pc-monitoring", {}, [{"from": [peer]}])
         assert bool(client_isolation.describe_other_ingress_policies([policy], "pc", {})) == is_named
 
 
-def test_another_way_of_the_api_server_that_was_named_stays_open_and_no_client_does() -> None:
-    """A tunnel's address is none of the endpoints."""
+def test_blocking_clients_keeps_configured_api_server_cidrs_and_removes_client_cidrs() -> None:
+    """For example, the address of a tunnel is not among the API server's endpoints."""
     servers = ["10.0.0.1/32", "10.9.0.0/16"]
-    policy = network.build_network_policy(cluster("contract"), [BY_ADDRESS], [BY_ADDRESS], servers)
-    narrow = client_access.build_patch_to_block_clients(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"]
-    cidrs = {each["ipBlock"]["cidr"] for rule in narrow for each in rule["from"] if "ipBlock" in each}
+    policy = network.build_network_policy(cluster("contract"), [CIDR_CLIENT], [CIDR_CLIENT], servers)
+    restricted_rules = client_access.build_patch_to_block_clients(policy, "b", ["10.0.0.1/32"])["spec"][
+        "ingress"
+    ]
+    cidrs = {
+        each["ipBlock"]["cidr"] for rule in restricted_rules for each in rule["from"] if "ipBlock" in each
+    }
     assert cidrs == set(servers)
 
 
-DENY: t.Any = {"metadata": {"name": "default-deny"}, "spec": {"podSelector": {}, "policyTypes": ["Egress"]}}
-OF_OTHERS = {**DENY, "spec": {**DENY["spec"], "podSelector": {"matchLabels": {"app": "web"}}}}
-INWARD = {**DENY, "spec": {"podSelector": {}, "policyTypes": ["Ingress"]}}
-OURS = {**DENY, "metadata": {"name": "placement-center"}}
+DENY_EGRESS: t.Any = {
+    "metadata": {"name": "default-deny"},
+    "spec": {"podSelector": {}, "policyTypes": ["Egress"]},
+}
+DENY_OTHER_APP = {
+    **DENY_EGRESS,
+    "spec": {**DENY_EGRESS["spec"], "podSelector": {"matchLabels": {"app": "web"}}},
+}
+DENY_INGRESS = {**DENY_EGRESS, "spec": {"podSelector": {}, "policyTypes": ["Ingress"]}}
+OWN_POLICY = {**DENY_EGRESS, "metadata": {"name": "placement-center"}}
 
 
 @pytest.mark.parametrize(
-    "policies, is_so",
-    [([], False), ([OURS, INWARD, OF_OTHERS], False), ([INWARD, DENY], True)],
-    ids=["nobody", "others or inward", "everybody in the namespace"],
+    "policies, expected",
+    [([], False), ([OWN_POLICY, DENY_INGRESS, DENY_OTHER_APP], False), ([DENY_INGRESS, DENY_EGRESS], True)],
+    ids=["no policy", "own, ingress or other pods", "egress of the whole namespace"],
 )
-def test_who_is_shut_in(policies: list[t.Any], is_so: bool) -> None:
-    assert network.is_egress_restricted(policies, cluster("contract")) is is_so
+def test_egress_is_restricted_only_when_another_egress_policy_selects_the_members(
+    policies: list[t.Any], expected: bool
+) -> None:
+    assert network.is_egress_restricted(policies, cluster("contract")) is expected
 
 
-def test_members_that_are_shut_in_get_out_to_each_other_and_to_names() -> None:
+def test_members_with_restricted_egress_can_reach_peers_clients_and_dns() -> None:
     spec = network.build_network_policy(cluster("contract"), [CLIENT], [], [], egress_restricted=True)["spec"]
-    to_peers, to_names = spec["egress"]
+    to_peers, to_dns = spec["egress"]
     assert spec["policyTypes"] == ["Ingress", "Egress"] and to_peers == {"to": [PEERS, CLIENT]}
-    assert {"port": 53, "protocol": "UDP"} in to_names["ports"] and "to" not in to_names
+    assert {"port": 53, "protocol": "UDP"} in to_dns["ports"] and "to" not in to_dns

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a deployment refuses, each with its own code, and what it calls a change."""
+"""The precondition checks of a deployment with their reason codes, and what counts as a change."""
 
 from __future__ import annotations
 
@@ -23,8 +23,8 @@ from tests.messages import mentions
 
 from ..contract import CONTRACT_CLASS, CONTRACT_SET
 
-WHERE = settings.ClusterSpec("robustmq", "placement-center", 3, "cluster.local", PROFILES["contract"])
-CLASS = {**CONTRACT_CLASS, "volumeBindingMode": "WaitForFirstConsumer"}
+CLUSTER = settings.ClusterSpec("robustmq", "placement-center", 3, "cluster.local", PROFILES["contract"])
+STORAGE_CLASS = {**CONTRACT_CLASS, "volumeBindingMode": "WaitForFirstConsumer"}
 FACTS = DeployFacts(
     namespace={"metadata": {"name": "robustmq"}},
     statefulset=None,
@@ -34,222 +34,252 @@ FACTS = DeployFacts(
 )
 
 
-def set_with(**spec: t.Any) -> dict[str, t.Any]:
+def build_statefulset(**spec: t.Any) -> dict[str, t.Any]:
     return {**CONTRACT_SET, "spec": {**CONTRACT_SET["spec"], **spec}}
 
 
-def of_profile(name: str) -> dict[str, t.Any]:
+def build_statefulset_with_profile(name: str) -> dict[str, t.Any]:
     return {
         **CONTRACT_SET,
         "metadata": {**CONTRACT_SET["metadata"], "annotations": {PROFILE_ANNOTATION: name}},
     }
 
 
-def claims_of(size: str, kind: str = "ssd") -> list[dict[str, t.Any]]:
-    made = copy.deepcopy(CONTRACT_SET["spec"]["volumeClaimTemplates"])
-    made[0]["spec"]["resources"]["requests"]["storage"] = size
-    made[0]["spec"]["storageClassName"] = kind
-    return t.cast(list[dict[str, t.Any]], made)
+def build_pvc_templates(size: str, class_name: str = "ssd") -> list[dict[str, t.Any]]:
+    templates = copy.deepcopy(CONTRACT_SET["spec"]["volumeClaimTemplates"])
+    templates[0]["spec"]["resources"]["requests"]["storage"] = size
+    templates[0]["spec"]["storageClassName"] = class_name
+    return t.cast(list[dict[str, t.Any]], templates)
 
 
-def claim(size: str, kind: str = "ssd") -> dict[str, t.Any]:
-    return {"metadata": {"name": "data-placement-center-1"}, "spec": claims_of(size, kind)[0]["spec"]}
-
-
-def grown(*sizes: str) -> dict[str, t.Any]:
-    """The claims of all members, some of which somebody has made larger."""
-    names = [f"data-placement-center-{ordinal}" for ordinal in range(len(sizes))]
+def build_pvc(size: str, class_name: str = "ssd") -> dict[str, t.Any]:
     return {
-        name: {**claim(size), "metadata": {"name": name}} for name, size in zip(names, sizes, strict=True)
+        "metadata": {"name": "data-placement-center-1"},
+        "spec": build_pvc_templates(size, class_name)[0]["spec"],
     }
 
 
-FIRST = "data-placement-center-0"
-UNSAID = claims_of("20Gi")
-del UNSAID[0]["spec"]["storageClassName"]
+def build_member_pvcs(*sizes: str) -> dict[str, t.Any]:
+    """Return one PVC per member, by name, with the given sizes."""
+    names = [f"data-placement-center-{ordinal}" for ordinal in range(len(sizes))]
+    return {
+        name: {**build_pvc(size), "metadata": {"name": name}} for name, size in zip(names, sizes, strict=True)
+    }
 
 
-def quota(**hard: str) -> dict[str, t.Any]:
+FIRST_PVC = "data-placement-center-0"
+TEMPLATES_WITHOUT_CLASS = build_pvc_templates("20Gi")
+del TEMPLATES_WITHOUT_CLASS[0]["spec"]["storageClassName"]
+
+
+def build_quota(**hard: str) -> dict[str, t.Any]:
     return {
         "metadata": {"name": "q"},
         "status": {"hard": {k.replace("_", "."): v for k, v in hard.items()}, "used": {"pods": "1"}},
     }
 
 
-def node(cpu: str, memory: str, **spec: t.Any) -> dict[str, t.Any]:
+def build_node(cpu: str, memory: str, **spec: t.Any) -> dict[str, t.Any]:
     return {"spec": spec, "status": {"allocatable": {"cpu": cpu, "memory": memory}}}
 
 
 CASES: list[tuple[str, dict[str, t.Any], list[str]]] = [
-    ("nothing speaks against it", {}, []),
+    ("no problem", {}, []),
     (
-        "the namespace goes",
+        "namespace is Terminating",
         {"namespace": {"metadata": {"name": "n"}, "status": {"phase": "Terminating"}}},
         ["namespace_terminating"],
     ),
     ("no driver", {"csi_drivers": frozenset({"other"})}, ["driver_missing"]),
-    ("the class is as wanted", {"storage_class": CLASS}, []),
+    ("StorageClass matches", {"storage_class": STORAGE_CLASS}, []),
     (
-        "the class has other parameters",
-        {"storage_class": {**CLASS, "parameters": {"type": "gp2"}}},
+        "StorageClass has other parameters",
+        {"storage_class": {**STORAGE_CLASS, "parameters": {"type": "gp2"}}},
         ["class_differs"],
     ),
     (
-        "the class is another's, whose driver is there or not",
-        {"storage_class": {**CLASS, "provisioner": "rancher.io/local-path"}, "csi_drivers": frozenset()},
+        "StorageClass has another provisioner, drivers are not checked",
+        {
+            "storage_class": {**STORAGE_CLASS, "provisioner": "rancher.io/local-path"},
+            "csi_drivers": frozenset(),
+        },
         ["class_differs"],
     ),
-    ("the class deletes", {"storage_class": {**CLASS, "reclaimPolicy": "Delete"}}, ["class_differs"]),
-    ("not allowed", {"missing_permissions": ("get pods/proxy",)}, ["forbidden"]),
-    ("a claim as wanted is left from before", {"pvcs": {"data-placement-center-1": claim("20Gi")}}, []),
-    ("the same size in other words", {"pvcs": {"data-placement-center-1": claim("20480Mi")}}, []),
-    ("a claim of another size", {"pvcs": {"data-placement-center-1": claim("10Gi")}}, ["claim_taken"]),
-    ("some claims have grown", {"pvcs": grown("20Gi", "30Gi", "20Gi")}, []),
-    ("all claims have grown", {"pvcs": grown("25Gi", "30Gi", "25Gi")}, ["claim_taken"] * 3),
     (
-        "a claim of another class",
-        {"pvcs": {"data-placement-center-1": claim("20Gi", "hdd")}},
+        "StorageClass has reclaim policy Delete",
+        {"storage_class": {**STORAGE_CLASS, "reclaimPolicy": "Delete"}},
+        ["class_differs"],
+    ),
+    ("missing permission", {"missing_permissions": ("get pods/proxy",)}, ["forbidden"]),
+    ("matching leftover PVC", {"pvcs": {"data-placement-center-1": build_pvc("20Gi")}}, []),
+    ("same size in another unit", {"pvcs": {"data-placement-center-1": build_pvc("20480Mi")}}, []),
+    ("PVC of another size", {"pvcs": {"data-placement-center-1": build_pvc("10Gi")}}, ["claim_taken"]),
+    ("some PVCs were expanded", {"pvcs": build_member_pvcs("20Gi", "30Gi", "20Gi")}, []),
+    ("all PVCs were expanded", {"pvcs": build_member_pvcs("25Gi", "30Gi", "25Gi")}, ["claim_taken"] * 3),
+    (
+        "PVC of another StorageClass",
+        {"pvcs": {"data-placement-center-1": build_pvc("20Gi", "hdd")}},
         ["claim_taken"],
     ),
-    ("somebody else's claim", {"pvcs": {"data-other-1": claim("10Gi")}}, []),
-    ("too many pods for the quota", {"quotas": (quota(pods="3"),)}, ["quota_exceeded"]),
-    ("just enough pods", {"quotas": (quota(pods="4"),)}, []),
-    ("too much memory for the quota", {"quotas": (quota(limits_memory="2Gi"),)}, ["quota_exceeded"]),
-    ("too much storage for the quota", {"quotas": (quota(requests_storage="50Gi"),)}, ["quota_exceeded"]),
-    ("a node that fits", {"nodes": (node("1", "1Gi"),)}, []),
+    ("unrelated PVC", {"pvcs": {"data-other-1": build_pvc("10Gi")}}, []),
+    ("too many pods for the quota", {"quotas": (build_quota(pods="3"),)}, ["quota_exceeded"]),
+    ("just enough pods", {"quotas": (build_quota(pods="4"),)}, []),
+    ("too much memory for the quota", {"quotas": (build_quota(limits_memory="2Gi"),)}, ["quota_exceeded"]),
+    (
+        "too much storage for the quota",
+        {"quotas": (build_quota(requests_storage="50Gi"),)},
+        ["quota_exceeded"],
+    ),
+    ("a node that fits", {"nodes": (build_node("1", "1Gi"),)}, []),
     (
         "only nodes that are too small",
-        {"nodes": (node("250m", "8Gi"), node("400m", "8Gi"))},
+        {"nodes": (build_node("250m", "8Gi"), build_node("400m", "8Gi"))},
         ["node_too_small"],
     ),
     (
-        "the node that fits is closed",
-        {"nodes": (node("250m", "8Gi"), node("4", "8Gi", unschedulable=True))},
+        "the node that fits is cordoned",
+        {"nodes": (build_node("250m", "8Gi"), build_node("4", "8Gi", unschedulable=True))},
         ["node_too_small"],
     ),
     ("nodes are unknown", {"nodes": None}, []),
-    ("it runs as wanted", {"statefulset": CONTRACT_SET}, []),
-    ("it has five members", {"statefulset": set_with(replicas=5)}, ["replicas_changed"]),
+    ("StatefulSet matches", {"statefulset": CONTRACT_SET}, []),
+    ("StatefulSet has five replicas", {"statefulset": build_statefulset(replicas=5)}, ["replicas_changed"]),
     (
-        "its claims are smaller",
-        {"statefulset": set_with(volumeClaimTemplates=claims_of("10Gi"))},
+        "PVC template is smaller",
+        {"statefulset": build_statefulset(volumeClaimTemplates=build_pvc_templates("10Gi"))},
         ["claim_template_changed"],
     ),
     (
-        "its claims are of another class",
-        {"statefulset": set_with(volumeClaimTemplates=claims_of("20Gi", "hdd"))},
+        "PVC template has another StorageClass",
+        {"statefulset": build_statefulset(volumeClaimTemplates=build_pvc_templates("20Gi", "hdd"))},
         ["claim_template_changed"],
     ),
     (
-        "its claims are of the cluster's default class",
-        {"statefulset": set_with(volumeClaimTemplates=UNSAID), "pvcs": grown("20Gi", "20Gi", "20Gi")},
+        "PVC template uses the default StorageClass",
+        {
+            "statefulset": build_statefulset(volumeClaimTemplates=TEMPLATES_WITHOUT_CLASS),
+            "pvcs": build_member_pvcs("20Gi", "20Gi", "20Gi"),
+        },
         [],
     ),
     (
-        "the default class is another",
-        {"statefulset": set_with(volumeClaimTemplates=UNSAID), "pvcs": {FIRST: claim("20Gi", "hdd")}},
+        "default StorageClass differs",
+        {
+            "statefulset": build_statefulset(volumeClaimTemplates=TEMPLATES_WITHOUT_CLASS),
+            "pvcs": {FIRST_PVC: build_pvc("20Gi", "hdd")},
+        },
         ["claim_template_changed"],
     ),
     (
-        "its claims have another name",
-        {"statefulset": set_with(volumeClaimTemplates=[{"metadata": {"name": "storage"}}])},
+        "PVC template has another name",
+        {"statefulset": build_statefulset(volumeClaimTemplates=[{"metadata": {"name": "storage"}}])},
         ["claim_template_changed"],
     ),
     (
-        "its members have no claims",
-        {"statefulset": set_with(volumeClaimTemplates=[])},
+        "no PVC template",
+        {"statefulset": build_statefulset(volumeClaimTemplates=[])},
         ["claim_template_changed"],
     ),
-    ("it has another service", {"statefulset": set_with(serviceName="x")}, ["set_immutable"]),
-    ("it is of that profile", {"statefulset": of_profile("contract")}, []),
-    ("it is of another profile", {"statefulset": of_profile("v0_4")}, ["profile_differs"]),
-    ("it is of a profile that nobody knows", {"statefulset": of_profile("x")}, ["profile_unknown"]),
+    ("another serviceName", {"statefulset": build_statefulset(serviceName="x")}, ["set_immutable"]),
+    ("same profile", {"statefulset": build_statefulset_with_profile("contract")}, []),
+    ("another profile", {"statefulset": build_statefulset_with_profile("v0_4")}, ["profile_differs"]),
+    ("unknown profile", {"statefulset": build_statefulset_with_profile("x")}, ["profile_unknown"]),
     (
-        "its first deployment had a wrong one and never ran",
-        {"statefulset": of_profile("v0_4"), "is_first_start_unfinished": True, "server_never_ran": True},
+        "first deployment had another profile and never ran",
+        {
+            "statefulset": build_statefulset_with_profile("v0_4"),
+            "is_first_start_unfinished": True,
+            "server_never_ran": True,
+        },
         [],
     ),
     (
-        "that deployment may have run",
-        {"statefulset": of_profile("v0_4"), "is_first_start_unfinished": True},
+        "first deployment had another profile and may have run",
+        {"statefulset": build_statefulset_with_profile("v0_4"), "is_first_start_unfinished": True},
         ["profile_differs"],
     ),
-    ("it starts at another ordinal", {"statefulset": set_with(ordinals={"start": 4})}, ["set_immutable"]),
-    ("it is to be made again", {"is_recreate_pending": True}, ["recreate_pending"]),
-    ("pods look names up where its names end", {"cluster_domain": "cluster.local"}, []),
-    ("pods look names up elsewhere", {"cluster_domain": "corp.internal"}, ["domain_differs"]),
+    ("another start ordinal", {"statefulset": build_statefulset(ordinals={"start": 4})}, ["set_immutable"]),
+    ("recreation is pending", {"is_recreate_pending": True}, ["recreate_pending"]),
+    ("cluster domain matches", {"cluster_domain": "cluster.local"}, []),
+    ("cluster domain differs", {"cluster_domain": "corp.internal"}, ["domain_differs"]),
     (
-        "two things at once",
-        {"csi_drivers": frozenset(), "quotas": (quota(pods="3"),)},
+        "two problems",
+        {"csi_drivers": frozenset(), "quotas": (build_quota(pods="3"),)},
         ["driver_missing", "quota_exceeded"],
     ),
 ]
 
 
 @pytest.mark.parametrize("change, reasons", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_refusals(change: dict[str, t.Any], reasons: list[str]) -> None:
-    found = plan.check_preconditions(
-        WHERE, dataclasses.replace(FACTS, **change), [CLASS, CONTRACT_SET], require_driver=True
+def test_each_failed_deploy_precondition_has_a_reason_code_and_a_hint(
+    change: dict[str, t.Any], reasons: list[str]
+) -> None:
+    errors = plan.check_preconditions(
+        CLUSTER, dataclasses.replace(FACTS, **change), [STORAGE_CLASS, CONTRACT_SET], require_driver=True
     )
-    assert [r.reason for r in found] == reasons
-    assert all(str(r) and r.hint for r in found)
+    assert [r.reason for r in errors] == reasons
+    assert all(str(r) and r.hint for r in errors)
 
 
-def test_a_single_member_may_have_served_and_keeps_its_profile() -> None:
-    alone = {**of_profile("v0_4"), "spec": {**CONTRACT_SET["spec"], "replicas": 1}}
-    facts = dataclasses.replace(FACTS, statefulset=alone, is_first_start_unfinished=True)
-    found = plan.check_preconditions(
-        dataclasses.replace(WHERE, replicas=1), facts, [CLASS, alone], require_driver=True
+def test_profile_change_is_refused_for_a_single_member_that_may_have_served() -> None:
+    single_member = {
+        **build_statefulset_with_profile("v0_4"),
+        "spec": {**CONTRACT_SET["spec"], "replicas": 1},
+    }
+    facts = dataclasses.replace(FACTS, statefulset=single_member, is_first_start_unfinished=True)
+    errors = plan.check_preconditions(
+        dataclasses.replace(CLUSTER, replicas=1), facts, [STORAGE_CLASS, single_member], require_driver=True
     )
-    assert [r.reason for r in found] == ["profile_differs"]
+    assert [r.reason for r in errors] == ["profile_differs"]
 
 
-def test_a_class_alone_does_not_care_about_a_namespace_that_goes() -> None:
-    going = {"metadata": {"name": "n"}, "status": {"phase": "Terminating"}}
+def test_deploying_only_a_storage_class_ignores_a_terminating_namespace() -> None:
+    terminating = {"metadata": {"name": "n"}, "status": {"phase": "Terminating"}}
     assert (
         plan.check_preconditions(
-            WHERE, dataclasses.replace(FACTS, namespace=going), [CLASS], require_driver=True
+            CLUSTER, dataclasses.replace(FACTS, namespace=terminating), [STORAGE_CLASS], require_driver=True
         )
         == []
     )
 
 
-def test_a_class_is_missed_where_a_claim_is_yet_to_be_made() -> None:
-    """Administrators remove a class that they have replaced; its volumes stay."""
+def test_missing_storage_class_is_an_error_only_when_a_pvc_must_be_created() -> None:
+    """Administrators delete a StorageClass after replacing it. Its volumes remain."""
 
-    def missed(*sizes: str) -> list[str]:
-        facts = dataclasses.replace(FACTS, statefulset=CONTRACT_SET, pvcs=grown(*sizes))
+    def list_reasons(*sizes: str) -> list[str]:
+        facts = dataclasses.replace(FACTS, statefulset=CONTRACT_SET, pvcs=build_member_pvcs(*sizes))
         return [
-            r.reason for r in plan.check_preconditions(WHERE, facts, [CONTRACT_SET], require_driver=False)
+            r.reason for r in plan.check_preconditions(CLUSTER, facts, [CONTRACT_SET], require_driver=False)
         ]
 
-    assert missed() == missed("20Gi", "20Gi") == ["class_missing"]
-    assert missed("20Gi", "20Gi", "20Gi") == []
+    assert list_reasons() == list_reasons("20Gi", "20Gi") == ["class_missing"]
+    assert list_reasons("20Gi", "20Gi", "20Gi") == []
 
 
 @pytest.mark.parametrize(
-    "hard, room",
+    "hard, fits",
     [({"services": "2"}, True), ({"services": "1"}, False), ({"count/services": "1"}, False), ({}, True)],
 )
-def test_a_quota_with_room_for_one_and_not_for_all(hard: dict[str, str], room: bool) -> None:
-    """Each is let in by a rehearsal; the second would be refused when the first is written."""
+def test_object_count_quota_must_fit_all_new_objects_together(hard: dict[str, str], fits: bool) -> None:
+    """Each Service passes its dry run, but the second would be rejected once the first is created."""
     quotas = [{"metadata": {"name": "q"}, "status": {"hard": hard}}]
     service = {"kind": "Service", "metadata": {"name": "s"}}
-    there = ObjectChange(service, service, service)
-    assert plan.check_object_count_quotas([there, there], quotas) == []
-    found = plan.check_object_count_quotas([there, *[ObjectChange(service, None, service)] * 2], quotas)
-    assert (found == []) is room
-    assert all(each.reason == "quota_exceeded" and mentions(each, "q", 1) for each in found)
+    existing = ObjectChange(service, service, service)
+    assert plan.check_object_count_quotas([existing, existing], quotas) == []
+    errors = plan.check_object_count_quotas([existing, *[ObjectChange(service, None, service)] * 2], quotas)
+    assert (errors == []) is fits
+    assert all(each.reason == "quota_exceeded" and mentions(each, "q", 1) for each in errors)
 
 
-def test_another_template_is_refused_with_the_field_and_the_way() -> None:
+def test_pod_template_change_is_refused_with_the_changed_field_and_a_hint() -> None:
     other = copy.deepcopy(CONTRACT_SET)
     other["spec"]["template"]["spec"]["containers"][0]["image"] = "robustmq/placement-center:0.4.0"
-    step = ObjectChange(other, CONTRACT_SET, other)
+    change = ObjectChange(other, CONTRACT_SET, other)
     assert (
-        plan.find_pod_template_change([ObjectChange(CONTRACT_SET, CONTRACT_SET, CONTRACT_SET), step]) is step
+        plan.find_pod_template_change([ObjectChange(CONTRACT_SET, CONTRACT_SET, CONTRACT_SET), change])
+        is change
     )
-    refusal = plan.build_template_changed_error(step)
+    refusal = plan.build_template_changed_error(change)
     assert (
         refusal.reason == "template_changed"
         and "spec.containers[0].image" in str(refusal)
@@ -257,7 +287,7 @@ def test_another_template_is_refused_with_the_field_and_the_way() -> None:
     )
 
 
-def test_what_the_server_keeps_for_itself_is_no_change() -> None:
+def test_server_managed_metadata_does_not_count_as_a_change() -> None:
     live = {
         **CONTRACT_CLASS,
         "metadata": {"name": "ssd", "uid": "1", "resourceVersion": "7", "managedFields": []},
@@ -269,14 +299,16 @@ def test_what_the_server_keeps_for_itself_is_no_change() -> None:
 
 
 PROVISIONERS = [
-    ("as asked", "x", None, "x"),
-    ("the class's own", "", {"provisioner": "kubernetes.io/aws-ebs"}, "kubernetes.io/aws-ebs"),
-    ("today's driver", "", None, "ebs.csi.aws.com"),
+    ("set by the user", "x", None, "x"),
+    ("from the existing StorageClass", "", {"provisioner": "kubernetes.io/aws-ebs"}, "kubernetes.io/aws-ebs"),
+    ("default driver", "", None, "ebs.csi.aws.com"),
 ]
 
 
 @pytest.mark.parametrize(
-    "given, live, result", [c[1:] for c in PROVISIONERS], ids=[c[0] for c in PROVISIONERS]
+    "given, live, expected", [c[1:] for c in PROVISIONERS], ids=[c[0] for c in PROVISIONERS]
 )
-def test_provisioner(given: str, live: dict[str, t.Any] | None, result: str) -> None:
-    assert plan.choose_provisioner(given, dataclasses.replace(FACTS, storage_class=live)) == result
+def test_provisioner_comes_from_the_option_then_the_storage_class_then_the_default(
+    given: str, live: dict[str, t.Any] | None, expected: str
+) -> None:
+    assert plan.choose_provisioner(given, dataclasses.replace(FACTS, storage_class=live)) == expected

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which set is somebody else's, what is applied to take it over, and what is said before."""
+"""Adopting a StatefulSet that another tool created: detection, applied objects, and the error before it."""
 
 from __future__ import annotations
 
@@ -17,71 +17,73 @@ from tests.messages import mentions
 from ..contract import CONTRACT_SET
 
 
-def made_by(*managers: dict[str, t.Any]) -> dict[str, t.Any]:
-    found = copy.deepcopy(CONTRACT_SET)
-    found["metadata"]["managedFields"] = list(managers)
-    return t.cast(dict[str, t.Any], found)
+def build_statefulset_managed_by(*managers: dict[str, t.Any]) -> dict[str, t.Any]:
+    statefulset = copy.deepcopy(CONTRACT_SET)
+    statefulset["metadata"]["managedFields"] = list(managers)
+    return t.cast(dict[str, t.Any], statefulset)
 
 
-BY_HAND = {"manager": "kubectl-client-side-apply", "operation": "Update"}
-STATUS = {"manager": "kube-controller-manager", "operation": "Update", "subresource": "status"}
-PATCHED = {
+KUBECTL_ENTRY = {"manager": "kubectl-client-side-apply", "operation": "Update"}
+STATUS_ENTRY = {"manager": "kube-controller-manager", "operation": "Update", "subresource": "status"}
+OWN_PATCH_ENTRY = {
     "manager": rest.FIELD_MANAGER,
     "operation": "Update",
     "fieldsV1": {"f:spec": {"f:template": {}}},
 }
-MADE = {**PATCHED, "fieldsV1": {"f:spec": {"f:selector": {}, "f:template": {}}}}
-OURS = {"manager": rest.FIELD_MANAGER, "operation": "Apply"}
+OWN_CREATE_ENTRY = {**OWN_PATCH_ENTRY, "fieldsV1": {"f:spec": {"f:selector": {}, "f:template": {}}}}
+OWN_APPLY_ENTRY = {"manager": rest.FIELD_MANAGER, "operation": "Apply"}
 
 
 @pytest.mark.parametrize(
-    "managers, is_so",
+    "managers, expected",
     [
-        ((BY_HAND, STATUS), True),
+        ((KUBECTL_ENTRY, STATUS_ENTRY), True),
         ((), True),
-        ((BY_HAND, OURS), False),
-        (({**OURS, "operation": "Update"},), True),
-        ((BY_HAND, PATCHED), True),
-        ((MADE,), False),
+        ((KUBECTL_ENTRY, OWN_APPLY_ENTRY), False),
+        (({**OWN_APPLY_ENTRY, "operation": "Update"},), True),
+        ((KUBECTL_ENTRY, OWN_PATCH_ENTRY), True),
+        ((OWN_CREATE_ENTRY,), False),
     ],
 )
-def test_a_set_is_foreign_until_we_have_applied_it_unless_we_made_it(
-    managers: tuple[dict[str, t.Any], ...], is_so: bool
+def test_statefulset_is_external_unless_this_collection_created_or_applied_it(
+    managers: tuple[dict[str, t.Any], ...], expected: bool
 ) -> None:
-    assert plan.is_externally_created(made_by(*managers)) is is_so
+    assert plan.is_externally_created(build_statefulset_managed_by(*managers)) is expected
 
 
-def test_no_set_is_nobodys() -> None:
+def test_missing_statefulset_is_not_external() -> None:
     assert not plan.is_externally_created(None)
 
 
-def test_its_template_and_configuration_stay() -> None:
-    live = made_by(BY_HAND)
+def test_adoption_keeps_the_pod_template_update_strategy_and_config_map() -> None:
+    live = build_statefulset_managed_by(KUBECTL_ENTRY)
     live["spec"]["template"]["spec"]["containers"][0]["image"] = "mine:1"
     live["spec"]["updateStrategy"] = {"type": "OnDelete"}
     others = [
         {"kind": "ConfigMap", "metadata": {"name": "c"}},
         {"kind": "Service", "metadata": {"name": "s"}},
     ]
-    service, found = plan.build_objects_for_adoption([*others, copy.deepcopy(CONTRACT_SET)], live)
+    service, adopted = plan.build_objects_for_adoption([*others, copy.deepcopy(CONTRACT_SET)], live)
     assert service == others[1]
-    assert found["spec"]["template"] == live["spec"]["template"] and found["spec"]["updateStrategy"] == {
+    assert adopted["spec"]["template"] == live["spec"]["template"] and adopted["spec"]["updateStrategy"] == {
         "type": "OnDelete"
     }
-    assert found["spec"]["selector"] == CONTRACT_SET["spec"]["selector"]
+    assert adopted["spec"]["selector"] == CONTRACT_SET["spec"]["selector"]
 
 
-def test_the_refusal_tells_who_made_it_what_would_be_done_and_what_stays() -> None:
-    live = made_by(BY_HAND, STATUS)
+def test_adoption_error_names_the_creator_the_planned_changes_and_the_kept_fields() -> None:
+    live = build_statefulset_managed_by(KUBECTL_ENTRY, STATUS_ENTRY)
     live["spec"]["template"]["spec"]["containers"][0]["image"] = "mine:1"
-    budget = {"kind": "PodDisruptionBudget", "metadata": {"name": "b"}}
+    pdb = {"kind": "PodDisruptionBudget", "metadata": {"name": "b"}}
     changed = {"kind": "Service", "metadata": {"name": "s"}, "spec": {"a": 1}}
-    steps = [
-        ObjectChange(budget, None, budget),
+    changes = [
+        ObjectChange(pdb, None, pdb),
         ObjectChange(changed, {**changed, "spec": {"a": 2}}, changed),
         ObjectChange(changed, changed, changed),
     ]
-    told = plan.build_adoption_required_error(live, steps, CONTRACT_SET["spec"]["template"])
-    assert told.reason == "set_foreign"
-    assert mentions(told, "placement-center", "kubectl-client-side-apply", "spec.containers[0].image")
-    assert mentions(told, "PodDisruptionBudget b", "Service s (spec.a)") and str(told).count("Service s") == 1
+    error = plan.build_adoption_required_error(live, changes, CONTRACT_SET["spec"]["template"])
+    assert error.reason == "set_foreign"
+    assert mentions(error, "placement-center", "kubectl-client-side-apply", "spec.containers[0].image")
+    assert (
+        mentions(error, "PodDisruptionBudget b", "Service s (spec.a)") and str(error).count("Service s") == 1
+    )

@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import template
 
-TIMES = [
+PRESET_TIMINGS = [
     ("tcp", (30, 10, 5, 1, 3), None),
     ("basic", (30, 10, 5, 1, 3), (60, 30, 10, 1, 3)),
     ("tuned", (45, 10, 5, 1, 3), (90, 30, 15, 1, 5)),
@@ -22,41 +22,45 @@ TIMES = [
 ]
 
 
-def times(probe: dict[str, t.Any]) -> tuple[int, ...]:
+def get_timings(probe: dict[str, t.Any]) -> tuple[int, ...]:
     return tuple(probe[name] for name in probes._PROBE_TIMING_FIELDS)
 
 
-@pytest.mark.parametrize("preset, readiness, liveness", TIMES, ids=[c[0] for c in TIMES])
-def test_presets(preset: str, readiness: tuple[int, ...], liveness: tuple[int, ...] | None) -> None:
-    made = probes.build_probes(PROFILES["contract"], preset, None)
-    assert times(made["readinessProbe"]) == readiness
-    assert ("livenessProbe" in made) == (liveness is not None)
-    assert liveness is None or times(made["livenessProbe"]) == liveness
-    asked = made["readinessProbe"]
-    assert asked.get("tcpSocket") == ({"port": 1228} if preset == "tcp" else None)
-    assert asked.get("httpGet") == (None if preset == "tcp" else {"path": "/health/ready", "port": 1227})
+@pytest.mark.parametrize("preset, readiness, liveness", PRESET_TIMINGS, ids=[c[0] for c in PRESET_TIMINGS])
+def test_each_probe_preset_has_the_expected_timings_and_handler(
+    preset: str, readiness: tuple[int, ...], liveness: tuple[int, ...] | None
+) -> None:
+    built = probes.build_probes(PROFILES["contract"], preset, None)
+    assert get_timings(built["readinessProbe"]) == readiness
+    assert ("livenessProbe" in built) == (liveness is not None)
+    assert liveness is None or get_timings(built["livenessProbe"]) == liveness
+    readiness_probe = built["readinessProbe"]
+    assert readiness_probe.get("tcpSocket") == ({"port": 1228} if preset == "tcp" else None)
+    assert readiness_probe.get("httpGet") == (
+        None if preset == "tcp" else {"path": "/health/ready", "port": 1227}
+    )
 
 
-def test_fields_go_over_a_preset() -> None:
-    made = probes.build_probes(
+def test_probe_fields_override_the_preset() -> None:
+    built = probes.build_probes(
         PROFILES["contract"], {"preset": "basic", "readiness": {"periodSeconds": 1}}, None
     )
-    assert times(made["readinessProbe"]) == (30, 1, 5, 1, 3)
+    assert get_timings(built["readinessProbe"]) == (30, 1, 5, 1, 3)
 
 
 @pytest.mark.parametrize("profile", ["v0_1", "v0_4"])
-def test_a_server_without_true_endpoints_is_probed_by_its_port_and_never_killed_for_it(profile: str) -> None:
-    made = probes.build_probes(PROFILES[profile], "tuned", (0, 4, 11))
-    assert made["readinessProbe"]["tcpSocket"] == {"port": 1228} and "livenessProbe" not in made
+def test_server_without_health_endpoints_gets_tcp_readiness_and_no_liveness_probe(profile: str) -> None:
+    built = probes.build_probes(PROFILES[profile], "tuned", (0, 4, 11))
+    assert built["readinessProbe"]["tcpSocket"] == {"port": 1228} and "livenessProbe" not in built
 
 
 @pytest.mark.parametrize(
-    "wish", ["fast", {"preset": "fast"}, {"readyness": {}}, 5, ["tcp"], {"readiness": 1}]
+    "option", ["fast", {"preset": "fast"}, {"readyness": {}}, 5, ["tcp"], {"readiness": 1}]
 )
-def test_an_unknown_preset_is_refused(wish: t.Any) -> None:
-    with pytest.raises(BadInput) as told:
-        probes.build_probes(PROFILES["contract"], wish, None)
-    assert told.value.reason == "probes_invalid"
+def test_invalid_probes_option_is_rejected(option: t.Any) -> None:
+    with pytest.raises(BadInput) as caught:
+        probes.build_probes(PROFILES["contract"], option, None)
+    assert caught.value.reason == "probes_invalid"
 
 
 @pytest.mark.parametrize(
@@ -68,7 +72,7 @@ def test_an_unknown_preset_is_refused(wish: t.Any) -> None:
         if preset != "raft" or name == "v0_4"
     ],
 )
-def test_no_other_probe_judges_a_member_that_does_not_listen_yet(profile: str, preset: str) -> None:
+def test_every_preset_has_a_startup_probe_that_waits_an_hour_for_the_port(profile: str, preset: str) -> None:
     startup = probes.build_probes(PROFILES[profile], preset, None)["startupProbe"]
     assert (
         startup["tcpSocket"] == {"port": 1228}
@@ -76,62 +80,79 @@ def test_no_other_probe_judges_a_member_that_does_not_listen_yet(profile: str, p
     )
 
 
-READY: list[tuple[str, str, tuple[int, int, int] | None, str, dict[str, t.Any]]] = [
+READINESS_CASES: list[tuple[str, str, tuple[int, int, int] | None, str, dict[str, t.Any]]] = [
     (
-        "the contract's server always has its path",
+        "the contract profile always has the endpoint",
         "contract",
         None,
         "tuned",
         {"httpGet": {"path": "/health/ready", "port": 1227}},
     ),
-    ("the last release without one", "v0_4", (0, 4, 11), "tuned", {"tcpSocket": {"port": 1228}}),
+    ("last release without the endpoint", "v0_4", (0, 4, 11), "tuned", {"tcpSocket": {"port": 1228}}),
     (
-        "the first release with one",
+        "first release with the endpoint",
         "v0_4",
         (0, 4, 12),
         "tuned",
         {"httpGet": {"path": "/health/ready", "port": 58080}},
     ),
-    ("a later one", "v0_4", (0, 5, 0), "update", {"httpGet": {"path": "/health/ready", "port": 58080}}),
-    ("a release that nobody knows", "v0_4", None, "tuned", {"tcpSocket": {"port": 1228}}),
-    ("the preset that asks the port alone", "v0_4", (0, 4, 12), "tcp", {"tcpSocket": {"port": 1228}}),
-    ("a server that never had one", "v0_1", (0, 1, 28), "tuned", {"tcpSocket": {"port": 1228}}),
+    ("later release", "v0_4", (0, 5, 0), "update", {"httpGet": {"path": "/health/ready", "port": 58080}}),
+    ("unknown release", "v0_4", None, "tuned", {"tcpSocket": {"port": 1228}}),
+    ("tcp preset", "v0_4", (0, 4, 12), "tcp", {"tcpSocket": {"port": 1228}}),
+    ("profile without the endpoint", "v0_1", (0, 1, 28), "tuned", {"tcpSocket": {"port": 1228}}),
 ]
 
 
-@pytest.mark.parametrize("profile, version, preset, asked", [c[1:] for c in READY], ids=[c[0] for c in READY])
-def test_readiness_asks_what_the_release_answers(
-    profile: str, version: tuple[int, int, int] | None, preset: str, asked: dict[str, t.Any]
+@pytest.mark.parametrize(
+    "profile, version, preset, expected",
+    [c[1:] for c in READINESS_CASES],
+    ids=[c[0] for c in READINESS_CASES],
+)
+def test_readiness_probe_uses_http_only_when_the_release_has_the_endpoint(
+    profile: str, version: tuple[int, int, int] | None, preset: str, expected: dict[str, t.Any]
 ) -> None:
     probe = probes.build_probes(PROFILES[profile], preset, version)["readinessProbe"]
-    assert {how: what for how, what in probe.items() if how in ("httpGet", "tcpSocket")} == asked
+    assert {field: value for field, value in probe.items() if field in ("httpGet", "tcpSocket")} == expected
 
 
-OLD, NEW = {"tcpSocket": {"port": 1228}}, {"httpGet": {"path": "/health/ready", "port": 58080}}
-# As the API server keeps it.
-LIVE_NEW = {"httpGet": {"path": "/health/ready", "port": 58080, "scheme": "HTTP"}}
-FITS: list[tuple[str, str, dict[str, t.Any], tuple[int, int, int] | None, dict[str, t.Any]]] = [
-    ("a release that has the path", "r/r:v0.4.11", OLD, (0, 4, 12), NEW),
-    ("back to one that has not", "r/r:v0.4.12", LIVE_NEW, (0, 4, 11), OLD),
+TCP_HANDLER, HTTP_HANDLER = (
+    {"tcpSocket": {"port": 1228}},
+    {"httpGet": {"path": "/health/ready", "port": 58080}},
+)
+# The HTTP handler as the API server stores it.
+LIVE_HTTP_HANDLER = {"httpGet": {"path": "/health/ready", "port": 58080, "scheme": "HTTP"}}
+IMAGE_CHANGE_CASES: list[tuple[str, str, dict[str, t.Any], tuple[int, int, int] | None, dict[str, t.Any]]] = [
+    ("upgrade to a release with the endpoint", "r/r:v0.4.11", TCP_HANDLER, (0, 4, 12), HTTP_HANDLER),
     (
-        "the operator's own probe stays",
+        "downgrade to a release without the endpoint",
+        "r/r:v0.4.12",
+        LIVE_HTTP_HANDLER,
+        (0, 4, 11),
+        TCP_HANDLER,
+    ),
+    (
+        "a custom probe is kept",
         "r/r:v0.4.11",
         {"tcpSocket": {"port": 9}},
         (0, 4, 12),
         {"tcpSocket": {"port": 9}},
     ),
-    ("both have it", "r/r:v0.4.12", LIVE_NEW, (0, 4, 13), LIVE_NEW),
-    ("nobody knows the new one", "r/r:v0.4.12", LIVE_NEW, None, OLD),
+    ("both releases have the endpoint", "r/r:v0.4.12", LIVE_HTTP_HANDLER, (0, 4, 13), LIVE_HTTP_HANDLER),
+    ("new release is unknown", "r/r:v0.4.12", LIVE_HTTP_HANDLER, None, TCP_HANDLER),
 ]
 
 
-@pytest.mark.parametrize("image, how, version, then", [c[1:] for c in FITS], ids=[c[0] for c in FITS])
-def test_a_new_image_has_the_probe_that_it_answers(
-    image: str, how: dict[str, t.Any], version: tuple[int, int, int] | None, then: dict[str, t.Any]
+@pytest.mark.parametrize(
+    "image, handler, version, expected",
+    [c[1:] for c in IMAGE_CHANGE_CASES],
+    ids=[c[0] for c in IMAGE_CHANGE_CASES],
+)
+def test_image_change_switches_the_readiness_handler_to_match_the_new_release(
+    image: str, handler: dict[str, t.Any], version: tuple[int, int, int] | None, expected: dict[str, t.Any]
 ) -> None:
-    container = {"image": image, "readinessProbe": {**how, "periodSeconds": 7}}
+    container = {"image": image, "readinessProbe": {**handler, "periodSeconds": 7}}
     probes.adapt_readiness_probe_to_version(PROFILES["v0_4"], container, version)
-    assert container["readinessProbe"] == {**then, "periodSeconds": 7}
+    assert container["readinessProbe"] == {**expected, "periodSeconds": 7}
 
 
 def build_pod_spec(option: t.Any) -> dict[str, t.Any]:
@@ -158,7 +179,9 @@ CHOICES: dict[str, tuple[str, t.Any, t.Any, str]] = {
 
 
 @pytest.mark.parametrize("profile, existing, option, expected", CHOICES.values(), ids=list(CHOICES))
-def test_the_preset_of_a_cluster(profile: str, existing: t.Any, option: t.Any, expected: str) -> None:
+def test_probe_preset_is_chosen_from_the_option_the_existing_pods_and_the_profile(
+    profile: str, existing: t.Any, option: t.Any, expected: str
+) -> None:
     pod_spec = build_pod_spec(existing) if existing else None
     assert probes.fill_in_preset(PROFILES[profile], option, pod_spec)["preset"] == expected
 

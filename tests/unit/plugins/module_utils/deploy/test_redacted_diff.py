@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A diff tells what changes, and no value that could be a secret."""
+"""A diff shows what changes, but no value that could be a secret."""
 
 from __future__ import annotations
 
@@ -16,26 +16,26 @@ from ..contract import CONTRACT_SET
 Object = dict[str, t.Any]
 
 
-def with_variables(**values: str) -> Object:
-    made = copy.deepcopy(CONTRACT_SET)
-    (container,) = made["spec"]["template"]["spec"]["containers"]
+def build_statefulset_with_env(**values: str) -> Object:
+    statefulset = copy.deepcopy(CONTRACT_SET)
+    (container,) = statefulset["spec"]["template"]["spec"]["containers"]
     container["env"] = [{"name": name, "value": value} for name, value in values.items()]
-    return t.cast(Object, made)
+    return t.cast(Object, statefulset)
 
 
-def variables(said: Object) -> dict[str, str]:
-    (container,) = said["spec"]["template"]["spec"]["containers"]
+def get_env(statefulset: Object) -> dict[str, str]:
+    (container,) = statefulset["spec"]["template"]["spec"]["containers"]
     return {each["name"]: each["value"] for each in container["env"]}
 
 
-def test_of_a_variable_is_told_whether_its_value_stays() -> None:
-    live = with_variables(KEPT="swordfish", CHANGED="swordfish", API_TOKEN="swordfish")
-    wanted = with_variables(KEPT="swordfish", CHANGED="marlin", API_TOKEN="marlin", NEW="marlin")
+def test_diff_hides_env_var_values_but_shows_which_values_change() -> None:
+    live = build_statefulset_with_env(KEPT="swordfish", CHANGED="swordfish", API_TOKEN="swordfish")
+    desired = build_statefulset_with_env(KEPT="swordfish", CHANGED="marlin", API_TOKEN="marlin", NEW="marlin")
     live["metadata"].setdefault("annotations", {})[redacted_diff.LAST_APPLIED_ANNOTATION] = json.dumps(live)
 
-    before, after = redacted_diff.redact_old_and_new_object(live, wanted)
-    assert variables(before) == dict.fromkeys(("KEPT", "CHANGED", "API_TOKEN"), REDACTED)
-    assert variables(after) == {
+    before, after = redacted_diff.redact_old_and_new_object(live, desired)
+    assert get_env(before) == dict.fromkeys(("KEPT", "CHANGED", "API_TOKEN"), REDACTED)
+    assert get_env(after) == {
         "KEPT": REDACTED,
         "CHANGED": redacted_diff.REDACTED_CHANGED_VALUE,
         "API_TOKEN": redacted_diff.REDACTED_CHANGED_VALUE,
@@ -44,9 +44,9 @@ def test_of_a_variable_is_told_whether_its_value_stays() -> None:
     assert "swordfish" not in str(before) and "marlin" not in str(after)
 
 
-def test_of_settings_the_secrets_are_hidden() -> None:
+def test_diff_hides_passwords_in_config_files() -> None:
     text = 'port = 1\npassword = "swordfish"\nurl = "redis://me:swordfish@h"'
-    made = {"kind": "ConfigMap", "metadata": {"name": "a"}, "data": {"server.toml": text}}
-    before, after = redacted_diff.redact_old_and_new_object(None, made)
+    config_map = {"kind": "ConfigMap", "metadata": {"name": "a"}, "data": {"server.toml": text}}
+    before, after = redacted_diff.redact_old_and_new_object(None, config_map)
     assert before == {}
     assert after["data"]["server.toml"] == f'port = 1\npassword = {REDACTED}\nurl = "redis://me:{REDACTED}@h"'

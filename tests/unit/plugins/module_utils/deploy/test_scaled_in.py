@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Members that somebody has scaled away come back where that changes no membership."""
+"""A manually scaled-in StatefulSet may scale out again if that does not change the raft membership."""
 
 from __future__ import annotations
 
@@ -17,54 +17,59 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
 )
 
 Object = dict[str, t.Any]
-WHERE = settings.ClusterSpec("n", "pc", 3, "cluster.local", PROFILES["contract"])
+CLUSTER = settings.ClusterSpec("n", "pc", 3, "cluster.local", PROFILES["contract"])
 
 
-def claims(count: int, *noted: int, **meta: str) -> dict[str, Object]:
-    """So many claims, the first of which say how many members there were."""
-    found = {}
+def build_pvcs(count: int, *member_counts: int, **meta: str) -> dict[str, Object]:
+    """Return ``count`` PVCs by name. The first PVCs are annotated with the given member counts."""
+    pvcs = {}
     for ordinal in range(count):
-        notes = {}
-        if ordinal < len(noted):
-            notes[DATA_ANNOTATION_KEY] = json.dumps({"image": "r/pc:0.4.0", "members": noted[ordinal]})
+        annotations = {}
+        if ordinal < len(member_counts):
+            annotations[DATA_ANNOTATION_KEY] = json.dumps(
+                {"image": "r/pc:0.4.0", "members": member_counts[ordinal]}
+            )
         name = f"data-pc-{ordinal}"
-        found[name] = {"metadata": {"name": name, "annotations": notes, **meta}, "spec": {"volumeName": "v"}}
-    return found
+        pvcs[name] = {
+            "metadata": {"name": name, "annotations": annotations, **meta},
+            "spec": {"volumeName": "v"},
+        }
+    return pvcs
 
 
 CASES: list[tuple[str, int, dict[str, Object], bool]] = [
-    ("all are away", 0, claims(3, 3, 3, 3), True),
-    ("all are away, nothing is noted", 0, claims(3), True),
-    ("all are away, there were more", 0, claims(5), False),
-    ("all are away, another number is noted", 0, claims(5, 5, 5, 5, 5, 5), False),
-    ("all are away, a claim is missing", 0, claims(2, 3, 3), False),
-    ("all are away, the claims are being deleted", 0, claims(3, 3, deletionTimestamp="now"), False),
-    ("one is away", 2, claims(3, 3, 3, 3), True),
-    ("one is away, nothing is noted", 2, claims(3), False),
-    ("one has left for good", 2, claims(3, 2, 2, 3), False),
-    ("none is away", 3, claims(3, 3, 3, 3), False),
-    ("there are more", 5, claims(5, 5, 5, 5, 5, 5), False),
+    ("scaled to zero", 0, build_pvcs(3, 3, 3, 3), True),
+    ("scaled to zero, no member count recorded", 0, build_pvcs(3), True),
+    ("scaled to zero, more PVCs than members", 0, build_pvcs(5), False),
+    ("scaled to zero, another member count recorded", 0, build_pvcs(5, 5, 5, 5, 5, 5), False),
+    ("scaled to zero, a PVC is missing", 0, build_pvcs(2, 3, 3), False),
+    ("scaled to zero, PVCs are Terminating", 0, build_pvcs(3, 3, deletionTimestamp="now"), False),
+    ("scaled in by one", 2, build_pvcs(3, 3, 3, 3), True),
+    ("scaled in by one, no member count recorded", 2, build_pvcs(3), False),
+    ("a member was removed from raft", 2, build_pvcs(3, 2, 2, 3), False),
+    ("not scaled", 3, build_pvcs(3, 3, 3, 3), False),
+    ("scaled out", 5, build_pvcs(5, 5, 5, 5, 5, 5), False),
 ]
 
 
-@pytest.mark.parametrize("replicas, there, is_so", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_who_is_away_and_has_its_volume_may_come_back(
-    replicas: int, there: dict[str, Object], is_so: bool
+@pytest.mark.parametrize("replicas, pvcs, expected", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
+def test_scaled_in_members_may_return_only_when_their_pvcs_are_intact(
+    replicas: int, pvcs: dict[str, Object], expected: bool
 ) -> None:
     assert (
-        member_startup.is_scaled_in_with_volumes_intact(WHERE, {"spec": {"replicas": replicas}}, there)
-        is is_so
+        member_startup.is_scaled_in_with_volumes_intact(CLUSTER, {"spec": {"replicas": replicas}}, pvcs)
+        is expected
     )
 
 
-def test_without_a_set_nobody_is_scaled_away() -> None:
-    assert not member_startup.is_scaled_in_with_volumes_intact(WHERE, None, claims(3))
+def test_missing_statefulset_does_not_count_as_scaled_in() -> None:
+    assert not member_startup.is_scaled_in_with_volumes_intact(CLUSTER, None, build_pvcs(3))
 
 
-def test_on_another_template_they_come_back_by_a_command_that_is_named() -> None:
+def test_template_change_while_scaled_in_is_refused_with_a_kubectl_scale_hint() -> None:
     live = {"spec": {"replicas": 0, "template": {"image": "a"}}}
-    refused = member_startup.build_error_for_update_while_scaled_in(
-        WHERE, ObjectChange({}, live, {"spec": {"template": {"image": "b"}}})
+    error = member_startup.build_error_for_update_while_scaled_in(
+        CLUSTER, ObjectChange({}, live, {"spec": {"template": {"image": "b"}}})
     )
-    assert refused.reason == "template_changed" and "image" in str(refused)
-    assert "kubectl scale statefulset pc -n n --replicas=3" in refused.hint
+    assert error.reason == "template_changed" and "image" in str(error)
+    assert "kubectl scale statefulset pc -n n --replicas=3" in error.hint

@@ -64,13 +64,13 @@ def test_a_new_cluster_gets_both_scripts_and_an_existing_one_only_on_request(cur
         {"settings": {defaults.NODE_TIMEOUT_KEY: 30_000}},
     ],
 )
-def test_an_unsuitable_cluster_stays_as_it_is_and_a_request_gets_a_warning(obstacle):
+def test_unsuitable_cluster_keeps_messages_on_members_and_a_request_gets_a_warning(obstacle):
     assert choose(None, **obstacle) == ([] if obstacle.get("image") == "robustmq:v0.4.7" else [LOG_HOLD], [])
     scripts, (warning,) = choose([], messages_on_broker=True, **obstacle)
     assert not scripts and warning.startswith("messages_on_members:")
 
 
-def test_members_keep_an_earlier_text_until_they_restart_anyway():
+def test_members_keep_an_earlier_script_text_until_they_restart_anyway():
     current = build_spec([LOG_HOLD])
     current["containers"][0]["command"][2] = "earlier"
     assert build_spec([LOG_HOLD], current) == current

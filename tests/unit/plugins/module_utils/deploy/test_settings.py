@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options that cannot work are refused with their name, their value and the way out."""
+"""An invalid option is rejected with its name, its value and a hint."""
 
 from __future__ import annotations
 
@@ -33,18 +33,18 @@ DEFAULTS = {
 }
 
 
-def cluster(profile: str = "contract", **other: t.Any) -> settings.ClusterSpec:
-    return settings.parse_cluster_spec({**DEFAULTS, **other}, PROFILES[profile])
+def parse_cluster(profile: str = "contract", **overrides: t.Any) -> settings.ClusterSpec:
+    return settings.parse_cluster_spec({**DEFAULTS, **overrides}, PROFILES[profile])
 
 
 IMAGES = [
     ("a tag", "robustmq/placement-center:0.3.0", True),
-    ("a tag behind a port", "registry:5000/pc:v1", True),
+    ("a tag after a port", "registry:5000/pc:v1", True),
     ("a digest", "pc@sha256:" + "a" * 64, True),
     ("a tag and a digest", "pc:1@sha256:" + "a" * 64, True),
     ("no tag", "robustmq/placement-center", False),
     ("only a port", "registry:5000/pc", False),
-    ("latest moves", "pc:latest", False),
+    ("the tag latest", "pc:latest", False),
     ("an empty tag", "pc:", False),
     ("a short digest", "pc@sha256:abc", False),
     ("no name", ":1", False),
@@ -52,17 +52,17 @@ IMAGES = [
 ]
 
 
-@pytest.mark.parametrize("value, good", [c[1:] for c in IMAGES], ids=[c[0] for c in IMAGES])
-def test_an_image_is_pinned_or_refused(value: str, good: bool) -> None:
-    if good:
+@pytest.mark.parametrize("value, is_pinned", [c[1:] for c in IMAGES], ids=[c[0] for c in IMAGES])
+def test_image_without_a_fixed_tag_or_digest_is_rejected(value: str, is_pinned: bool) -> None:
+    if is_pinned:
         assert settings.validate_image(value) == value
         return
-    with pytest.raises(BadInput) as told:
+    with pytest.raises(BadInput) as caught:
         settings.validate_image(value)
-    assert told.value.reason == "image_unpinned" and repr(value) in str(told.value) and told.value.hint
+    assert caught.value.reason == "image_unpinned" and repr(value) in str(caught.value) and caught.value.hint
 
 
-NAMES = [
+INVALID_CLUSTER_OPTIONS = [
     ("upper case", {"name": "Placement"}, "name_invalid"),
     ("a dot", {"namespace": "a.b"}, "name_invalid"),
     ("too long for a revision label", {"name": "a" * 53}, "name_invalid"),
@@ -73,11 +73,13 @@ NAMES = [
 ]
 
 
-@pytest.mark.parametrize("change, reason", [c[1:] for c in NAMES], ids=[c[0] for c in NAMES])
-def test_names_and_size_are_checked(change: dict[str, t.Any], reason: str) -> None:
-    with pytest.raises(BadInput) as told:
-        cluster(**change)
-    assert told.value.reason == reason and next(iter(change)) in str(told.value)
+@pytest.mark.parametrize(
+    "change, reason", [c[1:] for c in INVALID_CLUSTER_OPTIONS], ids=[c[0] for c in INVALID_CLUSTER_OPTIONS]
+)
+def test_invalid_name_namespace_or_replica_count_is_rejected(change: dict[str, t.Any], reason: str) -> None:
+    with pytest.raises(BadInput) as caught:
+        parse_cluster(**change)
+    assert caught.value.reason == reason and next(iter(change)) in str(caught.value)
 
 
 PARAMETERS: list[tuple[str, str, dict[str, t.Any] | None, dict[str, str] | str]] = [
@@ -90,20 +92,20 @@ PARAMETERS: list[tuple[str, str, dict[str, t.Any] | None, dict[str, str] | str]]
         {"type": "gp3", "iops": "4000"},
     ),
     (
-        "a truth value as the driver reads it",
+        "a boolean becomes lowercase",
         "ebs.csi.aws.com",
         {"type": "gp3", "encrypted": True},
         {"type": "gp3", "encrypted": "true"},
     ),
-    ("another driver's truth value", "example.com", {"thin": False}, {"thin": "false"}),
+    ("another driver's boolean", "example.com", {"thin": False}, {"thin": "false"}),
     (
-        "a word that the driver takes for false",
+        "a string that the driver reads as false",
         "ebs.csi.aws.com",
         {"encrypted": "True"},
         "true false",
     ),
-    ("another driver has none", "example.com", None, {}),
-    ("another driver's are its own", "example.com", {"pool": "x"}, {"pool": "x"}),
+    ("another driver has no defaults", "example.com", None, {}),
+    ("another driver's parameters are not checked", "example.com", {"pool": "x"}, {"pool": "x"}),
     ("an unknown key", "ebs.csi.aws.com", {"iopz": "1"}, "iops"),
     ("an unknown type", "ebs.csi.aws.com", {"type": "gp9"}, "gp3"),
     ("throughput on io2", "ebs.csi.aws.com", {"type": "io2", "throughput": "125"}, "gp3"),
@@ -111,109 +113,128 @@ PARAMETERS: list[tuple[str, str, dict[str, t.Any] | None, dict[str, str] | str]]
 ]
 
 
-@pytest.mark.parametrize("driver, given, result", [c[1:] for c in PARAMETERS], ids=[c[0] for c in PARAMETERS])
-def test_class_parameters(driver: str, given: dict[str, t.Any] | None, result: dict[str, str] | str) -> None:
-    if isinstance(result, dict):
-        assert storage_class.parse_parameters(driver, given) == result
+@pytest.mark.parametrize(
+    "driver, given, expected", [c[1:] for c in PARAMETERS], ids=[c[0] for c in PARAMETERS]
+)
+def test_storage_class_parameters_are_normalized_or_rejected_with_a_hint(
+    driver: str, given: dict[str, t.Any] | None, expected: dict[str, str] | str
+) -> None:
+    if isinstance(expected, dict):
+        assert storage_class.parse_parameters(driver, given) == expected
         return
-    with pytest.raises(BadInput) as told:
+    with pytest.raises(BadInput) as caught:
         storage_class.parse_parameters(driver, given)
-    assert told.value.reason == "class_parameter" and mentions(told.value.hint, *result.split())
+    assert caught.value.reason == "class_parameter" and mentions(caught.value.hint, *expected.split())
 
 
-CONFIGS: list[tuple[str, str, dict[str, t.Any], str]] = [
+INVALID_CONFIGS: list[tuple[str, str, dict[str, t.Any], str]] = [
     ("a typo", "contract", {"netwrk": {}}, "config_unknown_key"),
     ("a typo inside", "contract", {"raft": {"heartbeat_ms": 5}}, "config_unknown_key"),
     ("another generation's key", "v0_1", {"raft": {"heartbeat_interval_ms": 5}}, "config_unknown_key"),
-    ("another place for the data", "v0_4", {"data_path": "/x"}, "config_owned"),
+    ("another data path", "v0_4", {"data_path": "/x"}, "config_owned"),
     ("another port", "contract", {"network": {"grpc_port": 1229}}, "config_owned"),
     ("other peers", "v0_4", {"meta_addrs": {1: "127.0.0.1:1228"}}, "config_owned"),
-    ("no member any more", "v0_4", {"roles": ["broker"]}, "config_owned"),
-    ("numbers for words", "v0_4", {"roles": ["meta", 1]}, "config_invalid"),
-    ("one word for a list of them", "v0_4", {"roles": "meta"}, "config_invalid"),
+    ("no meta role", "v0_4", {"roles": ["broker"]}, "config_owned"),
+    ("a number in a list of strings", "v0_4", {"roles": ["meta", 1]}, "config_invalid"),
+    ("a string for a list", "v0_4", {"roles": "meta"}, "config_invalid"),
     (
-        "a string for a fraction",
+        "a string for a float",
         "v0_4",
         {"mqtt_runtime": {"system_monitor": {"os_cpu_high_watermark": "70"}}},
         "config_invalid",
     ),
     ("a string for a number", "contract", {"network": {"grpc_port": "1228"}}, "config_invalid"),
-    ("a truth for a number", "contract", {"network": {"grpc_port": True}}, "config_invalid"),
+    ("a boolean for a number", "contract", {"network": {"grpc_port": True}}, "config_invalid"),
     ("a value for a table", "contract", {"network": 1}, "config_invalid"),
 ]
 
 
-@pytest.mark.parametrize("profile, own, reason", [c[1:] for c in CONFIGS], ids=[c[0] for c in CONFIGS])
-def test_configuration_that_the_server_would_ignore_is_refused(
-    profile: str, own: dict[str, t.Any], reason: str
+@pytest.mark.parametrize(
+    "profile, overrides, reason", [c[1:] for c in INVALID_CONFIGS], ids=[c[0] for c in INVALID_CONFIGS]
+)
+def test_unknown_managed_or_mistyped_config_key_is_rejected(
+    profile: str, overrides: dict[str, t.Any], reason: str
 ) -> None:
-    with pytest.raises(BadInput) as told:
-        config.render_config_files(cluster(profile), own, "", None)
-    assert told.value.reason == reason
+    with pytest.raises(BadInput) as caught:
+        config.render_config_files(parse_cluster(profile), overrides, "", None)
+    assert caught.value.reason == reason
 
 
 RECORDED: dict[str, dict[str, str]] = json.loads(
     (pathlib.Path(__file__).parents[1] / "server_keys.json").read_text()
 )
 RELEASES = [f"v0.4.{patch}" for patch in range(4, 12)]
-SECRETS = ("admin.username", "admin.password", "admin.jwt_secret")  # no configuration has them
-VALUES = {"str": "word", "int": 1, "bool": True, "float": 1.5, "list of str": ["meta"], "table": {}}
+CREDENTIAL_KEYS = ("admin.username", "admin.password", "admin.jwt_secret")  # never allowed in a configuration
+SAMPLE_VALUE_BY_TYPE = {
+    "str": "word",
+    "int": 1,
+    "bool": True,
+    "float": 1.5,
+    "list of str": ["meta"],
+    "table": {},
+}
 
 
-def recorded(release: str) -> dict[str, str]:
-    """Key -> type, as the server's source at this release has it."""
-    at = [*RELEASES, "8bd49dc59"].index(release)
+def get_recorded_key_types(release: str) -> dict[str, str]:
+    """Return the type of each configuration key, as recorded from the server's source at this release."""
+    release_index = [*RELEASES, "8bd49dc59"].index(release)
     rows = {
         key: (row["type"], RELEASES.index(row["first"]), row.get("last")) for key, row in RECORDED.items()
     }
     return {
         key: kind
         for key, (kind, first, last) in rows.items()
-        if first <= at and (last is None or at <= RELEASES.index(last))
+        if first <= release_index and (last is None or release_index <= RELEASES.index(last))
     }
 
 
-def table_of(keys: t.Mapping[str, str]) -> dict[str, t.Any]:
-    """A configuration that has each of these keys, but those that are the collection's own."""
-    made: dict[str, t.Any] = {}
+def build_config(keys: t.Mapping[str, str]) -> dict[str, t.Any]:
+    """Return a configuration with each of these keys, except managed keys and credentials."""
+    root: dict[str, t.Any] = {}
     for path, kind in keys.items():
-        if path in config._MANAGED_KEYS or path in SECRETS:
+        if path in config._MANAGED_KEYS or path in CREDENTIAL_KEYS:
             continue
         *tables, name = path.split(".")
-        under = made
+        parent = root
         for table in tables:
-            under = under.setdefault(table, {})
-        under[name] = 2 if name.startswith("default_topic") else VALUES[kind]  # 1 is harmless in any release
-    return made
+            parent = parent.setdefault(table, {})
+        parent[name] = (
+            2 if name.startswith("default_topic") else SAMPLE_VALUE_BY_TYPE[kind]
+        )  # 1 is harmless in any release
+    return root
 
 
 @pytest.mark.parametrize("release", RELEASES)
-def test_every_key_of_a_release_passes_and_every_key_of_another_is_refused_by_name(release: str) -> None:
+def test_config_keys_of_a_release_are_accepted_and_keys_of_other_releases_are_rejected(release: str) -> None:
     version = (0, 4, int(release.rpartition(".")[2]))
-    known = recorded(release)
-    config.render_config_files(cluster("v0_4"), table_of(known), "", version)
+    known = get_recorded_key_types(release)
+    config.render_config_files(parse_cluster("v0_4"), build_config(known), "", version)
     config.render_config_files(
-        cluster("v0_4"), table_of({k: row["type"] for k, row in RECORDED.items()}), "", None
+        parse_cluster("v0_4"), build_config({k: row["type"] for k, row in RECORDED.items()}), "", None
     )
-    for key in RECORDED.keys() - known.keys() - set(SECRETS):
-        with pytest.raises(BadInput) as told:
-            config.render_config_files(cluster("v0_4"), table_of({key: RECORDED[key]["type"]}), "", version)
-        assert told.value.reason == "config_other_version" and f"0.4.{version[2]}" in str(told.value)
-        assert config.find_unsupported_key(PROFILES["v0_4"], table_of({key: RECORDED[key]["type"]}), version)
+    for key in RECORDED.keys() - known.keys() - set(CREDENTIAL_KEYS):
+        with pytest.raises(BadInput) as caught:
+            config.render_config_files(
+                parse_cluster("v0_4"), build_config({key: RECORDED[key]["type"]}), "", version
+            )
+        assert caught.value.reason == "config_other_version" and f"0.4.{version[2]}" in str(caught.value)
+        assert config.find_unsupported_key(
+            PROFILES["v0_4"], build_config({key: RECORDED[key]["type"]}), version
+        )
 
 
-def test_the_tables_know_no_key_that_no_release_has() -> None:
-    def paths(table: t.Mapping[str, t.Any], at: str = "") -> t.Iterator[str]:
+def test_known_config_keys_equal_the_keys_recorded_from_the_server_releases() -> None:
+    def iter_key_paths(table: t.Mapping[str, t.Any], prefix: str = "") -> t.Iterator[str]:
         for name, entry in table.items():
             key = server_keys.to_config_key(entry)
             if not key.is_read_by_server:
                 continue
             if isinstance(key.value_type, dict):
-                yield from paths(key.value_type, f"{at}{name}.")
+                yield from iter_key_paths(key.value_type, f"{prefix}{name}.")
             else:
-                yield f"{at}{name}"
+                yield f"{prefix}{name}"
 
-    assert set(paths(server_keys.BROKER_SERVER_KEYS)) == set(RECORDED)
+    assert set(iter_key_paths(server_keys.BROKER_SERVER_KEYS)) == set(RECORDED)
 
 
 LOGGERS = [
@@ -228,10 +249,8 @@ LOGGERS = [
 
 
 @pytest.mark.parametrize("profile, name, line", LOGGERS)
-def test_the_level_of_the_log_stands_where_the_server_looks_for_it(
-    profile: str, name: str, line: str
-) -> None:
-    data = config.render_config_files(cluster(profile), {}, "warn", None)
+def test_log_level_is_written_to_the_file_that_each_profile_reads(profile: str, name: str, line: str) -> None:
+    data = config.render_config_files(parse_cluster(profile), {}, "warn", None)
     assert line in data[name]
     if PROFILES[profile].logger_config_file:
         log = tomllib.loads(data[PROFILES[profile].config_file])["log"]
@@ -241,30 +260,33 @@ def test_the_level_of_the_log_stands_where_the_server_looks_for_it(
         assert "kind" in data[name] and "console" in data[name]
 
 
-def test_a_configuration_of_the_first_generation_is_what_the_first_release_made() -> None:
-    for profile, made in PROFILES.items():
-        data = config.render_config_files(cluster(profile), {}, "", None, config.FIRST_GENERATION)
-        assert list(data) == [made.config_file] and "[log]" not in data[made.config_file]
+def test_first_generation_config_is_one_file_without_a_log_section() -> None:
+    for profile, server_profile in PROFILES.items():
+        data = config.render_config_files(parse_cluster(profile), {}, "", None, config.FIRST_GENERATION)
+        assert list(data) == [server_profile.config_file] and "[log]" not in data[server_profile.config_file]
 
 
 @pytest.mark.parametrize("profile", sorted(PROFILES))
 def test_every_profile_renders_its_own_keys_and_every_peer(profile: str) -> None:
-    where = cluster(profile)
-    made = PROFILES[profile]
-    text = config.render_config_files(where, {}, "", None)[made.config_file]
+    spec = parse_cluster(profile)
+    server_profile = PROFILES[profile]
+    text = config.render_config_files(spec, {}, "", None)[server_profile.config_file]
     config.validate_keys_and_types(
         "base",
-        {**made.build_base_config("c", where.build_peer_addresses()), **made.build_log_config_section()},
+        {
+            **server_profile.build_base_config("c", spec.build_peer_addresses()),
+            **server_profile.build_log_config_section(),
+        },
         server_keys.KEYS_BY_PROFILE[profile],
         None,
     )
-    for address in where.build_peer_addresses().values():
+    for address in spec.build_peer_addresses().values():
         assert address in text
 
 
-def test_own_keys_go_over_the_base_without_losing_its_others() -> None:
-    own = {"network": {"local_ip": "::"}, "raft": {"heartbeat_interval_ms": 100}}
-    text = config.render_config_files(cluster(), own, "", None)["placement-center.toml"]
+def test_config_overrides_are_merged_into_the_base_config() -> None:
+    overrides = {"network": {"local_ip": "::"}, "raft": {"heartbeat_interval_ms": 100}}
+    text = config.render_config_files(parse_cluster(), overrides, "", None)["placement-center.toml"]
     assert 'local_ip = "::"' in text and "grpc_port = 1228" in text and "heartbeat_interval_ms = 100" in text
 
 
@@ -286,20 +308,20 @@ SIZES: list[tuple[t.Any, str]] = [
 ]
 
 
-@pytest.mark.parametrize("said, problem", SIZES)
-def test_a_size_without_its_unit_is_refused(said: t.Any, problem: str) -> None:
-    asked = {"requests": {"cpu": "500m"}, "limits": {"memory": said}}
+@pytest.mark.parametrize("size, problem", SIZES)
+def test_size_with_a_missing_or_invalid_unit_is_rejected(size: t.Any, problem: str) -> None:
+    resources = {"requests": {"cpu": "500m"}, "limits": {"memory": size}}
     if not problem:
-        assert validate_size("size", said) == said.strip() and validate_resources("r", asked) == asked
+        assert validate_size("size", size) == size.strip() and validate_resources("r", resources) == resources
         return
-    for check in (lambda: validate_size("size", said), lambda: validate_resources("r", asked)):
-        with pytest.raises(BadInput, match=problem) as told:
+    for check in (lambda: validate_size("size", size), lambda: validate_resources("r", resources)):
+        with pytest.raises(BadInput, match=problem) as caught:
             check()
-        assert told.value.reason == "size_invalid"
-        assert ("1Mi" in str(told.value)) == (problem == "1Mi")
+        assert caught.value.reason == "size_invalid"
+        assert ("1Mi" in str(caught.value)) == (problem == "1Mi")
 
 
 @pytest.mark.parametrize("text", ["", "Gi", "1Zi", "-1", "1 Gi", "1e3Gi", "ten"])
-def test_what_is_no_quantity_is_refused(text: str) -> None:
+def test_invalid_quantity_raises_value_error(text: str) -> None:
     with pytest.raises(ValueError):
         parse_quantity(text)

@@ -30,7 +30,7 @@ OPTIONS = {name: spec.get("default") for name, spec in settings.STORAGE_SPEC.ite
         {"tagSpecification_1": "a=b", "csi.storage.k8s.io/fstype": "xfs"},
     ],
 )
-def test_valid_parameters_are_written_as_given(driver: str, parameters: Object) -> None:
+def test_valid_ebs_parameters_are_written_as_given(driver: str, parameters: Object) -> None:
     assert storage_class.parse_parameters(driver, parameters) == parameters
 
 
@@ -84,13 +84,13 @@ def check_existing(driver: str, existing: Object, given: Object | None, is_in_us
         (AUTO_MODE_DRIVER, {}, None),
     ],
 )
-def test_a_class_that_an_earlier_release_created_from_the_same_options_is_accepted(
+def test_storage_class_that_an_earlier_release_created_from_the_same_options_is_accepted(
     driver: str, existing: Object, given: Object | None
 ) -> None:
     assert check_existing(driver, existing, given, is_in_use=False) == []
 
 
-def test_a_class_that_does_not_encrypt_is_refused_for_a_new_cluster_and_reported_for_a_running_one() -> None:
+def test_unencrypted_storage_class_is_refused_for_a_new_cluster_and_reported_for_a_running_one() -> None:
     existing, given = {"encrypted": "True"}, {"encrypted": True}
     (refusal,) = check_existing(EBS_DRIVER, existing, given, is_in_use=False)
     assert refusal.reason == "class_differs" and "not encrypted" in str(refusal)

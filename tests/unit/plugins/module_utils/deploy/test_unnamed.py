@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which image and which user members get that nobody has named."""
+"""The image and the user that members get when those options are not set."""
 
 from __future__ import annotations
 
@@ -18,19 +18,24 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.secu
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_annotations
 
-NEWER = "robustmq/placement-center:0.4.0"
+NEWER_IMAGE = "robustmq/placement-center:0.4.0"
 
 
-def live(*containers: tuple[str, str], **notes: str) -> dict[str, t.Any]:
-    each = [{"name": name, "image": image} for name, image in containers]
-    annotations = {f"{KEY_PREFIX}{name}": value for name, value in notes.items()}
-    return {"metadata": {"annotations": annotations}, "spec": {"template": {"spec": {"containers": each}}}}
+def build_statefulset(*containers: tuple[str, str], **short_annotations: str) -> dict[str, t.Any]:
+    container_specs = [{"name": name, "image": image} for name, image in containers]
+    annotations = {f"{KEY_PREFIX}{name}": value for name, value in short_annotations.items()}
+    return {
+        "metadata": {"annotations": annotations},
+        "spec": {"template": {"spec": {"containers": container_specs}}},
+    }
 
 
-def claims(*images: str) -> list[dict[str, t.Any]]:
-    """Of members that run these; one that is empty says nothing."""
-    notes = [json.dumps({"image": image, "members": 3}) for image in images]
-    return [{"metadata": {"annotations": {data_annotations.DATA_ANNOTATION_KEY: note}}} for note in notes]
+def build_pvcs(*images: str) -> list[dict[str, t.Any]]:
+    """Return PVCs that record these images. An empty string means that no image is recorded."""
+    records = [json.dumps({"image": image, "members": 3}) for image in images]
+    return [
+        {"metadata": {"annotations": {data_annotations.DATA_ANNOTATION_KEY: record}}} for record in records
+    ]
 
 
 @pytest.mark.parametrize(
@@ -38,50 +43,54 @@ def claims(*images: str) -> list[dict[str, t.Any]]:
     [
         (None, None, settings.DEFAULT_IMAGE),
         ("", None, settings.DEFAULT_IMAGE),
-        (None, live(("server", NEWER)), NEWER),
-        (None, live(("proxy", "envoy:1"), ("server", NEWER)), NEWER),
-        ("x:1", live(("server", NEWER)), "x:1"),
+        (None, build_statefulset(("server", NEWER_IMAGE)), NEWER_IMAGE),
+        (None, build_statefulset(("proxy", "envoy:1"), ("server", NEWER_IMAGE)), NEWER_IMAGE),
+        ("x:1", build_statefulset(("server", NEWER_IMAGE)), "x:1"),
     ],
-    ids=["a new cluster", "an empty name", "a newer one runs", "beside another's container", "one is named"],
+    ids=["a new cluster", "an empty name", "a newer image runs", "with a sidecar", "image is set"],
 )
-def test_a_deployment_changes_no_image_that_nobody_has_named(
+def test_deploy_keeps_the_running_image_when_no_image_is_set(
     given: str | None, stateful_set: dict[str, t.Any] | None, expected: str
 ) -> None:
-    members = {"image": given}
-    if not settings.apply_default_image(members):
-        existing_objects.keep_current_image(members, stateful_set, "server")
-    assert members["image"] == expected
+    options = {"image": given}
+    if not settings.apply_default_image(options):
+        existing_objects.keep_current_image(options, stateful_set, "server")
+    assert options["image"] == expected
 
 
 @pytest.mark.parametrize(
-    "images, notes, refused",
+    "images, annotations, is_refused",
     [
-        ((settings.DEFAULT_IMAGE, settings.DEFAULT_IMAGE, NEWER), {"staged": "a"}, True),
-        ((settings.DEFAULT_IMAGE, settings.DEFAULT_IMAGE, NEWER), {"staged": "a", "finished": "a"}, False),
-        ((NEWER, NEWER, NEWER), {"staged": "a"}, False),
+        ((settings.DEFAULT_IMAGE, settings.DEFAULT_IMAGE, NEWER_IMAGE), {"staged": "a"}, True),
+        (
+            (settings.DEFAULT_IMAGE, settings.DEFAULT_IMAGE, NEWER_IMAGE),
+            {"staged": "a", "finished": "a"},
+            False,
+        ),
+        ((NEWER_IMAGE, NEWER_IMAGE, NEWER_IMAGE), {"staged": "a"}, False),
         (("", "", ""), {"staged": "a"}, False),
     ],
-    ids=["after a canary", "an update that ended", "another change of the same image", "nothing is noted"],
+    ids=["after a canary", "an update that ended", "another change of the same image", "no image recorded"],
 )
-def test_no_deployment_finishes_an_update_of_the_image_that_somebody_has_stopped(
-    images: tuple[str, ...], notes: dict[str, str], refused: bool
+def test_deploy_without_an_image_refuses_to_finish_a_stopped_image_update(
+    images: tuple[str, ...], annotations: dict[str, str], is_refused: bool
 ) -> None:
-    against = existing_objects.check_unfinished_image_update(
-        live(("server", NEWER), **notes), claims(*images), NEWER
+    error = existing_objects.check_unfinished_image_update(
+        build_statefulset(("server", NEWER_IMAGE), **annotations), build_pvcs(*images), NEWER_IMAGE
     )
-    assert (against.reason if against else "") == ("image_unnamed" if refused else "")
+    assert (error.reason if error else "") == ("image_unnamed" if is_refused else "")
 
 
 PROJECT = {"metadata": {"annotations": {OPENSHIFT_UID_RANGE_ANNOTATION: "1000680000/10000"}}}
-SET = {"spec": {"template": {"spec": {"securityContext": {"runAsUser": 7}}}}}
-USERS: list[tuple[str, int | None, t.Any, t.Any, int | None]] = [
+STATEFULSET = {"spec": {"template": {"spec": {"securityContext": {"runAsUser": 7}}}}}
+USER_CASES: list[tuple[str, int | None, t.Any, t.Any, int | None]] = [
     ("a plain namespace", None, {"metadata": {}}, None, None),
     ("no namespace yet", None, None, None, None),
     ("a project", None, PROJECT, None, 1000680000),
-    ("a project, and a set that has written", None, PROJECT, SET, 7),
-    ("a project, and a user that is named", 5, PROJECT, None, 5),
+    ("a project, and an existing StatefulSet", None, PROJECT, STATEFULSET, 7),
+    ("a project, and a configured user", 5, PROJECT, None, 5),
     (
-        "what others have written there",
+        "a malformed UID range",
         None,
         {"metadata": {"annotations": {OPENSHIFT_UID_RANGE_ANNOTATION: "x"}}},
         None,
@@ -90,10 +99,14 @@ USERS: list[tuple[str, int | None, t.Any, t.Any, int | None]] = [
 ]
 
 
-@pytest.mark.parametrize("named, namespace, live, user", [c[1:] for c in USERS], ids=[c[0] for c in USERS])
-def test_members_run_as_a_user_that_their_project_takes(
-    named: int | None, namespace: t.Any, live: t.Any, user: int | None
+@pytest.mark.parametrize(
+    "given_user, namespace, statefulset, expected",
+    [c[1:] for c in USER_CASES],
+    ids=[c[0] for c in USER_CASES],
+)
+def test_new_members_default_to_the_first_uid_of_the_openshift_project(
+    given_user: int | None, namespace: t.Any, statefulset: t.Any, expected: int | None
 ) -> None:
-    members: dict[str, t.Any] = {"user": named}
-    existing_objects.set_default_openshift_user(members, namespace, live)
-    assert members["user"] == user
+    options: dict[str, t.Any] = {"user": given_user}
+    existing_objects.set_default_openshift_user(options, namespace, statefulset)
+    assert options["user"] == expected

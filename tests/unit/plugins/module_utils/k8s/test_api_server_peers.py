@@ -102,7 +102,7 @@ def test_addresses_cidrs_and_peers_can_be_configured() -> None:
 @pytest.mark.parametrize(
     "value", ["", "pods", "10.0.0.0/33", 7, None, {}, {"podSelector": None}, {"from": {}}]
 )
-def test_any_other_entry_is_rejected(value: object) -> None:
+def test_invalid_api_server_cidrs_entry_is_rejected(value: object) -> None:
     with pytest.raises(BadInput, match="api_server_cidrs"):
         peers.parse_configured_sources([value])
 

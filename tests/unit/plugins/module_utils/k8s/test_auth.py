@@ -20,8 +20,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.logi
 Map = dict[str, t.Any]
 
 
-def data(text: str) -> str:
-    return base64.b64encode(f"-----BEGIN {text}".encode()).decode()
+def encode_pem(label: str) -> str:
+    return base64.b64encode(f"-----BEGIN {label}".encode()).decode()
 
 
 KUBECONFIG: Map = {
@@ -37,7 +37,7 @@ KUBECONFIG: Map = {
             "name": "data",
             "cluster": {
                 "server": "https://data:1/",
-                "certificate-authority-data": data("CA"),
+                "certificate-authority-data": encode_pem("CA"),
                 "extensions": [{"name": "x"}],
             },
         },
@@ -48,14 +48,17 @@ KUBECONFIG: Map = {
         {"name": "plain", "cluster": {"server": "http://plain", "certificate-authority": "pki/ca"}},
     ],
     "users": [
-        {"name": "data", "user": {"client-certificate-data": data("CERT"), "client-key-data": data("KEY")}},
+        {
+            "name": "data",
+            "user": {"client-certificate-data": encode_pem("CERT"), "client-key-data": encode_pem("KEY")},
+        },
         {"name": "files", "user": {"client-certificate": "pki/cert", "client-key": "../conf/pki/key"}},
         {"name": "token", "user": {"token": "secret"}},
         {"name": "tokenfile", "user": {"tokenFile": "pki/token"}},
         {
             "name": "named",
             "user": {
-                "client-certificate-data": data("CERT"),
+                "client-certificate-data": encode_pem("CERT"),
                 "client-key": "pki/key",
                 "token": "t",
             },
@@ -66,7 +69,7 @@ KUBECONFIG: Map = {
 FILES = {"ca": "-----BEGIN CA", "cert": "-----BEGIN CERT", "key": "-----BEGIN KEY", "token": "from a file"}
 
 # options, environment; HERE is the folder of the kubeconfig
-PLAIN: list[tuple[Map, Map]] = [
+CONNECTION_CASES: list[tuple[Map, Map]] = [
     *(({"context": c["name"], "kubeconfig": "HERE/config"}, {}) for c in KUBECONFIG["contexts"]),
     ({"kubeconfig": "HERE/config"}, {}),
     ({"kubeconfig": KUBECONFIG}, {}),
@@ -112,7 +115,7 @@ PLAIN: list[tuple[Map, Map]] = [
             "KUBERNETES_SERVICE_HOST": "1.2.3.4",
         },
     ),
-    # AWX's own credential, in a container group's pod, with a kubeconfig that it does not mean
+    # AWX's own credential, in a container group's pod, with an unrelated kubeconfig
     (
         {"kubeconfig": None, "context": None},
         {
@@ -132,11 +135,11 @@ PLAIN: list[tuple[Map, Map]] = [
 
 
 @pytest.fixture
-def here(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> t.Iterator[pathlib.Path]:
+def config_dir(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> t.Iterator[pathlib.Path]:
     folder = tmp_path / "conf"
     (folder / "pki").mkdir(parents=True)
-    for name, text in FILES.items():
-        (folder / "pki" / name).write_text(text)
+    for name, content in FILES.items():
+        (folder / "pki" / name).write_text(content)
     (folder / "config").write_text(yaml.safe_dump(KUBECONFIG))
     for name in os.environ:
         if name.startswith(("K8S_AUTH_", "KUBE")) or name.lower().endswith("_proxy"):
@@ -146,21 +149,22 @@ def here(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> t.Iterator[
     kubernetes.client.Configuration._default = None
 
 
-def at(here: pathlib.Path, given: Map) -> Map:
+def expand_paths(config_dir: pathlib.Path, given: Map) -> Map:
     return {
-        k: v.replace("HERE", str(here)) if isinstance(v, str) else copy.deepcopy(v) for k, v in given.items()
+        k: v.replace("HERE", str(config_dir)) if isinstance(v, str) else copy.deepcopy(v)
+        for k, v in given.items()
     }
 
 
-def text(pem: str | bytes | None) -> str | None:
+def read_pem_text(pem: str | bytes | None) -> str | None:
     return pem.decode() if isinstance(pem, bytes) else pathlib.Path(pem).read_text() if pem else None
 
 
-@pytest.mark.parametrize("options, env", PLAIN)
-def test_the_settings_equal_those_of_kubernetes_core(
-    here: pathlib.Path, monkeypatch: pytest.MonkeyPatch, options: Map, env: Map
+@pytest.mark.parametrize("options, env", CONNECTION_CASES)
+def test_connection_settings_equal_the_settings_of_kubernetes_core(
+    config_dir: pathlib.Path, monkeypatch: pytest.MonkeyPatch, options: Map, env: Map
 ) -> None:
-    options, env = at(here, options), at(here, env)
+    options, env = expand_paths(config_dir, options), expand_paths(config_dir, env)
     for name, value in env.items():
         monkeypatch.setenv(name, value)
     monkeypatch.setattr(
@@ -171,8 +175,8 @@ def test_the_settings_equal_those_of_kubernetes_core(
     assert (ours.host, ours.verify) == (theirs.host, theirs.verify_ssl)
     assert ([f"Bearer {ours.token}"] if ours.token else []) == list(theirs.api_key.values())
     assert ours.tls_server_name == (theirs.tls_server_name or "")
-    assert [text(pem) for pem in (ours.ca, ours.cert, ours.key)] == [
-        text(pem) for pem in (theirs.ssl_ca_cert, theirs.cert_file, theirs.key_file)
+    assert [read_pem_text(pem) for pem in (ours.ca, ours.cert, ours.key)] == [
+        read_pem_text(pem) for pem in (theirs.ssl_ca_cert, theirs.cert_file, theirs.key_file)
     ]
 
 
@@ -202,9 +206,11 @@ PROXIES: list[tuple[str, str, str, Map, str]] = [
 ]
 
 
-@pytest.mark.parametrize("option, no_proxy, of_kubeconfig, env, chosen", PROXIES)
-def test_which_proxy_is_chosen(option: str, no_proxy: str, of_kubeconfig: str, env: Map, chosen: str) -> None:
-    assert proxies.choose_proxy("https://api.corp.example", option, no_proxy, of_kubeconfig, env) == chosen
+@pytest.mark.parametrize("option, no_proxy, kubeconfig_proxy, env, chosen", PROXIES)
+def test_proxy_comes_from_the_option_then_the_kubeconfig_then_the_environment(
+    option: str, no_proxy: str, kubeconfig_proxy: str, env: Map, chosen: str
+) -> None:
+    assert proxies.choose_proxy("https://api.corp.example", option, no_proxy, kubeconfig_proxy, env) == chosen
 
 
 @pytest.mark.parametrize(
@@ -235,7 +241,7 @@ def test_the_secrets_of_a_kubeconfig_include_all_that_kubernetes_core_finds() ->
         assert args_common.extract_sensitive_values_from_kubeconfig(config) == secrets
 
 
-def test_the_secrets_of_programs_and_providers_are_secrets_and_nothing_else() -> None:
+def test_kubeconfig_secrets_include_plugin_provider_and_proxy_secrets_but_no_other_values() -> None:
     user = {
         "client-key": "/home/me/client.key",
         "auth-provider": {"name": "oidc", "config": {"client-id": "kubernetes", "client-secret": "secret1"}},

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The end of a certificate is read as it was written, and no garbage ends the reading otherwise than with
-nothing.
-"""
+"""Reading the expiry time of certificates and tokens. Malformed input yields None and never raises."""
 
 from __future__ import annotations
 
@@ -18,36 +16,36 @@ from ..certificates import certificate, in_days
 
 
 @pytest.mark.parametrize(
-    "end",
+    "expiry",
     [datetime(2026, 1, 3, 4, 5, 6, tzinfo=UTC), datetime(2061, 7, 1, tzinfo=UTC)],
-    ids=["two digits", "four digits of the year"],
+    ids=["two-digit year", "four-digit year"],
 )
-def test_the_end(end: datetime) -> None:
+def test_expiry_is_read_from_the_first_certificate_of_a_bundle(expiry: datetime) -> None:
     assert (
         credential_expiry.read_certificate_expiry(
-            b"a bundle's words\n" + certificate(end).cert + certificate(in_days(1)).cert
+            b"a bundle's words\n" + certificate(expiry).cert + certificate(in_days(1)).cert
         )
-        == end
+        == expiry
     )
 
 
-def test_expired_is_told_by_its_day() -> None:
-    end = datetime(2026, 1, 3, 4, tzinfo=UTC)
-    pem = certificate(end).cert
+def test_certificate_is_reported_with_its_expiry_time_only_after_it_expires() -> None:
+    expiry = datetime(2026, 1, 3, 4, tzinfo=UTC)
+    pem = certificate(expiry).cert
     assert mentions(
-        credential_expiry.describe_expired_credentials(pem, "", end.timestamp() + 1),
+        credential_expiry.describe_expired_credentials(pem, "", expiry.timestamp() + 1),
         "certificate",
         "2026-01-03",
         "04:00 UTC",
     )
-    assert credential_expiry.describe_expired_credentials(pem, "", end.timestamp() - 1) == ""
+    assert credential_expiry.describe_expired_credentials(pem, "", expiry.timestamp() - 1) == ""
 
 
-GARBAGE = [b"", b"x", b"\x30", b"\x30\x82", b"\x30\x03abc", b"\x30\x80" * 9]
+MALFORMED_DER = [b"", b"x", b"\x30", b"\x30\x82", b"\x30\x03abc", b"\x30\x80" * 9]
 
 
-@pytest.mark.parametrize("der", GARBAGE)
-def test_garbage_has_no_end(der: bytes) -> None:
+@pytest.mark.parametrize("der", MALFORMED_DER)
+def test_malformed_certificate_has_no_expiry(der: bytes) -> None:
     pem = b"-----BEGIN CERTIFICATE-----\n" + base64.b64encode(der) + b"\n-----END CERTIFICATE-----"
     assert credential_expiry.read_certificate_expiry(pem) is None
     assert credential_expiry.describe_expired_credentials(pem, "", 0) == ""
@@ -66,5 +64,5 @@ def test_garbage_has_no_end(der: bytes) -> None:
         "a.eyJleHAiOjFlOTl9.c",
     ],
 )
-def test_a_token_that_names_no_end_has_none(token: str) -> None:
+def test_token_without_a_valid_exp_claim_has_no_expiry(token: str) -> None:
     assert credential_expiry.read_token_expiry(token) is None

@@ -52,7 +52,9 @@ def test_a_page_is_requested_only_when_it_is_needed(server: RecordingApiServer, 
     assert len(server.requests) == 1
 
 
-def test_pages_shrink_until_they_fit(kube: client.Kube, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_list_pages_shrink_until_they_fit_the_response_size_limit(
+    kube: client.Kube, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(client, "MAX_RESPONSE_BYTES", 4000)
     assert len(kube.list_objects("Pod", "n").items) == 1200
     monkeypatch.setattr(client, "MAX_RESPONSE_BYTES", 50)
@@ -69,7 +71,7 @@ def test_a_list_that_cannot_be_finished_is_never_returned_in_part(second_page: A
         kube.list_objects("Pod", "n")
 
 
-def sends(status: int, body: bytes, headers: dict[str, str]) -> Answer:
+def respond_with_bytes(status: int, body: bytes, headers: dict[str, str]) -> Answer:
     def answer(request: BaseHTTPRequestHandler) -> None:
         request.send_response(status)
         for name, value in {**headers, "Content-Length": str(len(body))}.items():
@@ -84,11 +86,16 @@ def sends(status: int, body: bytes, headers: dict[str, str]) -> Answer:
     "body", [b"not gzip", gzip.compress(b'{"items": [1, 2, 3]}')[:20]], ids=["not gzip", "cut short"]
 )
 def test_a_damaged_compressed_response_is_an_error(body: bytes) -> None:
-    with answering(sends(200, body, {"Content-Encoding": "gzip"})) as kube, pytest.raises(Unreachable):
+    with (
+        answering(respond_with_bytes(200, body, {"Content-Encoding": "gzip"})) as kube,
+        pytest.raises(Unreachable),
+    ):
         kube.list_objects("Pod", "n")
 
 
-SHUTTING_DOWN = sends(429, b"The apiserver is shutting down, please try again later.", {"Retry-After": "0"})
+SHUTTING_DOWN = respond_with_bytes(
+    429, b"The apiserver is shutting down, please try again later.", {"Retry-After": "0"}
+)
 
 
 @pytest.mark.parametrize("act", [read, ask, stream])

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A login that ends in the middle is made anew where it came from, and what was refused is sent again."""
+"""Credentials that expire during a run are reloaded from their source, and the rejected request is resent."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ print(json.dumps(said))
 
 
 class Server:
-    """Takes one token."""
+    """A request handler that accepts only one bearer token."""
 
     def __init__(self, token: str) -> None:
         self.token = token
@@ -63,13 +63,13 @@ def kubeconfig(folder: pathlib.Path, host: str, user: dict[str, t.Any]) -> dict[
 
 def by_program(folder: pathlib.Path) -> dict[str, t.Any]:
     (folder / "login.py").write_text(LOGIN)
-    program = {
+    plugin = {
         "apiVersion": "client.authentication.k8s.io/v1",
         "command": sys.executable,
         "args": [str(folder / "login.py")],
         "interactiveMode": "Never",
     }
-    return {"exec": program}
+    return {"exec": plugin}
 
 
 def by_file(_folder: pathlib.Path) -> dict[str, t.Any]:
@@ -82,74 +82,76 @@ def by_kubeconfig(folder: pathlib.Path) -> dict[str, t.Any]:
 
 @pytest.mark.parametrize("user", [by_program, by_file, by_kubeconfig])
 @pytest.mark.parametrize("act", [read, ask, write])
-def test_a_request_goes_on_with_the_next_login(
+def test_rejected_request_is_resent_with_reloaded_credentials(
     tmp_path: pathlib.Path,
     user: t.Callable[[pathlib.Path], dict[str, t.Any]],
     act: t.Callable[[Kube], object],
 ) -> None:
     server = Server("one")
     (tmp_path / "token").write_text("one")
-    with answering(server) as there:
-        kube = Kube(kubeconfig(tmp_path, there.host, user(tmp_path)))
+    with answering(server) as connection:
+        kube = Kube(kubeconfig(tmp_path, connection.host, user(tmp_path)))
         assert act(kube) == {"good": True}
         server.token = "two"
         (tmp_path / "token").write_text("two")
-        kubeconfig(tmp_path, there.host, user(tmp_path))
+        kubeconfig(tmp_path, connection.host, user(tmp_path))
         assert act(kube) == {"good": True}
         assert kube.request_count == 3
         assert act(kube) == {"good": True}
         assert kube.request_count == 4
 
 
-@pytest.mark.parametrize("act, waits", [(read, True), (ask, True), (write, False)])
-def test_a_slow_login_lets_no_write_land_late(
-    tmp_path: pathlib.Path, act: t.Callable[[Kube], object], waits: bool
+@pytest.mark.parametrize("act, is_retried", [(read, True), (ask, True), (write, False)])
+def test_write_is_not_resent_after_reauthentication_outlasts_the_timeout(
+    tmp_path: pathlib.Path, act: t.Callable[[Kube], object], is_retried: bool
 ) -> None:
-    """By then another run may have the cluster."""
+    """Another run may hold the Lease by the time the credential plugin returns."""
     server = Server("one")
     (tmp_path / "token").write_text("one")
     user = by_program(tmp_path)
     (tmp_path / "login.py").write_text(f"import time\ntime.sleep(1)\n{LOGIN}")
-    with answering(server) as there:
-        kube = Kube(kubeconfig(tmp_path, there.host, user), 0.5)
+    with answering(server) as connection:
+        kube = Kube(kubeconfig(tmp_path, connection.host, user), 0.5)
         kube.pod_router.routes.unavailable_by_namespace["n"] = "this server has only the pod proxy"
         server.token = "two"
         (tmp_path / "token").write_text("two")
-        if not waits:
+        if not is_retried:
             with pytest.raises(
                 Unreachable, check=lambda error: rest.SLOW_REAUTHENTICATION_MESSAGE in str(error)
-            ) as told:
+            ) as caught:
                 act(kube)
-            assert kube.request_count == 1 and "request_timeout" in told.value.hint
+            assert kube.request_count == 1 and "request_timeout" in caught.value.hint
         assert act(kube) == {"good": True}
         assert kube.request_count == 2
 
 
-def test_many_requests_share_the_next_login(tmp_path: pathlib.Path) -> None:
+def test_concurrent_requests_share_one_reauthentication(tmp_path: pathlib.Path) -> None:
     server = Server("one")
     (tmp_path / "token").write_text("one")
-    with answering(server) as there, ThreadPoolExecutor(12) as pool:
-        kube = Kube(kubeconfig(tmp_path, there.host, by_program(tmp_path)))
+    with answering(server) as connection, ThreadPoolExecutor(12) as pool:
+        kube = Kube(kubeconfig(tmp_path, connection.host, by_program(tmp_path)))
         server.token = "two"
         (tmp_path / "token").write_text("two")
-        assert all(said == {"good": True} for said in pool.map(lambda _each: read(kube), range(12)))
+        assert all(response == {"good": True} for response in pool.map(lambda _each: read(kube), range(12)))
     assert len((tmp_path / "logins").read_text()) == 2
 
 
-def test_a_login_that_stays_refused_is_told_at_once(tmp_path: pathlib.Path) -> None:
+def test_request_with_unchanged_rejected_credentials_fails_without_a_retry(tmp_path: pathlib.Path) -> None:
     (tmp_path / "token").write_text("one")
-    with answering(Server("two")) as there:
-        kube = Kube(kubeconfig(tmp_path, there.host, by_file(tmp_path)))
+    with answering(Server("two")) as connection:
+        kube = Kube(kubeconfig(tmp_path, connection.host, by_file(tmp_path)))
         with pytest.raises(PcError) as caught:
             write(kube)
         assert caught.value.reason == "unauthorized" and kube.request_count == 1
 
 
-def test_a_kubeconfig_that_means_another_cluster_now_is_not_followed(tmp_path: pathlib.Path) -> None:
+def test_credentials_are_not_reloaded_from_a_kubeconfig_that_now_names_another_server(
+    tmp_path: pathlib.Path,
+) -> None:
     server = Server("one")
     (tmp_path / "token").write_text("one")
-    with answering(server) as there, answering(Server("two")) as other:
-        kube = Kube(kubeconfig(tmp_path, there.host, by_kubeconfig(tmp_path)))
+    with answering(server) as connection, answering(Server("two")) as other:
+        kube = Kube(kubeconfig(tmp_path, connection.host, by_kubeconfig(tmp_path)))
         server.token = "gone"
         kubeconfig(tmp_path, other.host, {"token": "two"})
         with pytest.raises(PcError) as caught:
@@ -163,26 +165,26 @@ def token_of(days: float) -> str:
 
 
 @pytest.mark.parametrize(
-    "user, days, told",
+    "user, days, is_warned",
     [(by_kubeconfig, 29, True), (by_kubeconfig, 31, False), (by_file, 1, False), (by_program, 1, False)],
 )
-@pytest.mark.parametrize("proxy", [False, True])
-def test_the_end_is_told_where_nobody_brings_another(
+@pytest.mark.parametrize("has_no_proxy", [False, True])
+def test_expiry_warning_is_given_only_for_a_token_that_expires_soon_and_is_not_renewed(
     tmp_path: pathlib.Path,
     monkeypatch: pytest.MonkeyPatch,
     user: t.Callable[[pathlib.Path], dict[str, t.Any]],
     days: float,
-    told: bool,
-    proxy: bool,
+    is_warned: bool,
+    has_no_proxy: bool,
 ) -> None:
-    if proxy:
+    if has_no_proxy:
         monkeypatch.setenv("no_proxy", "127.0.0.1")
     (tmp_path / "token").write_text(token_of(days))
-    ends = Kube(kubeconfig(tmp_path, "http://127.0.0.1:1", user(tmp_path))).describe_expiring_credentials()
-    assert mentions(ends, "token", "UTC") if told else ends == ""
+    warning = Kube(kubeconfig(tmp_path, "http://127.0.0.1:1", user(tmp_path))).describe_expiring_credentials()
+    assert mentions(warning, "token", "UTC") if is_warned else warning == ""
 
 
-def test_a_program_that_waits_for_a_person_is_not_waited_for(
+def test_credential_plugin_that_hangs_times_out(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(credential_plugins, "CREDENTIAL_PLUGIN_TIMEOUT_SECONDS", 0.3)

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What passes by itself while an operation goes on: an API server that knows nobody yet, a program that fails
-to log in, a balancer without a server behind it, a watch that is not to be had.
+"""Transient errors during an operation: an API server that briefly denies access, a failing credential
+plugin, a load balancer without a backend, and a watch that is unavailable.
 """
 
 from __future__ import annotations
@@ -19,8 +19,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http
 from .test_login_anew import LOGIN, NO, Server, by_file, by_program, kubeconfig
 from .test_transport import DEADLINE, GOOD, Answer, answering, ask, fails, hangs, read, write
 
-WHO = fails(403, 'configmaps "x" is forbidden: User "u" cannot patch resource "configmaps"')
-NOBODY = fails(403, 'version is forbidden: User "system:anonymous" cannot get path "/version"')
+FORBIDDEN = fails(403, 'configmaps "x" is forbidden: User "u" cannot patch resource "configmaps"')
+FORBIDDEN_ANONYMOUS = fails(403, 'version is forbidden: User "system:anonymous" cannot get path "/version"')
 
 
 @pytest.fixture(autouse=True)
@@ -34,28 +34,32 @@ def short_retry_time(monkeypatch):
     monkeypatch.setattr(transport, "ACCESS_DENIED_RETRY_SECONDS", 0.6)
 
 
-@pytest.mark.parametrize("refusal", [NO, WHO], ids=["who is not known", "who may not"])
+@pytest.mark.parametrize("denial", [NO, FORBIDDEN], ids=["unauthorized", "forbidden"])
 @pytest.mark.parametrize("act", [read, ask, write])
-def test_who_was_let_in_before_is_let_in_again(refusal: Answer, act: t.Callable[[Kube], object]) -> None:
-    with answering(GOOD, refusal, refusal, refusal, GOOD) as kube:
+def test_denied_request_is_retried_when_the_same_request_was_allowed_before(
+    denial: Answer, act: t.Callable[[Kube], object]
+) -> None:
+    with answering(GOOD, denial, denial, denial, GOOD) as kube:
         assert act(kube) == act(kube) == {"good": True}
         assert kube.request_count == 5
 
 
-@pytest.mark.parametrize("refusal, reason", [(NO, "unauthorized"), (WHO, "forbidden")])
+@pytest.mark.parametrize("denial, reason", [(NO, "unauthorized"), (FORBIDDEN, "forbidden")])
 @pytest.mark.usefixtures("short_retry_time")
-def test_who_stays_refused_is_told_so_soon_and_then_at_once(refusal: Answer, reason: str) -> None:
-    with answering(GOOD, *[refusal] * 500, deadline=60) as kube:
+def test_persistent_denial_is_retried_briefly_and_later_requests_fail_immediately(
+    denial: Answer, reason: str
+) -> None:
+    with answering(GOOD, *[denial] * 500, deadline=60) as kube:
         read(kube)
-        # The first refusal is retried for a limited time, the second at most with a new login.
-        for most_requests in (
+        # The first denial is retried for a limited time, the second at most once with new credentials.
+        for max_requests in (
             transport.ACCESS_DENIED_RETRY_SECONDS / transport.ACCESS_DENIED_PAUSE_SECONDS + 3,
             2,
         ):
             before = kube.request_count
             with pytest.raises(PcError) as caught:
                 read(kube)
-            assert caught.value.reason == reason and kube.request_count - before <= most_requests
+            assert caught.value.reason == reason and kube.request_count - before <= max_requests
 
 
 @pytest.mark.parametrize("act, reason", [(read, "forbidden"), (write, "unreachable")])
@@ -63,7 +67,7 @@ def test_a_last_retry_that_times_out_does_not_hide_a_denied_read(monkeypatch, ac
     """The write may have been applied, so it must not be reported as denied."""
     monkeypatch.setattr(transport, "ACCESS_DENIED_RETRY_SECONDS", DEADLINE)
     monkeypatch.setattr(transport, "SHORT_ATTEMPT_SECONDS", DEADLINE)
-    with answering(GOOD, WHO, hangs) as kube:
+    with answering(GOOD, FORBIDDEN, hangs) as kube:
         act(kube)
         with pytest.raises(PcError) as caught:
             act(kube)
@@ -73,24 +77,24 @@ def test_a_last_retry_that_times_out_does_not_hide_a_denied_read(monkeypatch, ac
 def test_no_write_is_repeated_beyond_its_deadline(monkeypatch: pytest.MonkeyPatch) -> None:
     """Another run may have the Lease by then."""
     monkeypatch.setattr(transport, "ACCESS_DENIED_RETRY_SECONDS", 60.0)
-    with answering(GOOD, *[WHO] * 500) as kube:
+    with answering(GOOD, *[FORBIDDEN] * 500) as kube:
         write(kube)
         with pytest.raises(PcError):
             write(kube)
         assert kube.request_count <= kube.request_timeout / transport.ACCESS_DENIED_PAUSE_SECONDS + 2
 
 
-def test_another_request_than_the_one_that_was_allowed_is_refused_at_once() -> None:
-    with answering(GOOD, WHO) as kube:
+def test_denied_request_that_was_never_allowed_is_not_retried() -> None:
+    with answering(GOOD, FORBIDDEN) as kube:
         read(kube)
         with pytest.raises(PcError):
             write(kube)
         assert kube.request_count == 2
 
 
-# A program that logs in, and fails
+# Failing credential plugins
 
-BROKEN = """\
+FAIL_ONCE_SCRIPT = """\
 import pathlib, sys
 here = pathlib.Path(__file__).parent
 if (here / "ended").exists():
@@ -99,16 +103,16 @@ if (here / "ended").exists():
 """
 
 
-def test_a_program_that_fails_once_makes_nobody_anonymous(
+def test_credential_plugin_that_fails_once_during_reauthentication_is_run_again(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(transport, "REAUTHENTICATION_INTERVAL_SECONDS", 0.1)
     server = Server("one")
     (tmp_path / "token").write_text("one")
     user = by_program(tmp_path)
-    (tmp_path / "login.py").write_text(BROKEN + LOGIN)
-    with answering(server) as there:
-        kube = Kube(kubeconfig(tmp_path, there.host, user))
+    (tmp_path / "login.py").write_text(FAIL_ONCE_SCRIPT + LOGIN)
+    with answering(server) as connection:
+        kube = Kube(kubeconfig(tmp_path, connection.host, user))
         assert read(kube) == {"good": True}
         server.token = "two"
         (tmp_path / "token").write_text("two")
@@ -116,30 +120,30 @@ def test_a_program_that_fails_once_makes_nobody_anonymous(
         assert read(kube) == {"good": True}
 
 
-def test_a_program_that_fails_at_the_beginning_is_asked_again(tmp_path: pathlib.Path) -> None:
+def test_credential_plugin_that_fails_on_the_first_request_is_run_again(tmp_path: pathlib.Path) -> None:
     (tmp_path / "token").write_text("one")
     user = by_program(tmp_path)
-    (tmp_path / "login.py").write_text(BROKEN + LOGIN)
+    (tmp_path / "login.py").write_text(FAIL_ONCE_SCRIPT + LOGIN)
     (tmp_path / "ended").touch()
-    with answering(NOBODY, GOOD) as there:
-        assert read(Kube(kubeconfig(tmp_path, there.host, user))) == {"good": True}
+    with answering(FORBIDDEN_ANONYMOUS, GOOD) as connection:
+        assert read(Kube(kubeconfig(tmp_path, connection.host, user))) == {"good": True}
 
 
-def test_why_a_program_has_not_logged_in_is_told(tmp_path: pathlib.Path) -> None:
+def test_hint_for_an_anonymous_request_has_the_error_of_the_credential_plugin(tmp_path: pathlib.Path) -> None:
     user = by_program(tmp_path)
     (tmp_path / "login.py").write_text('import sys; sys.exit("Error: run log-me-in first")')
-    with answering(NOBODY) as there:
-        kube = Kube(kubeconfig(tmp_path, there.host, user))
+    with answering(FORBIDDEN_ANONYMOUS) as connection:
+        kube = Kube(kubeconfig(tmp_path, connection.host, user))
         with pytest.raises(PcError) as caught:
             read(kube)
     assert "run log-me-in first" in caught.value.hint
 
 
-def test_a_token_file_that_is_being_written_is_no_login(tmp_path: pathlib.Path) -> None:
+def test_empty_token_file_does_not_replace_the_current_token(tmp_path: pathlib.Path) -> None:
     server = Server("one")
     (tmp_path / "token").write_text("one")
-    with answering(server) as there:
-        kube = Kube(kubeconfig(tmp_path, there.host, by_file(tmp_path)))
+    with answering(server) as connection:
+        kube = Kube(kubeconfig(tmp_path, connection.host, by_file(tmp_path)))
         server.token = "two"
         (tmp_path / "token").write_text("")
         with pytest.raises(PcError) as caught:
@@ -149,10 +153,12 @@ def test_a_token_file_that_is_being_written_is_no_login(tmp_path: pathlib.Path) 
         assert read(kube) == {"good": True}
 
 
-# Others on the way
+# Load balancers and gateways
 
 
-def page(status: int, text: str = "<html><style>p {}</style><b>Bad gateway</b></html>") -> Answer:
+def respond_with_text(
+    status: int, text: str = "<html><style>p {}</style><b>Bad gateway</b></html>"
+) -> Answer:
     def answer(request: BaseHTTPRequestHandler) -> None:
         request.send_response(status)
         request.send_header("Content-Length", str(len(text)))
@@ -162,60 +168,60 @@ def page(status: int, text: str = "<html><style>p {}</style><b>Bad gateway</b></
     return answer
 
 
-def test_a_balancers_page_is_no_members_answer() -> None:
-    with answering(page(502), page(503), GOOD) as kube:
+def test_load_balancer_error_page_is_retried_and_not_taken_for_a_member_response() -> None:
+    with answering(respond_with_text(502), respond_with_text(503), GOOD) as kube:
         assert ask(kube) == {"good": True}
 
 
-GATEWAYS = [
-    (page(401), "unauthorized"),
-    (page(403), "forbidden"),
-    (page(404), "invalid_object"),
-    (page(502), "unreachable"),
+GATEWAY_CASES = [
+    (respond_with_text(401), "unauthorized"),
+    (respond_with_text(403), "forbidden"),
+    (respond_with_text(404), "invalid_object"),
+    (respond_with_text(502), "unreachable"),
 ]
 
 
-@pytest.mark.parametrize("answer, reason", GATEWAYS)
-def test_a_gateways_words_are_told(answer: Answer, reason: str) -> None:
+@pytest.mark.parametrize("answer, reason", GATEWAY_CASES)
+def test_gateway_error_page_is_reported_with_the_host_and_its_text(answer: Answer, reason: str) -> None:
     with answering(answer) as kube, pytest.raises(PcError) as caught:
         read(kube)
     assert caught.value.reason == reason and f"{kube.host}: Bad gateway" in str(caught.value)
 
 
-def busy(request: BaseHTTPRequestHandler, seconds: int = 1) -> None:
+def throttle(request: BaseHTTPRequestHandler, seconds: int = 1) -> None:
     request.send_response(429)
     request.send_header("Retry-After", str(seconds))
     request.send_header("Content-Length", "0")
     request.end_headers()
 
 
-def test_a_busy_server_is_asked_again_when_it_wants_to_be() -> None:
-    with answering(busy, GOOD, deadline=60) as kube:
-        began = time.monotonic()
+def test_throttled_request_is_retried_after_the_retry_after_delay() -> None:
+    with answering(throttle, GOOD, deadline=60) as kube:
+        started_at = time.monotonic()
         assert read(kube) == {"good": True}
-        assert time.monotonic() - began >= 0.9 and kube.request_count == 2
+        assert time.monotonic() - started_at >= 0.9 and kube.request_count == 2
 
 
-def test_a_server_that_stays_busy_is_asked_as_often_as_there_is_time_for() -> None:
-    with answering(*[lambda request: busy(request, seconds=4)] * 3, GOOD, deadline=8) as kube:
+def test_repeated_throttling_is_retried_within_the_request_timeout() -> None:
+    with answering(*[lambda request: throttle(request, seconds=4)] * 3, GOOD, deadline=8) as kube:
         assert read(kube) == {"good": True}
 
 
 EVENT = '{"type":"MODIFIED","object":{}}'
-ENDED = '{"type":"ERROR","object":{"kind":"Status","code":410}}'
-WATCHES = [
-    ("something has changed", page(200, EVENT), False),
-    ("its version is forgotten", page(200, ENDED), True),
-    ("nobody may watch", WHO, True),
-    ("it is busy", busy, True),
-    ("it ends without a word", page(200, ""), True),
+EXPIRED_EVENT = '{"type":"ERROR","object":{"kind":"Status","code":410}}'
+WATCH_CASES = [
+    ("an object has changed", respond_with_text(200, EVENT), False),
+    ("resource version has expired", respond_with_text(200, EXPIRED_EVENT), True),
+    ("watch is forbidden", FORBIDDEN, True),
+    ("watch is throttled", throttle, True),
+    ("watch ends without an event", respond_with_text(200, ""), True),
 ]
 
 
-@pytest.mark.parametrize("answer, waits", [c[1:] for c in WATCHES], ids=[c[0] for c in WATCHES])
-def test_a_watch_that_ends_at_once_is_no_news(answer: Answer, waits: bool) -> None:
+@pytest.mark.parametrize("answer, waits", [c[1:] for c in WATCH_CASES], ids=[c[0] for c in WATCH_CASES])
+def test_watch_that_ends_without_a_change_waits_for_the_full_timeout(answer: Answer, waits: bool) -> None:
     with answering(answer) as kube:
         timeout_seconds = 0.3 if waits else 60.0  # a loaded machine must not look like a wait
-        began = time.monotonic()
+        started_at = time.monotonic()
         kube.wait_for_change("Pod", "n", "1", timeout_seconds)
-        assert (time.monotonic() - began >= timeout_seconds) is waits
+        assert (time.monotonic() - started_at >= timeout_seconds) is waits

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""No node that is there is the largest where somebody makes them as pods need them."""
+"""The size of the existing nodes does not matter if an autoscaler creates nodes to fit the pods."""
 
 from __future__ import annotations
 
@@ -12,28 +12,40 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.look
     drop_node_size_error_if_autoscaled,
 )
 
-SMALL, FULL = Refused("node_too_small", "a member requests 8Gi"), Refused("quota_exceeded", "no room")
+NODE_TOO_SMALL, QUOTA_EXCEEDED = (
+    Refused("node_too_small", "a member requests 8Gi"),
+    Refused("quota_exceeded", "no room"),
+)
 
 
-class Cluster:
-    """:param group: of an extension that it has; None where nobody may ask."""
+class FakeKube:
+    """Serves one API group. If ``group`` is None, API discovery is forbidden."""
 
     def __init__(self, group: str | None) -> None:
-        self.group, self.asked = group, 0
+        self.group, self.request_count = group, 0
 
     def has_api_group(self, group: str) -> bool:
-        self.asked += 1
+        self.request_count += 1
         if self.group is None:
             raise Forbidden("may not look")
         return group == self.group
 
 
-@pytest.mark.parametrize("group, grows", [("karpenter.sh", True), ("argoproj.io", False), (None, False)])
-def test_a_node_that_is_made_is_large_enough(group: str | None, grows: bool) -> None:
-    found = drop_node_size_error_if_autoscaled(t.cast(t.Any, Cluster(group)), [SMALL, FULL])
-    assert found == ([FULL] if grows else [SMALL, FULL])
+@pytest.mark.parametrize(
+    "group, is_autoscaled", [("karpenter.sh", True), ("argoproj.io", False), (None, False)]
+)
+def test_node_size_error_is_dropped_only_when_karpenter_is_installed(
+    group: str | None, is_autoscaled: bool
+) -> None:
+    errors = drop_node_size_error_if_autoscaled(
+        t.cast(t.Any, FakeKube(group)), [NODE_TOO_SMALL, QUOTA_EXCEEDED]
+    )
+    assert errors == ([QUOTA_EXCEEDED] if is_autoscaled else [NODE_TOO_SMALL, QUOTA_EXCEEDED])
 
 
-def test_nobody_is_asked_where_all_nodes_are_large_enough() -> None:
-    cluster = Cluster("karpenter.sh")
-    assert drop_node_size_error_if_autoscaled(t.cast(t.Any, cluster), [FULL]) == [FULL] and not cluster.asked
+def test_autoscaler_is_not_looked_up_without_a_node_size_error() -> None:
+    kube = FakeKube("karpenter.sh")
+    assert (
+        drop_node_size_error_if_autoscaled(t.cast(t.Any, kube), [QUOTA_EXCEEDED]) == [QUOTA_EXCEEDED]
+        and not kube.request_count
+    )

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What YAML makes of a value reaches Kubernetes as the text that readers expect, or is refused by name."""
+"""YAML values become the strings that Kubernetes consumers expect, or are rejected with the option's name."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.opti
 
 from tests.messages import are_distinct
 
-WRITTEN = [
+STRING_CASES = [
     (True, "true"),
     (False, "false"),
     (3000, "3000"),
@@ -25,18 +25,18 @@ WRITTEN = [
 ]
 
 
-@pytest.mark.parametrize("value, text", WRITTEN)
-def test_a_value_has_one_text(value: t.Any, text: str) -> None:
-    once = stringify_values("env", {"A": value})
-    assert once == {"A": text}
-    assert stringify_values("env", once) == once, "given as text it is the same"
+@pytest.mark.parametrize("value, text", STRING_CASES)
+def test_scalar_option_values_are_converted_to_canonical_strings(value: t.Any, text: str) -> None:
+    converted = stringify_values("env", {"A": value})
+    assert converted == {"A": text}
+    assert stringify_values("env", converted) == converted, "a second conversion must change nothing"
 
 
-def test_what_has_no_text_is_refused_by_name_and_not_shown() -> None:
+def test_null_list_or_dict_value_is_rejected_by_option_name_without_showing_the_value() -> None:
     errors = []
     for value in (None, ["s3cret"], {"a": "s3cret"}):
-        with pytest.raises(BadInput, match=r"option statefulset\.env\.TOKEN: ") as told:
+        with pytest.raises(BadInput, match=r"option statefulset\.env\.TOKEN: ") as caught:
             stringify_values("statefulset.env", {"A": "b", "TOKEN": value})
-        assert "s3cret" not in told.value.full_message and told.value.hint
-        errors.append(told.value)
+        assert "s3cret" not in caught.value.full_message and caught.value.hint
+        errors.append(caught.value)
     assert are_distinct(*errors), "each message names the type that was given"

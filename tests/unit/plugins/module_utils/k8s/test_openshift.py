@@ -13,8 +13,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import openshift, security
 
 Object = dict[str, t.Any]
-FIRST, OLD = 1000990000, 1000680000
-ANNOTATIONS = {"openshift.io/sa.scc.uid-range": f"{FIRST}/10000", "openshift.io/sa.scc.mcs": "s0:c31,c30"}
+FIRST_UID, OLD_UID = 1000990000, 1000680000
+ANNOTATIONS = {"openshift.io/sa.scc.uid-range": f"{FIRST_UID}/10000", "openshift.io/sa.scc.mcs": "s0:c31,c30"}
 PROJECT = {"metadata": {"annotations": ANNOTATIONS}}
 
 
@@ -22,7 +22,7 @@ PROJECT = {"metadata": {"annotations": ANNOTATIONS}}
     "text, uids",
     [("100/10", range(100, 110)), ("100-109", range(100, 110)), ("", range(0)), ("x/1", range(0))],
 )
-def test_both_notations_of_a_range_are_read(text: str, uids: range) -> None:
+def test_both_notations_of_a_uid_range_are_read(text: str, uids: range) -> None:
     namespace = {"metadata": {"annotations": {security.OPENSHIFT_UID_RANGE_ANNOTATION: text}}}
     assert security.read_uid_range(namespace) == uids
 
@@ -35,26 +35,26 @@ def build_statefulset(pod_context: Object, container_context: Object) -> Object:
 # The saved contexts of the pod and the container, and the fitted ones.
 CONTEXTS: dict[str, tuple[Object, Object, Object, Object]] = {
     "another project": (
-        security.build_pod_security_context(OLD),
+        security.build_pod_security_context(OLD_UID),
         {},
-        security.build_pod_security_context(FIRST),
+        security.build_pod_security_context(FIRST_UID),
         {},
     ),
     "plain Kubernetes": (
         security.build_pod_security_context(1000),
         {},
-        security.build_pod_security_context(FIRST),
+        security.build_pod_security_context(FIRST_UID),
         {},
     ),
-    "a user in the range": ({"runAsUser": FIRST + 5}, {}, {"runAsUser": FIRST + 5}, {}),
+    "a user in the range": ({"runAsUser": FIRST_UID + 5}, {}, {"runAsUser": FIRST_UID + 5}, {}),
     "no user": ({}, {}, {}, {}),
     "the container's user": (
         {},
         {"runAsUser": 7, "runAsGroup": 0},
-        {"fsGroup": FIRST},
-        {"runAsUser": FIRST, "runAsGroup": 0},
+        {"fsGroup": FIRST_UID},
+        {"runAsUser": FIRST_UID, "runAsGroup": 0},
     ),
-    "only an fsGroup": ({"fsGroup": 999}, {}, {"fsGroup": FIRST}, {}),
+    "only an fsGroup": ({"fsGroup": 999}, {}, {"fsGroup": FIRST_UID}, {}),
     "an SELinux level": (
         {"seLinuxOptions": {"level": "s0:c26,c0"}},
         {},
@@ -65,7 +65,7 @@ CONTEXTS: dict[str, tuple[Object, Object, Object, Object]] = {
 
 
 @pytest.mark.parametrize("contexts", CONTEXTS.values(), ids=CONTEXTS)
-def test_a_saved_template_gets_what_the_project_allows(contexts: tuple[Object, ...]) -> None:
+def test_saved_security_context_is_fitted_to_the_openshift_project(contexts: tuple[Object, ...]) -> None:
     saved = build_statefulset(*contexts[:2])
     original = copy.deepcopy(saved)
     fitted = security.fit_statefulset_to_project(saved, PROJECT)

@@ -16,7 +16,9 @@ from .test_login_anew import Server, by_program, kubeconfig, token_of
 from .test_transport import answering, read
 
 
-def test_a_plugin_runs_in_the_kubeconfigs_directory_and_is_told_the_cluster(tmp_path: pathlib.Path) -> None:
+def test_credential_plugin_runs_in_the_kubeconfig_directory_and_gets_the_cluster_info(
+    tmp_path: pathlib.Path,
+) -> None:
     (tmp_path / "token").write_text("one")
     user = by_program(tmp_path)
     program = "import os; open('info', 'w').write(os.environ['KUBERNETES_EXEC_INFO']); import login"
@@ -28,7 +30,7 @@ def test_a_plugin_runs_in_the_kubeconfigs_directory_and_is_told_the_cluster(tmp_
         assert spec["cluster"]["server"] == server.host
 
 
-def test_the_error_of_a_plugin_is_the_hint(tmp_path: pathlib.Path) -> None:
+def test_error_output_of_a_credential_plugin_becomes_the_hint(tmp_path: pathlib.Path) -> None:
     user = by_program(tmp_path)
     user["exec"] |= {"command": sys.executable, "args": ["-c", "raise SystemExit('SSO session is over')"]}
     with answering(Server("one")) as server, pytest.raises(Unauthorized) as caught:

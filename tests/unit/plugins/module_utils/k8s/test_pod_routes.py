@@ -34,7 +34,7 @@ CHUNKED = b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4\r\nforw\r\n5\
 
 
 @dataclass
-class Scene:
+class Scenario:
     """How the two paths behave, and what has arrived on each."""
 
     proxy: str = "answers"  # or drops, rejects, rejects twice, resets
@@ -54,7 +54,7 @@ def encode_frame(channel: int, data: bytes) -> bytes:
 
 class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
-    scene: Scene
+    scenario: Scenario
 
     def serve_request(self) -> None:
         self.rfile.read(int(self.headers.get("Content-Length") or 0))
@@ -78,30 +78,30 @@ class Handler(BaseHTTPRequestHandler):
         )
 
     def serve_proxy(self) -> None:
-        scene = self.scene
-        scene.proxied += 1
-        if scene.proxy == "drops":
-            scene.ended.wait()
-        elif scene.proxy == "rejects" or (scene.proxy == "rejects twice" and scene.proxied <= 2):
+        scenario = self.scenario
+        scenario.proxied += 1
+        if scenario.proxy == "drops":
+            scenario.ended.wait()
+        elif scenario.proxy == "rejects" or (scenario.proxy == "rejects twice" and scenario.proxied <= 2):
             self.send_status(503, f"error trying to reach service: {REFUSED}")
-        elif scene.proxy == "resets":
+        elif scenario.proxy == "resets":
             self.send_status(503, "error trying to reach service: EOF")
         else:
             self.send_body(200, b"proxied")
 
     def serve_port_forward(self) -> None:
-        scene = self.scene
-        scene.handshakes += 1
+        scenario = self.scenario
+        scenario.handshakes += 1
         assert self.headers["Authorization"] == "Bearer k"
-        if scene.forward in ("forbidden", "kubelet down"):
-            self.send_status(403 if scene.forward == "forbidden" else 500, scene.forward)
+        if scenario.forward in ("forbidden", "kubelet down"):
+            self.send_status(403 if scenario.forward == "forbidden" else 500, scenario.forward)
             return
         self.close_connection = True
         ports = b"".join(encode_frame(channel, struct.pack("<H", 1)) for channel in (0, 1))
         self.wfile.write(b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\n" + ports)
-        if scene.forward == "closed":
+        if scenario.forward == "closed":
             self.wfile.write(encode_frame(1, f'error forwarding port 1 to pod "p": {REFUSED}'.encode()))
-            scene.ended.wait()
+            scenario.ended.wait()
             return
 
         def receive(size: int) -> bytes:
@@ -114,13 +114,13 @@ class Handler(BaseHTTPRequestHandler):
             request = frames.recv_frame().data[1:]
             if request.startswith(b"POST"):
                 request += frames.recv_frame().data[1:]
-            scene.forwarded.append(request)
-            if scene.forward == "answers once" and answer_count:
+            scenario.forwarded.append(request)
+            if scenario.forward == "answers once" and answer_count:
                 return
-            if scene.forward != "hangs":
+            if scenario.forward != "hangs":
                 answer_count += 1
-                self.wfile.write(encode_frame(0, scene.reply[:20]) + encode_frame(0, scene.reply[20:]))
-            if not scene.reply.endswith((b"forwarded", b"0\r\n\r\n")):
+                self.wfile.write(encode_frame(0, scenario.reply[:20]) + encode_frame(0, scenario.reply[20:]))
+            if not scenario.reply.endswith((b"forwarded", b"0\r\n\r\n")):
                 return
 
     def log_message(self, *_args: t.Any) -> None:
@@ -128,13 +128,15 @@ class Handler(BaseHTTPRequestHandler):
 
 
 @contextlib.contextmanager
-def serve(scene: Scene) -> t.Iterator[Kube]:
-    server = ThreadingHTTPServer(("127.0.0.1", 0), type("SceneHandler", (Handler,), {"scene": scene}))
+def serve(scenario: Scenario) -> t.Iterator[Kube]:
+    server = ThreadingHTTPServer(
+        ("127.0.0.1", 0), type("ScenarioHandler", (Handler,), {"scenario": scenario})
+    )
     threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
     try:
         yield Kube({"host": f"http://127.0.0.1:{server.server_port}", "api_key": "k"}, TIMEOUT_SECONDS)
     finally:
-        scene.ended.set()
+        scenario.ended.set()
         server.shutdown()
 
 
@@ -153,9 +155,9 @@ def stream(kube: Kube) -> bytes:
 
 
 def test_no_port_forward_is_opened_while_the_proxy_answers() -> None:
-    with serve(scene := Scene()) as kube:
+    with serve(scenario := Scenario()) as kube:
         assert [read(kube), write(kube), stream(kube)] == [b"proxied"] * 3
-    assert scene.handshakes == 0
+    assert scenario.handshakes == 0
 
 
 @pytest.mark.parametrize("first", [read, stream])
@@ -164,48 +166,51 @@ def test_no_port_forward_is_opened_while_the_proxy_answers() -> None:
 def test_a_blocked_proxy_is_tried_only_for_the_first_request(
     proxy: str, reply: bytes, first: t.Callable[[Kube], bytes]
 ) -> None:
-    with serve(scene := Scene(proxy, reply=reply)) as kube:
+    with serve(scenario := Scenario(proxy, reply=reply)) as kube:
         assert first(kube) == b"forwarded"
-        proxied = scene.proxied
+        proxied = scenario.proxied
         assert [read(kube), write(kube), stream(kube)] == [b"forwarded"] * 3
-        assert scene.proxied == proxied and scene.handshakes == 1
-        assert sum(request.startswith(b"POST /write") for request in scene.forwarded) == 1
+        assert scenario.proxied == proxied and scenario.handshakes == 1
+        assert sum(request.startswith(b"POST /write") for request in scenario.forwarded) == 1
 
 
 def test_many_concurrent_requests_share_a_few_port_forwards() -> None:
-    with serve(scene := Scene()) as kube, ThreadPoolExecutor(32) as pool:
+    with serve(scenario := Scenario()) as kube, ThreadPoolExecutor(32) as pool:
         kube.pod_router.routes.needs_port_forward[POD] = True
         replies = [pool.submit(kube.proxy, *POD, 1, "/read", timeout_seconds=120) for _request in range(32)]
         assert {reply.result().body for reply in replies} == {b"forwarded"}
-    assert scene.handshakes <= port_forward.MAX_BUSY_PER_PORT
+    assert scenario.handshakes <= port_forward.MAX_BUSY_PER_PORT
 
 
 def test_a_port_that_opens_between_the_two_attempts_keeps_the_proxy() -> None:
-    with serve(Scene("rejects twice")) as kube:
+    with serve(Scenario("rejects twice")) as kube:
         assert read(kube) == b"forwarded"
         assert read(kube) == b"proxied"
 
 
 @pytest.mark.parametrize("proxy", ["drops", "resets"])
 def test_a_write_that_the_proxy_may_have_delivered_is_not_sent_again(proxy: str) -> None:
-    with serve(scene := Scene(proxy)) as kube, pytest.raises(Unreachable):
+    with serve(scenario := Scenario(proxy)) as kube, pytest.raises(Unreachable):
         write(kube)
-    assert (scene.proxied, scene.handshakes) == (1, 0)
+    assert (scenario.proxied, scenario.handshakes) == (1, 0)
 
 
 def test_a_write_that_the_proxy_could_not_connect_for_takes_the_port_forward() -> None:
-    with serve(scene := Scene("rejects")) as kube:
+    with serve(scenario := Scenario("rejects")) as kube:
         assert write(kube) == b"forwarded"
-    assert len(scene.forwarded) == 1 and scene.forwarded[0].endswith(b"\r\n\r\nvalue")
+    assert len(scenario.forwarded) == 1 and scenario.forwarded[0].endswith(b"\r\n\r\nvalue")
 
 
 def test_a_reused_port_forward_that_breaks_repeats_a_read_but_not_a_write() -> None:
-    with serve(scene := Scene("rejects", "answers once")) as kube:
+    with serve(scenario := Scenario("rejects", "answers once")) as kube:
         assert [read(kube), read(kube)] == [b"forwarded"] * 2
-        proxied = scene.proxied
+        proxied = scenario.proxied
         with pytest.raises(Unreachable, match="EOF"):
             write(kube)
-    assert sum(request.startswith(b"POST") for request in scene.forwarded) == 1 and scene.proxied == proxied
+    assert (
+        sum(request.startswith(b"POST") for request in scenario.forwarded) == 1
+        and scenario.proxied == proxied
+    )
 
 
 @pytest.mark.parametrize(
@@ -222,7 +227,7 @@ def test_a_reused_port_forward_that_breaks_repeats_a_read_but_not_a_write() -> N
 def test_a_pod_that_answers_on_neither_path_costs_one_timeout_and_keeps_its_reason_code(
     proxy: str, forward: str, code: str, inconclusive: str | None
 ) -> None:
-    with serve(Scene(proxy, forward)) as kube:
+    with serve(Scenario(proxy, forward)) as kube:
         started_at = time.monotonic()
         reply = calls.send_http_get(kube, *POD, 1, "/read")
         assert time.monotonic() - started_at < 2 * TIMEOUT_SECONDS
@@ -232,28 +237,28 @@ def test_a_pod_that_answers_on_neither_path_costs_one_timeout_and_keeps_its_reas
 
 
 def test_a_denied_port_forward_is_requested_only_once() -> None:
-    with serve(scene := Scene("rejects", "forbidden")) as kube:
+    with serve(scenario := Scenario("rejects", "forbidden")) as kube:
         for request in (read, read, write, stream):
             with pytest.raises(Unreachable, match="refused"):
                 request(kube)
-    assert scene.handshakes == 1
+    assert scenario.handshakes == 1
 
 
 def test_polling_a_member_that_restarts_does_not_open_a_port_forward_each_time() -> None:
-    with serve(scene := Scene(forward="closed")) as kube:
+    with serve(scenario := Scenario(forward="closed")) as kube:
         read(kube)
-        scene.proxy = "rejects"
+        scenario.proxy = "rejects"
         for request in (read, write):
             with pytest.raises(Unreachable, match="refused"):
                 request(kube)
-    assert scene.handshakes == 1
+    assert scenario.handshakes == 1
 
 
 def test_the_proxy_is_used_again_if_no_port_forward_can_be_opened() -> None:
-    with serve(scene := Scene(forward="kubelet down")) as kube:
+    with serve(scenario := Scenario(forward="kubelet down")) as kube:
         kube.pod_router.routes.needs_port_forward[POD] = True
         assert [read(kube), read(kube)] == [b"proxied"] * 2
-    assert scene.handshakes == 1
+    assert scenario.handshakes == 1
 
 
 @pytest.mark.parametrize(
@@ -263,30 +268,32 @@ def test_the_proxy_is_used_again_if_no_port_forward_can_be_opened() -> None:
         (b"\x00not a web server\r\n" * 3, "not HTTP"),
     ],
 )
-def test_a_damaged_response_is_an_error(reply: bytes, error: str) -> None:
-    with serve(Scene(reply=reply)) as kube, pytest.raises(Unreachable, match=error):
+def test_a_damaged_port_forward_response_is_an_error(reply: bytes, error: str) -> None:
+    with serve(Scenario(reply=reply)) as kube, pytest.raises(Unreachable, match=error):
         kube.pod_router.routes.needs_port_forward[POD] = True
         read(kube)
 
 
 def test_a_response_is_cut_off_at_the_size_limit_and_its_rest_reaches_no_later_request() -> None:
-    with serve(scene := Scene("rejects")) as kube:
+    with serve(scenario := Scenario("rejects")) as kube:
         kube.pod_router.routes.needs_port_forward[POD] = True
         assert kube.proxy(*POD, 1, "/read", max_bytes=4).body == b"forw"
         assert read(kube) == b"forwarded"
-    assert scene.handshakes == 2
+    assert scenario.handshakes == 2
 
 
-def test_a_missing_library_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_missing_websocket_library_is_named_as_the_reason_for_no_port_forward(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(port_forward, "HAS_WEBSOCKET_CLIENT", False)
-    with serve(Scene("rejects")) as kube, pytest.raises(Unreachable, match="refused"):
+    with serve(Scenario("rejects")) as kube, pytest.raises(Unreachable, match="refused"):
         read(kube)
     assert "websocket-client" in kube.pod_router.routes.inconclusive[POD, 1]
 
 
 def test_a_unix_socket_relays_frames_that_arrive_together_and_then_the_close() -> None:
     with (
-        serve(Scene(forward="answers once")) as kube,
+        serve(Scenario(forward="answers once")) as kube,
         forward_unix_socket(kube, *POD, 1) as path,
         socket.socket(socket.AF_UNIX) as client,
         client.makefile("rb") as reader,

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a refusal of the API server means, by the words that it came with."""
+"""Mapping of API server errors to reason codes, and construction of API paths."""
 
 from __future__ import annotations
 
@@ -25,13 +25,13 @@ CASES: list[tuple[str, int, dict[str, t.Any], str]] = [
     ("a quota", 403, {"message": QUOTA, "reason": "Forbidden"}, "invalid_object"),
     ("an expired token", 401, {"message": "Unauthorized"}, "unauthorized"),
     (
-        "somebody wrote meanwhile",
+        "concurrent update",
         409,
         {"message": "the object has been modified", "reason": "Conflict"},
         "changed_meanwhile",
     ),
     (
-        "somebody else's field",
+        "field of another manager",
         409,
         {"message": CONFLICT, "details": {"causes": [{"reason": "FieldManagerConflict"}]}},
         "field_conflict",
@@ -43,28 +43,28 @@ CASES: list[tuple[str, int, dict[str, t.Any], str]] = [
         "invalid_object",
     ),
     ("a bad object", 422, {"message": 'StatefulSet "x" is invalid', "reason": "Invalid"}, "invalid_object"),
-    ("too busy", 429, {"message": "too many requests"}, "unreachable"),
-    ("broken", 500, {"message": "etcdserver: request timed out"}, "unreachable"),
+    ("throttled", 429, {"message": "too many requests"}, "unreachable"),
+    ("etcd timeout", 500, {"message": "etcdserver: request timed out"}, "unreachable"),
     (
         "a webhook that is down",
         500,
         {"message": 'Internal error occurred: failed calling webhook "w": connection refused'},
         "api_failing",
     ),
-    ("no room in etcd", 500, {"message": "etcdserver: mvcc: database space exceeded"}, "api_failing"),
+    ("etcd is full", 500, {"message": "etcdserver: mvcc: database space exceeded"}, "api_failing"),
 ]
 
 
-@pytest.mark.parametrize("status, said, reason", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_a_refusal_keeps_the_servers_words_and_gets_its_code(
-    status: int, said: dict[str, t.Any], reason: str
+@pytest.mark.parametrize("status, fields, reason", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
+def test_api_error_keeps_the_server_message_and_gets_a_reason_code(
+    status: int, fields: dict[str, t.Any], reason: str
 ) -> None:
-    body = json.dumps({"kind": "Status", "apiVersion": "v1", **said}).encode()
+    body = json.dumps({"kind": "Status", "apiVersion": "v1", **fields}).encode()
     error = rest.build_api_error(rest.HttpResponse(status, {}, body), "do it", "https://host")
-    assert error.reason == reason and said["message"] in str(error)
+    assert error.reason == reason and fields["message"] in str(error)
 
 
-def test_a_page_that_is_no_status_is_told_by_number_and_host() -> None:
+def test_error_page_that_is_not_a_status_object_is_reported_with_status_code_and_host() -> None:
     error = rest.build_api_error(
         rest.HttpResponse(502, {}, b"<html>bad gateway</html>"), "do it", "https://host"
     )
@@ -80,16 +80,18 @@ PATHS = [
 
 
 @pytest.mark.parametrize("given, path", PATHS)
-def test_paths(given: tuple[str, ...], path: str) -> None:
+def test_api_path_is_built_from_kind_namespace_and_name_with_escaping(
+    given: tuple[str, ...], path: str
+) -> None:
     assert rest.build_api_path(*given) == path
 
 
-@pytest.mark.parametrize("kind, named", [("Pod", ("", "pods")), ("StatefulSet", ("apps", "statefulsets"))])
-def test_rbac_names(kind: str, named: tuple[str, str]) -> None:
-    assert rest.get_api_group_and_resource(kind) == named
+@pytest.mark.parametrize("kind, expected", [("Pod", ("", "pods")), ("StatefulSet", ("apps", "statefulsets"))])
+def test_kind_maps_to_its_rbac_api_group_and_resource(kind: str, expected: tuple[str, str]) -> None:
+    assert rest.get_api_group_and_resource(kind) == expected
 
 
-WORDS = [
+PROXY_ERRORS = [
     (
         "error trying to reach service: dial tcp 10.0.0.1:1228: connect: connection refused",
         503,
@@ -103,6 +105,8 @@ WORDS = [
 ]
 
 
-@pytest.mark.parametrize("words, status, code", WORDS)
-def test_silence_has_kinds(words: str, status: int | None, code: str) -> None:
-    assert calls._classify_proxy_error(words, status) == code
+@pytest.mark.parametrize("message, status, code", PROXY_ERRORS)
+def test_pod_proxy_errors_are_classified_by_message_and_status(
+    message: str, status: int | None, code: str
+) -> None:
+    assert calls._classify_proxy_error(message, status) == code

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A snapshot's content has no namespace: it is written only where it stands for a snapshot of ours."""
+"""A VolumeSnapshotContent is cluster-scoped, so it is changed only if it refers to the expected snapshot."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.wait imp
 Object = dict[str, t.Any]
 
 
-class Contents:
-    """One content; ``busy`` times its controller is quicker than we are."""
+class FakeKube:
+    """Serves one VolumeSnapshotContent. The first ``conflicts`` patches lose a race with its controller."""
 
-    def __init__(self, busy: int = 0, **ref: str) -> None:
-        whose = {"namespace": "ns", "name": "s1", "uid": "u1", **ref}
+    def __init__(self, conflicts: int = 0, **ref: str) -> None:
+        snapshot_ref = {"namespace": "ns", "name": "s1", "uid": "u1", **ref}
         meta = {"name": "snapcontent-1", "uid": "c1", "resourceVersion": "1"}
-        self.live: Object = {"metadata": meta, "spec": {"volumeSnapshotRef": whose}}
-        self.busy = busy
+        self.live: Object = {"metadata": meta, "spec": {"volumeSnapshotRef": snapshot_ref}}
+        self.conflicts = conflicts
         self.policies: list[str] = []
         self.deleted: list[tuple[str, str]] = []
 
@@ -32,8 +32,8 @@ class Contents:
         return self.live if name == "snapcontent-1" else None
 
     def merge_patch(self, _kind: str, _namespace: str, _name: str, patch: Object) -> Object:
-        if self.busy:
-            self.busy -= 1
+        if self.conflicts:
+            self.conflicts -= 1
             self.live["metadata"]["resourceVersion"] += "1"
         if patch["metadata"]["resourceVersion"] != self.live["metadata"]["resourceVersion"]:
             raise Conflict("another version")
@@ -44,7 +44,7 @@ class Contents:
         self.deleted.append((obj["kind"], obj["metadata"]["uid"]))
 
 
-def snapshots(kube: Contents) -> VolumeSnapshotClient:
+def build_client(kube: FakeKube) -> VolumeSnapshotClient:
     return VolumeSnapshotClient(t.cast(Kube, kube), "ns", Waiter(1.0))
 
 
@@ -54,9 +54,9 @@ SNAPSHOT: Object = {
 }
 
 
-def test_a_snapshot_goes_with_its_content() -> None:
-    kube = Contents(busy=2)
-    snapshots(kube).delete_snapshot(SNAPSHOT)
+def test_deleting_a_snapshot_also_deletes_its_snapshot_content() -> None:
+    kube = FakeKube(conflicts=2)
+    build_client(kube).delete_snapshot(SNAPSHOT)
     assert set(kube.policies) == {"Delete"}
     assert kube.deleted == [("VolumeSnapshot", "u1"), ("VolumeSnapshotContent", "c1")]
 
@@ -64,19 +64,19 @@ def test_a_snapshot_goes_with_its_content() -> None:
 @pytest.mark.parametrize(
     "ref", [{"namespace": "team-b"}, {"name": "s2"}, {"uid": "u2"}], ids=["namespace", "name", "uid"]
 )
-def test_a_content_that_stands_for_another_snapshot_stays_as_it_is(ref: dict[str, str]) -> None:
-    kube = Contents(**ref)
-    snapshots(kube).delete_snapshot(SNAPSHOT)
+def test_snapshot_content_that_refers_to_another_snapshot_is_not_changed(ref: dict[str, str]) -> None:
+    kube = FakeKube(**ref)
+    build_client(kube).delete_snapshot(SNAPSHOT)
     assert kube.policies == [] and kube.deleted == [("VolumeSnapshot", "u1")]
 
 
-def test_no_manifest_is_written_beside_another_snapshot() -> None:
-    kube = Contents(namespace="team-b")
-    with pytest.raises(Refused) as refused:
-        snapshots(kube).annotate_snapshot_content("snapcontent-1", "s1", {"a": "b"})
-    assert refused.value.reason == "snapshot_gone" and kube.policies == []
+def test_annotating_the_content_of_another_snapshot_is_refused() -> None:
+    kube = FakeKube(namespace="team-b")
+    with pytest.raises(Refused) as caught:
+        build_client(kube).annotate_snapshot_content("snapcontent-1", "s1", {"a": "b"})
+    assert caught.value.reason == "snapshot_gone" and kube.policies == []
 
 
-def test_a_content_that_never_holds_still_is_not_written_blindly() -> None:
+def test_snapshot_content_deletion_raises_conflict_when_conflicts_never_stop() -> None:
     with pytest.raises(Conflict):
-        snapshots(Contents(busy=99)).delete_snapshot_content("snapcontent-1", "s1")
+        build_client(FakeKube(conflicts=99)).delete_snapshot_content("snapcontent-1", "s1")

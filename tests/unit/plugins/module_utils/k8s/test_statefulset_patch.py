@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A note on a set restarts nobody, whatever an admission makes of each write."""
+"""Annotating a StatefulSet restarts no pod, even if a mutating admission webhook changes each write."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.stat
 
 Object = dict[str, t.Any]
 LIVE: Object = {"metadata": {"name": "pc", "namespace": "n"}, "spec": {"template": {"spec": {}}}}
-NOTE: Object = {"metadata": {"annotations": {"paused": "true"}}}
+ANNOTATION_PATCH: Object = {"metadata": {"annotations": {"paused": "true"}}}
 
 
-class Api:
-    """An API server whose admission adds this to the pods of every set that is written."""
+class FakeKube:
+    """An API server whose admission adds the given fields to the pod spec of every patched StatefulSet."""
 
-    def __init__(self, **adds: t.Any) -> None:
-        self.adds, self.written = adds, list[Object]()
+    def __init__(self, **injected_fields: t.Any) -> None:
+        self.injected_fields, self.written = injected_fields, list[Object]()
 
     def merge_patch(
         self, kind: str, namespace: str, name: str, patch: Object, dry_run: bool = False
@@ -30,20 +30,20 @@ class Api:
         assert (kind, namespace, name) == ("StatefulSet", "n", "pc")
         if not dry_run:
             self.written.append(patch)
-        made = copy.deepcopy(LIVE)
-        made["spec"]["template"]["spec"] |= self.adds
-        return made
+        statefulset = copy.deepcopy(LIVE)
+        statefulset["spec"]["template"]["spec"] |= self.injected_fields
+        return statefulset
 
 
-def test_it_is_written_where_the_pods_stay_as_they_are() -> None:
-    api = Api()
-    patch_without_restart(t.cast(t.Any, api), LIVE, NOTE)
-    assert api.written == [NOTE]
+def test_statefulset_patch_is_written_when_the_pod_template_stays_the_same() -> None:
+    api = FakeKube()
+    patch_without_restart(t.cast(t.Any, api), LIVE, ANNOTATION_PATCH)
+    assert api.written == [ANNOTATION_PATCH]
 
 
-def test_it_is_refused_where_all_members_would_restart_for_it() -> None:
-    api = Api(tolerations=[{"key": "team"}])
-    with pytest.raises(Refused) as refused:
-        patch_without_restart(t.cast(t.Any, api), LIVE, NOTE)
-    assert refused.value.reason == "template_changed" and "deploy" in refused.value.hint
+def test_statefulset_patch_is_refused_when_admission_would_change_the_pod_template() -> None:
+    api = FakeKube(tolerations=[{"key": "team"}])
+    with pytest.raises(Refused) as caught:
+        patch_without_restart(t.cast(t.Any, api), LIVE, ANNOTATION_PATCH)
+    assert caught.value.reason == "template_changed" and "deploy" in caught.value.hint
     assert not api.written

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An API server that is slow, fails, cuts connections or hangs: what is repeated, and that nothing outlasts
-the deadline.
-"""
+"""Retries and deadlines against an API server that is slow, fails, closes connections or hangs."""
 
 from __future__ import annotations
 
@@ -52,12 +50,12 @@ def hangs(request: BaseHTTPRequestHandler) -> None:
     HANG.wait(DEADLINE + 2)
 
 
-def slow(request: BaseHTTPRequestHandler) -> None:
+def respond_slowly(request: BaseHTTPRequestHandler) -> None:
     HANG.wait(1)
     GOOD(request)
 
 
-def drips(request: BaseHTTPRequestHandler) -> None:
+def drip_body(request: BaseHTTPRequestHandler) -> None:
     request.send_response(200)
     request.end_headers()
     with contextlib.suppress(OSError):
@@ -66,7 +64,7 @@ def drips(request: BaseHTTPRequestHandler) -> None:
             HANG.wait(0.1)
 
 
-def stalls(request: BaseHTTPRequestHandler) -> None:
+def stall_after_headers(request: BaseHTTPRequestHandler) -> None:
     HANG.wait(1)
     request.send_response(200)
     request.send_header("Content-Length", "9")
@@ -74,25 +72,29 @@ def stalls(request: BaseHTTPRequestHandler) -> None:
     HANG.wait(DEADLINE + 2)
 
 
-GOOD, BUSY, BROKEN = says(200, good=True), fails(429, "too many"), fails(500, "etcdserver: timed out")
+GOOD, THROTTLED, SERVER_ERROR = (
+    says(200, good=True),
+    fails(429, "too many"),
+    fails(500, "etcdserver: timed out"),
+)
 REFUSED = fails(503, "error trying to reach service: dial tcp 10.0.0.1:1: connect: connection refused")
 
 
 @contextlib.contextmanager
 def answering(*answers: Answer, deadline: float = DEADLINE) -> t.Iterator[Kube]:
-    """A connection to a server that gives these answers in turn, over and over."""
-    turns = itertools.cycle(answers)
+    """Yield a client for a local server that cycles through the given responses."""
+    responses = itertools.cycle(answers)
 
     class Handler(BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
 
         def answer(self) -> None:
             self.rfile.read(int(self.headers.get("Content-Length") or 0))
-            next(turns)(self)
+            next(responses)(self)
 
         do_GET = do_POST = do_PATCH = answer
 
-        def log_message(self, *_given: t.Any) -> None:
+        def log_message(self, *_args: t.Any) -> None:
             pass
 
     class Server(ThreadingHTTPServer):
@@ -122,41 +124,61 @@ def stream(kube: Kube) -> object:
     return json.loads(b"".join(pieces))
 
 
-STALE = fails(503, "error trying to reach service: http: server closed idle connection")
+IDLE_CONNECTION_CLOSED = fails(503, "error trying to reach service: http: server closed idle connection")
 
 
 def write(kube: Kube) -> object:
     return kube.apply({"kind": "ConfigMap", "metadata": {"name": "x", "namespace": "n"}})
 
 
-# what is done, the server's answers, requests that it takes, and the failure if there is one
+# Case, request, the server's responses, expected number of requests, expected error text (empty: success).
 CASES: list[tuple[str, t.Callable[[Kube], object], list[Answer], int, str]] = [
-    ("a good answer", read, [GOOD], 1, ""),
-    ("a slow one", read, [slow], 1, ""),
-    ("a read goes on through failures", read, [BUSY, cuts, BROKEN, BUSY, cuts, cuts, GOOD], 7, ""),
-    ("so does a question", ask, [BUSY, cuts, BROKEN, fails(504, "timeout"), GOOD], 5, ""),
-    ("but not for ever", read, [BROKEN], 10, "etcdserver"),
-    ("a write that was turned away is sent again", write, [BUSY, BUSY, GOOD], 3, ""),
-    ("one that may have been heard is not", write, [BROKEN], 1, "etcdserver"),
-    ("nor one that was cut", write, [cuts], 1, "http://127.0.0.1"),
-    ("a closed port is asked once more", ask, [REFUSED], 2, "refused"),
-    ("a list is asked for again on a new connection", stream, [STALE, STALE, GOOD], 3, ""),
-    ("but only a few times", stream, [STALE], 4, "idle connection"),
-    ("a missing pod is not", ask, [fails(404, "pods not found")], 1, "not found"),
-    ("a member's own failure is its answer", ask, [says(503, good=True)], 1, ""),
+    ("successful read", read, [GOOD], 1, ""),
+    ("slow response", read, [respond_slowly], 1, ""),
+    (
+        "read is retried after failures",
+        read,
+        [THROTTLED, cuts, SERVER_ERROR, THROTTLED, cuts, cuts, GOOD],
+        7,
+        "",
+    ),
+    (
+        "proxy request is retried after failures",
+        ask,
+        [THROTTLED, cuts, SERVER_ERROR, fails(504, "timeout"), GOOD],
+        5,
+        "",
+    ),
+    ("read retries are limited", read, [SERVER_ERROR], 10, "etcdserver"),
+    ("throttled write is retried", write, [THROTTLED, THROTTLED, GOOD], 3, ""),
+    ("write is not retried after a server error", write, [SERVER_ERROR], 1, "etcdserver"),
+    ("write is not retried after a disconnect", write, [cuts], 1, "http://127.0.0.1"),
+    ("closed port is retried once", ask, [REFUSED], 2, "refused"),
+    (
+        "stream is retried on a new connection",
+        stream,
+        [IDLE_CONNECTION_CLOSED, IDLE_CONNECTION_CLOSED, GOOD],
+        3,
+        "",
+    ),
+    ("stream retries are limited", stream, [IDLE_CONNECTION_CLOSED], 4, "idle connection"),
+    ("missing pod is not retried", ask, [fails(404, "pods not found")], 1, "not found"),
+    ("error response of a member is returned", ask, [says(503, good=True)], 1, ""),
     ("an expired token ends a read at once", read, [fails(401, "Unauthorized")], 1, "Unauthorized"),
-    ("and a question", ask, [fails(401, "Unauthorized")], 1, "Unauthorized"),
-    ("hanging", read, [hangs], 1, "timed out"),
-    ("hanging under a question", ask, [hangs], 1, "timed out"),
-    ("hanging after a failure", read, [BROKEN, hangs], 2, "timed out"),
-    ("stalling after the head", ask, [stalls], 1, "timed out"),
-    ("dripping", ask, [drips], 1, "p:1/x"),
+    ("an expired token ends a proxy request at once", ask, [fails(401, "Unauthorized")], 1, "Unauthorized"),
+    ("read hangs", read, [hangs], 1, "timed out"),
+    ("proxy request hangs", ask, [hangs], 1, "timed out"),
+    ("read hangs after a failure", read, [SERVER_ERROR, hangs], 2, "timed out"),
+    ("response stalls after the headers", ask, [stall_after_headers], 1, "timed out"),
+    ("body arrives too slowly", ask, [drip_body], 1, "p:1/x"),
 ]
 
 
-@pytest.mark.parametrize("act, answers, requests, failure", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_patience(
-    act: t.Callable[[Kube], object], answers: list[Answer], requests: int, failure: str
+@pytest.mark.parametrize(
+    "act, answers, request_count, failure", [c[1:] for c in CASES], ids=[c[0] for c in CASES]
+)
+def test_requests_are_retried_only_when_safe_and_end_within_the_deadline(
+    act: t.Callable[[Kube], object], answers: list[Answer], request_count: int, failure: str
 ) -> None:
     with answering(*answers) as kube:
         started = time.monotonic()
@@ -167,34 +189,34 @@ def test_patience(
         else:
             assert act(kube) == {"good": True}
         assert time.monotonic() - started < 2 * DEADLINE
-        assert kube.request_count == requests
+        assert kube.request_count == request_count
 
 
-LIMIT = 1 << 20
+MAX_BYTES = 1 << 20
 
 
-def test_what_a_member_compresses_unasked_is_never_unpacked() -> None:
-    """Of a megabyte it could make a thousand."""
-    packed = gzip.compress(bytes(20 * LIMIT))
+def test_unrequested_gzip_response_of_a_member_is_not_decompressed() -> None:
+    """One compressed megabyte could expand to a thousand."""
+    compressed = gzip.compress(bytes(20 * MAX_BYTES))
 
-    def bomb(request: BaseHTTPRequestHandler) -> None:
+    def send_gzip_bomb(request: BaseHTTPRequestHandler) -> None:
         request.send_response(200)
         request.send_header("Content-Encoding", "gzip")
-        request.send_header("Content-Length", str(len(packed)))
+        request.send_header("Content-Length", str(len(compressed)))
         request.end_headers()
-        request.wfile.write(packed)
+        request.wfile.write(compressed)
 
-    with answering(bomb) as kube:
+    with answering(send_gzip_bomb) as kube:
         tracemalloc.start()
         try:
-            assert kube.proxy("n", "p", 1, "/x", max_bytes=LIMIT).body == packed
+            assert kube.proxy("n", "p", 1, "/x", max_bytes=MAX_BYTES).body == compressed
             _now, peak = tracemalloc.get_traced_memory()
         finally:
             tracemalloc.stop()
-    assert peak < 4 * LIMIT
+    assert peak < 4 * MAX_BYTES
 
 
-def test_an_expired_token_is_called_that() -> None:
+def test_rejected_token_is_reported_as_unauthorized_with_a_hint() -> None:
     for act in (read, ask, write):
         with answering(fails(401, "Unauthorized")) as kube, pytest.raises(PcError) as caught:
             act(kube)
@@ -204,40 +226,40 @@ def test_an_expired_token_is_called_that() -> None:
 
 
 def test_hanging_members_do_not_hold_up_the_others() -> None:
-    """Seven members hang at three questions each, while twenty other questions are asked."""
+    """Seven members hang on three requests each, while twenty other requests are sent."""
     arrived, released = threading.Semaphore(0), threading.Event()
 
-    def hangs_until_released(request: BaseHTTPRequestHandler) -> None:
+    def hang_until_released(request: BaseHTTPRequestHandler) -> None:
         arrived.release()
         released.wait()
         GOOD(request)
 
-    answers = [*[hangs_until_released] * 21, *[GOOD] * 20]
+    answers = [*[hang_until_released] * 21, *[GOOD] * 20]
     with answering(*answers, deadline=60) as kube, ThreadPoolExecutor(len(answers)) as pool:
         try:
-            hung = [pool.submit(ask, kube) for _question in range(21)]
-            assert all(arrived.acquire(timeout=60) for _question in hung)
-            others = [pool.submit(read, kube) for _question in range(20)]
+            hung = [pool.submit(ask, kube) for _request in range(21)]
+            assert all(arrived.acquire(timeout=60) for _request in hung)
+            others = [pool.submit(read, kube) for _request in range(20)]
             assert [other.result() for other in others] == [{"good": True}] * 20
-            assert not any(question.done() for question in hung)
+            assert not any(future.done() for future in hung)
         finally:
             released.set()
 
 
 def test_a_last_attempt_that_runs_out_of_time_does_not_hide_the_earlier_failure():
-    def cuts_late(request):
+    def disconnect_late(request):
         time.sleep(DEADLINE - 0.9)
         cuts(request)
 
-    with answering(cuts_late, hangs) as kube, pytest.raises(Unreachable) as caught:
+    with answering(disconnect_late, hangs) as kube, pytest.raises(Unreachable) as caught:
         read(kube)
     assert "timed out" not in str(caught.value)
 
 
 def test_every_one_of_many_hanging_requests_times_out() -> None:
     with answering(hangs) as kube, ThreadPoolExecutor(21) as pool:
-        questions = [pool.submit(ask, kube) for _question in range(21)]
-        for error in (question.exception() for question in questions):
+        futures = [pool.submit(ask, kube) for _request in range(21)]
+        for error in (future.exception() for future in futures):
             assert isinstance(error, Unreachable) and "timed out" in str(error)
 
 
@@ -251,17 +273,21 @@ DOMAINS = [
 
 
 @pytest.mark.parametrize("answers, domain", DOMAINS)
-def test_the_domain_of_pods_is_the_kubelets_or_not_known(answers: list[Answer], domain: str) -> None:
+def test_cluster_domain_is_read_from_the_kubelet_config_or_is_empty(
+    answers: list[Answer], domain: str
+) -> None:
     with answering(*answers) as kube:
         assert read_cluster_domain(kube, [{"metadata": {"name": "node"}}]) == domain
         assert read_cluster_domain(kube, []) == ""
 
 
-def test_all_that_is_made_is_dressed(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_object_defaults_are_injected_into_created_and_applied_objects(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     sent = []
     kube = Kube({"host": "http://127.0.0.1:9", "api_key": "k"})
     monkeypatch.setattr(
-        kube, "_request_json", lambda _method, _path, _doing, body, **_more: sent.append(body)
+        kube, "_request_json", lambda _method, _path, _description, body, **_options: sent.append(body)
     )
     kube.inject_defaults = lambda obj: {**obj, "worn": True}
     kube.create({"kind": "ConfigMap", "metadata": {"name": "x", "namespace": "n"}})

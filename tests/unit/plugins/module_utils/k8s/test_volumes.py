@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A volume is written only for the claim that it names itself, and as it was when that was seen."""
+"""A PersistentVolume is patched only if its claimRef matches the PVC, and only at the checked version."""
 
 from __future__ import annotations
 
@@ -24,18 +24,18 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.stor
 from tests.messages import mentions
 
 Object = dict[str, t.Any]
-MINE = ClaimRef("ns", "pc-b-1-source", "u1")
+OWN_PVC = ClaimRef("ns", "pc-b-1-source", "u1")
 
 
-class Volumes:
-    """One volume; ``busy`` times its controller is quicker than we are."""
+class FakeKube:
+    """Serves one PersistentVolume. The first ``conflicts`` patches lose a race with its controller."""
 
-    def __init__(self, ref: Object | None, busy: int = 0) -> None:
+    def __init__(self, ref: Object | None, conflicts: int = 0) -> None:
         self.live: Object | None = {
             "metadata": {"name": "pv-1", "resourceVersion": "1"},
             "spec": {"persistentVolumeReclaimPolicy": "Retain", **({"claimRef": ref} if ref else {})},
         }
-        self.busy = busy
+        self.conflicts = conflicts
         self.patches: list[Object] = []
 
     def get(self, kind: str, name: str, namespace: str = "") -> Object | None:
@@ -46,8 +46,8 @@ class Volumes:
         self, kind: str, _namespace: str, name: str, patch: Object, dry_run: bool = False
     ) -> Object:
         assert (kind, name) == ("PersistentVolume", "pv-1") and self.live
-        if self.busy:
-            self.busy -= 1
+        if self.conflicts:
+            self.conflicts -= 1
             self.live["metadata"]["resourceVersion"] += "1"
         if patch["metadata"]["resourceVersion"] != self.live["metadata"]["resourceVersion"]:
             raise Conflict("another version")
@@ -55,87 +55,92 @@ class Volumes:
         return self.live
 
 
-def claim(phase: str = "Bound", **other: str) -> Object:
-    meta = {"name": MINE.name, "namespace": MINE.namespace, "uid": MINE.uid, **other}
+def build_pvc(phase: str = "Bound", **overrides: str) -> Object:
+    meta = {"name": OWN_PVC.name, "namespace": OWN_PVC.namespace, "uid": OWN_PVC.uid, **overrides}
     return {"metadata": meta, "spec": {"volumeName": "pv-1"}, "status": {"phase": phase}}
 
 
-REF = MINE._asdict()
+REF = OWN_PVC._asdict()
 CASES: list[tuple[str, Object, Object | None, bool]] = [
-    ("its own, bound", claim(), REF, True),
-    ("a pending claim that names another team's", claim("Pending"), {**REF, "namespace": "team-b"}, False),
-    ("a pending claim that names a volume of its own name", claim("Pending"), REF, False),
-    ("another namespace's", claim(), {**REF, "namespace": "team-b"}, False),
-    ("another claim's", claim(), {**REF, "name": "data-pc-0"}, False),
-    ("that of a claim of this name that is gone", claim(), {**REF, "uid": "u0"}, False),
-    ("one that only waits for this name", claim(), {**REF, "uid": None}, False),
-    ("nobody's", claim(), None, False),
+    ("bound to this PVC", build_pvc(), REF, True),
+    (
+        "Pending PVC names a volume of another namespace",
+        build_pvc("Pending"),
+        {**REF, "namespace": "team-b"},
+        False,
+    ),
+    ("Pending PVC names a volume with a matching claimRef", build_pvc("Pending"), REF, False),
+    ("bound in another namespace", build_pvc(), {**REF, "namespace": "team-b"}, False),
+    ("bound to another PVC", build_pvc(), {**REF, "name": "data-pc-0"}, False),
+    ("bound to a deleted PVC of the same name", build_pvc(), {**REF, "uid": "u0"}, False),
+    ("only reserved for this name", build_pvc(), {**REF, "uid": None}, False),
+    ("no claimRef", build_pvc(), None, False),
 ]
 
 
-@pytest.mark.parametrize("found, ref, goes", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_a_volume_goes_with_the_claim_that_it_is_bound_to_and_no_other(
-    found: Object, ref: Object | None, goes: bool
+@pytest.mark.parametrize("pvc, ref, is_patched", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
+def test_reclaim_policy_is_set_to_delete_only_on_the_volume_bound_to_the_pvc(
+    pvc: Object, ref: Object | None, is_patched: bool
 ) -> None:
-    kube = Volumes(ref)
-    set_pv_reclaim_policy_to_delete(t.cast(Kube, kube), found)
-    assert kube.patches == ([{"persistentVolumeReclaimPolicy": "Delete"}] if goes else [])
+    kube = FakeKube(ref)
+    set_pv_reclaim_policy_to_delete(t.cast(Kube, kube), pvc)
+    assert kube.patches == ([{"persistentVolumeReclaimPolicy": "Delete"}] if is_patched else [])
 
 
-def test_a_volume_that_changes_meanwhile_is_judged_again() -> None:
-    kube = Volumes(REF, busy=3)
-    set_pv_reclaim_policy_to_delete(t.cast(Kube, kube), claim())
+def test_volume_patch_is_retried_a_limited_number_of_times_after_conflicts() -> None:
+    kube = FakeKube(REF, conflicts=3)
+    set_pv_reclaim_policy_to_delete(t.cast(Kube, kube), build_pvc())
     assert len(kube.patches) == 1
     with pytest.raises(Conflict):
-        set_pv_reclaim_policy_to_delete(t.cast(Kube, Volumes(REF, busy=99)), claim())
+        set_pv_reclaim_policy_to_delete(t.cast(Kube, FakeKube(REF, conflicts=99)), build_pvc())
 
 
-def test_a_volume_that_is_gone_needs_nothing() -> None:
-    kube = Volumes(REF)
+def test_missing_volume_is_ignored_for_deletion_but_is_a_conflict_for_other_patches() -> None:
+    kube = FakeKube(REF)
     kube.live = None
-    set_pv_reclaim_policy_to_delete(t.cast(Kube, kube), claim())
+    set_pv_reclaim_policy_to_delete(t.cast(Kube, kube), build_pvc())
     with pytest.raises(Conflict):
         patch_pv_after_owner_check(
-            t.cast(Kube, kube), "pv-1", build_reclaim_policy_patch("Retain"), make_claim_ref_matcher(MINE)
+            t.cast(Kube, kube), "pv-1", build_reclaim_policy_patch("Retain"), make_claim_ref_matcher(OWN_PVC)
         )
 
 
-def test_another_claims_volume_is_refused_by_name() -> None:
-    kube = Volumes({**REF, "namespace": "team-b"})
+def test_patching_the_volume_of_another_pvc_is_refused_with_both_names() -> None:
+    kube = FakeKube({**REF, "namespace": "team-b"})
     with pytest.raises(
         Refused, check=lambda error: mentions(error, "pv-1", "team-b/pc-b-1-source")
-    ) as refused:
+    ) as caught:
         patch_pv_after_owner_check(
-            t.cast(Kube, kube), "pv-1", build_reclaim_policy_patch("Retain"), make_claim_ref_matcher(MINE)
+            t.cast(Kube, kube), "pv-1", build_reclaim_policy_patch("Retain"), make_claim_ref_matcher(OWN_PVC)
         )
-    assert refused.value.reason == "volume_foreign" and kube.patches == []
+    assert caught.value.reason == "volume_foreign" and kube.patches == []
 
 
-def test_a_patch_keeps_the_version_that_its_own_look_had() -> None:
-    kube = Volumes(REF)
+def test_volume_patch_keeps_the_resource_version_that_the_caller_set() -> None:
+    kube = FakeKube(REF)
     with pytest.raises(Conflict):
         patch_pv_after_owner_check(
             t.cast(Kube, kube),
             "pv-1",
             build_reclaim_policy_patch("Retain", "0"),
-            make_claim_ref_matcher(MINE),
+            make_claim_ref_matcher(OWN_PVC),
         )
     patch_pv_after_owner_check(
-        t.cast(Kube, kube), "pv-1", build_reclaim_policy_patch("Retain", "1"), make_claim_ref_matcher(MINE)
+        t.cast(Kube, kube), "pv-1", build_reclaim_policy_patch("Retain", "1"), make_claim_ref_matcher(OWN_PVC)
     )
     assert kube.patches == [{"persistentVolumeReclaimPolicy": "Retain"}]
 
 
 @pytest.mark.parametrize(
-    "uid, fits", [("u1", True), ("", True), ("u2", False)], ids=["bound", "waits for it", "another's"]
+    "uid, matches", [("u1", True), ("", True), ("u2", False)], ids=["bound", "reserved", "another UID"]
 )
-def test_whom_a_volume_is_for(uid: str, fits: bool) -> None:
-    assert make_claim_ref_matcher(MINE)(MINE._replace(uid=uid)) is fits
-    assert make_claim_ref_matcher(MINE._replace(uid=""))(MINE._replace(uid=uid))
-    assert not make_claim_ref_matcher(MINE)(MINE._replace(uid=uid, name="other"))
+def test_claim_ref_matches_by_name_and_by_uid_when_both_uids_are_set(uid: str, matches: bool) -> None:
+    assert make_claim_ref_matcher(OWN_PVC)(OWN_PVC._replace(uid=uid)) is matches
+    assert make_claim_ref_matcher(OWN_PVC._replace(uid=""))(OWN_PVC._replace(uid=uid))
+    assert not make_claim_ref_matcher(OWN_PVC)(OWN_PVC._replace(uid=uid, name="other"))
 
 
-def test_a_volume_that_only_waits_for_a_claim_is_freed_before_it_goes() -> None:
+def test_deletion_patch_releases_a_volume_that_is_reserved_but_not_bound() -> None:
     assert "claimRef" not in build_pv_deletion_patch("1", "uid")["spec"]
     assert build_pv_deletion_patch("1", "")["spec"]["claimRef"] == {"uid": "discarded"}
 

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A budget that an operation has closed allows afterwards what it did before, whoever opens it."""
+"""An operation blocks evictions in the PodDisruptionBudget. Lifting the block restores the previous limit."""
 
 from __future__ import annotations
 
@@ -38,70 +38,70 @@ Object = dict[str, t.Any]
 LABELS = {"app": "robustmq"}
 
 
-def merged(old: t.Any, patch: t.Any) -> t.Any:
-    """What a JSON merge patch makes of it."""
+def apply_merge_patch(old: t.Any, patch: t.Any) -> t.Any:
+    """Return ``old`` with a JSON merge patch applied."""
     if not isinstance(patch, dict):
         return patch
-    found = dict(old) if isinstance(old, dict) else {}
+    result = dict(old) if isinstance(old, dict) else {}
     for key, value in patch.items():
         if value is None:
-            found.pop(key, None)
+            result.pop(key, None)
         else:
-            found[key] = merged(found.get(key), value)
-    return found
+            result[key] = apply_merge_patch(result.get(key), value)
+    return result
 
 
 class Cluster:
-    """It has a Lease and a budget."""
+    """Stores a Lease and a PodDisruptionBudget, and also acts as the cluster observer."""
 
-    def __init__(self, allows: Object | None = None, writable: bool = True) -> None:
-        self.kept: dict[str, Object] = {}
+    def __init__(self, limit: Object | None = None, writable: bool = True) -> None:
+        self.objects: dict[str, Object] = {}
         self.writable = writable
         self.observations: list[t.Any] = [HEALTHY]  # the last one is repeated
         self.patched_limits: list[Object] = []
-        if allows is not None:
-            spec = {"selector": {"matchLabels": LABELS}, **allows}
-            self.kept[disruption_budget.PDB_KIND] = {
+        if limit is not None:
+            spec = {"selector": {"matchLabels": LABELS}, **limit}
+            self.objects[disruption_budget.PDB_KIND] = {
                 "metadata": {"name": "pc", "namespace": "ns"},
                 "spec": spec,
             }
 
     def get(self, kind: str, _name: str, _namespace: str) -> Object | None:
-        return copy.deepcopy(self.kept.get(kind))
+        return copy.deepcopy(self.objects.get(kind))
 
     def observe(self) -> t.Any:
-        found = self.observations.pop(0) if len(self.observations) > 1 else self.observations[0]
-        if isinstance(found, Exception):
-            raise found
-        return found
+        observation = self.observations.pop(0) if len(self.observations) > 1 else self.observations[0]
+        if isinstance(observation, Exception):
+            raise observation
+        return observation
 
     def list_objects(self, *_arguments):
         return SimpleNamespace(items=[])
 
     def create(self, obj: Object) -> Object:
-        self.kept[obj["kind"]] = merged(obj, {"metadata": {"resourceVersion": "1"}})
-        return self.kept[obj["kind"]]
+        self.objects[obj["kind"]] = apply_merge_patch(obj, {"metadata": {"resourceVersion": "1"}})
+        return self.objects[obj["kind"]]
 
     def merge_patch(self, kind: str, _namespace: str, _name: str, patch: Object) -> Object:
         if kind == disruption_budget.PDB_KIND and not self.writable:
             raise Forbidden("may not patch poddisruptionbudgets")
-        self.kept[kind] = merged(self.kept[kind], patch)
+        self.objects[kind] = apply_merge_patch(self.objects[kind], patch)
         if kind == disruption_budget.PDB_KIND:
             self.patched_limits.append(self.allows)
-        return self.kept[kind]
+        return self.objects[kind]
 
     @property
     def allows(self) -> Object:
         return {
             key: value
-            for key, value in self.kept[disruption_budget.PDB_KIND]["spec"].items()
+            for key, value in self.objects[disruption_budget.PDB_KIND]["spec"].items()
             if key != "selector"
         }
 
     @property
     def closed(self) -> bool:
-        (seen,) = parse_matching_pdbs([self.kept[disruption_budget.PDB_KIND]], LABELS)
-        return seen.evictions_blocked
+        (pdb,) = parse_matching_pdbs([self.objects[disruption_budget.PDB_KIND]], LABELS)
+        return pdb.evictions_blocked
 
 
 def build_context(cluster: Cluster, lines: list[str]) -> t.Any:
@@ -117,24 +117,24 @@ def build_context(cluster: Cluster, lines: list[str]) -> t.Any:
 
 
 def run(cluster: Cluster, closes: bool = True) -> list[str]:
-    """An operation that writes; what it says."""
-    said: list[str] = []
-    ctx = build_context(cluster, said)
+    """Run an operation that takes the Lease, and return its progress lines."""
+    lines: list[str] = []
+    ctx = build_context(cluster, lines)
     with RunContext(ctx, "restart", blocks_evictions=closes) as lease:
         lease.take_lease()
-        if disruption_budget.PDB_KIND in cluster.kept and cluster.writable:
+        if disruption_budget.PDB_KIND in cluster.objects and cluster.writable:
             assert cluster.closed is closes
-    return said
+    return lines
 
 
-@pytest.mark.parametrize("allows", [{"maxUnavailable": 1}, {"maxUnavailable": "34%"}, {"minAvailable": 2}])
-def test_it_is_closed_meanwhile_and_as_it_was_afterwards(allows: Object) -> None:
-    cluster = Cluster(allows)
-    assert run(cluster) == [] and cluster.allows == allows and not cluster.closed
+@pytest.mark.parametrize("limit", [{"maxUnavailable": 1}, {"maxUnavailable": "34%"}, {"minAvailable": 2}])
+def test_pdb_blocks_evictions_during_an_operation_and_is_restored_afterwards(limit: Object) -> None:
+    cluster = Cluster(limit)
+    assert run(cluster) == [] and cluster.allows == limit and not cluster.closed
 
 
 @pytest.mark.parametrize("closes", [True, False])
-def test_one_that_was_left_closed_is_opened_by_the_next_operation(closes: bool) -> None:
+def test_pdb_left_blocked_is_restored_by_the_next_operation(closes: bool) -> None:
     cluster = Cluster({"minAvailable": 2})
     disruption_budget.block_evictions(t.cast(t.Any, cluster), "ns", "pc")
     assert cluster.closed and cluster.allows == {"minAvailable": "100%"}
@@ -147,22 +147,25 @@ def test_one_that_was_left_closed_is_opened_by_the_next_operation(closes: bool) 
 def test_min_available_is_restored_after_an_earlier_release_switched_the_field(closes: bool) -> None:
     cluster = Cluster({"maxUnavailable": 0})
     annotations = {EVICTIONS_BLOCKED_ANNOTATION: '{"minAvailable": 2}'}
-    cluster.kept[disruption_budget.PDB_KIND]["metadata"]["annotations"] = annotations
+    cluster.objects[disruption_budget.PDB_KIND]["metadata"]["annotations"] = annotations
     run(cluster, closes)
     assert not cluster.closed and cluster.allows == {"minAvailable": 2}
 
 
 @pytest.mark.parametrize(
-    "note", ["no table", "[]", "{}", '{"minAvailable": [2]}', '{"minAvailable": 2, "maxUnavailable": 1}']
+    "annotation",
+    ["no table", "[]", "{}", '{"minAvailable": [2]}', '{"minAvailable": 2, "maxUnavailable": 1}'],
 )
-def test_one_whose_note_somebody_has_written_over_allows_what_is_usual(note: str) -> None:
+def test_pdb_with_a_damaged_annotation_is_reset_to_max_unavailable_one(annotation: str) -> None:
     cluster = Cluster({"maxUnavailable": 0})
-    cluster.kept[disruption_budget.PDB_KIND]["metadata"]["annotations"] = {EVICTIONS_BLOCKED_ANNOTATION: note}
+    cluster.objects[disruption_budget.PDB_KIND]["metadata"]["annotations"] = {
+        EVICTIONS_BLOCKED_ANNOTATION: annotation
+    }
     run(cluster, closes=False)
     assert cluster.allows == {"maxUnavailable": 1}
 
 
-def test_one_that_somebody_has_opened_meanwhile_stays_as_he_wants_it() -> None:
+def test_pdb_edited_during_the_operation_keeps_the_edited_limit() -> None:
     cluster = Cluster({"maxUnavailable": 1})
     with disruption_budget.block_evictions_temporarily(t.cast(t.Any, cluster), "ns", "pc", print):
         spec = {"maxUnavailable": None, "minAvailable": 2}
@@ -171,11 +174,11 @@ def test_one_that_somebody_has_opened_meanwhile_stays_as_he_wants_it() -> None:
     assert cluster.allows == {"minAvailable": 2}
     assert (
         EVICTIONS_BLOCKED_ANNOTATION
-        not in cluster.kept[disruption_budget.PDB_KIND]["metadata"]["annotations"]
+        not in cluster.objects[disruption_budget.PDB_KIND]["metadata"]["annotations"]
     )
 
 
-def test_who_has_lost_the_lease_leaves_it_to_the_next() -> None:
+def test_run_that_lost_the_lease_leaves_the_pdb_blocked() -> None:
     cluster = Cluster({"maxUnavailable": 1})
     with disruption_budget.block_evictions_temporarily(
         t.cast(t.Any, cluster), "ns", "pc", print, has_lease=lambda: False
@@ -184,18 +187,18 @@ def test_who_has_lost_the_lease_leaves_it_to_the_next() -> None:
     assert cluster.closed
 
 
-def test_one_that_cannot_be_opened_is_told() -> None:
-    cluster, said = Cluster({"maxUnavailable": 1}), list[str]()
-    with disruption_budget.block_evictions_temporarily(t.cast(t.Any, cluster), "ns", "pc", said.append):
+def test_failure_to_unblock_the_pdb_is_logged() -> None:
+    cluster, lines = Cluster({"maxUnavailable": 1}), list[str]()
+    with disruption_budget.block_evictions_temporarily(t.cast(t.Any, cluster), "ns", "pc", lines.append):
         cluster.writable = False
-    assert len(said) == 1 and "may not patch poddisruptionbudgets" in said[0]
-    assert said != run(Cluster({"maxUnavailable": 1}, writable=False)), "it differs from a failure to close"
+    assert len(lines) == 1 and "may not patch poddisruptionbudgets" in lines[0]
+    assert lines != run(Cluster({"maxUnavailable": 1}, writable=False)), "must differ from a failure to block"
 
 
-def test_what_cannot_be_closed_is_told_and_holds_up_nobody() -> None:
-    (said,) = run(Cluster({"maxUnavailable": 1}, writable=False))
-    assert "may not patch poddisruptionbudgets" in said
-    assert run(Cluster()) == [], "no budget, nothing to close"
+def test_failure_to_block_the_pdb_is_logged_and_does_not_stop_the_operation() -> None:
+    (line,) = run(Cluster({"maxUnavailable": 1}, writable=False))
+    assert "may not patch poddisruptionbudgets" in line
+    assert run(Cluster()) == [], "without a PodDisruptionBudget there is nothing to block"
 
 
 def test_an_account_that_may_not_read_the_pdb_is_not_told_that_evictions_stay_blocked() -> None:
@@ -242,20 +245,20 @@ def test_a_run_lifts_its_own_block_without_a_health_check():
     assert not cluster.closed
 
 
-@pytest.mark.parametrize("replicas, stays", [(0, False), (3, True)])
-def test_a_hibernated_cluster_needs_no_block_but_a_waking_cluster_does(replicas, stays):
+@pytest.mark.parametrize("replicas, stays_blocked", [(0, False), (3, True)])
+def test_a_hibernated_cluster_needs_no_block_but_a_waking_cluster_does(replicas, stays_blocked):
     sts = replace(HEALTHY.sts, replicas=replicas, annotations={HIBERNATION_ANNOTATION: "{}"})
     cluster = build_blocked_cluster(replace(HEALTHY, sts=sts, members=HEALTHY.members[:replicas]))
-    assert run_context.lift_block_of_killed_run(build_context(cluster, []), "deploy", 0) is not stays
-    assert cluster.closed is stays
+    assert run_context.lift_block_of_killed_run(build_context(cluster, []), "deploy", 0) is not stays_blocked
+    assert cluster.closed is stays_blocked
 
 
 def test_the_block_is_lifted_when_the_member_returns_and_a_second_run_takes_no_lease():
     cluster = build_blocked_cluster(MEMBER_STARTING, MEMBER_STARTING, HEALTHY)
     assert run_context.lift_block_of_killed_run(build_context(cluster, []), "deploy") and not cluster.closed
-    del cluster.kept["Lease"]
+    del cluster.objects["Lease"]
     assert run_context.lift_block_of_killed_run(build_context(cluster, []), "deploy")
-    assert "Lease" not in cluster.kept
+    assert "Lease" not in cluster.objects
 
 
 def test_a_run_without_the_lease_lifts_no_block():

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""While a restore is not finished nothing else changes the cluster, also where it began while somebody waited
-for the Lease, and was killed.
+"""An unfinished restore blocks other operations.
+
+This also holds for a restore that started, and was killed, while the other operation waited for the Lease.
 """
 
 from __future__ import annotations
@@ -17,28 +18,28 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal
 
-ID = "20261125-070501-4f3a"
+BACKUP_ID = "20261125-070501-4f3a"
 UNFINISHED_JOURNAL = journal.RestoreJournal(
-    ID, "run", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, 3, {}
+    BACKUP_ID, "run", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, 3, {}
 )
 
 
-class Cluster:
-    """A restore begins in it when its Lease is taken, and ends by being killed."""
+class FakeKube:
+    """An API server on which the journal of a killed restore appears when the Lease is created."""
 
-    def __init__(self, coming: dict[str, t.Any] | None) -> None:
-        self.coming = coming
-        self.note: dict[str, t.Any] | None = None
+    def __init__(self, pending_journal: dict[str, t.Any] | None) -> None:
+        self.pending_journal = pending_journal
+        self.journal_config_map: dict[str, t.Any] | None = None
         self.released = False
 
     def get(self, kind: str, _name: str, _namespace: str) -> dict[str, t.Any] | None:
-        return self.note if kind == "ConfigMap" else None
+        return self.journal_config_map if kind == "ConfigMap" else None
 
     def list_objects(self, *_arguments):
         return SimpleNamespace(items=[])
 
     def create(self, obj: dict[str, t.Any]) -> dict[str, t.Any]:
-        self.note = self.coming
+        self.journal_config_map = self.pending_journal
         return {**obj, "metadata": {**obj["metadata"], "resourceVersion": "1"}}
 
     def merge_patch(
@@ -48,33 +49,35 @@ class Cluster:
         return {"metadata": {"resourceVersion": "2"}}
 
 
-def begin(cluster: Cluster, operation: str) -> None:
-    job = t.cast(t.Any, SimpleNamespace(kube=cluster, namespace="ns", name="pc"))
-    job.progress = SimpleNamespace(log=print)
-    with RunContext(job, operation) as lease:
+def start_operation(kube: FakeKube, operation: str) -> None:
+    ctx = t.cast(t.Any, SimpleNamespace(kube=kube, namespace="ns", name="pc"))
+    ctx.progress = SimpleNamespace(log=print)
+    with RunContext(ctx, operation) as lease:
         try:
             lease.take_lease()
         except Refused:
-            assert cluster.released and not lease.has_lease, "whoever goes on all the same may not write"
+            assert kube.released and not lease.has_lease, "a refused run must not keep the Lease"
             raise
-        assert lease.has_lease and not cluster.released
-    assert cluster.released
+        assert lease.has_lease and not kube.released
+    assert kube.released
 
 
 def test_backups_continue_until_the_restore_stops_members():
-    begin(Cluster(journal.build_unsigned_config_map(UNFINISHED_JOURNAL)), "backup")
-    with pytest.raises(Refused, match=ID):
-        begin(Cluster(journal.build_unsigned_config_map(replace(UNFINISHED_JOURNAL, stopped=True))), "backup")
+    start_operation(FakeKube(journal.build_unsigned_config_map(UNFINISHED_JOURNAL)), "backup")
+    with pytest.raises(Refused, match=BACKUP_ID):
+        start_operation(
+            FakeKube(journal.build_unsigned_config_map(replace(UNFINISHED_JOURNAL, stopped=True))), "backup"
+        )
 
 
 @pytest.mark.parametrize("operation", ["expand", "replace_member", "upgrade"])
-def test_nothing_else_begins_while_a_restore_is_unfinished(operation: str) -> None:
-    cluster = Cluster(journal.build_unsigned_config_map(UNFINISHED_JOURNAL))
-    with pytest.raises(Refused) as refused:
-        begin(cluster, operation)
-    assert refused.value.reason == "restore_unfinished"
-    begin(Cluster(None), operation)
+def test_other_operations_are_refused_while_a_restore_is_unfinished(operation: str) -> None:
+    kube = FakeKube(journal.build_unsigned_config_map(UNFINISHED_JOURNAL))
+    with pytest.raises(Refused) as caught:
+        start_operation(kube, operation)
+    assert caught.value.reason == "restore_unfinished"
+    start_operation(FakeKube(None), operation)
 
 
-def test_the_restore_itself_goes_on() -> None:
-    begin(Cluster(journal.build_unsigned_config_map(UNFINISHED_JOURNAL)), "restore")
+def test_restore_may_take_the_lease_while_a_restore_is_unfinished() -> None:
+    start_operation(FakeKube(journal.build_unsigned_config_map(UNFINISHED_JOURNAL)), "restore")

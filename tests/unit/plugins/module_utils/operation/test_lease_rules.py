@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who may change a cluster now, by what its Lease says and how long it has stood still."""
+"""Whether a run may take the Lease, based on its spec and on how long it has been unchanged."""
 
 from __future__ import annotations
 
@@ -19,11 +19,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from tests.messages import mentions
 
 NOW = 1_800_000_000.25
-ME = "here:1:ab upgrade"
+OWN_IDENTITY = "here:1:ab upgrade"
 
 
-def lease(
-    holder: str | None = "there:7:cd rollback", renewed: float | None = 3.0, duration: int | None = 15
+def build_lease(
+    holder: str | None = "there:7:cd rollback",
+    renewed_seconds_ago: float | None = 3.0,
+    duration: int | None = 15,
 ) -> dict[str, t.Any]:
     spec = {
         "holderIdentity": holder,
@@ -32,55 +34,70 @@ def lease(
         "acquireTime": format_kubernetes_microtime(NOW - 300),
     }
     return {
-        "spec": {**spec, "renewTime": None if renewed is None else format_kubernetes_microtime(NOW - renewed)}
+        "spec": {
+            **spec,
+            "renewTime": None
+            if renewed_seconds_ago is None
+            else format_kubernetes_microtime(NOW - renewed_seconds_ago),
+        }
     }
 
 
 CASES: list[tuple[str, dict[str, t.Any] | None, float, bool, str]] = [
-    ("there is none", None, 0, False, "create"),
-    ("nobody holds it", lease(None), 0, False, "take"),
-    ("it was released", lease(""), 0, True, "take"),
-    ("our own, whose making was not answered", lease(ME), 0, True, "take"),
-    ("another's, just seen", lease(), 0, False, "wait"),
-    ("another's, renewed under our eyes", lease(), 0, True, "refuse"),
-    ("it has stood still for its duration", lease(), 15, False, "take"),
-    ("it was renewed, and then stood still", lease(), 15, True, "take"),
-    ("it stands still, not yet long enough", lease(), 14.9, False, "wait"),
-    ("a holder that asks for more time gets it", lease(duration=40), 20, False, "wait"),
-    ("one that wants it for ever gets a minute", lease(renewed=-1e8, duration=2**31 - 1), 60, False, "take"),
-    ("no longer, and no shorter", lease(duration=2**31 - 1), 59, False, "wait"),
-    ("left by a run of yesterday", lease(renewed=80_000), 0, False, "take"),
-    ("old by a clock that may differ by a minute", lease(renewed=70), 0, False, "wait"),
-    ("its holder's clock is ahead", lease(renewed=-3600), 0, False, "wait"),
-    ("it does not say when it was renewed", lease(renewed=None), 0, False, "wait"),
-    ("it does not say for how long", lease(duration=None), 15, False, "take"),
+    ("no Lease", None, 0, False, "create"),
+    ("no holder", build_lease(None), 0, False, "take"),
+    ("released", build_lease(""), 0, True, "take"),
+    ("own Lease, create response was lost", build_lease(OWN_IDENTITY), 0, True, "take"),
+    ("another holder, first observation", build_lease(), 0, False, "wait"),
+    ("another holder, renewed while waiting", build_lease(), 0, True, "refuse"),
+    ("unchanged for its duration", build_lease(), 15, False, "take"),
+    ("renewed, then unchanged for its duration", build_lease(), 15, True, "take"),
+    ("unchanged for less than its duration", build_lease(), 14.9, False, "wait"),
+    ("a longer duration is respected", build_lease(duration=40), 20, False, "wait"),
+    (
+        "huge duration, taken after a minute",
+        build_lease(renewed_seconds_ago=-1e8, duration=2**31 - 1),
+        60,
+        False,
+        "take",
+    ),
+    ("huge duration, not taken before a minute", build_lease(duration=2**31 - 1), 59, False, "wait"),
+    ("left by a run of yesterday", build_lease(renewed_seconds_ago=80_000), 0, False, "take"),
+    ("expired only within a minute of clock skew", build_lease(renewed_seconds_ago=70), 0, False, "wait"),
+    ("the holder's clock is ahead", build_lease(renewed_seconds_ago=-3600), 0, False, "wait"),
+    ("no renewTime", build_lease(renewed_seconds_ago=None), 0, False, "wait"),
+    ("no duration", build_lease(duration=None), 15, False, "take"),
 ]
 
 
-@pytest.mark.parametrize("found, still, renewed, action", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_turns(found: dict[str, t.Any] | None, still: float, renewed: bool, action: str) -> None:
-    assert decide_lease_action(found, ME, NOW, still, renewed).action == action
+@pytest.mark.parametrize(
+    "current, unchanged_seconds, was_renewed, action", [c[1:] for c in CASES], ids=[c[0] for c in CASES]
+)
+def test_lease_action_depends_on_the_holder_the_renewals_and_the_duration(
+    current: dict[str, t.Any] | None, unchanged_seconds: float, was_renewed: bool, action: str
+) -> None:
+    assert decide_lease_action(current, OWN_IDENTITY, NOW, unchanged_seconds, was_renewed).action == action
 
 
-def test_a_wait_says_how_long() -> None:
-    assert decide_lease_action(lease(), ME, NOW, unchanged_seconds=5).wait_seconds == 10
+def test_lease_wait_lasts_for_the_rest_of_the_lease_duration() -> None:
+    assert decide_lease_action(build_lease(), OWN_IDENTITY, NOW, unchanged_seconds=5).wait_seconds == 10
 
 
-def test_the_longest_wait_is_one_that_an_operation_has_time_for() -> None:
-    longest = decide_lease_action(lease(duration=2**31 - 1), ME, NOW).wait_seconds
+def test_longest_lease_wait_is_shorter_than_the_default_wait_timeout() -> None:
+    longest = decide_lease_action(build_lease(duration=2**31 - 1), OWN_IDENTITY, NOW).wait_seconds
     assert longest < inspect.signature(Lease).parameters["wait"].default
 
 
-def test_a_holder_is_told_with_operation_and_age() -> None:
-    assert mentions(describe_lease_holder(lease(), NOW), "rollback", "there:7:cd", 300, 3)
+def test_lease_holder_is_described_with_operation_and_age() -> None:
+    assert mentions(describe_lease_holder(build_lease(), NOW), "rollback", "there:7:cd", 300, 3)
     unknown = describe_lease_holder({"spec": {"holderIdentity": "kubectl"}}, NOW)
     assert mentions(unknown, "kubectl") and "None" not in unknown and not any(map(str.isdigit, unknown))
 
 
-def test_a_change_of_hands_is_counted() -> None:
-    assert build_spec_to_acquire_lease(None, ME, NOW)["leaseTransitions"] == 0
-    assert build_spec_to_acquire_lease(lease(), ME, NOW) == {
-        "holderIdentity": ME,
+def test_acquiring_a_lease_from_another_holder_increments_lease_transitions() -> None:
+    assert build_spec_to_acquire_lease(None, OWN_IDENTITY, NOW)["leaseTransitions"] == 0
+    assert build_spec_to_acquire_lease(build_lease(), OWN_IDENTITY, NOW) == {
+        "holderIdentity": OWN_IDENTITY,
         "leaseDurationSeconds": 15,
         "acquireTime": "2027-01-15T08:00:00.250000Z",
         "renewTime": "2027-01-15T08:00:00.250000Z",

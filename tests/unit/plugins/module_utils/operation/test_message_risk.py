@@ -31,7 +31,9 @@ SAMPLE = b'storage_engine_ops_fail_total{operation="write"} 12\n'
         (Unreachable("No answer."), None),
     ],
 )
-def test_only_one_complete_sample_is_a_count(reply: object, count: int | None) -> None:
+def test_failed_write_count_is_read_only_from_exactly_one_complete_metric_sample(
+    reply: object, count: int | None
+) -> None:
     kube = mock.Mock(proxy=mock.Mock(side_effect=[reply]), is_allowed=mock.Mock(return_value=False))
     assert write_failures.read_failed_write_count(kube, "ns", "broker", profiles.PROFILES["v0_4"]) == count
     assert kube.proxy.call_args.kwargs["timeout_seconds"] <= 1
@@ -49,7 +51,7 @@ def test_only_one_complete_sample_is_a_count(reply: object, count: int | None) -
         (5, "new", 5, 5),
     ],
 )
-def test_a_restart_or_a_missing_reading_never_counts_as_zero(
+def test_failed_writes_are_never_counted_as_zero_after_a_restart_or_a_missing_reading(
     first: int | None, process: str, last: int | None, count: int | None
 ) -> None:
     before, after = message_risk.FailureCounter("same", first), message_risk.FailureCounter(process, last)

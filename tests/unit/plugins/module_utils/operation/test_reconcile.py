@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The one loop: what it does with a conflict, a silence, a lost Lease, a failure, and an end."""
+"""How the reconcile loop handles conflicts, API outages, a lost Lease, failures and completion."""
 
 from __future__ import annotations
 
@@ -34,96 +34,96 @@ from tests.messages import mentions
 
 
 @dataclass(frozen=True)
-class Seen:
-    """A state: how many passes there were, and how many of them wrote."""
+class State:
+    """An observed state: the number of iterations so far, and how many of them wrote."""
 
-    passes: int
+    iterations: int
     writes: int
-    back: bool = False
+    is_rolling_back: bool = False
     at: float | None = 0.0
 
 
 class Write(t.NamedTuple):
-    """A write that fails as it is told to, and may say what follows it."""
+    """A write action that raises ``failure``, if set. ``then`` is the action that follows the write."""
 
     failure: Exception | None = None
     then: t.Any = None
 
 
 class Done(t.NamedTuple):
-    """The end."""
+    """The final action of a successful run."""
 
 
-HELD = Hold((Reason("lagging", "it lags"),))
+HOLD = Hold((Reason("lagging", "it lags"),))
 WAIT = Wait((Reason("not_stable", "not yet"),))
 
 
-class Lease:
-    """A Lease that somebody else may have."""
+class FakeLease:
+    """A Lease that another run may hold."""
 
     def __init__(self, held: bool = True, lost: str = "") -> None:
-        self.has_lease, self.lease_loss_description, self.taken = held, lost, 0
+        self.has_lease, self.lease_loss_description, self.take_count = held, lost, 0
 
     def take_lease(self) -> None:
-        self.taken += 1
+        self.take_count += 1
 
 
 @dataclass(frozen=True)
-class Patient:
-    """A goal that gives an absent API server all the time that there is."""
+class FakeOptions:
+    """Options whose default step timeout outlasts any API server outage."""
 
     step_timeout: float = 1e12
 
 
 @dataclass
-class Script(Operation[Seen]):
-    """An operation that decides what a list says; after it, the end."""
+class ScriptedOperation(Operation[State]):
+    """An operation that takes its actions from a list, and then returns Done."""
 
     actions: list[t.Any]
-    silent: int = 0  # observations that fail
-    undo: bool = False
-    acted: int = 0
-    idled: list[bool] = field(default_factory=list)
-    seen: list[Seen] = field(default_factory=list)
+    failing_observations: int = 0  # how many observations raise Unreachable
+    can_roll_back: bool = False
+    act_count: int = 0
+    did_write_before_wait: list[bool] = field(default_factory=list)
+    states: list[State] = field(default_factory=list)
     final_action_types = (Done,)
     poll_interval_seconds = 0.0
-    options = Patient()
+    options = FakeOptions()
 
-    def observe(self, previous: Iteration[Seen] | None) -> Seen:
-        if previous is not None and self.silent > 0:
-            self.silent -= 1
+    def observe(self, previous: Iteration[State] | None) -> State:
+        if previous is not None and self.failing_observations > 0:
+            self.failing_observations -= 1
             raise Unreachable("away")
-        last = previous.state if previous else Seen(0, 0)
+        last = previous.state if previous else State(0, 0)
         wrote = previous.did_write if previous else False
-        self.seen.append(Seen(last.passes + 1, last.writes + wrote, last.back))
-        return self.seen[-1]
+        self.states.append(State(last.iterations + 1, last.writes + wrote, last.is_rolling_back))
+        return self.states[-1]
 
-    def decide(self, state: Seen) -> t.Any:
+    def decide(self, state: State) -> t.Any:
         return self.actions.pop(0) if self.actions else Done()
 
-    def format_progress_lines(self, state: Seen, action: t.Any) -> t.Iterable[str]:
+    def format_progress_lines(self, state: State, action: t.Any) -> t.Iterable[str]:
         return [type(action).__name__]
 
-    def act(self, action: t.Any, state: Seen) -> bool:
-        self.acted += 1
+    def act(self, action: t.Any, state: State) -> bool:
+        self.act_count += 1
         if action.failure:
             raise action.failure
         return True
 
-    def wait_for_next_iteration(self, iteration: Iteration[Seen]) -> Iteration[Seen]:
-        self.idled.append(iteration.did_write)
+    def wait_for_next_iteration(self, iteration: Iteration[State]) -> Iteration[State]:
+        self.did_write_before_wait.append(iteration.did_write)
         return iteration
 
-    def start_rollback(self, state: Seen, failure: PcError) -> Seen | None:
-        if not self.undo:
+    def start_rollback(self, state: State, failure: PcError) -> State | None:
+        if not self.can_roll_back:
             return None
-        self.undo = False
-        return Seen(state.passes, state.writes, True)
+        self.can_roll_back = False
+        return State(state.iterations, state.writes, True)
 
 
 @dataclass
-class Hearer:
-    """Whoever reads the lines."""
+class FakeProgress:
+    """Collects the progress lines."""
 
     abandoned: bool = False
     lines: list[str] = field(default_factory=list)
@@ -132,171 +132,192 @@ class Hearer:
         self.lines.append(line)
 
 
-def run(
-    script: Script, lease: Lease | None = None, hearer: Hearer | None = None
-) -> tuple[reconcile.LoopResult[Seen], list[str]]:
-    hearer = hearer or Hearer()
-    return ReconcileLoop(script, lease or Lease(), hearer).run(), hearer.lines
+def run_loop(
+    operation: ScriptedOperation, lease: FakeLease | None = None, progress: FakeProgress | None = None
+) -> tuple[reconcile.LoopResult[State], list[str]]:
+    progress = progress or FakeProgress()
+    return ReconcileLoop(operation, lease or FakeLease(), progress).run(), progress.lines
 
 
 CASES: list[tuple[str, list[t.Any], t.Any, int]] = [
     ("there is nothing to do", [], Done(), 0),
     ("each write counts", [Write(), WAIT, Write()], Done(), 2),
-    ("what was changed meanwhile is decided again", [Write(Conflict("changed")), Write()], Done(), 1),
-    ("an API server that goes away decides nothing", [Write(Unreachable("away")), Write()], Done(), 1),
-    ("a hold ends it", [Write(), HELD, Write()], HELD, 1),
-    ("a write may be the last before a hold", [Write(then=HELD), Write()], HELD, 1),
-    ("it is not, where it was not written", [Write(Conflict("changed"), then=HELD)], Done(), 0),
+    ("a conflict leads to a new decision", [Write(Conflict("changed")), Write()], Done(), 1),
+    ("an API outage does not end the loop", [Write(Unreachable("away")), Write()], Done(), 1),
+    ("a hold ends the loop", [Write(), HOLD, Write()], HOLD, 1),
+    ("a write may be the last before a hold", [Write(then=HOLD), Write()], HOLD, 1),
+    ("the hold after a failed write is skipped", [Write(Conflict("changed"), then=HOLD)], Done(), 0),
 ]
 
 
-@pytest.mark.parametrize("actions, end, writes", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_how_it_ends(actions: list[t.Any], end: t.Any, writes: int) -> None:
-    ended, _lines = run(Script(list(actions)))
-    assert (ended.action, ended.write_count, ended.rollback_cause) == (end, writes, None)
+@pytest.mark.parametrize(
+    "actions, final_action, write_count", [c[1:] for c in CASES], ids=[c[0] for c in CASES]
+)
+def test_reconcile_loop_returns_the_final_action_and_the_number_of_writes(
+    actions: list[t.Any], final_action: t.Any, write_count: int
+) -> None:
+    result, _lines = run_loop(ScriptedOperation(list(actions)))
+    assert (result.action, result.write_count, result.rollback_cause) == (final_action, write_count, None)
 
 
 def test_a_field_conflict_is_never_retried() -> None:
-    script = Script([Write(FieldConflict("helm owns the field")), Write()])
+    operation = ScriptedOperation([Write(FieldConflict("helm owns the field")), Write()])
     with pytest.raises(FieldConflict):
-        run(script)
-    assert script.acted == 1
+        run_loop(operation)
+    assert operation.act_count == 1
 
 
 def test_without_the_lease_nothing_is_written() -> None:
-    script = Script([Write(), Write()])
-    ended, _lines = run(script, Lease(held=False))
-    assert (script.acted, ended.write_count) == (0, 0)
+    operation = ScriptedOperation([Write(), Write()])
+    result, _lines = run_loop(operation, FakeLease(held=False))
+    assert (operation.act_count, result.write_count) == (0, 0)
 
 
-@pytest.mark.parametrize("action", [Write(), WAIT, HELD], ids=["a write", "a wait", "a hold"])
+@pytest.mark.parametrize("action", [Write(), WAIT, HOLD], ids=["a write", "a wait", "a hold"])
 @pytest.mark.parametrize(
-    "lease, hearer, code",
-    [(Lease(lost="another"), Hearer(), "lease_lost"), (Lease(), Hearer(abandoned=True), "abandoned")],
-    ids=["the Lease is lost", "nobody is left to hear of it"],
+    "lease, progress, code",
+    [
+        (FakeLease(lost="another"), FakeProgress(), "lease_lost"),
+        (FakeLease(), FakeProgress(abandoned=True), "abandoned"),
+    ],
+    ids=["the Lease is lost", "the run is abandoned"],
 )
-def test_whoever_may_not_act_stops(action: t.Any, lease: Lease, hearer: Hearer, code: str) -> None:
-    script = Script([action])
-    ended, _lines = run(script, lease, hearer)
-    assert isinstance(ended.action, Hold) and ended.action.reasons[0].code == code
-    assert script.acted == 0
+def test_loop_stops_without_writing_when_the_lease_is_lost_or_the_run_is_abandoned(
+    action: t.Any, lease: FakeLease, progress: FakeProgress, code: str
+) -> None:
+    operation = ScriptedOperation([action])
+    result, _lines = run_loop(operation, lease, progress)
+    assert isinstance(result.action, Hold) and result.action.reasons[0].code == code
+    assert operation.act_count == 0
 
 
-def test_what_is_done_is_done_whoever_has_the_lease() -> None:
-    assert run(Script([]), Lease(lost="another"))[0].action == Done()
+def test_finished_operation_succeeds_even_when_the_lease_is_lost() -> None:
+    assert run_loop(ScriptedOperation([]), FakeLease(lost="another"))[0].action == Done()
 
 
-def test_the_lease_is_taken_for_writes_alone() -> None:
-    lease = Lease()
-    run(Script([WAIT, WAIT]), lease)
-    assert lease.taken == 0
+def test_loop_does_not_take_the_lease_while_it_only_waits() -> None:
+    lease = FakeLease()
+    run_loop(ScriptedOperation([WAIT, WAIT]), lease)
+    assert lease.take_count == 0
 
 
-def test_what_was_observed_before_a_long_wait_for_the_lease_is_not_acted_on(
+def test_loop_observes_again_after_a_long_wait_for_the_lease(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     times = iter([0.0, 5.0, 5.0, 6.0, 6.1, 7.0])
     monkeypatch.setattr(reconcile.time, "monotonic", lambda: next(times))
-    script = Script([Write(), Write()])
-    ended, lines = run(script)
-    assert (script.acted, ended.write_count, lines) == (1, 1, ["Write", "Done"])
+    operation = ScriptedOperation([Write(), Write()])
+    result, lines = run_loop(operation)
+    assert (operation.act_count, result.write_count, lines) == (1, 1, ["Write", "Done"])
 
 
-def test_a_silence_is_waited_for_and_keeps_what_was_seen() -> None:
-    script = Script([Write()], silent=3)
-    ended, lines = run(script)
-    assert ended.state == Seen(2, 1) and lines.count(wait.API_UNREACHABLE_MESSAGE) == 3
+def test_loop_waits_out_an_api_outage_and_keeps_its_state() -> None:
+    operation = ScriptedOperation([Write()], failing_observations=3)
+    result, lines = run_loop(operation)
+    assert result.state == State(2, 1) and lines.count(wait.API_UNREACHABLE_MESSAGE) == 3
 
 
-def test_what_has_taken_hours_is_not_lost_for_a_silence_after_it(monkeypatch: pytest.MonkeyPatch) -> None:
-    class Long(Script):
-        options = Patient(step_timeout=60.0)
+def test_duration_of_a_long_write_does_not_count_toward_the_api_outage_timeout(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    class SlowOperation(ScriptedOperation):
+        options = FakeOptions(step_timeout=60.0)
         now = 0.0
 
-        def act(self, action: t.Any, state: Seen) -> bool:
-            Long.now += 3600.0
+        def act(self, action: t.Any, state: State) -> bool:
+            SlowOperation.now += 3600.0
             return super().act(action, state)
 
-    monkeypatch.setattr(reconcile.time, "monotonic", lambda: Long.now)
-    assert run(Long([Write()], silent=1))[0].write_count == 1
+    monkeypatch.setattr(reconcile.time, "monotonic", lambda: SlowOperation.now)
+    assert run_loop(SlowOperation([Write()], failing_observations=1))[0].write_count == 1
 
 
-def test_a_first_observation_that_fails_is_a_failure() -> None:
-    class Away(Script):
-        def observe(self, previous: Iteration[Seen] | None) -> Seen:
+def test_loop_fails_when_the_first_observation_fails() -> None:
+    class UnreachableOperation(ScriptedOperation):
+        def observe(self, previous: Iteration[State] | None) -> State:
             raise Unreachable("away")
 
     with pytest.raises(Unreachable):
-        run(Away([]))
+        run_loop(UnreachableOperation([]))
 
 
-def test_a_failure_ends_it_where_there_is_no_way_back() -> None:
-    script = Script([Write(), Write(Forbidden("no"))])
-    loop = ReconcileLoop(script, Lease(), Hearer())
+def test_failed_write_is_raised_when_the_operation_cannot_roll_back() -> None:
+    operation = ScriptedOperation([Write(), Write(Forbidden("no"))])
+    loop = ReconcileLoop(operation, FakeLease(), FakeProgress())
     with pytest.raises(Forbidden):
         loop.run()
-    assert loop.write_count == 1, "whoever reports the failure knows what was written before it"
+    assert loop.write_count == 1, "the write count must survive the failure"
 
 
-@pytest.mark.parametrize("failing", [Write(Forbidden("no")), HELD], ids=["a failure", "a hold"])
-def test_where_there_is_a_way_back_it_goes_on_from_there(failing: t.Any) -> None:
-    ended, _lines = run(Script([Write(), failing, Write()], undo=True))
-    assert ended.state.back and ended.write_count == 2 and isinstance(ended.action, Done)
-    assert ended.rollback_cause is not None and ended.rollback_cause.reason == (
-        "lagging" if failing is HELD else "forbidden"
+@pytest.mark.parametrize("failing", [Write(Forbidden("no")), HOLD], ids=["a failure", "a hold"])
+def test_failure_or_hold_starts_a_rollback_when_the_operation_supports_it(failing: t.Any) -> None:
+    result, _lines = run_loop(ScriptedOperation([Write(), failing, Write()], can_roll_back=True))
+    assert result.state.is_rolling_back and result.write_count == 2 and isinstance(result.action, Done)
+    assert result.rollback_cause is not None and result.rollback_cause.reason == (
+        "lagging" if failing is HOLD else "forbidden"
     )
 
 
-def test_a_watcher_sees_every_pass_before_its_write() -> None:
+def test_watcher_is_called_in_every_iteration_before_the_write() -> None:
     class Watcher:
         def __init__(self) -> None:
-            self.saw_: list[tuple[str, int]] = []
+            self.iterations_seen: list[tuple[str, int]] = []
 
-        def on_iteration(self, state: Seen, action: t.Any) -> None:
-            self.saw_.append((type(action).__name__, script.acted))
+        def on_iteration(self, state: State, action: t.Any) -> None:
+            self.iterations_seen.append((type(action).__name__, operation.act_count))
 
-    script, watcher = Script([Write(), WAIT]), Watcher()
-    ReconcileLoop(script, Lease(), Hearer(), [watcher]).run()
-    assert watcher.saw_ == [("Write", 0), ("Wait", 1), ("Done", 1)]
+    operation, watcher = ScriptedOperation([Write(), WAIT]), Watcher()
+    ReconcileLoop(operation, FakeLease(), FakeProgress(), [watcher]).run()
+    assert watcher.iterations_seen == [("Write", 0), ("Wait", 1), ("Done", 1)]
 
 
-def test_an_outage_after_something_was_written_is_no_outage_to_wait_for() -> None:
+def test_api_outage_after_a_partial_write_is_raised_instead_of_retried() -> None:
     half_done = Unreachable("away")
     half_done.partial_result["changed"] = True
     with pytest.raises(Unreachable):
-        run(Script([Write(half_done), Write()]))
+        run_loop(ScriptedOperation([Write(half_done), Write()]))
 
 
-class Falling(Script):
-    """Its writes fail behind an API server that answers; time goes on by a second with each."""
+class TickingOperation(ScriptedOperation):
+    """An operation whose clock advances by one second with each write."""
 
     now = 0.0
 
-    def act(self, action: t.Any, state: Seen) -> bool:
-        Falling.now += 1.0
+    def act(self, action: t.Any, state: State) -> bool:
+        TickingOperation.now += 1.0
         return super().act(action, state)
 
 
-def test_what_fails_behind_an_api_server_that_answers_is_told_in_its_words_and_soon(
+def test_failing_webhook_is_logged_once_and_raised_after_the_retry_limit(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(reconcile.time, "monotonic", lambda: Falling.now)
-    words = 'failed calling webhook "w": connection refused'
-    hearer = Hearer()
+    monkeypatch.setattr(reconcile.time, "monotonic", lambda: TickingOperation.now)
+    message = 'failed calling webhook "w": connection refused'
+    progress = FakeProgress()
     with pytest.raises(ApiServerFailing, match="webhook"):
-        run(Falling([Write(ApiServerFailing(words))] * 900, undo=True), hearer=hearer)
-    assert ApiServerFailing.max_retry_seconds <= Falling.now <= ApiServerFailing.max_retry_seconds + 5
-    (line,) = [line for line in hearer.lines if words in line]
+        run_loop(
+            TickingOperation([Write(ApiServerFailing(message))] * 900, can_roll_back=True), progress=progress
+        )
+    assert (
+        ApiServerFailing.max_retry_seconds <= TickingOperation.now <= ApiServerFailing.max_retry_seconds + 5
+    )
+    (line,) = [line for line in progress.lines if message in line]
     assert mentions(line, "api_failing")
 
 
-WATCHED: list[tuple[str, float, float, float]] = [
-    ("the time before the first good look proves nothing", 0.0, 600.0, 0.001),
-    ("what was watched counts", 5.0, 2.0, 7.0),
-    ("what nobody watched does not", 5.0, 600.0, 15.0),
+DURATION_CASES: list[tuple[str, float, float, float]] = [
+    ("time before the first observation does not count", 0.0, 600.0, 0.001),
+    ("a short gap between observations counts in full", 5.0, 2.0, 7.0),
+    ("a long gap between observations is capped", 5.0, 600.0, 15.0),
 ]
 
 
-@pytest.mark.parametrize("before, passed, wanted", [c[1:] for c in WATCHED], ids=[c[0] for c in WATCHED])
-def test_how_long_something_has_held(before: float, passed: float, wanted: float) -> None:
-    assert update_condition_duration_seconds(before, passed) == wanted
+@pytest.mark.parametrize(
+    "previous_seconds, elapsed_seconds, expected",
+    [c[1:] for c in DURATION_CASES],
+    ids=[c[0] for c in DURATION_CASES],
+)
+def test_condition_duration_starts_at_the_first_observation_and_caps_long_gaps(
+    previous_seconds: float, elapsed_seconds: float, expected: float
+) -> None:
+    assert update_condition_duration_seconds(previous_seconds, elapsed_seconds) == expected

@@ -16,11 +16,11 @@ def estimate_seconds(*used_gib, capacity_gib=20):
 
 
 @pytest.mark.parametrize("used_gib", [(), (0,), (0.4, 0.1)])
-def test_unmeasured_and_nearly_empty_volumes_add_no_time(used_gib):
+def test_unmeasured_and_nearly_empty_volumes_add_no_replay_time(used_gib):
     assert estimate_seconds(*used_gib) == 0
 
 
-def test_the_fullest_volume_decides():
+def test_replay_estimate_depends_on_the_fullest_volume():
     assert estimate_seconds(1, 5, 2) == estimate_seconds(5) > 2 * estimate_seconds(2) > 0
 
 

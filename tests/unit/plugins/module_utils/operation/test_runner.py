@@ -104,16 +104,16 @@ class ScriptedOperation(Operation):
         return iteration
 
 
-class Scripted(Procedure):
+class ScriptedProcedure(Procedure):
     title = "the test"
     receipt_keys = ("plan",)
 
     def __init__(self, kube, actions, check_mode=False, refusal=None, evictions_blocked=False):
-        job = SimpleNamespace(
+        ctx = SimpleNamespace(
             kube=kube, namespace="ns", name="pc", check_mode=check_mode, failed_write_counts=[]
         )
-        job.params, job.progress = {"receipt_dest": ""}, Progress(None)
-        super().__init__(RunContext(job, "expand"))
+        ctx.params, ctx.progress = {"receipt_dest": ""}, Progress(None)
+        super().__init__(RunContext(ctx, "expand"))
         self.actions, self.refusal, self.evictions_blocked = actions, refusal, evictions_blocked
         self.cleaned_up = False
 
@@ -143,7 +143,7 @@ def run_to_failure(procedure):
 
 def test_a_success_leaves_a_receipt_and_releases_the_lease():
     kube = FakeKube()
-    result = run_procedure(Scripted(kube, [WRITE, Done()]))
+    result = run_procedure(ScriptedProcedure(kube, [WRITE, Done()]))
     assert (result["changed"], result["state"], result["summary"]) == (True, "done", "finished")
     assert kube.read_receipt()["facts"] == {"plan": ["one step"]}
     assert (kube.created["Event"]["type"], kube.created["Event"]["reason"]) == ("Normal", "Expand")
@@ -156,14 +156,14 @@ def test_a_success_leaves_a_receipt_and_releases_the_lease():
 )
 def test_check_mode_and_an_empty_plan_write_nothing(actions, check_mode, changed, state):
     kube = FakeKube()
-    result = run_procedure(Scripted(kube, actions, check_mode))
+    result = run_procedure(ScriptedProcedure(kube, actions, check_mode))
     assert (result["changed"], result["state"], kube.created) == (changed, state, {})
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
 def test_a_failed_precondition_writes_nothing(check_mode):
     kube = FakeKube()
-    error = run_to_failure(Scripted(kube, [WRITE], check_mode, Refused("lagging", "It lags.")))
+    error = run_to_failure(ScriptedProcedure(kube, [WRITE], check_mode, Refused("lagging", "It lags.")))
     assert (error.reason, error.partial_result, kube.created) == ("lagging", {}, {})
 
 
@@ -171,7 +171,7 @@ def test_a_failed_precondition_writes_nothing(check_mode):
 def test_an_empty_plan_takes_the_lease_if_it_can_lift_a_killed_runs_block(monkeypatch, problems, created):
     monkeypatch.setattr(RunContext, "read_reasons_to_keep_block", lambda _run: problems)
     kube = FakeKube()
-    assert not run_procedure(Scripted(kube, [], evictions_blocked=True))["changed"]
+    assert not run_procedure(ScriptedProcedure(kube, [], evictions_blocked=True))["changed"]
     assert kube.created.keys() == created
 
 
@@ -189,7 +189,7 @@ def test_an_empty_plan_takes_the_lease_if_it_can_lift_a_killed_runs_block(monkey
 )
 def test_a_failure_after_a_write_leaves_a_receipt_and_an_event_without_secrets(actions, state, code):
     kube = FakeKube()
-    procedure = Scripted(kube, actions)
+    procedure = ScriptedProcedure(kube, actions)
     error = run_to_failure(procedure)
     assert (error.reason, error.partial_result["changed"], error.partial_result["plan"]) == (
         code,
@@ -204,25 +204,25 @@ def test_a_failure_after_a_write_leaves_a_receipt_and_an_event_without_secrets(a
 @pytest.mark.parametrize("actions", [[STOP], [InvalidObject("No.")], [Conflict("Changed."), STOP]])
 def test_a_failure_before_the_first_write_leaves_no_receipt(actions):
     kube = FakeKube()
-    assert not run_to_failure(Scripted(kube, actions)).partial_result["changed"]
+    assert not run_to_failure(ScriptedProcedure(kube, actions)).partial_result["changed"]
     assert kube.created.keys() == {"Lease"}
 
 
 def test_a_receipt_that_cannot_be_stored_is_a_warning_and_hides_no_failure():
-    error = run_to_failure(Scripted(FakeKube(["ConfigMap", "Event"]), [WRITE, InvalidObject("No.")]))
+    error = run_to_failure(ScriptedProcedure(FakeKube(["ConfigMap", "Event"]), [WRITE, InvalidObject("No.")]))
     assert (error.reason, len(error.partial_result["concerns"])) == ("invalid_object", 2)
 
 
 def test_an_error_drops_the_values_that_describe_the_end_of_the_run():
     kube = FakeKube()
-    procedure = Scripted(kube, [WRITE, InvalidObject("No.")])
+    procedure = ScriptedProcedure(kube, [WRITE, InvalidObject("No.")])
     procedure.final_keys = ("plan",)
     assert "plan" not in run_to_failure(procedure).partial_result
     assert kube.read_receipt()["facts"] == {}
 
 
-def test_a_stop_returns_all_its_reasons():
-    error = run_to_failure(Scripted(FakeKube(), [STOP]))
+def test_a_held_run_returns_all_its_reasons():
+    error = run_to_failure(ScriptedProcedure(FakeKube(), [STOP]))
     assert error.partial_result["state"] == "held" and str(error) == "The test stopped: It lags."
     assert error.partial_result["reasons"] == [
         {"code": "lagging", "member": 1, "group": "g0", "message": "It lags."},

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the report says about MQTT clients."""
+"""The MQTT client figures in the report."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.reports import said
 FIGURES = {"publish_gap_ms": 3200, "delivery_delay_ms": 2500}
 
 
-def test_the_figures_are_shown_for_the_operation_and_each_member() -> None:
+def test_mqtt_figures_are_shown_for_the_operation_and_each_member() -> None:
     receipt = {**said("update"), "clients": {"measured": True, "flowing": True, **FIGURES}}
     receipt["steps"] = [step | FIGURES for step in receipt["steps"]]
     operation = parse_receipt(receipt)
@@ -26,12 +26,12 @@ def test_the_figures_are_shown_for_the_operation_and_each_member() -> None:
     assert (metrics["MQTT publish gap"], metrics["MQTT delivery delay"]) == table.rows[0][1:] == expected
 
 
-def test_the_reason_for_missing_figures_is_shown() -> None:
+def test_the_reason_for_missing_mqtt_figures_is_shown() -> None:
     operation = parse_receipt({**said("update"), "clients": {"measured": False, "reason": "The cause."}})
     assert operation and operation.notes[-1].endswith("The cause.")
 
 
 @pytest.mark.parametrize("clients", [None, {}, [1], "text", {"publish_gap_ms": "text", "measured": 0}])
-def test_an_old_or_malformed_receipt_shows_no_figures(clients: t.Any) -> None:
+def test_an_old_or_malformed_receipt_shows_no_mqtt_figures(clients: t.Any) -> None:
     operation = parse_receipt({**said("update"), "clients": clients})
     assert operation and "MQTT" not in str([formatting.list_key_metrics(operation), operation.notes])

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a report says in words."""
+"""The text of a report: durations, ages, titles, results and tables."""
 
 from __future__ import annotations
 
@@ -36,9 +36,9 @@ DURATIONS = [
 DURATIONS += [(184.04, "3 min 4 s"), (3600, "1 h"), (3905, "1 h 5 min")]
 
 
-@pytest.mark.parametrize("seconds, told", DURATIONS)
-def test_screen_layout_of_durations(seconds: float, told: str) -> None:
-    assert formatting.format_duration(seconds).replace("\u00a0", " ") == told
+@pytest.mark.parametrize("seconds, expected", DURATIONS)
+def test_screen_layout_of_durations(seconds: float, expected: str) -> None:
+    assert formatting.format_duration(seconds).replace("\u00a0", " ") == expected
 
 
 AGES = [
@@ -51,9 +51,9 @@ AGES = [
 ]
 
 
-@pytest.mark.parametrize("created, told", AGES)
-def test_screen_layout_of_ages_counts_full_hours(created: float | None, told: str) -> None:
-    assert formatting.format_age(created, NOW) == told
+@pytest.mark.parametrize("created, expected", AGES)
+def test_screen_layout_of_ages_counts_full_hours(created: float | None, expected: str) -> None:
+    assert formatting.format_age(created, NOW) == expected
 
 
 HEADLINES = [
@@ -67,7 +67,7 @@ HEADLINES = [
 ]
 
 
-def test_headlines() -> None:
+def test_each_operation_result_has_a_distinct_headline_with_its_facts() -> None:
     lines = [
         formatting.format_operation_result(dataclasses.replace(drawn(name), state=state))
         for name, state, _facts in HEADLINES
@@ -77,14 +77,14 @@ def test_headlines() -> None:
     assert are_distinct(*lines)
 
 
-def test_titles() -> None:
-    wanted = [
+def test_operation_title_names_the_operation_and_the_change() -> None:
+    expected = [
         ("rollback", "0.5.0 → 0.4.0"),
         ("update", "0.4.0 → 0.5.0"),
         ("update", "0.3.0 → 0.4.0"),
         ("expand", "40Gi"),
     ]
-    for name, (kind, change) in zip(ALL, wanted, strict=True):
+    for name, (kind, change) in zip(ALL, expected, strict=True):
         assert mentions(
             formatting.format_operation_title(drawn(name)).replace("\u00a0", " "),
             formatting.OPERATION_TITLES[kind],
@@ -92,11 +92,11 @@ def test_titles() -> None:
         )
 
 
-def test_lost_writes_are_told_and_so_is_not_knowing() -> None:
-    def format_writes(**known: int | None) -> str:
+def test_write_metric_distinguishes_lost_writes_no_loss_and_unknown_loss() -> None:
+    def format_writes(**fields: int | None) -> str:
         receipt = said("update")
         del receipt["writer"]["lost"]
-        receipt["writer"] |= known
+        receipt["writer"] |= fields
         (writes,) = [
             value for _name, value in formatting.list_key_metrics(parse_receipt(receipt)) if "3,391" in value
         ]
@@ -107,30 +107,30 @@ def test_lost_writes_are_told_and_so_is_not_knowing() -> None:
     assert are_distinct(format_writes(), format_writes(lost=0), format_writes(lost=None))
 
 
-def test_advice_is_plain_text() -> None:
+def test_hints_in_a_report_have_no_backticks() -> None:
     hint = RULES["pod_crashing"].hint
     assert "``" in hint and formatting.get_hint_for_reason_code("pod_crashing") == hint.replace("`", "")
     assert formatting.get_hint_for_reason_code("unheard_of") == ""
     assert "`" not in formatting.get_hint_for_reason_code("claim_lost")
 
 
-def test_the_newest_backup_that_counts_is_told() -> None:
-    known = [parse_backup(b) for b in said("backups")]
-    line, means = formatting.summarize_newest_backup(known, NOW)
-    assert means == "good" and mentions(
+def test_backup_summary_describes_the_newest_usable_backup_with_a_severity() -> None:
+    backups = [parse_backup(b) for b in said("backups")]
+    line, severity = formatting.summarize_newest_backup(backups, NOW)
+    assert severity == "good" and mentions(
         line, 2, "B", 22
     )  # hours since the backup, grade, hours since a drill
-    none, means = formatting.summarize_newest_backup(known[-1:], NOW)
-    assert means == "bad" and are_distinct(none, line)
-    assert formatting.summarize_newest_backup(known[:1], NOW)[1] == "note"
+    no_backup_line, severity = formatting.summarize_newest_backup(backups[-1:], NOW)
+    assert severity == "bad" and are_distinct(no_backup_line, line)
+    assert formatting.summarize_newest_backup(backups[:1], NOW)[1] == "note"
 
 
 def test_screen_layout_of_the_tables() -> None:
-    made = [table for name in ALL for table in build_operation_tables(drawn(name))] + [
+    tables = [table for name in ALL for table in build_operation_tables(drawn(name))] + [
         build_backups_table([parse_backup(b) for b in said("backups")], NOW)
     ]
-    assert all(len(row) == len(table.columns) for table in made for row in table.rows)
-    assert {t.caption for t in made} == {
+    assert all(len(row) == len(table.columns) for table in tables for row in table.rows)
+    assert {t.caption for t in tables} == {
         "Members",
         "Time in each phase",
         "Raft leaders (times since the operation started)",
@@ -139,11 +139,13 @@ def test_screen_layout_of_the_tables() -> None:
         "PVCs",
         "Backups",
     }
-    assert not any(table.is_too_wide for table in made)
+    assert not any(table.is_too_wide for table in tables)
     assert {len(row) for row in build_overview_rows([drawn(name) for name in ALL])} == {5}
 
 
-ABOUT: list[tuple[str, dict[str, t.Any], str, str]] = [  # case, receipt, subject, fact in the headline
+SUBJECT_CASES: list[
+    tuple[str, dict[str, t.Any], str, str]
+] = [  # case, receipt, subject, fact in the headline
     (
         "a replacement",
         {"operation": "replace_member", "state": "done", "facts": {"member": "pc-1"}},
@@ -151,7 +153,7 @@ ABOUT: list[tuple[str, dict[str, t.Any], str, str]] = [  # case, receipt, subjec
         formatting.COMPLETION_MESSAGES["replace_member"].format("pc-1"),
     ),
     (
-        "a replacement that holds",
+        "a held replacement",
         {"operation": "replace_member", "state": "held", "reason": "no_leader", "facts": {"member": "pc-1"}},
         "pc-1",
         "no_leader",
@@ -163,7 +165,7 @@ ABOUT: list[tuple[str, dict[str, t.Any], str, str]] = [  # case, receipt, subjec
         formatting.COMPLETION_MESSAGES["restore"].format("20260101-abc"),
     ),
     (
-        "a restore that was undone",
+        "a restore that was rolled back",
         {
             "operation": "restore",
             "state": "rolled_back",
@@ -176,12 +178,16 @@ ABOUT: list[tuple[str, dict[str, t.Any], str, str]] = [  # case, receipt, subjec
 ]
 
 
-@pytest.mark.parametrize("paper, subject, fact", [c[1:] for c in ABOUT], ids=[c[0] for c in ABOUT])
-def test_what_is_about_one_thing_is_told_as_that(paper: dict[str, t.Any], subject: str, fact: str) -> None:
-    op = parse_receipt({"started": "2026-01-01T00:00:00Z", "ended": "2026-01-01T00:01:00Z", **paper})
+@pytest.mark.parametrize(
+    "receipt, subject, fact", [c[1:] for c in SUBJECT_CASES], ids=[c[0] for c in SUBJECT_CASES]
+)
+def test_report_of_a_replacement_or_restore_names_the_member_or_backup(
+    receipt: dict[str, t.Any], subject: str, fact: str
+) -> None:
+    op = parse_receipt({"started": "2026-01-01T00:00:00Z", "ended": "2026-01-01T00:01:00Z", **receipt})
     assert op is not None
     assert mentions(
-        formatting.format_operation_title(op), formatting.OPERATION_TITLES[paper["operation"]], subject
+        formatting.format_operation_title(op), formatting.OPERATION_TITLES[receipt["operation"]], subject
     )
     assert mentions(formatting.format_operation_result(op), fact)
     assert [value for _name, value in formatting.list_key_metrics(op)] == [formatting.format_duration(60)]

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Receipts as facts to draw: what is known, what is older, and what no receipt should hold."""
+"""Parsing receipts for a report: current receipts, older formats, and malformed values."""
 
 from __future__ import annotations
 
@@ -53,21 +53,21 @@ TEXTS = [
 
 
 @pytest.mark.parametrize("value, line", TEXTS)
-def test_a_text_is_one_line_that_can_be_shown(value: t.Any, line: str) -> None:
+def test_parsed_text_is_one_line_without_control_characters(value: t.Any, line: str) -> None:
     assert parse_text(value) == line
 
 
-def test_a_text_has_an_end() -> None:
+def test_long_text_is_truncated_with_an_ellipsis() -> None:
     assert len(parse_text("x" * 10**6)) == MAX_TEXT_CHARS and parse_text("x" * 10**6).endswith("…")
 
 
 @pytest.mark.parametrize("value", [True, "7", None, float("nan"), float("inf"), 1e300, 10**400, [], {}])
-def test_what_is_no_number_that_can_be_drawn_is_unknown(value: t.Any) -> None:
+def test_non_numeric_or_out_of_range_value_is_parsed_as_unknown(value: t.Any) -> None:
     assert parse_number(value) is None and parse_int(value) is None
     assert parse_number_dict({"a": value, "b": 2}) == {"b": 2.0}
 
 
-def test_a_table_has_texts_as_keys_and_rows_are_tables() -> None:
+def test_dict_parsers_drop_non_string_keys_and_non_dict_rows() -> None:
     assert (
         parse_dict([1]) == {}
         and parse_dict({1: 2, "a": 3}) == {"a": 3}
@@ -75,7 +75,7 @@ def test_a_table_has_texts_as_keys_and_rows_are_tables() -> None:
     )
 
 
-MOMENTS = [
+TIMESTAMPS = [
     ("2027-01-15T08:00:00.500Z", 1_800_000_000.5),
     ("2027-01-15T08:00:00", 1_800_000_000.0),
     ("soon", None),
@@ -84,12 +84,12 @@ MOMENTS = [
 ]
 
 
-@pytest.mark.parametrize("value, at", MOMENTS)
-def test_moments(value: t.Any, at: float | None) -> None:
-    assert parse_timestamp(value) == at
+@pytest.mark.parametrize("value, expected", TIMESTAMPS)
+def test_timestamp_is_parsed_as_utc_or_is_unknown(value: t.Any, expected: float | None) -> None:
+    assert parse_timestamp(value) == expected
 
 
-def test_a_step_is_cut_at_the_ends_of_its_phases() -> None:
+def test_member_restart_is_split_into_phases_at_the_recorded_times() -> None:
     ends = {
         "gate": 10.0,
         "gone": 13.0,
@@ -112,15 +112,15 @@ def test_a_step_is_cut_at_the_ends_of_its_phases() -> None:
     assert split_restart_into_phases(10.0, 10.0, {}) == ()
 
 
-def test_leads_are_spans_with_the_same_groups() -> None:
-    told = [
+def test_leadership_period_ends_when_the_led_groups_or_terms_change() -> None:
+    changes = [
         LeaderChange(0, "g", 1, 4),
         LeaderChange(0, "h", 1, 2),
         LeaderChange(5, "g", None, 4),
         LeaderChange(7, "g", 2, 5),
         LeaderChange(9, "g", 2, 6),
     ]
-    assert build_leadership_periods(told, 20.0) == (
+    assert build_leadership_periods(changes, 20.0) == (
         LeadershipPeriod(1, 0, 5, (("g", 4), ("h", 2))),
         LeadershipPeriod(1, 5, 20.0, (("h", 2),)),
         LeadershipPeriod(2, 7, 9, (("g", 5),)),
@@ -128,7 +128,7 @@ def test_leads_are_spans_with_the_same_groups() -> None:
     )
 
 
-def test_an_older_receipt_is_drawn_from_what_it_has() -> None:
+def test_older_receipt_without_the_newer_keys_is_still_parsed() -> None:
     old = said("update")
     for name in ("totals", "members"):
         del old[name]
@@ -140,12 +140,12 @@ def test_an_older_receipt_is_drawn_from_what_it_has() -> None:
     assert [p.name for p in op.steps[0].phases[:4]] == ["gone", "created", "joined", "ready"] and op.steps[
         0
     ].phases[2].end_seconds == pytest.approx(7.202)
-    assert [led.member for led in op.leadership_periods] == [0, 2] and all(
+    assert [period.member for period in op.leadership_periods] == [0, 2] and all(
         step.is_done and step.phases[-1].kind == "proof" for step in op.steps
     )
 
 
-def test_the_receipts_of_these_tests_have_the_form_of_real_ones() -> None:
+def test_sample_receipts_have_the_same_keys_as_real_receipts() -> None:
     step = (
         MemberRestartRecord(
             0, 1.0, MemberStatus("r", "i:1"), MemberStatus("r", "i:2"), lag_series=((1.0, 0),)
@@ -162,7 +162,7 @@ def test_the_receipts_of_these_tests_have_the_form_of_real_ones() -> None:
         assert all(set(s) == set(real["steps"][0]) for s in receipt["steps"]), name
 
 
-def test_what_these_receipts_say() -> None:
+def test_sample_receipts_and_backups_parse_to_the_expected_values() -> None:
     hold, update = drawn("hold"), drawn("update")
     assert (
         [s.ordinal for s in update.steps] == [2, 1, 0]
@@ -189,7 +189,7 @@ def test_what_these_receipts_say() -> None:
     "value",
     [None, [], "x", {}, {"operation": "update-1"}, {"operation": "u", "started": "soon", "state": "done"}],
 )
-def test_what_is_no_receipt(value: t.Any) -> None:
+def test_value_that_is_not_a_receipt_is_parsed_as_none(value: t.Any) -> None:
     assert parse_receipt(value) is None
 
 
@@ -198,7 +198,7 @@ JUNK = st.recursive(
     lambda inner: st.lists(inner, max_size=3),
     max_leaves=6,
 )
-PLACES = [
+RECEIPT_KEYS = [
     "ended",
     "steps",
     "writer",
@@ -211,7 +211,7 @@ PLACES = [
     "reason",
     "requests",
 ]
-INNER = [
+STEP_KEYS = [
     "ordinal",
     "begun",
     "before",
@@ -228,8 +228,10 @@ INNER = [
 ]
 
 
-@given(st.dictionaries(st.sampled_from(PLACES), JUNK), st.dictionaries(st.sampled_from(INNER), JUNK))
-def test_junk_in_a_receipt_is_unknown_and_nothing_worse(
+@given(
+    st.dictionaries(st.sampled_from(RECEIPT_KEYS), JUNK), st.dictionaries(st.sampled_from(STEP_KEYS), JUNK)
+)
+def test_receipt_with_malformed_fields_still_yields_a_valid_timeline(
     outer: dict[str, t.Any], inner: dict[str, t.Any]
 ) -> None:
     receipt = said("update")
@@ -244,5 +246,5 @@ def test_junk_in_a_receipt_is_unknown_and_nothing_worse(
 
 
 @given(JUNK | st.dictionaries(st.sampled_from(["id", "created", "level", "bytes", "proven", "grade"]), JUNK))
-def test_junk_as_a_backup(value: t.Any) -> None:
+def test_malformed_backup_is_parsed_as_unusable(value: t.Any) -> None:
     assert parse_backup(value).is_usable is False

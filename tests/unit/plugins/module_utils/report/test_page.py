@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The page: what is on it, that nothing on it acts, and how it is written."""
+"""The HTML report: its content, the absence of active content, and how its files are read and written."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.s
 from tests.messages import mentions
 from tests.reports import ALL, NOW, RECEIPTS, content, poisoned, said
 
-ACTING = {
+ACTIVE_TAGS = {
     "script",
     "iframe",
     "object",
@@ -48,8 +48,8 @@ ACTING = {
 }
 
 
-class Reader(html.parser.HTMLParser):
-    """Tags, their attributes, and ids."""
+class TagCollector(html.parser.HTMLParser):
+    """Collects the start tags of a page with their attributes."""
 
     def __init__(self, text: str) -> None:
         super().__init__()
@@ -60,7 +60,7 @@ class Reader(html.parser.HTMLParser):
         self.tags.append((tag, {k: v or "" for k, v in attrs}))
 
 
-def hostile() -> ReportContent:
+def build_hostile_content() -> ReportContent:
     ops = [parse_receipt(poisoned(said(name))) for name in ALL]
     return content()._replace(
         operations=[op for op in ops if op], backups=[parse_backup(poisoned(b)) for b in said("backups")]
@@ -68,15 +68,15 @@ def hostile() -> ReportContent:
 
 
 @pytest.mark.parametrize(
-    "told",
-    [content(*ALL), hostile(), content()._replace(backups=None, backups_error="<b>x</b>")],
+    "report",
+    [content(*ALL), build_hostile_content(), content()._replace(backups=None, backups_error="<b>x</b>")],
     ids=["plain", "hostile", "unknown"],
 )
-def test_nothing_on_a_page_acts_or_asks(told: ReportContent) -> None:
-    for text in files.render_report(told):
-        found = Reader(text).tags
-        assert not {tag for tag, _attrs in found} & ACTING
-        for _tag, attrs in found:
+def test_report_has_no_active_content_and_loads_no_external_resources(report: ReportContent) -> None:
+    for text in files.render_report(report):
+        tags = TagCollector(text).tags
+        assert not {tag for tag, _attrs in tags} & ACTIVE_TAGS
+        for _tag, attrs in tags:
             assert not [name for name in attrs if name.startswith("on")]
             assert all(
                 attrs.get(name, "#").startswith(("#", "data:,"))
@@ -86,7 +86,7 @@ def test_nothing_on_a_page_acts_or_asks(told: ReportContent) -> None:
 
 
 def test_hostile_text_is_shown_as_text() -> None:
-    text = render_page(hostile())
+    text = render_page(build_hostile_content())
     assert (
         "<script" not in text
         and "&lt;script&gt;alert(1)&lt;/script&gt;" in text
@@ -94,24 +94,24 @@ def test_hostile_text_is_shown_as_text() -> None:
         and "\u202e" not in text
     )
     assert text.count("</style>") == 1 and text.count("</html>") == 1
-    assert {tag for tag, _attrs in Reader(text).tags} <= {
-        tag for tag, _attrs in Reader(render_page(content(*ALL))).tags
+    assert {tag for tag, _attrs in TagCollector(text).tags} <= {
+        tag for tag, _attrs in TagCollector(render_page(content(*ALL))).tags
     }
 
 
-def test_a_page_has_what_readers_and_their_machines_need() -> None:
+def test_page_has_valid_links_accessibility_markup_and_a_content_security_policy() -> None:
     text = render_page(content(*ALL))
-    found = Reader(text).tags
-    ids = [attrs["id"] for _tag, attrs in found if "id" in attrs]
+    tags = TagCollector(text).tags
+    ids = [attrs["id"] for _tag, attrs in tags if "id" in attrs]
     assert len(ids) == len(set(ids))
-    assert {attrs["href"][1:] for tag, attrs in found if tag == "a"} <= set(ids)
-    assert {attrs["aria-labelledby"] for _tag, attrs in found if "aria-labelledby" in attrs} <= set(ids)
+    assert {attrs["href"][1:] for tag, attrs in tags if tag == "a"} <= set(ids)
+    assert {attrs["aria-labelledby"] for _tag, attrs in tags if "aria-labelledby" in attrs} <= set(ids)
     assert (
         "<title>placement-center in namespace robustmq</title>" in text
         and text.count("<h1>") == 1
         and '<html lang="en">' in text
     )
-    pictures = [attrs for tag, attrs in found if tag == "svg"]
+    pictures = [attrs for tag, attrs in tags if tag == "svg"]
     assert (
         pictures
         and all(attrs["role"] == "img" for attrs in pictures)
@@ -120,7 +120,7 @@ def test_a_page_has_what_readers_and_their_machines_need() -> None:
     assert "default-src 'none'" in text and "prefers-color-scheme: dark" in text
 
 
-def test_the_newest_comes_first_and_each_is_a_section() -> None:
+def test_page_has_one_section_per_operation_newest_first() -> None:
     text = render_page(content(*ALL))
     order = [text.index(f'<h2 id="operation-{n}">') for n in range(1, 5)]
     assert order == sorted(order) and text.index("rollback-91e5aa") < text.index(
@@ -132,7 +132,7 @@ def test_the_newest_comes_first_and_each_is_a_section() -> None:
     )
 
 
-def test_backups_are_told_or_why_they_are_not() -> None:
+def test_page_lists_backups_or_the_error_that_prevented_listing_them() -> None:
     assert "20261125-011503-7c21" in render_page(content())
     assert "forbidden: secrets" in render_page(
         content()._replace(backups=None, backups_error="forbidden: secrets")
@@ -156,7 +156,7 @@ def test_a_page_stays_below_a_megabyte() -> None:
     full["steps"] = [{**step, "ordinal": n} for n in range(7)]
     op = parse_receipt(full)
     assert op is not None
-    # Two receipts more than fit.
+    # Use two more receipts than fit on the page.
     size = len(render_page(content()._replace(operations=[op] * 2))) - len(
         render_page(content()._replace(operations=[op]))
     )
@@ -192,14 +192,14 @@ def test_a_receipt_file_that_was_saved_on_windows_is_read(encoding: str, tmp_pat
     assert files.read_receipt_file(str(path)) == parse_receipt(said("update"))
 
 
-def test_the_same_receipts_make_the_same_bytes() -> None:
+def test_same_receipts_render_an_identical_report() -> None:
     assert files.render_report(content(*ALL)) == files.render_report(content(*ALL))
 
 
 # Files
 
 
-def test_a_file_is_written_once(tmp_path: pathlib.Path) -> None:
+def test_report_file_is_written_with_mode_0600_and_only_when_changed(tmp_path: pathlib.Path) -> None:
     path = str(tmp_path / "new" / "page.html")
     assert files.write_if_changed(path, "a", check_mode=True) and not pathlib.Path(path).exists()
     assert [files.write_if_changed(path, text, check_mode=False) for text in ("a", "a", "b")] == [
@@ -213,7 +213,7 @@ def test_a_file_is_written_once(tmp_path: pathlib.Path) -> None:
         files.write_if_changed(str(tmp_path / "file" / "page.html"), "a", check_mode=False)
 
 
-NO_RECEIPTS = [
+INVALID_RECEIPTS = [
     ("[]", "receipt_unreadable"),
     ("{", "receipt_unreadable"),
     ('{"operation": "x"}', "receipt_unreadable"),
@@ -221,15 +221,17 @@ NO_RECEIPTS = [
 ]
 
 
-@pytest.mark.parametrize("text, reason", NO_RECEIPTS, ids=["a list", "half", "little", "deep"])
-def test_a_file_that_is_no_receipt_is_refused(text: str, reason: str, tmp_path: pathlib.Path) -> None:
+@pytest.mark.parametrize(
+    "text, reason", INVALID_RECEIPTS, ids=["a list", "truncated", "missing keys", "deeply nested"]
+)
+def test_file_that_is_not_a_receipt_is_rejected(text: str, reason: str, tmp_path: pathlib.Path) -> None:
     (tmp_path / "receipt.json").write_text(text)
-    with pytest.raises(BadInput) as refused:
+    with pytest.raises(BadInput) as caught:
         files.read_receipt_file(str(tmp_path / "receipt.json"))
-    assert refused.value.reason == reason
+    assert caught.value.reason == reason
 
 
-def test_so_is_one_that_is_not_there_or_no_text(tmp_path: pathlib.Path) -> None:
+def test_missing_or_binary_receipt_file_is_rejected(tmp_path: pathlib.Path) -> None:
     with pytest.raises(BadInput, match=r"/none\.json.* option files: .*No such file"):
         files.read_receipt_file(str(tmp_path / "none.json"))
     (tmp_path / "binary").write_bytes(b"\xff\xfe\x00")
@@ -237,8 +239,8 @@ def test_so_is_one_that_is_not_there_or_no_text(tmp_path: pathlib.Path) -> None:
         files.read_receipt_file(str(tmp_path / "binary"))
 
 
-class Kept:
-    """A cluster that keeps these receipts."""
+class FakeKube:
+    """Serves a receipts ConfigMap with the named sample receipts and two invalid entries."""
 
     def __init__(self, *names: str) -> None:
         self.data = {
@@ -259,7 +261,7 @@ class Kept:
 
 
 def test_receipts_are_found_by_operation_or_key() -> None:
-    kube: t.Any = Kept(*ALL)
+    kube: t.Any = FakeKube(*ALL)
     assert [op.id for op in files.read_stored_receipts(kube, "n", "pc", [])] == [
         "rollback-91e5aa",
         "update-b07d42",
@@ -274,39 +276,41 @@ def test_receipts_are_found_by_operation_or_key() -> None:
         op.id
         for op in files.read_stored_receipts(kube, "n", "pc", ["20261125T025840.102Z-update-b07d42.json"])
     ] == ["update-b07d42"]
-    with pytest.raises(Refused) as refused:
+    with pytest.raises(Refused) as caught:
         files.read_stored_receipts(kube, "n", "pc", ["expand", "update-1"])
-    assert refused.value.reason == "receipt_missing"
-    assert mentions(refused.value, "update-1", "n/pc-receipts", "expand", "rollback-91e5aa")
+    assert caught.value.reason == "receipt_missing"
+    assert mentions(caught.value, "update-1", "n/pc-receipts", "expand", "rollback-91e5aa")
 
 
 @pytest.mark.parametrize(
     "name, call", [("drawsvg", import_drawsvg), ("jinja2", lambda: render_page(content()))]
 )
-def test_a_library_that_is_missing_is_told_in_a_line(
+def test_missing_report_library_is_reported_in_one_line_with_the_pip_command(
     name: str, call: t.Callable[[], t.Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setitem(sys.modules, name, None)
-    with pytest.raises(MissingLibrary) as told:
+    with pytest.raises(MissingLibrary) as caught:
         call()
     assert (
-        told.value.reason == "missing_library"
-        and f"pip install {name}" in told.value.full_message
-        and "\n" not in told.value.full_message
+        caught.value.reason == "missing_library"
+        and f"pip install {name}" in caught.value.full_message
+        and "\n" not in caught.value.full_message
     )
 
 
-def test_ages_are_news_by_the_hour() -> None:
-    told = content("update")
+def test_page_changes_when_backup_ages_advance_by_an_hour() -> None:
+    report = content("update")
     assert (
-        render_page(told) == render_page(told._replace(now=NOW)) != render_page(told._replace(now=NOW + 3600))
+        render_page(report)
+        == render_page(report._replace(now=NOW))
+        != render_page(report._replace(now=NOW + 3600))
     )
 
 
-def test_what_a_receipt_notes_is_on_its_page() -> None:
-    told = parse_receipt({**said("update"), "notes": ["it is <slow>", 7, "", "It has a full stop."]})
-    assert told and told.notes == ("it is <slow>", "It has a full stop.")
-    page = render_page(content()._replace(operations=[told]))
+def test_receipt_notes_are_shown_escaped_on_the_page() -> None:
+    operation = parse_receipt({**said("update"), "notes": ["it is <slow>", 7, "", "It has a full stop."]})
+    assert operation and operation.notes == ("it is <slow>", "It has a full stop.")
+    page = render_page(content()._replace(operations=[operation]))
     assert (
         '<p class="soft">it is &lt;slow&gt;.</p>' in page
         and '<p class="soft">It has a full stop.</p>' in page

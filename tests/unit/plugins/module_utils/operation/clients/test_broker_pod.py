@@ -61,7 +61,7 @@ def broker() -> DocumentedBroker:
         ("", "mq", False),
     ],
 )
-def test_an_address_selects_a_pod(
+def test_broker_address_selects_only_a_unique_running_pod(
     broker: DocumentedBroker, host: str, namespace: str, is_found: bool
 ) -> None:
     assert broker_pod.get_namespace_of_host(host, "mq") == namespace
@@ -70,7 +70,9 @@ def test_an_address_selects_a_pod(
     assert not broker_pod.find_pod(host, [{**broker.pod, "status": {"phase": "Pending"}}])
 
 
-def test_the_documented_broker_needs_no_variable(broker: DocumentedBroker) -> None:
+def test_login_for_the_documented_broker_is_read_from_its_pod_without_options(
+    broker: DocumentedBroker,
+) -> None:
     login = broker.build_login()
     assert login == BrokerLogin("mq", "broker-101", "u", 1883, "mqtt-admin", "s3cret")
     assert "s3cret" not in repr(login)
@@ -124,7 +126,7 @@ def test_other_credentials_go_only_to_a_pod_with_their_labels(
             broker.build_login("other")
 
 
-def test_a_missing_secret_is_named(broker: DocumentedBroker) -> None:
+def test_missing_broker_credentials_secret_is_named_in_the_error(broker: DocumentedBroker) -> None:
     with pytest.raises(ProbeUnusable, match="mq/absent"):
         broker.build_login("absent")
 
