@@ -24,19 +24,19 @@ from ..membership.looks import look, silent
 from .test_evaluation import LIMITS, pod
 
 
-def adapt(state: StepState) -> dict[tuple[str, int | None], Reason]:
+def get_adapted_reasons(state: StepState) -> dict[tuple[str, int | None], Reason]:
     health = advice.adapt_hints_to_cluster(
         state.observation, evaluate_health(state.observation, LIMITS), "mq"
     )
     return {(reason.code, reason.member): reason for reason in health.reasons}
 
 
-def test_a_fenced_member_is_not_advised_more_capacity_and_a_missing_pod_is_advised_to_fence_again() -> None:
+def test_hints_on_a_fenced_cluster_advise_the_fence_playbook_instead_of_more_capacity() -> None:
     fenced = replace(silent(2), pod=replace(pod(2, ready=False), problem_code="pod_unschedulable"))
     state = look(
         instead=[fenced, replace(silent(3), pod=None)], noted={names.FENCED_ANNOTATION: '{"ordinal": 2}'}
     )
-    reasons = adapt(state)
+    reasons = get_adapted_reasons(state)
     assert mentions(reasons["pod_unschedulable", 2].hint, "pc_fence=false", "pc_ordinal=2")
     assert mentions(reasons["pod_missing", 3].hint, "fence", "pc_ordinal=2")
     assert "pc_fence" not in reasons["pod_missing", 3].hint
@@ -45,14 +45,14 @@ def test_a_fenced_member_is_not_advised_more_capacity_and_a_missing_pod_is_advis
 
 def test_members_that_run_during_hibernation_are_reported_as_started_by_another_tool() -> None:
     asleep = {names.HIBERNATION_ANNOTATION: "{}"}
-    assert mentions(adapt(look(noted=asleep))["asleep", None].message, 3, "GitOps")
-    assert adapt(look(0, noted=asleep))["asleep", None].hint == ""
+    assert mentions(get_adapted_reasons(look(noted=asleep))["asleep", None].message, 3, "GitOps")
+    assert get_adapted_reasons(look(0, noted=asleep))["asleep", None].hint == ""
 
 
-def test_only_a_majority_of_unrecorded_volumes_needs_the_user_to_remove_the_record() -> None:
+def test_hint_advises_removing_the_pvc_record_only_if_most_volumes_are_unknown() -> None:
     def find_hint(*ordinals: int) -> str:
         earlier = {f"data-pc-{ordinal}": pvc_findings.PvcBinding("a", "b") for ordinal in ordinals}
-        return adapt(look(noted=pvc_findings.build_pvc_bindings_annotation({}, earlier)))[
+        return get_adapted_reasons(look(noted=pvc_findings.build_pvc_bindings_annotation({}, earlier)))[
             "claim_unknown", 1
         ].hint
 

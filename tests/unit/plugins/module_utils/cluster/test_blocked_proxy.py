@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When silent members point to a NetworkPolicy, and what is then reported."""
+"""When members that do not answer indicate a blocking NetworkPolicy, and what is then reported."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ POLICY = {
     "spec": {"ingress": [{"from": [{"ipBlock": {"cidr": "192.0.2.1/32"}}]}]},
 }
 FACTS = PolicyFacts("pc", "team", (POLICY,), ("192.0.2.1/32",))
-MOVED = FACTS._replace(endpoint_cidrs=("192.0.2.2/32",))
+MOVED_API_SERVER_FACTS = FACTS._replace(endpoint_cidrs=("192.0.2.2/32",))
 
 
 def build_member(ordinal: int, state: str, node: str) -> Member:
@@ -66,26 +66,30 @@ def build_member(ordinal: int, state: str, node: str) -> Member:
         ("hung@a hung@b hung@b", ""),
     ],
 )
-def test_which_silent_members_point_to_a_policy(layout: str, blocked: str) -> None:
+def test_unanswering_members_count_as_possibly_blocked_depending_on_their_nodes(
+    layout: str, blocked: str
+) -> None:
     entries = [entry.split("@") for entry in layout.split()]
     members = [build_member(ordinal, *entry) for ordinal, entry in enumerate(entries)]
     unverified = {f"p{ordinal}" for ordinal, entry in enumerate(entries) if entry[0] != "hung"}
     assert blocked_proxy.find_possibly_blocked_pods(members, NODES, unverified) == blocked.split()
 
 
-def test_a_ready_pod_that_keeps_rejecting_points_to_a_policy_although_others_answer() -> None:
+def test_ready_pod_that_keeps_rejecting_connections_is_suspected_although_others_answer() -> None:
     states = ("answers", "rejected", "rejected", "silent", "unready")
     members = [build_member(ordinal, state, "a") for ordinal, state in enumerate(states)]
     unreachable = {"p0", "p1", "p3", "p4"}
     assert blocked_proxy.find_rejecting_pods(members, unreachable, now=60.0) == ["p1"]
-    assert not blocked_proxy.find_rejecting_pods(members, unreachable, now=1.0), "it has just become Ready"
+    assert not blocked_proxy.find_rejecting_pods(members, unreachable, now=1.0), (
+        "the pod has just become Ready"
+    )
 
 
 @pytest.mark.parametrize(
     "facts, code, names",
     [
         (FACTS, "proxy_blocked", ["NetworkPolicy pc", "team", "192.0.2.1/32"]),
-        (MOVED, "policy_stale", ["NetworkPolicy pc", "192.0.2.1/32", "192.0.2.2/32"]),
+        (MOVED_API_SERVER_FACTS, "policy_stale", ["NetworkPolicy pc", "192.0.2.1/32", "192.0.2.2/32"]),
         (FACTS._replace(policies=None), "proxy_blocked", ["NetworkPolicy pc"]),
         (
             FACTS._replace(policies=({"metadata": {"name": "deny"}, "spec": {}},)),
@@ -95,29 +99,33 @@ def test_a_ready_pod_that_keeps_rejecting_points_to_a_policy_although_others_ans
         (FACTS._replace(has_cilium=True), "proxy_blocked", ["policyCIDRMatchMode"]),
     ],
 )
-def test_the_policy_is_named(facts: PolicyFacts, code: str, names: list[str]) -> None:
+def test_blocked_proxy_finding_names_the_network_policy_and_the_pods(
+    facts: PolicyFacts, code: str, names: list[str]
+) -> None:
     problem = blocked_proxy.explain_silent_pods(["p0"], "no right", facts)
     for reason in (problem, blocked_proxy.warn_about_policy(["p0"], facts)):
         assert reason and reason.code == code and all(name in reason.message for name in ["p0", *names])
     assert problem and "no right" in problem.message
 
 
-def test_no_policy_is_blamed_if_none_applies() -> None:
+def test_no_network_policy_is_blamed_if_none_restricts_ingress_to_the_members() -> None:
     assert blocked_proxy.explain_silent_pods(["p0"], "no right", FACTS._replace(policies=())) is None
     egress_only: t.Any = {"spec": {"podSelector": {}, "policyTypes": ["Egress"]}}
-    of_others: t.Any = {"spec": {"podSelector": {"matchLabels": {"app": "web"}}, "policyTypes": ["Ingress"]}}
+    for_other_pods: t.Any = {
+        "spec": {"podSelector": {"matchLabels": {"app": "web"}}, "policyTypes": ["Ingress"]}
+    }
     assert not any(
-        blocked_proxy.restricts_ingress(policy, {"app": "mq"}) for policy in (egress_only, of_others)
+        blocked_proxy.restricts_ingress(policy, {"app": "mq"}) for policy in (egress_only, for_other_pods)
     )
 
 
-def test_stale_addresses_are_a_warning_even_while_the_proxy_works() -> None:
+def test_stale_api_server_addresses_in_the_policy_are_a_warning_even_while_the_proxy_works() -> None:
     assert blocked_proxy.warn_about_policy([], FACTS) is None
-    warning = blocked_proxy.warn_about_policy([], MOVED)
+    warning = blocked_proxy.warn_about_policy([], MOVED_API_SERVER_FACTS)
     assert warning and warning.code == "policy_stale"
 
 
-def test_one_failure_of_a_path_that_has_worked_is_not_a_blocked_proxy() -> None:
+def test_pod_that_answered_before_is_unreachable_only_after_a_lasting_failure() -> None:
     routes = pod_routes.PodRoutes()
     routes.record_answer(("team", "known"), 1228, needs_port_forward=False)
     for pod in ("known", "new"):
@@ -133,7 +141,9 @@ def test_one_failure_of_a_path_that_has_worked_is_not_a_blocked_proxy() -> None:
 @pytest.mark.parametrize(
     "code, action", [("proxy_blocked", model.Hold), ("policy_stale", model.Hold), ("no_answer", model.Wait)]
 )
-def test_an_operation_does_not_wait_out_its_step_timeout_behind_a_policy(code: str, action: type) -> None:
+def test_operation_stops_before_its_step_timeout_when_a_network_policy_blocks_the_proxy(
+    code: str, action: type
+) -> None:
     reasons = (Reason(code, "text"),)
     assert model.decide_wait_or_timeout(model.StallTracker(stalled_seconds=5), 900, reasons) == model.Wait(
         reasons

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What members hold counts, whatever raft's numbers say."""
+"""The members' records affect health, even if the raft indexes look healthy."""
 
 from __future__ import annotations
 
@@ -32,42 +32,49 @@ from tests.messages import are_distinct, mentions
 from .test_evaluation import member, observation, recorded
 
 SAME = {1: RecordComparison(100), 2: RecordComparison(100), 3: RecordComparison(100)}
-WINDOW = 1000
+LOG_WINDOW_ENTRIES = 1000
 
 
-def view(i: int, **facts: t.Any) -> RaftGroupView:
-    """A member of three, led by 1, whose log has been cut."""
-    leads = i == 1
-    whole = RaftGroupView(
+def build_purged_log_view(i: int, **overrides: t.Any) -> RaftGroupView:
+    """Return the raft view of one of three members. Member 1 is the leader, and the log has been purged."""
+    is_leader = i == 1
+    healthy = RaftGroupView(
         id=i,
-        state="Leader" if leads else "Follower",
+        state="Leader" if is_leader else "Follower",
         term=2,
         leader=1,
         last_log=5000,
         applied=5000,
         voters=(frozenset({1, 2, 3}),),
         nodes={},
-        quorum_ack_ms=5 if leads else None,
+        quorum_ack_ms=5 if is_leader else None,
         running=True,
         purged=3900,
         snapshot=4900,
     )
-    return dataclasses.replace(whole, **facts)
+    return dataclasses.replace(healthy, **overrides)
 
 
-def three(carry: str, found: t.Mapping[int, RecordComparison] | None, **third: t.Any) -> Observation:
-    """Three members, the last of which differs."""
-    members = [member(i, {"metadata_0": view(i, **(third if i == 3 else {}))}) for i in (1, 2, 3)]
+def three(
+    snapshot_contents: str, comparisons: t.Mapping[int, RecordComparison] | None, **third: t.Any
+) -> Observation:
+    """Return an observation of three members. ``third`` overrides fields of the last member's raft view."""
+    members = [
+        member(i, {"metadata_0": build_purged_log_view(i, **(third if i == 3 else {}))}) for i in (1, 2, 3)
+    ]
     return dataclasses.replace(
-        observation(members), snapshot_behavior=RaftSnapshotBehavior(carry, WINDOW), content_comparisons=found
+        observation(members),
+        snapshot_behavior=RaftSnapshotBehavior(snapshot_contents, LOG_WINDOW_ENTRIES),
+        content_comparisons=comparisons,
     )
 
 
-# carry, what was found, what is special about member 3; codes in a gate, codes of a status
-JUDGED = [
-    ("all hold the same", SNAPSHOT_EMPTY, SAME, {}, {}, {}),
+# Case id, snapshot contents, comparisons, overrides for member 3,
+# reason codes if verified content is required, reason codes if it is not (as in status).
+HEALTH_CASES = [
+    ("all members have the same records", SNAPSHOT_EMPTY, SAME, {}, {}, {}),
     (
-        "one lacks records",
+        "a member is missing records",
         SNAPSHOT_EMPTY,
         {**SAME, 3: RecordComparison(100, 7)},
         {},
@@ -75,7 +82,7 @@ JUDGED = [
         {"content_missing": 3},
     ),
     (
-        "the leader lacks what all others hold",
+        "the leader is missing records that all followers have",
         SNAPSHOT_EMPTY,
         {**SAME, 1: RecordComparison(107, 7)},
         {},
@@ -83,7 +90,7 @@ JUDGED = [
         {"content_missing": 1},
     ),
     (
-        "one holds what was deleted",
+        "a member has deleted records",
         SNAPSHOT_KEEPS_DELETED,
         {**SAME, 2: RecordComparison(100, 0, 9)},
         {},
@@ -91,7 +98,7 @@ JUDGED = [
         {"content_surplus": 2},
     ),
     (
-        "one has a record as it was before",
+        "a member has an old version of a record",
         SNAPSHOT_EMPTY,
         {**SAME, 3: RecordComparison(100, stale=1)},
         {},
@@ -99,7 +106,7 @@ JUDGED = [
         {"content_stale": 3},
     ),
     (
-        "one lists nothing: unknown is no proof",
+        "a member cannot list its records",
         SNAPSHOT_EMPTY,
         {**SAME, 3: RecordComparison(error="HTTP 500")},
         {},
@@ -107,7 +114,7 @@ JUDGED = [
         {},
     ),
     (
-        "one was filled by a snapshot that brings nothing, though all that is listed is there",
+        "a member installed an empty snapshot, but has all listable records",
         SNAPSHOT_EMPTY,
         SAME,
         {"purged": 4900},
@@ -115,285 +122,338 @@ JUDGED = [
         {},
     ),
     (
-        "one was filled by a snapshot that brings all but deletions",
+        "a member installed a snapshot that keeps deleted records",
         SNAPSHOT_KEEPS_DELETED,
         SAME,
         {"purged": 4900},
         {},
         {},
     ),
-    ("one was filled by a snapshot that is complete", SNAPSHOT_COMPLETE, None, {"purged": 4900}, {}, {}),
+    ("a member installed a complete snapshot", SNAPSHOT_COMPLETE, None, {"purged": 4900}, {}, {}),
 ]
 
 
 @pytest.mark.parametrize(
-    "carry, found, third, gate, status", [case[1:] for case in JUDGED], ids=[case[0] for case in JUDGED]
+    "snapshot_contents, comparisons, third, strict_codes, status_codes",
+    [case[1:] for case in HEALTH_CASES],
+    ids=[case[0] for case in HEALTH_CASES],
 )
-def test_what_members_hold_is_judged(
-    carry: str,
-    found: t.Mapping[int, RecordComparison] | None,
+def test_record_differences_fail_health_and_unverified_records_only_if_verification_is_required(
+    snapshot_contents: str,
+    comparisons: t.Mapping[int, RecordComparison] | None,
     third: dict[str, t.Any],
-    gate: dict[str, int],
-    status: dict[str, int],
+    strict_codes: dict[str, int],
+    status_codes: dict[str, int],
 ) -> None:
-    seen = three(carry, found, **third)
-    closed = evaluation.evaluate_health(seen, HealthLimits())
-    assert {r.code: r.member for r in closed.reasons} == gate and closed.healthy == (not gate)
-    told = evaluation.evaluate_health(seen, HealthLimits(require_verified_content=False))
-    assert {r.code: r.member for r in told.reasons} == status
-    assert {r.code for r in told.concerns} == gate.keys() - status.keys()
+    state = three(snapshot_contents, comparisons, **third)
+    strict_health = evaluation.evaluate_health(state, HealthLimits())
+    assert {r.code: r.member for r in strict_health.reasons} == strict_codes and strict_health.healthy == (
+        not strict_codes
+    )
+    status_health = evaluation.evaluate_health(state, HealthLimits(require_verified_content=False))
+    assert {r.code: r.member for r in status_health.reasons} == status_codes
+    assert {r.code for r in status_health.concerns} == strict_codes.keys() - status_codes.keys()
 
 
-def test_nobody_relies_on_a_member_that_lacks_records() -> None:
-    judged = evaluation.evaluate_health(
+def test_only_the_member_with_missing_records_is_safe_to_restart() -> None:
+    health = evaluation.evaluate_health(
         three(SNAPSHOT_EMPTY, {**SAME, 3: RecordComparison(100, 7)}), HealthLimits()
     )
-    assert [r.ordinal for r in judged.restart_safety if r.is_safe] == [3], (
-        "without 1 or 2 only one whole member is left"
+    assert [r.ordinal for r in health.restart_safety if r.is_safe] == [3], (
+        "without member 1 or 2, only one member with all records is left"
     )
 
 
-def pods(found: content.ComparableMembers | None) -> list[int]:
-    return [m.ordinal for m in found.members] if found else []
+def list_ordinals(comparable: content.ComparableMembers | None) -> list[int]:
+    return [m.ordinal for m in comparable.members] if comparable else []
 
 
-COMPARABLE = [
+COMPARABLE_CASES = [
     ("all follow one leader", three(SNAPSHOT_EMPTY, None), [1, 2, 3]),
-    ("one is further behind than the log reaches", three(SNAPSHOT_EMPTY, None, applied=3999), [1, 2]),
-    ("one follows nobody", three(SNAPSHOT_EMPTY, None, leader=None), [1, 2]),
-    ("two lead", three(SNAPSHOT_EMPTY, None, state="Leader"), []),
-    ("the logs of a young cluster reach back to their beginning", recorded("whole"), []),
-    ("recorded: one lacks 2123 of 2511 values", recorded("incomplete-follower"), [1, 2, 3]),
+    ("a member lags by more than the log window", three(SNAPSHOT_EMPTY, None, applied=3999), [1, 2]),
+    ("a member has no leader", three(SNAPSHOT_EMPTY, None, leader=None), [1, 2]),
+    ("two leaders", three(SNAPSHOT_EMPTY, None, state="Leader"), []),
+    ("a new cluster with no purged log", recorded("whole"), []),
+    ("recorded: a member is missing 2123 of 2511 values", recorded("incomplete-follower"), [1, 2, 3]),
 ]
 
 
-@pytest.mark.parametrize("seen, wanted", [c[1:] for c in COMPARABLE], ids=[c[0] for c in COMPARABLE])
-def test_members_are_compared_that_follow_one_leader_closely(seen: Observation, wanted: list[int]) -> None:
-    found = content.find_comparable_members(
-        seen.members, "metadata_0", RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW)
+@pytest.mark.parametrize(
+    "state, expected", [c[1:] for c in COMPARABLE_CASES], ids=[c[0] for c in COMPARABLE_CASES]
+)
+def test_only_members_that_closely_follow_a_single_leader_are_compared(
+    state: Observation, expected: list[int]
+) -> None:
+    comparable = content.find_comparable_members(
+        state.members, "metadata_0", RaftSnapshotBehavior(SNAPSHOT_EMPTY, LOG_WINDOW_ENTRIES)
     )
-    assert pods(found) == wanted
+    assert list_ordinals(comparable) == expected
 
 
-@pytest.mark.parametrize("terminating, wanted", [("Leader", 0), ("Follower", 2)])
-def test_followers_are_not_compared_with_a_terminating_leader(terminating: str, wanted: int) -> None:
+@pytest.mark.parametrize("terminating, expected", [("Leader", 0), ("Follower", 2)])
+def test_followers_are_not_compared_with_a_terminating_leader(terminating: str, expected: int) -> None:
     members = list(three(SNAPSHOT_EMPTY, None).members)
-    at = [m.raft["metadata_0"].state for m in members].index(terminating)
-    members[at] = dataclasses.replace(members[at], pod=dataclasses.replace(members[at].pod, terminating=True))
+    index = [m.raft["metadata_0"].state for m in members].index(terminating)
+    members[index] = dataclasses.replace(
+        members[index], pod=dataclasses.replace(members[index].pod, terminating=True)
+    )
     assert (
         len(
-            pods(
+            list_ordinals(
                 content.find_comparable_members(
-                    members, "metadata_0", RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW)
+                    members, "metadata_0", RaftSnapshotBehavior(SNAPSHOT_EMPTY, LOG_WINDOW_ENTRIES)
                 )
             )
         )
-        == wanted
+        == expected
     )
 
 
-def test_a_young_cluster_is_compared_where_that_is_asked_for() -> None:
-    found = content.find_comparable_members(
+def test_cluster_with_no_purged_log_is_compared_when_forced() -> None:
+    comparable = content.find_comparable_members(
         recorded("whole").members, "metadata_0", RaftSnapshotBehavior(), force=True
     )
-    assert pods(found) == [1, 2, 3]
+    assert list_ordinals(comparable) == [1, 2, 3]
 
 
-# purged and snapshot as v0.4.11 tells them
-FILLED = [
-    ("it makes its own", 1959, 2959, False),
-    ("it was just given one", 2959, 2959, True),
-    ("it has made some since", 2959, 3859, True),
-    ("it has made so many that nothing shows it", 2959, 3959, False),
-    ("it has made none", None, None, False),
-    ("its log is whole", None, 900, False),
+# The purged and snapshot indexes as v0.4.11 reports them.
+SNAPSHOT_INSTALL_CASES = [
+    ("builds its own snapshots", 1959, 2959, False),
+    ("just installed a snapshot", 2959, 2959, True),
+    ("built snapshots since the install", 2959, 3859, True),
+    ("later snapshots hide the install", 2959, 3959, False),
+    ("no snapshot", None, None, False),
+    ("log not purged", None, 900, False),
 ]
 
 
-@pytest.mark.parametrize("purged, snapshot, filled", [c[1:] for c in FILLED], ids=[c[0] for c in FILLED])
-def test_a_member_that_was_given_a_snapshot_has_no_log_before_it(
-    purged: int | None, snapshot: int | None, filled: bool
+@pytest.mark.parametrize(
+    "purged, snapshot, expected",
+    [c[1:] for c in SNAPSHOT_INSTALL_CASES],
+    ids=[c[0] for c in SNAPSHOT_INSTALL_CASES],
+)
+def test_snapshot_install_is_detected_from_the_purged_and_snapshot_indexes(
+    purged: int | None, snapshot: int | None, expected: bool
 ) -> None:
     assert (
         content.has_installed_leader_snapshot(
-            view(3, purged=purged, snapshot=snapshot), RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW)
+            build_purged_log_view(3, purged=purged, snapshot=snapshot),
+            RaftSnapshotBehavior(SNAPSHOT_EMPTY, LOG_WINDOW_ENTRIES),
         )
-        == filled
+        == expected
     )
 
 
-STANDS = {"last_log": 4500, "applied": 4500}
-# carry, what member 3 says, whether it is told
-HELD_UP = [
+STALLED_LOG = {"last_log": 4500, "applied": 4500}
+# Case id, snapshot contents, overrides for member 3, whether snapshot_unfinished is reported.
+UNFINISHED_SNAPSHOT_CASES = [
     (
-        "it stands where a snapshot ends",
+        "stalled at the end of a snapshot",
         SNAPSHOT_KEEPS_DELETED,
-        {**STANDS, "snapshot": 4500, "purged": 4500},
+        {**STALLED_LOG, "snapshot": 4500, "purged": 4500},
         True,
     ),
     (
-        "its leader's log no longer has what comes next",
+        "the leader has purged the next entry",
         SNAPSHOT_KEEPS_DELETED,
         {"last_log": 3000, "applied": 3000, "snapshot": None, "purged": None},
         True,
     ),
-    ("the log brings it on", SNAPSHOT_KEEPS_DELETED, {**STANDS, "snapshot": 3900, "purged": 2900}, False),
     (
-        "it has just made a snapshot of its own",
+        "can catch up from the log",
+        SNAPSHOT_KEEPS_DELETED,
+        {**STALLED_LOG, "snapshot": 3900, "purged": 2900},
+        False,
+    ),
+    (
+        "just built its own snapshot",
         SNAPSHOT_KEEPS_DELETED,
         {"snapshot": 5000, "purged": 4000},
         False,
     ),
-    ("it hears no leader", SNAPSHOT_KEEPS_DELETED, {**STANDS, "snapshot": 4500, "leader": None}, False),
-    ("snapshots end on this server", SNAPSHOT_EMPTY, {**STANDS, "snapshot": 4500, "purged": 4500}, False),
+    ("has no leader", SNAPSHOT_KEEPS_DELETED, {**STALLED_LOG, "snapshot": 4500, "leader": None}, False),
+    (
+        "snapshot installs finish on this server version",
+        SNAPSHOT_EMPTY,
+        {**STALLED_LOG, "snapshot": 4500, "purged": 4500},
+        False,
+    ),
 ]
 
 
-@pytest.mark.parametrize("carry, third, waits", [c[1:] for c in HELD_UP], ids=[c[0] for c in HELD_UP])
-def test_who_waits_for_a_snapshot_that_may_never_end_is_named(
-    carry: str, third: dict[str, t.Any], waits: bool
+@pytest.mark.parametrize(
+    "snapshot_contents, third, is_reported",
+    [c[1:] for c in UNFINISHED_SNAPSHOT_CASES],
+    ids=[c[0] for c in UNFINISHED_SNAPSHOT_CASES],
+)
+def test_member_waiting_for_a_snapshot_that_may_never_finish_is_reported(
+    snapshot_contents: str, third: dict[str, t.Any], is_reported: bool
 ) -> None:
-    judged = evaluation.evaluate_health(three(carry, SAME, **third), HealthLimits())
-    found = [r.member for r in judged.reasons if r.code == "snapshot_unfinished"]
-    assert found == ([3] if waits else [])
+    health = evaluation.evaluate_health(three(snapshot_contents, SAME, **third), HealthLimits())
+    reported = [r.member for r in health.reasons if r.code == "snapshot_unfinished"]
+    assert reported == ([3] if is_reported else [])
 
 
-def test_a_surplus_is_told_beside_whom_it_was_compared_with() -> None:
+def test_surplus_records_message_differs_for_the_leader_and_a_follower() -> None:
     messages = []
-    for odd in (1, 3):  # the leader is compared with the others, a follower with the leader
-        seen = dataclasses.replace(
-            three(SNAPSHOT_KEEPS_DELETED, {**SAME, odd: RecordComparison(100, 0, 9)}), profile="contract"
+    for differing_member in (1, 3):  # the leader is compared with the others, a follower with the leader
+        state = dataclasses.replace(
+            three(SNAPSHOT_KEEPS_DELETED, {**SAME, differing_member: RecordComparison(100, 0, 9)}),
+            profile="contract",
         )
-        (told,) = content.find_record_differences(seen)
-        assert (told.code, told.member) == ("content_surplus", odd) and mentions(told.message, f"pc-{odd}", 9)
-        messages.append(told.message.replace(f"pc-{odd}", ""))
+        (reason,) = content.find_record_differences(state)
+        assert (reason.code, reason.member) == ("content_surplus", differing_member) and mentions(
+            reason.message, f"pc-{differing_member}", 9
+        )
+        messages.append(reason.message.replace(f"pc-{differing_member}", ""))
     assert are_distinct(*messages)
 
 
-def test_a_process_that_was_filled_is_another_to_compare() -> None:
+def test_comparison_cache_key_changes_with_a_snapshot_install_but_not_with_writes() -> None:
     before, after = (three(SNAPSHOT_EMPTY, None, purged=purged).members[2] for purged in (3900, 4900))
-    snapshots = RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW)
+    snapshots = RaftSnapshotBehavior(SNAPSHOT_EMPTY, LOG_WINDOW_ENTRIES)
     assert content.build_comparison_cache_key(before, snapshots) != content.build_comparison_cache_key(
         after, snapshots
     )
     assert content.build_comparison_cache_key(before, snapshots) == content.build_comparison_cache_key(
-        _later(before), snapshots
+        _advance_log(before), snapshots
     )
 
 
-def _later(m: Member) -> Member:
-    """The same process after some more writes."""
+def _advance_log(m: Member) -> Member:
+    """Return the same member process after some more writes."""
     raft = {
         name: dataclasses.replace(each, last_log=5300, applied=5300) for name, each in (m.raft or {}).items()
     }
     return dataclasses.replace(m, raft=raft)
 
 
-NOTHING = dict.fromkeys((1, 2, 3), RecordComparison())
-ALONE = {i: view(i, state="Leader", leader=i, voters=(frozenset({i}),), purged=None) for i in (1, 2, 3)}
-# the members' raft, what they hold, the code of it
-FOUNDED = [
-    ("each has founded one, and none holds anything", ALONE, NOTHING, "founded_apart"),
-    ("one holds a record", ALONE, {**NOTHING, 2: RecordComparison(1)}, "split_brain"),
-    ("one cannot be asked", ALONE, {**NOTHING, 2: RecordComparison(error="no")}, "split_brain"),
-    ("nobody was asked", ALONE, None, "split_brain"),
+NO_RECORDS = dict.fromkeys((1, 2, 3), RecordComparison())
+SEPARATE_CLUSTERS = {
+    i: build_purged_log_view(i, state="Leader", leader=i, voters=(frozenset({i}),), purged=None)
+    for i in (1, 2, 3)
+}
+# Case id, the members' raft views, their record counts, the expected reason code.
+SEPARATE_CLUSTER_CASES = [
+    ("each member bootstrapped alone and is empty", SEPARATE_CLUSTERS, NO_RECORDS, "founded_apart"),
+    ("a member has a record", SEPARATE_CLUSTERS, {**NO_RECORDS, 2: RecordComparison(1)}, "split_brain"),
     (
-        "two know each other",
-        {**ALONE, 2: view(2, state="Leader", leader=2, voters=(frozenset({2, 3}),), purged=None)},
-        NOTHING,
+        "a member cannot be read",
+        SEPARATE_CLUSTERS,
+        {**NO_RECORDS, 2: RecordComparison(error="no")},
+        "split_brain",
+    ),
+    ("records were not counted", SEPARATE_CLUSTERS, None, "split_brain"),
+    (
+        "two members share a voter set",
+        {
+            **SEPARATE_CLUSTERS,
+            2: build_purged_log_view(2, state="Leader", leader=2, voters=(frozenset({2, 3}),), purged=None),
+        },
+        NO_RECORDS,
         "split_brain",
     ),
 ]
 
 
-@pytest.mark.parametrize("raft, found, code", [c[1:] for c in FOUNDED], ids=[c[0] for c in FOUNDED])
-def test_clusters_that_hold_nothing_may_be_founded_anew(
-    raft: t.Mapping[int, RaftGroupView], found: t.Mapping[int, RecordComparison] | None, code: str
+@pytest.mark.parametrize(
+    "raft, comparisons, code",
+    [c[1:] for c in SEPARATE_CLUSTER_CASES],
+    ids=[c[0] for c in SEPARATE_CLUSTER_CASES],
+)
+def test_separate_clusters_are_founded_apart_if_all_are_empty_and_otherwise_split_brain(
+    raft: t.Mapping[int, RaftGroupView], comparisons: t.Mapping[int, RecordComparison] | None, code: str
 ) -> None:
-    members = [member(i, {"metadata_0": one}) for i, one in raft.items()]
-    seen = dataclasses.replace(observation(members), content_comparisons=found)
-    judged = evaluation.evaluate_health(seen, HealthLimits())
-    codes = {r.code for r in judged.reasons}
-    assert judged.reasons[0].code == code and codes & {"founded_apart", "split_brain"} == {code}
-    assert not any(restart.is_safe for restart in judged.restart_safety)
+    members = [member(i, {"metadata_0": raft_view}) for i, raft_view in raft.items()]
+    state = dataclasses.replace(observation(members), content_comparisons=comparisons)
+    health = evaluation.evaluate_health(state, HealthLimits())
+    codes = {r.code for r in health.reasons}
+    assert health.reasons[0].code == code and codes & {"founded_apart", "split_brain"} == {code}
+    assert not any(restart.is_safe for restart in health.restart_safety)
 
 
-def test_who_does_not_answer_may_belong_to_another() -> None:
-    members = [member(i, {"g": one} if i < 3 else None) for i, one in ALONE.items()]
+def test_members_count_as_separate_clusters_only_if_several_exist_and_all_answer() -> None:
+    members = [member(i, {"g": raft_view} if i < 3 else None) for i, raft_view in SEPARATE_CLUSTERS.items()]
     assert not content.is_each_member_its_own_cluster(
         members, "g"
     ) and not content.is_each_member_its_own_cluster(members[:1], "g")
     assert content.is_each_member_its_own_cluster(members[:2], "g")
 
 
-YOUNG = {"purged": None, "snapshot": None}
-COLUMN = [
+UNPURGED_LOG = {"purged": None, "snapshot": None}
+CONTENT_COLUMN_CASES = [
     ("compared", SAME, {}, ["same"] * 3),
-    ("one lacks records", {**SAME, 3: RecordComparison(100, 2776)}, {}, ["same", "same", "-2,776"]),
-    ("nobody was compared", None, {}, ["?"] * 3),
-    ("nobody had to be: the logs are whole", None, YOUNG, ["same"] * 3),
-    ("one has yet to apply some of it", None, {**YOUNG, "applied": 4000}, ["same", "same", "?"]),
+    ("a member is missing records", {**SAME, 3: RecordComparison(100, 2776)}, {}, ["same", "same", "-2,776"]),
+    ("not compared", None, {}, ["?"] * 3),
+    ("no comparison needed: no log is purged", None, UNPURGED_LOG, ["same"] * 3),
+    ("a member has unapplied entries", None, {**UNPURGED_LOG, "applied": 4000}, ["same", "same", "?"]),
 ]
 
 
-@pytest.mark.parametrize("found, third, cells", [c[1:] for c in COLUMN], ids=[c[0] for c in COLUMN])
-def test_a_column_says_how_members_differ(
-    found: t.Mapping[int, RecordComparison] | None, third: dict[str, t.Any], cells: list[str]
+@pytest.mark.parametrize(
+    "comparisons, third, cells",
+    [c[1:] for c in CONTENT_COLUMN_CASES],
+    ids=[c[0] for c in CONTENT_COLUMN_CASES],
+)
+def test_content_column_of_status_shows_how_each_member_differs(
+    comparisons: t.Mapping[int, RecordComparison] | None, third: dict[str, t.Any], cells: list[str]
 ) -> None:
-    logs = YOUNG if "purged" in third else {}
-    members = [member(i, {"metadata_0": view(i, **(third if i == 3 else logs))}) for i in (1, 2, 3)]
-    seen = dataclasses.replace(
+    logs = UNPURGED_LOG if "purged" in third else {}
+    members = [
+        member(i, {"metadata_0": build_purged_log_view(i, **(third if i == 3 else logs))}) for i in (1, 2, 3)
+    ]
+    state = dataclasses.replace(
         observation(members),
-        snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW),
-        content_comparisons=found,
+        snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, LOG_WINDOW_ENTRIES),
+        content_comparisons=comparisons,
     )
-    _said, heading, *rows = [
+    _summary, heading, *rows = [
         line["text"]
-        for line in report.build_status_screen(seen, evaluation.evaluate_health(seen, HealthLimits()))
+        for line in report.build_status_screen(state, evaluation.evaluate_health(state, HealthLimits()))
     ]
     start = heading.index("CONTENT")
     assert [row[start:].split()[0] for row in rows[:3]] == cells
 
 
-WHERE = {
+MENTIONS_BY_PREFIXES = {
     "k": ["metadata_0", "'k'"],
     "akz": ["metadata_0", "'a'", "'z'"],
     "/k": ["'/'", "'k'"],
 }
 
 
-@pytest.mark.parametrize("initials", WHERE)
-def test_what_is_missing_is_told_with_its_group_and_keys(initials: str) -> None:
-    seen = three(SNAPSHOT_EMPTY, {**SAME, 3: RecordComparison(100, 7, differing_key_prefixes=initials)})
-    (reason,) = content.find_record_differences(dataclasses.replace(seen, profile="v0_4"))
-    assert mentions(reason.message, "pc-3", 7, 100, *WHERE[initials])
-    assert ("metadata_0" in reason.message) == ("metadata_0" in WHERE[initials])
+@pytest.mark.parametrize("prefixes", MENTIONS_BY_PREFIXES)
+def test_missing_records_message_names_the_raft_group_and_key_prefixes(prefixes: str) -> None:
+    state = three(SNAPSHOT_EMPTY, {**SAME, 3: RecordComparison(100, 7, differing_key_prefixes=prefixes)})
+    (reason,) = content.find_record_differences(dataclasses.replace(state, profile="v0_4"))
+    assert mentions(reason.message, "pc-3", 7, 100, *MENTIONS_BY_PREFIXES[prefixes])
+    assert ("metadata_0" in reason.message) == ("metadata_0" in MENTIONS_BY_PREFIXES[prefixes])
 
 
-def with_installs(seen: Observation, annotation: str) -> Observation:
+def add_installs_annotation(state: Observation, annotation: str) -> Observation:
     """Return the observation with this annotation, and with a PVC of its own for each member."""
-    assert seen.sts is not None
+    assert state.sts is not None
     members = tuple(
         dataclasses.replace(m, pvc=m.pvc and dataclasses.replace(m.pvc, uid=f"pvc-{m.id}"))
-        for m in seen.members
+        for m in state.members
     )
-    annotated = dataclasses.replace(seen.sts, annotations={content.SNAPSHOT_INSTALLS_ANNOTATION: annotation})
-    return dataclasses.replace(seen, sts=annotated, members=members)
+    annotated = dataclasses.replace(state.sts, annotations={content.SNAPSHOT_INSTALLS_ANNOTATION: annotation})
+    return dataclasses.replace(state, sts=annotated, members=members)
 
 
 def test_a_recorded_snapshot_install_outlasts_the_metrics_and_ends_with_the_pvc() -> None:
     installed = three(SNAPSHOT_EMPTY, SAME, purged=4900)
     annotation = content.build_snapshot_installs_annotation(
-        with_installs(installed, '{"replaced": ["data_0"]}')
+        add_installs_annotation(installed, '{"replaced": ["data_0"]}')
     )
     assert annotation == '{"pvc-3": ["metadata_0"]}'
-    assert content.build_snapshot_installs_annotation(with_installs(installed, annotation)) is None
+    assert content.build_snapshot_installs_annotation(add_installs_annotation(installed, annotation)) is None
 
-    later = with_installs(three(SNAPSHOT_EMPTY, SAME), annotation)
+    later = add_installs_annotation(three(SNAPSHOT_EMPTY, SAME), annotation)
     assert [r.code for r in content.find_members_with_unverified_records(later)] == ["filled_by_snapshot"]
     assert [content.has_all_records(m, later) for m in later.members] == [True, True, False]
 
-    repaired = with_installs(three(SNAPSHOT_EMPTY, SAME), '{"replaced": ["metadata_0"]}')
+    repaired = add_installs_annotation(three(SNAPSHOT_EMPTY, SAME), '{"replaced": ["metadata_0"]}')
     assert (
         not list(content.find_members_with_unverified_records(repaired))
         and content.build_snapshot_installs_annotation(repaired) is None
@@ -401,15 +461,24 @@ def test_a_recorded_snapshot_install_outlasts_the_metrics_and_ends_with_the_pvc(
 
 
 @pytest.mark.parametrize(
-    "carry, third",
+    "snapshot_contents, third",
     [(SNAPSHOT_EMPTY, {}), (SNAPSHOT_EMPTY, {"purged": 4950}), (SNAPSHOT_KEEPS_DELETED, {"purged": 4900})],
 )
-def test_only_the_install_of_an_empty_snapshot_is_recorded(carry: str, third: dict[str, int]) -> None:
-    assert content.build_snapshot_installs_annotation(with_installs(three(carry, SAME, **third), "")) is None
+def test_only_the_install_of_an_empty_snapshot_is_recorded(
+    snapshot_contents: str, third: dict[str, int]
+) -> None:
+    assert (
+        content.build_snapshot_installs_annotation(
+            add_installs_annotation(three(snapshot_contents, SAME, **third), "")
+        )
+        is None
+    )
 
 
 @pytest.mark.parametrize("annotation", ["", "[", "[]", '{"pvc-3": 1}', '{"pvc-3": [1, "\\u001b[2J"]}'])
 def test_an_invalid_record_of_snapshot_installs_is_ignored(annotation: str) -> None:
     assert not list(
-        content.find_members_with_unverified_records(with_installs(three(SNAPSHOT_EMPTY, SAME), annotation))
+        content.find_members_with_unverified_records(
+            add_installs_annotation(three(SNAPSHOT_EMPTY, SAME), annotation)
+        )
     )

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The verdict, on what the real RobustMQ v0.4.11 answered in states that were made on purpose, and on tables
-and properties.
+"""Health evaluation, tested with tables, properties and recorded replies of a real RobustMQ v0.4.11.
+
+The recorded states were provoked on purpose.
 """
 
 from __future__ import annotations
@@ -87,7 +88,7 @@ def claim(ordinal: int) -> Pvc:
 
 
 def usage(free: int = 900, inodes_free: int = 990) -> VolumeUsage:
-    """Of a thousand bytes and inodes, measured just now whatever the time of a test."""
+    """Return the usage of a volume with 1000 bytes and 1000 inodes. The measurement never counts as stale."""
     return VolumeUsage(1000, free, 1000, inodes_free, "2100-01-01T00:00:00Z")
 
 
@@ -105,25 +106,25 @@ def member(ordinal: int, raft: t.Mapping[str, RaftGroupView] | None, ready: bool
 
 
 def observation(members: t.Iterable[Member]) -> Observation:
-    found = tuple(members)
+    all_members = tuple(members)
     return Observation(
         timestamp=0.0,
         duration_ms=1,
         request_count=1,
-        sts=StatefulSetView("pc", "u", len(found), 1, True, 0, "rev", "rev", "img:1"),
-        members=found,
+        sts=StatefulSetView("pc", "u", len(all_members), 1, True, 0, "rev", "rev", "img:1"),
+        members=all_members,
         nodes={"node": Node("node", True)},
         pdbs=(DisruptionBudget("pc", 1),),
-        ready_endpoints={"pc": frozenset(m.pod.uid for m in found if m.pod and m.pod.ready)},
+        ready_endpoints={"pc": frozenset(m.pod.uid for m in all_members if m.pod and m.pod.ready)},
     )
 
 
 def recorded(name: str) -> Observation:
-    """Ids are ordinals here: the recorded processes were numbered from 1."""
-    said = json.loads((RECORDED / f"v0.4.11-{name}.json").read_text())
+    """Load a recorded state. Ordinals equal raft ids, because the recorded processes were numbered from 1."""
+    replies = json.loads((RECORDED / f"v0.4.11-{name}.json").read_text())
 
-    def one(i: str) -> Member:
-        content = said[i].get("content")
+    def parse_member(i: str) -> Member:
+        content = replies[i].get("content")
         raft = (
             {g: metrics.parse_raft_group_metrics(m) for g, m in content.items()}
             if isinstance(content, dict)
@@ -131,11 +132,11 @@ def recorded(name: str) -> Observation:
         )
         return member(int(i), raft, ready=raft is not None)
 
-    return observation(one(i) for i in sorted(said))
+    return observation(parse_member(i) for i in sorted(replies))
 
 
-def codes(verdict: Health) -> set[str]:
-    return {r.code for r in verdict.reasons}
+def codes(health: Health) -> set[str]:
+    return {r.code for r in health.reasons}
 
 
 WHOLE = [
@@ -150,90 +151,90 @@ WHOLE = [
 
 
 @pytest.mark.parametrize("name", WHOLE)
-def test_a_whole_cluster_is_healthy_and_any_one_member_may_restart(name: str) -> None:
-    verdict = cluster_verdict.evaluate_health(recorded(name), LIMITS)
-    assert verdict.healthy, verdict.reasons
-    assert [r.ordinal for r in verdict.restart_safety if r.is_safe] == [1, 2, 3]
-    assert all(g.writes_possible for g in verdict.groups)
+def test_recorded_healthy_cluster_is_healthy_and_each_member_is_safe_to_restart(name: str) -> None:
+    health = cluster_verdict.evaluate_health(recorded(name), LIMITS)
+    assert health.healthy, health.reasons
+    assert [r.ordinal for r in health.restart_safety if r.is_safe] == [1, 2, 3]
+    assert all(g.writes_possible for g in health.groups)
 
 
-def test_a_member_without_room_is_no_reason_to_let_another_go() -> None:
-    seen = recorded("whole")
-    used = dataclasses.replace(claim(1), usage=usage(free=0))
-    members = (dataclasses.replace(seen.members[0], pvc=used), *seen.members[1:])
-    verdict = cluster_verdict.evaluate_health(
-        dataclasses.replace(seen, members=members), HealthLimits(min_free_percent=10)
+def test_only_the_member_with_a_full_volume_is_safe_to_restart() -> None:
+    state = recorded("whole")
+    full_pvc = dataclasses.replace(claim(1), usage=usage(free=0))
+    members = (dataclasses.replace(state.members[0], pvc=full_pvc), *state.members[1:])
+    health = cluster_verdict.evaluate_health(
+        dataclasses.replace(state, members=members), HealthLimits(min_free_percent=10)
     )
-    assert [r.ordinal for r in verdict.restart_safety if r.is_safe] == [members[0].ordinal]
+    assert [r.ordinal for r in health.restart_safety if r.is_safe] == [members[0].ordinal]
 
 
 @pytest.mark.parametrize(
-    "usages, wanted",
+    "usages, expected",
     [
         ((None, usage()), True),
         ((None, usage(free=0)), False),
         ((Reason("forbidden", "no right to nodes/proxy"),) * 2, False),
         ((usage(), usage()), False),
     ],
-    ids=["one is not measured yet", "another is full", "nobody may ask", "all are measured"],
+    ids=["a volume is not measured yet", "another volume is full", "access is forbidden", "all are measured"],
 )
-def test_only_what_a_kubelet_will_measure_is_worth_waiting_for(
-    usages: tuple[VolumeUsage | Reason | None, ...], wanted: bool
+def test_health_waits_for_volume_stats_only_if_pending_measurements_are_the_sole_problem(
+    usages: tuple[VolumeUsage | Reason | None, ...], expected: bool
 ) -> None:
-    seen = recorded("whole")
-    known = (*usages, usage())
+    state = recorded("whole")
+    all_usages = (*usages, usage())
     members = tuple(
         dataclasses.replace(m, pvc=dataclasses.replace(claim(m.ordinal), usage=u))
-        for m, u in zip(seen.members, known)
+        for m, u in zip(state.members, all_usages)
     )
-    seen = dataclasses.replace(seen, members=members)
+    state = dataclasses.replace(state, members=members)
     assert (
         cluster_verdict.is_only_waiting_for_volume_stats(
-            seen, cluster_verdict.evaluate_health(seen, HealthLimits(min_free_percent=10))
+            state, cluster_verdict.evaluate_health(state, HealthLimits(min_free_percent=10))
         )
-        is wanted
+        is expected
     )
 
 
-ALL = {"data_0", "metadata_0", "offset_0"}
-# state, codes that must be there, groups that can still be written, members that answer and could be spared
+ALL_GROUPS = {"data_0", "metadata_0", "offset_0"}
+# Recording, required reason codes, groups that accept writes, answering members that are safe to restart.
 BROKEN: list[tuple[str, set[str], set[str], set[int]]] = [
-    ("1-first-alone", {"voter_missing", "port_closed"}, ALL, set()),
-    ("two-of-three-joined", {"voter_missing", "port_closed"}, ALL, set()),
-    ("two-of-three-quorum", {"port_closed", "join_blocked"}, ALL, set()),
+    ("1-first-alone", {"voter_missing", "port_closed"}, ALL_GROUPS, set()),
+    ("two-of-three-joined", {"voter_missing", "port_closed"}, ALL_GROUPS, set()),
+    ("two-of-three-quorum", {"port_closed", "join_blocked"}, ALL_GROUPS, set()),
     ("leader-dead-3s", {"no_leader"}, set(), set()),
     ("leader-stopped-3s-leaders-split", {"no_leader"}, {"data_0"}, set()),
     ("14-stopped-leader-continued", {"no_leader"}, set(), set()),
-    ("follower-cannot-rejoin", {"port_closed", "join_blocked"}, ALL, set()),
-    ("half-left", {"membership_differs", "voter_missing", "join_blocked"}, ALL, set()),
+    ("follower-cannot-rejoin", {"port_closed", "join_blocked"}, ALL_GROUPS, set()),
+    ("half-left", {"membership_differs", "voter_missing", "join_blocked"}, ALL_GROUPS, set()),
     (
         "half-joined",
         {"not_voter", "member_empty", "term_behind", "voter_missing", "membership_differs"},
-        ALL,
+        ALL_GROUPS,
         {2},
     ),
     ("split-brain-empty-volume", {"split_brain", "voter_missing"}, {"data_0", "offset_0"}, set()),
 ]
 
 
-@pytest.mark.parametrize("name, wanted, writable, spare", BROKEN, ids=[c[0] for c in BROKEN])
-def test_a_broken_cluster_says_what_is_broken_and_which_member_could_be_spared(
-    name: str, wanted: set[str], writable: set[str], spare: set[int]
+@pytest.mark.parametrize(
+    "name, expected_codes, writable, safe_to_restart", BROKEN, ids=[c[0] for c in BROKEN]
+)
+def test_recorded_unhealthy_cluster_reports_its_reasons_and_the_members_safe_to_restart(
+    name: str, expected_codes: set[str], writable: set[str], safe_to_restart: set[int]
 ) -> None:
-    seen = recorded(name)
-    verdict = cluster_verdict.evaluate_health(seen, LIMITS)
-    assert not verdict.healthy
-    assert wanted <= codes(verdict)
-    assert {g.name for g in verdict.groups if g.writes_possible} == writable
-    answering = {m.ordinal for m in seen.members if m.raft}
-    assert {r.ordinal for r in verdict.restart_safety if r.is_safe} & answering == spare
+    state = recorded(name)
+    health = cluster_verdict.evaluate_health(state, LIMITS)
+    assert not health.healthy
+    assert expected_codes <= codes(health)
+    assert {g.name for g in health.groups if g.writes_possible} == writable
+    answering = {m.ordinal for m in state.members if m.raft}
+    assert {r.ordinal for r in health.restart_safety if r.is_safe} & answering == safe_to_restart
 
 
 def test_a_raft_finding_names_the_members_ordinal_and_raft_id() -> None:
     views = {
-        member.id: member.raft["metadata_0"]
-        for member in recorded("whole-leaders-split").members
-        if member.raft
+        each.id: each.raft["metadata_0"] for each in recorded("whole-leaders-split").members if each.raft
     }
     views[1] = dataclasses.replace(views[1], running=False)
     group = evaluate_group_health("metadata_0", views, {1, 2, 3}, LIMITS, {1: 0, 2: 1, 3: 2})
@@ -241,20 +242,20 @@ def test_a_raft_finding_names_the_members_ordinal_and_raft_id() -> None:
     assert mentions(stopped.message, "metadata_0", "member 0", "raft id 1")
 
 
-def test_a_dead_leader_is_no_leader_although_two_members_name_it() -> None:
-    verdict = cluster_verdict.evaluate_health(recorded("leader-dead-3s"), LIMITS)
-    assert {r.group for r in verdict.reasons if r.code == "no_leader"} == {"data_0", "metadata_0", "offset_0"}
-    assert all(mentions(r.message, r.group, "raft id 1") for r in verdict.reasons if r.code == "no_leader")
+def test_dead_leader_is_reported_as_no_leader_although_two_members_still_name_it() -> None:
+    health = cluster_verdict.evaluate_health(recorded("leader-dead-3s"), LIMITS)
+    assert {r.group for r in health.reasons if r.code == "no_leader"} == {"data_0", "metadata_0", "offset_0"}
+    assert all(mentions(r.message, r.group, "raft id 1") for r in health.reasons if r.code == "no_leader")
 
 
-def test_only_the_groups_of_a_stopped_leader_are_without_one() -> None:
-    verdict = cluster_verdict.evaluate_health(recorded("leader-stopped-3s-leaders-split"), LIMITS)
-    assert {r.group for r in verdict.reasons if r.code == "no_leader"} == {"metadata_0", "offset_0"}
+def test_no_leader_is_reported_only_for_the_groups_of_the_stopped_leader() -> None:
+    health = cluster_verdict.evaluate_health(recorded("leader-stopped-3s-leaders-split"), LIMITS)
+    assert {r.group for r in health.reasons if r.code == "no_leader"} == {"metadata_0", "offset_0"}
 
 
-def test_a_half_joined_member_is_named_with_its_group() -> None:
-    verdict = cluster_verdict.evaluate_health(recorded("half-joined"), LIMITS)
-    assert {(r.member, r.group) for r in verdict.reasons if r.code == "not_voter"} == {(2, "metadata_0")}
+def test_half_joined_member_is_reported_as_not_voter_with_its_raft_group() -> None:
+    health = cluster_verdict.evaluate_health(recorded("half-joined"), LIMITS)
+    assert {(r.member, r.group) for r in health.reasons if r.code == "not_voter"} == {(2, "metadata_0")}
 
 
 def view(i: int, leader: int | None = 1, **other: t.Any) -> RaftGroupView:
@@ -276,40 +277,47 @@ def view(i: int, leader: int | None = 1, **other: t.Any) -> RaftGroupView:
 
 
 def three(**changed: t.Any) -> Observation:
-    """Three members; m1, m2, m3 replace fields of one member's view, or its whole view by None."""
+    """Return an observation of three members.
 
-    def one(i: int) -> Member:
+    ``m1``, ``m2`` and ``m3`` override fields of that member's raft view. None removes the view.
+    """
+
+    def build_changed_member(i: int) -> Member:
         change = changed.get(f"m{i}", {})
         return member(i, None if change is None else {"g": view(i, **change)})
 
-    return observation(one(i) for i in (1, 2, 3))
+    return observation(build_changed_member(i) for i in (1, 2, 3))
 
 
 FINDINGS = [
     ("nothing is wrong", {}, set()),
-    ("a follower is a little behind", {"m2": {"applied": 10}}, set()),
-    ("a follower is far behind", {"m1": {"last_log": 400}, "m2": {"applied": 400}}, {"lagging"}),
-    ("how far it is behind is unknown", {"m2": {"applied": None}}, {"lag_unknown"}),
+    ("a follower lags a little", {"m2": {"applied": 10}}, set()),
+    ("a follower lags a lot", {"m1": {"last_log": 400}, "m2": {"applied": 400}}, {"lagging"}),
+    ("a follower's lag is unknown", {"m2": {"applied": None}}, {"lag_unknown"}),
     (
         "a learner that never catches up",
         {"m3": {"state": "Learner", "applied": 1, "last_log": 1}},
         {"not_voter"},
     ),
     ("a follower is in an older term", {"m3": {"term": 4}}, {"term_behind"}),
-    ("a follower names nobody", {"m3": {"leader": None}}, {"leaders_differ"}),
-    ("two lead, and both are heard", {"m2": {"leader": 2, "term": 6, "quorum_ack_ms": 3}}, {"split_brain"}),
+    ("a follower reports no leader", {"m3": {"leader": None}}, {"leaders_differ"}),
     (
-        "an old leader that nobody hears",
+        "two leaders, each with a quorum",
+        {"m2": {"leader": 2, "term": 6, "quorum_ack_ms": 3}},
+        {"split_brain"},
+    ),
+    (
+        "an old leader without a quorum",
         {"m2": {"leader": 2, "term": 4, "quorum_ack_ms": 9000}},
         {"leader_deposed", "term_behind"},
     ),
-    ("a member has another's identity", {"m3": {"id": 2}}, {"wrong_id", "two_of_one_id"}),
+    ("a member has another member's raft id", {"m3": {"id": 2}}, {"wrong_id", "two_of_one_id"}),
     (
         "a member on an empty volume",
         {"m3": {"state": "Learner", "applied": None, "voters": (), "leader": None}},
         {"member_empty", "not_voter"},
     ),
-    ("two lead in one term", {"m2": {"leader": 2, "quorum_ack_ms": 3}}, {"split_brain"}),
+    ("two leaders in one term", {"m2": {"leader": 2, "quorum_ack_ms": 3}}, {"split_brain"}),
     ("raft has stopped", {"m3": {"running": False}}, {"raft_stopped"}),
     ("the leader has lost its quorum", {"m1": {"quorum_ack_ms": 60000}}, {"quorum_stale"}),
     ("the leader never had a quorum", {"m1": {"quorum_ack_ms": None}}, {"quorum_stale"}),
@@ -318,139 +326,178 @@ FINDINGS = [
         {"m1": {"voters": (frozenset({1, 2, 3}), frozenset({1, 2}))}},
         {"membership_changing", "membership_differs"},
     ),
-    ("a member is silent", {"m3": None}, {"port_closed"}),
+    ("a member does not answer", {"m3": None}, {"port_closed"}),
 ]
 
 
-@pytest.mark.parametrize("changed, wanted", [c[1:] for c in FINDINGS], ids=[c[0] for c in FINDINGS])
-def test_one_fault_has_its_own_code(changed: dict[str, t.Any], wanted: set[str]) -> None:
-    found = codes(cluster_verdict.evaluate_health(three(**changed), LIMITS))
-    assert found == wanted if not wanted else wanted <= found
+@pytest.mark.parametrize("changed, expected", [c[1:] for c in FINDINGS], ids=[c[0] for c in FINDINGS])
+def test_each_raft_fault_is_reported_with_its_reason_code(
+    changed: dict[str, t.Any], expected: set[str]
+) -> None:
+    actual = codes(cluster_verdict.evaluate_health(three(**changed), LIMITS))
+    assert actual == expected if not expected else expected <= actual
 
 
-def test_a_restart_is_judged_without_the_member_itself() -> None:
-    verdict = cluster_verdict.evaluate_health(
+def test_restart_safety_of_a_member_depends_only_on_the_other_members() -> None:
+    health = cluster_verdict.evaluate_health(
         three(m3={"applied": 0, "last_log": 0}, m1={"last_log": 9000, "applied": 9000}, m2={"applied": 9000}),
         LIMITS,
     )
-    assert [r.ordinal for r in verdict.restart_safety if r.is_safe] == [3]
+    assert [r.ordinal for r in health.restart_safety if r.is_safe] == [3]
 
 
-def test_a_member_that_calls_itself_unfit_is_not_counted_though_kubernetes_still_says_ready() -> None:
+def test_member_that_reports_not_ready_is_unhealthy_although_its_pod_is_ready() -> None:
     members = list(three().members)
     members[2] = dataclasses.replace(members[2], ready=ProbeResult(False, "storage_error", "says so itself"))
-    verdict = cluster_verdict.evaluate_health(observation(members), LIMITS)
-    assert [r.ordinal for r in verdict.restart_safety if r.is_safe] == [3] and codes(verdict) == {
+    health = cluster_verdict.evaluate_health(observation(members), LIMITS)
+    assert [r.ordinal for r in health.restart_safety if r.is_safe] == [3] and codes(health) == {
         "storage_error"
     }
 
 
-def test_no_set_is_not_healthy() -> None:
-    verdict = cluster_verdict.evaluate_health(Observation(0.0, 1, 1, None, ()), LIMITS)
-    assert not verdict.healthy and codes(verdict) == {"set_missing"}
+def test_missing_statefulset_is_unhealthy() -> None:
+    health = cluster_verdict.evaluate_health(Observation(0.0, 1, 1, None, ()), LIMITS)
+    assert not health.healthy and codes(health) == {"set_missing"}
 
 
-def told(verdict: Health) -> dict[str, str]:
-    """The concerns about raft, by code."""
-    return {r.code: r.message for r in verdict.concerns}
+def get_warning_messages(health: Health) -> dict[str, str]:
+    """Return the warning messages by reason code."""
+    return {r.code: r.message for r in health.concerns}
 
 
-def three_groups(*leaders: int | None) -> Observation:
-    """Three members that serve; one group each for these leaders."""
+def build_groups_with_leaders(*leaders: int | None) -> Observation:
+    """Return an observation of three serving members, with one raft group for each given leader."""
     groups = {f"g{n}": leader for n, leader in enumerate(leaders)}
     return observation(
         member(i, {name: view(i, leader) for name, leader in groups.items()}) for i in (1, 2, 3)
     )
 
 
-def without(seen: Observation, ordinal: int) -> Observation:
+def drop_raft_status(state: Observation, ordinal: int) -> Observation:
     members = tuple(
         dataclasses.replace(m, raft=None, raft_error=SILENT) if m.ordinal == ordinal else m
-        for m in seen.members
+        for m in state.members
     )
-    return dataclasses.replace(seen, members=members)
+    return dataclasses.replace(state, members=members)
 
 
-# What was seen, the concern, a reason that says it already.
-APART = [
-    ("one leads all", recorded("whole"), False, False),
-    ("recorded: all serve, two lead", recorded("whole-leaders-split"), True, False),
+# Case id, observation, whether leaders_apart is a warning, whether join_blocked is a reason.
+SPLIT_LEADER_CASES = [
+    ("one member leads all groups", recorded("whole"), False, False),
+    ("recorded: all members serve, two are leaders", recorded("whole-leaders-split"), True, False),
     (
-        "recorded: the leader came back and leads less",
+        "recorded: the leader came back and leads fewer groups",
         recorded("whole-leader-returned-same-term"),
         True,
         False,
     ),
-    ("recorded: so it stays through a cold start", recorded("9-cold-restart"), True, False),
-    ("recorded: one is missing", recorded("two-of-three-quorum"), False, True),
-    ("recorded: one has left some groups", recorded("half-left"), False, True),
+    ("recorded: leaders stay split after a cold start", recorded("9-cold-restart"), True, False),
+    ("recorded: a member is missing", recorded("two-of-three-quorum"), False, True),
+    ("recorded: a member has left some groups", recorded("half-left"), False, True),
     ("recorded: no leader at all", recorded("leader-dead-3s"), False, False),
-    ("three groups, three leaders", three_groups(1, 2, 3), True, False),
-    ("one group is without a leader, the others are apart", three_groups(1, 2, None), True, False),
-    ("one group is without a leader, the others are not", three_groups(1, 1, None), False, False),
-    ("a member is silent", without(three_groups(1, 2, 2), 3), False, True),
-    ("one group", three_groups(2), False, False),
+    ("three groups, three leaders", build_groups_with_leaders(1, 2, 3), True, False),
+    (
+        "one group has no leader, the others have different leaders",
+        build_groups_with_leaders(1, 2, None),
+        True,
+        False,
+    ),
+    (
+        "one group has no leader, the others share a leader",
+        build_groups_with_leaders(1, 1, None),
+        False,
+        False,
+    ),
+    ("a member does not answer", drop_raft_status(build_groups_with_leaders(1, 2, 2), 3), False, True),
+    ("one group", build_groups_with_leaders(2), False, False),
 ]
 
 
-@pytest.mark.parametrize("seen, concern, reason", [c[1:] for c in APART], ids=[c[0] for c in APART])
-def test_leaders_apart_are_a_concern_until_they_stand_in_the_way(
-    seen: Observation, concern: bool, reason: bool
+@pytest.mark.parametrize(
+    "state, has_warning, has_reason",
+    [c[1:] for c in SPLIT_LEADER_CASES],
+    ids=[c[0] for c in SPLIT_LEADER_CASES],
+)
+def test_split_leaders_are_a_warning_until_they_block_a_member_from_joining(
+    state: Observation, has_warning: bool, has_reason: bool
 ) -> None:
-    verdict = cluster_verdict.evaluate_health(seen, LIMITS)
-    assert ("leaders_apart" in told(verdict), "join_blocked" in codes(verdict)) == (concern, reason)
+    health = cluster_verdict.evaluate_health(state, LIMITS)
+    assert ("leaders_apart" in get_warning_messages(health), "join_blocked" in codes(health)) == (
+        has_warning,
+        has_reason,
+    )
 
 
-def test_leaders_apart_say_who_leads_what_and_what_it_forbids() -> None:
-    verdict = cluster_verdict.evaluate_health(recorded("whole-leaders-split"), LIMITS)
-    assert verdict.healthy and told(verdict).keys() == {"leaders_apart"}
-    assert re.search(r"\b2\D+metadata_0, offset_0\D+3\D+data_0", told(verdict)["leaders_apart"])
+def test_leaders_apart_warning_lists_the_raft_groups_of_each_leader() -> None:
+    health = cluster_verdict.evaluate_health(recorded("whole-leaders-split"), LIMITS)
+    assert health.healthy and get_warning_messages(health).keys() == {"leaders_apart"}
+    assert re.search(
+        r"\b2\D+metadata_0, offset_0\D+3\D+data_0", get_warning_messages(health)["leaders_apart"]
+    )
 
 
-CUT = {"m1": {"purged": 40}}
-# What the server's snapshots carry, what the members say; what is told of them.
-UNSEEN = [
-    ("everything", SNAPSHOT_COMPLETE, three(**CUT), False),
-    ("nothing", SNAPSHOT_EMPTY, three(**CUT), True),
-    ("all but deletions", SNAPSHOT_KEEPS_DELETED, three(**CUT), True),
-    ("recorded: one lacks 2123 of 2511 values", SNAPSHOT_EMPTY, recorded("incomplete-follower"), True),
-    ("recorded: a young one, whose logs are whole", SNAPSHOT_EMPTY, recorded("whole"), False),
-    ("nothing, and every log is whole", SNAPSHOT_EMPTY, three(), False),
+PURGED_LOG = {"m1": {"purged": 40}}
+# Case id, what the server's raft snapshots contain, observation, whether a warning is expected.
+SNAPSHOT_WARNING_CASES = [
+    ("complete snapshots", SNAPSHOT_COMPLETE, three(**PURGED_LOG), False),
+    ("empty snapshots", SNAPSHOT_EMPTY, three(**PURGED_LOG), True),
+    ("snapshots that keep deleted records", SNAPSHOT_KEEPS_DELETED, three(**PURGED_LOG), True),
     (
-        "nothing, and there is one member",
+        "recorded: a member is missing 2123 of 2511 values",
+        SNAPSHOT_EMPTY,
+        recorded("incomplete-follower"),
+        True,
+    ),
+    ("recorded: a new cluster with no purged log", SNAPSHOT_EMPTY, recorded("whole"), False),
+    ("empty snapshots, no purged log", SNAPSHOT_EMPTY, three(), False),
+    (
+        "empty snapshots, a single member",
         SNAPSHOT_EMPTY,
         observation([member(1, {"g": view(1, purged=40, voters=(frozenset({1}),))})]),
         False,
     ),
-    ("nothing, and the one that tells it is silent", SNAPSHOT_EMPTY, without(three(**CUT), 1), False),
+    (
+        "empty snapshots, the member with the purged log does not answer",
+        SNAPSHOT_EMPTY,
+        drop_raft_status(three(**PURGED_LOG), 1),
+        False,
+    ),
 ]
 
 
-@pytest.mark.parametrize("carry, seen, wanted", [c[1:] for c in UNSEEN], ids=[c[0] for c in UNSEEN])
-def test_what_a_snapshot_does_not_carry_is_told_where_one_may_have_been_taken(
-    carry: str, seen: Observation, wanted: bool
+@pytest.mark.parametrize(
+    "snapshot_contents, state, has_warning",
+    [c[1:] for c in SNAPSHOT_WARNING_CASES],
+    ids=[c[0] for c in SNAPSHOT_WARNING_CASES],
+)
+def test_defective_snapshots_cause_a_warning_only_if_a_member_may_have_installed_one(
+    snapshot_contents: str, state: Observation, has_warning: bool
 ) -> None:
-    seen = dataclasses.replace(seen, snapshot_behavior=RaftSnapshotBehavior(carry, 1000))
-    verdict = cluster_verdict.evaluate_health(seen, HealthLimits(require_verified_content=False))
-    text = told(verdict).get("content_unknown", "")
-    assert mentions(text, 1000, *cluster_content.SNAPSHOT_DEFECT_DESCRIPTIONS[carry]) if wanted else not text
-    assert verdict.healthy == (SILENT not in {m.raft_error for m in seen.members})
+    state = dataclasses.replace(state, snapshot_behavior=RaftSnapshotBehavior(snapshot_contents, 1000))
+    health = cluster_verdict.evaluate_health(state, HealthLimits(require_verified_content=False))
+    text = get_warning_messages(health).get("content_unknown", "")
+    assert (
+        mentions(text, 1000, *cluster_content.SNAPSHOT_DEFECT_DESCRIPTIONS[snapshot_contents])
+        if has_warning
+        else not text
+    )
+    assert health.healthy == (SILENT not in {m.raft_error for m in state.members})
 
 
 def test_the_content_warning_comes_last_with_its_hint() -> None:
-    seen = dataclasses.replace(
-        three_groups(1, 2), snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), pdbs=()
+    state = dataclasses.replace(
+        build_groups_with_leaders(1, 2), snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), pdbs=()
     )
     members = tuple(
         dataclasses.replace(
             m, raft={name: dataclasses.replace(v, purged=1) for name, v in (m.raft or {}).items()}
         )
-        for m in seen.members
+        for m in state.members
     )
-    seen = dataclasses.replace(seen, members=members)
-    verdict = cluster_verdict.evaluate_health(seen, LIMITS)
-    assert [r.code for r in verdict.concerns] == ["budget_missing", "leaders_apart", "content_unknown"]
-    warning, hint = (line["text"] for line in report.build_status_screen(seen, verdict)[-2:])
+    state = dataclasses.replace(state, members=members)
+    health = cluster_verdict.evaluate_health(state, LIMITS)
+    assert [r.code for r in health.concerns] == ["budget_missing", "leaders_apart", "content_unknown"]
+    warning, hint = (line["text"] for line in report.build_status_screen(state, health)[-2:])
     assert warning.startswith("content_unknown: ") and "pc_content" in hint
 
 
@@ -458,8 +505,8 @@ def test_the_content_warning_comes_last_with_its_hint() -> None:
 @pytest.mark.parametrize("downtime_seconds, limit", [(7.5, 133), (30, 33)])
 def test_the_plan_names_the_write_rate_limit_that_is_enforced(defect, downtime_seconds, limit):
     snapshots = RaftSnapshotBehavior(defect, 1000)
-    (note,) = cluster_content.format_write_rate_warning(snapshots, downtime_seconds)
-    assert mentions(note, limit, 1000)
+    (warning,) = cluster_content.format_write_rate_warning(snapshots, downtime_seconds)
+    assert mentions(warning, limit, 1000)
     for rate in (limit, limit + 1):
         samples = cluster_content.WriteRate(entries_per_second=(rate,))
         finding = cluster_content.check_write_rate(samples, snapshots, 0, downtime_seconds)
@@ -488,19 +535,19 @@ FAULTS: list[dict[str, t.Any]] = [
 
 
 @given(st.lists(st.tuples(st.integers(1, 3), st.sampled_from([*FAULTS, None])), min_size=1, max_size=4))
-def test_adding_faults_or_removing_knowledge_never_makes_it_healthy_nor_frees_a_restart(
+def test_adding_raft_faults_never_restores_health_or_allows_more_restarts(
     faults: list[tuple[int, t.Any]],
 ) -> None:
     members = list(three().members)
-    free = 3
+    safe_before = 3
     for i, fault in faults:
         raft = members[i - 1].raft
         worse = None if fault is None or raft is None else {"g": dataclasses.replace(raft["g"], **fault)}
         members[i - 1] = dataclasses.replace(
             members[i - 1], raft=worse, raft_error=SILENT if worse is None else ProbeResult(None)
         )
-        verdict = cluster_verdict.evaluate_health(observation(members), LIMITS)
-        assert not verdict.healthy
-        now = sum(r.is_safe for r in verdict.restart_safety)
-        assert now <= free
-        free = now
+        health = cluster_verdict.evaluate_health(observation(members), LIMITS)
+        assert not health.healthy
+        safe_now = sum(r.is_safe for r in health.restart_safety)
+        assert safe_now <= safe_before
+        safe_before = safe_now

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The guard of claims: what a deployment writes, what it leaves alone, and who takes it off."""
+"""The guard finalizer on PVCs: when a deployment adds or removes it, and when other operations remove it."""
 
 from __future__ import annotations
 
@@ -24,59 +24,70 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 from .test_evaluation import claim as bound
 
 Object = dict[str, t.Any]
-USED = "kubernetes.io/pvc-protection"
+PVC_PROTECTION = "kubernetes.io/pvc-protection"
 
 
-def claim(*finalizers: str, going: bool = False) -> Object:
-    """As the API server has it."""
-    deleted = {"deletionTimestamp": "2026-01-01T00:00:00Z"} if going else {}
+def build_pvc(*finalizers: str, terminating: bool = False) -> Object:
+    """Return a PVC object as the API server returns it."""
+    deleted = {"deletionTimestamp": "2026-01-01T00:00:00Z"} if terminating else {}
     return {
         "metadata": {"name": "data-pc-0", "resourceVersion": "7", "finalizers": list(finalizers), **deleted}
     }
 
 
-def patch(*finalizers: str) -> Object:
+def build_patch(*finalizers: str) -> Object:
     return {"metadata": {"resourceVersion": "7", "finalizers": list(finalizers) or None}}
 
 
 @pytest.mark.parametrize(
-    "what, live, on, written",
+    "case, live, is_enabled, expected_patch",
     [
-        ("it is added", claim(USED), True, patch(USED, GUARD_FINALIZER)),
-        ("once", claim(USED, GUARD_FINALIZER), True, None),
-        ("it is taken off, and nobody else's", claim(USED, GUARD_FINALIZER), False, patch(USED)),
-        ("the last one too", claim(GUARD_FINALIZER), False, patch()),
-        ("where there is none nothing is written", claim(USED), False, None),
-        ("a claim that is being deleted takes none", claim(USED, going=True), True, None),
-        ("and is not let go by a deployment", claim(GUARD_FINALIZER, going=True), False, None),
+        ("the guard is added", build_pvc(PVC_PROTECTION), True, build_patch(PVC_PROTECTION, GUARD_FINALIZER)),
+        ("the guard is added only once", build_pvc(PVC_PROTECTION, GUARD_FINALIZER), True, None),
+        (
+            "only the guard is removed",
+            build_pvc(PVC_PROTECTION, GUARD_FINALIZER),
+            False,
+            build_patch(PVC_PROTECTION),
+        ),
+        ("the guard is removed as the last finalizer", build_pvc(GUARD_FINALIZER), False, build_patch()),
+        ("no guard to remove", build_pvc(PVC_PROTECTION), False, None),
+        ("a terminating PVC gets no guard", build_pvc(PVC_PROTECTION, terminating=True), True, None),
+        ("a terminating PVC keeps its guard", build_pvc(GUARD_FINALIZER, terminating=True), False, None),
     ],
 )
-def test_a_deployment(what: str, live: Object, on: bool, written: Object | None) -> None:
-    assert build_guard_finalizer_patch(live, on) == written, what
+def test_deployment_adds_or_removes_only_the_guard_finalizer_and_skips_terminating_pvcs(
+    case: str, live: Object, is_enabled: bool, expected_patch: Object | None
+) -> None:
+    assert build_guard_finalizer_patch(live, is_enabled) == expected_patch, case
 
 
-def test_a_claim_without_finalizers_at_all_can_be_guarded() -> None:
+def test_guard_finalizer_is_added_to_a_pvc_without_a_finalizers_field() -> None:
     assert build_guard_finalizer_patch(
         {"metadata": {"name": "data-pc-0", "resourceVersion": "7"}}, True
-    ) == patch(GUARD_FINALIZER)
+    ) == build_patch(GUARD_FINALIZER)
 
 
-def test_who_deletes_on_purpose_takes_it_off() -> None:
+def test_deliberate_pvc_deletion_removes_only_the_collections_finalizers() -> None:
     assert (
-        build_finalizer_removal_patch(claim(USED, GUARD_FINALIZER, going=True)) == patch(USED)
-        and build_finalizer_removal_patch(claim(USED)) is None
+        build_finalizer_removal_patch(build_pvc(PVC_PROTECTION, GUARD_FINALIZER, terminating=True))
+        == build_patch(PVC_PROTECTION)
+        and build_finalizer_removal_patch(build_pvc(PVC_PROTECTION)) is None
     )
-    assert build_finalizer_removal_patch(claim(USED, REPLACING_FINALIZER, going=True)) == patch(USED), (
-        "and the hold of a replacement that was given up"
-    )
+    assert build_finalizer_removal_patch(
+        build_pvc(PVC_PROTECTION, REPLACING_FINALIZER, terminating=True)
+    ) == build_patch(PVC_PROTECTION), "the finalizer of an abandoned replacement is also removed"
 
 
 @pytest.mark.parametrize(
-    "going, held, goes", [(False, False, True), (False, True, True), (True, True, True), (True, False, False)]
+    "terminating, is_guarded, is_deleted",
+    [(False, False, True), (False, True, True), (True, True, True), (True, False, False)],
 )
-def test_a_restore_lets_a_claim_go_that_only_we_keep(going: bool, held: bool, goes: bool) -> None:
-    found = replace(bound(0), terminating=going, finalizers=(GUARD_FINALIZER,) if held else ())
-    look = RestoreState(0.0, None, pvcs={"data-pc-0": found})
+def test_restore_deletes_a_pvc_unless_it_is_already_terminating_without_the_guard(
+    terminating: bool, is_guarded: bool, is_deleted: bool
+) -> None:
+    pvc = replace(bound(0), terminating=terminating, finalizers=(GUARD_FINALIZER,) if is_guarded else ())
+    state = RestoreState(0.0, None, pvcs={"data-pc-0": pvc})
     assert (
-        decide_how_to_delete_pvc(look, RestoreRunOptions("r"), "data-pc-0", 0) == DeletePvc("data-pc-0")
-    ) is goes
+        decide_how_to_delete_pvc(state, RestoreRunOptions("r"), "data-pc-0", 0) == DeletePvc("data-pc-0")
+    ) is is_deleted

@@ -14,14 +14,14 @@ from ..contract import CONTRACT_SET
 NEWER = '{"version": 2, "unknown": true}'
 
 
-def test_a_newer_journal():
+def test_restore_journal_of_a_later_release_is_rejected_as_format_newer():
     with pytest.raises(Refused) as caught:
         JournalSigner("ns", "pc").read_and_verify_journal({"data": {"journal.json": NEWER}})
     assert caught.value.reason == "format_newer"
 
 
 @pytest.mark.parametrize("key", ["asleep", "scaling", "fenced", "replacing", "claims"])
-def test_a_newer_annotation(key):
+def test_state_annotation_of_a_later_release_is_rejected_as_format_newer(key):
     metadata = {"name": "pc", "annotations": {names.KEY_PREFIX + key: NEWER}}
     with pytest.raises(Refused) as caught:
         names.choose_profile({**CONTRACT_SET, "metadata": metadata}, "auto")

@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server i
 from .test_pace import EMPTY_SNAPSHOTS, at
 
 V0_4 = profiles.PROFILES["v0_4"]
-WORDS = log_hold.build_command_prefix(V0_4.data_dir, V0_4.grpc_port)
+LOG_HOLD_PREFIX = log_hold.build_command_prefix(V0_4.data_dir, V0_4.grpc_port)
 
 
 def build_member(member, snapshot, has_hold):
@@ -27,31 +27,34 @@ def build_member(member, snapshot, has_hold):
 
 
 @pytest.mark.parametrize(
-    "snapshots, in_pods, in_template, rooms",
+    "snapshots, in_pods, in_template, expected_headroom",
     [
         pytest.param((5000, 8000, 8500), True, True, {"g": 195_000}, id="every build waits"),
         pytest.param((5000, 8000, None), True, True, {"g": 195_000}, id="a member is absent"),
         pytest.param((5000, 8000, 8900), True, True, {}, id="one member purges"),
-        pytest.param((5000, 8000, 8500), False, True, {}, id="the hold is being installed"),
-        pytest.param((5000, 8000, 8500), True, False, {}, id="the hold is being removed"),
+        pytest.param((5000, 8000, 8500), False, True, {}, id="the log hold is being installed"),
+        pytest.param((5000, 8000, 8500), True, False, {}, id="the log hold is being removed"),
     ],
 )
-def test_the_hold_counts_only_where_every_member_shows_it(snapshots, in_pods, in_template, rooms):
+def test_log_hold_counts_as_working_only_if_every_answering_member_shows_it(
+    snapshots, in_pods, in_template, expected_headroom
+):
     observation = at(0, 9000)
     members = [build_member(*pair, in_pods) for pair in zip(observation.members, snapshots, strict=True)]
     assert (
-        held_logs.compute_room_by_group(replace(observation.sts, has_log_hold=in_template), members) == rooms
+        held_logs.compute_room_by_group(replace(observation.sts, has_log_hold=in_template), members)
+        == expected_headroom
     )
 
 
 @pytest.mark.parametrize(
-    "held_rate, other_rate, room, is_refused",
+    "held_rate, other_rate, headroom_entries, is_refused",
     [(200, 16, 12_001, False), (200, 0, 12_000, True), (200, 17, 190_000, True), (16, 0, 0, False)],
 )
-def test_each_group_has_its_own_limit(held_rate, other_rate, room, is_refused):
+def test_each_raft_group_has_its_own_write_rate_limit(held_rate, other_rate, headroom_entries, is_refused):
     rates = {"held": held_rate, "other": other_rate}
     write_rate = content.WriteRate(entries_per_second=(held_rate,), group_rates=(rates,))
-    snapshots = EMPTY_SNAPSHOTS._replace(hold_room_entries={"held": room})
+    snapshots = EMPTY_SNAPSHOTS._replace(hold_room_entries={"held": headroom_entries})
     assert bool(content.check_write_rate(write_rate, snapshots, 1, 60)) == is_refused
 
 
@@ -67,8 +70,8 @@ def test_a_burst_in_one_group_does_not_hide_the_steady_rate_of_another():
     assert content.is_write_rate_persistently_high(write_rate, snapshots, 8)
 
 
-def test_the_server_is_recognised_behind_the_hold():
-    container = {"command": [*WORDS, *V0_4.build_command()]}
+def test_profile_is_detected_from_a_command_wrapped_by_the_log_hold_script():
+    container = {"command": [*LOG_HOLD_PREFIX, *V0_4.build_command()]}
     assert profiles.detect_profile_from_container(container) == V0_4
     pod_scripts.set_scripts(container, {})
     assert container["command"] == V0_4.build_command()
@@ -77,7 +80,7 @@ def test_the_server_is_recognised_behind_the_hold():
 @pytest.mark.parametrize(
     "snapshot, has_hold, expected", [(8950, True, True), (8000, True, False), (8950, False, False)]
 )
-def test_only_a_recent_snapshot_puts_the_hold_in_doubt(snapshot, has_hold, expected):
+def test_log_hold_may_have_failed_only_if_the_member_has_a_recent_snapshot(snapshot, has_hold, expected):
     assert held_logs.may_have_failed(build_member(at(0, 9000).members[0], snapshot, has_hold)) == expected
 
 
@@ -92,7 +95,7 @@ def test_a_long_held_log_counts_as_about_to_be_purged(has_hold):
 
 
 @pytest.mark.parametrize("has_hold", [True, False])
-def test_the_plan_of_a_quiet_cluster_mentions_its_hold(has_hold):
+def test_plan_for_an_idle_cluster_mentions_the_log_hold_if_it_is_installed(has_hold):
     observation = at(0, 10)
     observation = replace(observation, sts=replace(observation.sts, has_log_hold=has_hold))
     assert ("log hold" in " ".join(held_logs.describe_for_plan(observation))) == has_hold

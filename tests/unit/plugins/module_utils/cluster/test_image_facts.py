@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the lists of releases and the records of trials say about an image."""
+"""What the lists of known releases and the trial records allow for an image."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-NOTHING_TRIED = ImageFacts(PROFILES["v0_4"])
+NO_TRIALS = ImageFacts(PROFILES["v0_4"])
 KNOWN, NEW, MIRRORED = "robustmq:v0.4.11", "robustmq:v0.4.12", "mirror/mq:stable"
 
 
@@ -26,19 +26,19 @@ def list_codes(facts, old, new, allow=False):
 
 
 @pytest.mark.parametrize("image", [NEW, MIRRORED, "mq@sha256:" + "a" * 64, "mq:0.1.2", "mq:2027.1.2"])
-def test_an_image_outside_the_lists_needs_trials_and_runs_no_untested_script(image):
-    assert NOTHING_TRIED.list_trials(image, [KNOWN]) == [KNOWN, ""]
-    assert NOTHING_TRIED.list_trials(KNOWN, [image]) == [image]
-    assert NOTHING_TRIED.explain_unusable_script(image, LOG_HOLD) and NOTHING_TRIED.can_offer(image, LOG_HOLD)
+def test_unlisted_image_needs_trials_and_runs_no_untested_script(image):
+    assert NO_TRIALS.list_trials(image, [KNOWN]) == [KNOWN, ""]
+    assert NO_TRIALS.list_trials(KNOWN, [image]) == [image]
+    assert NO_TRIALS.explain_unusable_script(image, LOG_HOLD) and NO_TRIALS.can_offer(image, LOG_HOLD)
 
 
 def test_listed_releases_and_other_profiles_need_no_trial():
-    assert not NOTHING_TRIED.list_trials(KNOWN, ["robustmq:v0.4.10"])
+    assert not NO_TRIALS.list_trials(KNOWN, ["robustmq:v0.4.10"])
     assert not ImageFacts(PROFILES["contract"]).list_trials(MIRRORED, [NEW])
 
 
 def test_only_the_script_that_failed_its_trial_is_unusable():
-    facts = NOTHING_TRIED.add(TrialRecord("", NEW, failures={LOG_HOLD: "the log was purged"}))
+    facts = NO_TRIALS.add(TrialRecord("", NEW, failures={LOG_HOLD: "the log was purged"}))
     assert "the log was purged" in facts.explain_unusable_script(NEW, LOG_HOLD)
     assert not facts.can_offer(NEW, LOG_HOLD) and not facts.explain_unusable_script(NEW, ENGINE_ROLE)
 
@@ -51,29 +51,29 @@ def test_only_the_script_that_failed_its_trial_is_unusable():
         ([UPGRADE], ["storage_format_moved"], ["version_unknown"]),
     ],
 )
-def test_a_trial_replaces_a_version_in_each_direction_that_it_tested(failed, forward, backward):
-    assert list_codes(NOTHING_TRIED, KNOWN, MIRRORED) == ["version_unknown"]
-    facts = NOTHING_TRIED.add(TrialRecord(KNOWN, MIRRORED, failures=dict.fromkeys(failed, "lost")))
+def test_image_trial_replaces_the_version_check_in_each_direction_that_it_tested(failed, forward, backward):
+    assert list_codes(NO_TRIALS, KNOWN, MIRRORED) == ["version_unknown"]
+    facts = NO_TRIALS.add(TrialRecord(KNOWN, MIRRORED, failures=dict.fromkeys(failed, "lost")))
     assert list_codes(facts, KNOWN, MIRRORED) == list_codes(facts, KNOWN, MIRRORED, allow=True) == forward
     assert [error.reason for error in facts.check_image_can_read_data(MIRRORED, KNOWN)] == backward
 
 
 def test_a_passed_trial_does_not_override_a_known_format_change():
-    facts = NOTHING_TRIED.add(TrialRecord("robustmq:v0.4.8", NEW))
+    facts = NO_TRIALS.add(TrialRecord("robustmq:v0.4.8", NEW))
     assert list_codes(facts, "robustmq:v0.4.8", NEW, allow=True) == ["storage_format_moved"]
 
 
 @pytest.mark.parametrize("text", ["", "[]", "{", '{"failures": 1}', TrialRecord(KNOWN, NEW).text])
-def test_an_edited_record_is_ignored_and_removed(text):
+def test_edited_trial_record_is_ignored_and_removed(text):
     key = TrialRecord(KNOWN, NEW, failures={UPGRADE: "lost"}).key
     statefulset = {"metadata": {"annotations": {key: text, "other": "kept"}}}
-    facts = ImageFacts.from_statefulset(NOTHING_TRIED.profile, statefulset)
-    assert facts == NOTHING_TRIED and facts.build_annotation_patch(statefulset) == {key: None}
+    facts = ImageFacts.from_statefulset(NO_TRIALS.profile, statefulset)
+    assert facts == NO_TRIALS and facts.build_annotation_patch(statefulset) == {key: None}
 
 
-def test_the_record_of_a_moved_tag_replaces_the_earlier_one():
+def test_trial_record_of_a_moved_tag_replaces_the_earlier_record():
     earlier, later = (TrialRecord(KNOWN, MIRRORED, inputs) for inputs in ("a b", "a c"))
     statefulset = {"metadata": {"annotations": {earlier.key: earlier.text}}}
-    facts = ImageFacts.from_statefulset(NOTHING_TRIED.profile, statefulset)
+    facts = ImageFacts.from_statefulset(NO_TRIALS.profile, statefulset)
     assert not facts.add(earlier).build_annotation_patch(statefulset)
     assert facts.add(later).build_annotation_patch(statefulset) == {earlier.key: None, later.key: later.text}

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which claims are a cluster's, and which of them hold its data, whatever their template is called."""
+"""Which PVCs belong to a cluster and which contain its data, for any name of the volumeClaimTemplate."""
 
 from __future__ import annotations
 
@@ -19,8 +19,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 Object = dict[str, t.Any]
 
 
-def sts(*templates: str, **mounts: str) -> Object:
-    """:param mounts: template -> where the member has it."""
+def build_statefulset(*templates: str, **mounts: str) -> Object:
+    """Return a StatefulSet with these volumeClaimTemplates.
+
+    :param mounts: the mount path in the server container, by template name.
+    """
     mounted = [{"name": name, "mountPath": path} for name, path in mounts.items()]
     member = {"name": "server", "command": ["/robustmq/libs/placement-center"], "volumeMounts": mounted}
     return {
@@ -31,55 +34,101 @@ def sts(*templates: str, **mounts: str) -> Object:
     }
 
 
-HOME = "/robustmq/data"
-DATA: list[tuple[str, Object, str]] = [
-    ("none", sts(), "data"),
-    ("ours", sts("data"), "data"),
-    ("the only one", sts("storage"), "storage"),
-    ("where the server has its data", sts("logs", "storage", logs="/var/log", storage=HOME), "storage"),
-    ("the same beside one that is called as ours", sts("data", "storage", storage=HOME), "storage"),
-    ("ours, at a path of its own", sts("logs", "data", logs="/var/log", data="/srv"), "data"),
-    ("that which the member mounts", sts("proxy", "storage", storage="/srv"), "storage"),
+DATA_DIR = "/robustmq/data"
+DATA_TEMPLATE_CASES: list[tuple[str, Object, str]] = [
+    ("no template", build_statefulset(), "data"),
+    ("the default name", build_statefulset("data"), "data"),
+    ("the only template", build_statefulset("storage"), "storage"),
+    (
+        "mounted at the data directory",
+        build_statefulset("logs", "storage", logs="/var/log", storage=DATA_DIR),
+        "storage",
+    ),
+    (
+        "the data directory wins over the default name",
+        build_statefulset("data", "storage", storage=DATA_DIR),
+        "storage",
+    ),
+    (
+        "the default name at a custom path",
+        build_statefulset("logs", "data", logs="/var/log", data="/srv"),
+        "data",
+    ),
+    (
+        "the only template that the server mounts",
+        build_statefulset("proxy", "storage", storage="/srv"),
+        "storage",
+    ),
 ]
 
 
-@pytest.mark.parametrize("found, wanted", [d[1:] for d in DATA], ids=[d[0] for d in DATA])
-def test_which_template_holds_the_data(found: Object, wanted: str) -> None:
-    assert find_data_pvc_template(found) == wanted
+@pytest.mark.parametrize(
+    "statefulset, expected", [d[1:] for d in DATA_TEMPLATE_CASES], ids=[d[0] for d in DATA_TEMPLATE_CASES]
+)
+def test_data_pvc_template_is_found_by_mount_path_or_name(statefulset: Object, expected: str) -> None:
+    assert find_data_pvc_template(statefulset) == expected
 
 
-def claim(name: str, component: str = "") -> Object:
+def build_pvc(name: str, component: str = "") -> Object:
     return {"metadata": {"name": name, "labels": {"component": component} if component else {}}}
 
 
-def pod(name: str, claim_name: str) -> Object:
-    volumes = [{"name": "x", "emptyDir": {}}, {"persistentVolumeClaim": {"claimName": claim_name}}]
+def build_pod(name: str, pvc_name: str) -> Object:
+    volumes = [{"name": "x", "emptyDir": {}}, {"persistentVolumeClaim": {"claimName": pvc_name}}]
     return {"metadata": {"name": name}, "spec": {"volumes": volumes}}
 
 
-OURS: list[tuple[str, Object, Object | None, list[Object], bool]] = [
-    ("of its template", claim("storage-pc-0"), sts("storage"), [], True),
-    ("of a template, beyond its ordinals", claim("storage-pc-9"), sts("storage"), [], True),
+CLUSTER_PVC_CASES: list[tuple[str, Object, Object | None, list[Object], bool]] = [
+    ("named after a template", build_pvc("storage-pc-0"), build_statefulset("storage"), [], True),
     (
-        "the set is gone, and a pod mounts it",
-        claim("storage-pc-0"),
-        None,
-        [pod("pc-0", "storage-pc-0")],
+        "named after a template, outside the ordinals",
+        build_pvc("storage-pc-9"),
+        build_statefulset("storage"),
+        [],
         True,
     ),
-    ("set and pods are gone, by its label", claim("storage-pc-0", "pc"), None, [], True),
-    ("set and pods are gone, by a name like ours", claim("data-pc-0"), None, [], True),
-    ("nothing tells", claim("storage-pc-0"), None, [], False),
-    ("of a set whose name ends alike", claim("data-my-pc-0", "my-pc"), sts("data"), [], False),
-    ("of no ordinal", claim("data-pc-old", "pc"), sts("data"), [], False),
-    ("what a member mounts beside its own", claim("shared"), sts("data"), [pod("pc-0", "shared")], False),
-    ("a stranger's pod mounts it", claim("storage-pc-0"), None, [pod("copy", "storage-pc-0")], False),
+    (
+        "no StatefulSet, mounted by a member pod",
+        build_pvc("storage-pc-0"),
+        None,
+        [build_pod("pc-0", "storage-pc-0")],
+        True,
+    ),
+    ("no StatefulSet or pods, matched by label", build_pvc("storage-pc-0", "pc"), None, [], True),
+    ("no StatefulSet or pods, matched by the default name", build_pvc("data-pc-0"), None, [], True),
+    ("nothing matches", build_pvc("storage-pc-0"), None, [], False),
+    (
+        "of a StatefulSet with the same name suffix",
+        build_pvc("data-my-pc-0", "my-pc"),
+        build_statefulset("data"),
+        [],
+        False,
+    ),
+    ("no ordinal in the name", build_pvc("data-pc-old", "pc"), build_statefulset("data"), [], False),
+    (
+        "an additional PVC of a member",
+        build_pvc("shared"),
+        build_statefulset("data"),
+        [build_pod("pc-0", "shared")],
+        False,
+    ),
+    (
+        "mounted by an unrelated pod",
+        build_pvc("storage-pc-0"),
+        None,
+        [build_pod("copy", "storage-pc-0")],
+        False,
+    ),
 ]
 
 
-@pytest.mark.parametrize("found, live, pods, ours", [o[1:] for o in OURS], ids=[o[0] for o in OURS])
-def test_which_claims_are_a_sets(found: Object, live: Object | None, pods: list[Object], ours: bool) -> None:
-    assert filter_cluster_pvcs([found], "pc", live, pods) == ([found] if ours else [])
+@pytest.mark.parametrize(
+    "pvc, live, pods, is_included", [o[1:] for o in CLUSTER_PVC_CASES], ids=[o[0] for o in CLUSTER_PVC_CASES]
+)
+def test_cluster_pvcs_are_recognised_by_template_member_pod_label_or_default_name(
+    pvc: Object, live: Object | None, pods: list[Object], is_included: bool
+) -> None:
+    assert filter_cluster_pvcs([pvc], "pc", live, pods) == ([pvc] if is_included else [])
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A question about a large cluster reads few nodes, and has the same answer as with all nodes."""
+"""A search in a large Kubernetes cluster reads few nodes, and gives the same answer as reading all nodes."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ LABELS = {"app": "pc"}
 MEMBER_NODES = ("n4999", "n2000", "n0001")  # in the zones c, b and a
 
 
-class Nodes:
+class FakeNodeApi:
     """The nodes of a cluster. They are sorted by zone, as on EKS. The last ten form a pool."""
 
     def __init__(self, count: int = 5000) -> None:
-        self.listed = 0
+        self.listed_count = 0
         self.by_name: dict[str, Object] = {}
         for number in range(count):
             name, pool = f"n{number:04}", "mq" if number >= count - 10 else "general"
@@ -44,7 +44,7 @@ class Nodes:
             nodes = [node for node in nodes if node["metadata"]["labels"][key] == values]
         while True:
             page, nodes, size = nodes[:size], nodes[size:], PAGE_SIZE
-            self.listed += len(page)
+            self.listed_count += len(page)
             yield ObjectList(page, "1", bool(nodes))
             if not nodes:
                 return
@@ -73,42 +73,44 @@ CASES: dict[str, tuple[Object, Object | None, str, bool]] = {
 
 
 @pytest.mark.parametrize("spec, volume, place, can_move", CASES.values(), ids=CASES)
-def test_a_destination_is_found_without_listing_every_node(
+def test_destination_node_for_a_member_is_found_without_listing_every_node(
     spec: Object, volume: Object | None, place: str, can_move: bool
 ) -> None:
-    kube: t.Any = Nodes()
+    kube: t.Any = FakeNodeApi()
     pods = {
         ordinal: {"metadata": {"labels": LABELS}, "spec": {**spec, "nodeName": name}}
         for ordinal, name in enumerate(MEMBER_NODES)
     }
     request = node_search.PodToPlace(pods[0], volume, MEMBER_NODES[1:])
-    found = node_search.read_nodes_for_moves(kube, [request], [place])
-    assert kube.listed <= PAGE_SIZE + node_search.SMALL_PAGE_SIZE
+    nodes_read = node_search.read_nodes_for_moves(kube, [request], [place])
+    assert kube.listed_count <= PAGE_SIZE + node_search.SMALL_PAGE_SIZE
 
     def list_destinations(nodes: t.Mapping[str, Object]) -> set[str]:
         lost = {name for name, node in nodes.items() if place in (name, scheduling.get_zone(node))}
         (move,) = drain.plan_member_moves(drain.NodeLayout(nodes, pods, {0: volume}), lost)
         return set(move.to)
 
-    assert bool(list_destinations(found)) is can_move
-    assert list_destinations(found) <= list_destinations(kube.by_name)
+    assert bool(list_destinations(nodes_read)) is can_move
+    assert list_destinations(nodes_read) <= list_destinations(kube.by_name)
 
 
 def test_a_named_node_or_zone_without_members_is_read_too() -> None:
-    kube: t.Any = Nodes()
-    found = node_search.read_nodes_for_moves(kube, [], ["n3000", "c", "misspelled"])
-    assert "n3000" in found and "c" in map(scheduling.get_zone, found.values())
-    assert len(found) == PAGE_SIZE + 2
+    kube: t.Any = FakeNodeApi()
+    nodes_read = node_search.read_nodes_for_moves(kube, [], ["n3000", "c", "misspelled"])
+    assert "n3000" in nodes_read and "c" in map(scheduling.get_zone, nodes_read.values())
+    assert len(nodes_read) == PAGE_SIZE + 2
 
 
-def test_a_small_cluster_is_read_completely_with_one_request() -> None:
-    kube: t.Any = Nodes(PAGE_SIZE)
+def test_all_nodes_of_a_small_cluster_are_read_with_one_request() -> None:
+    kube: t.Any = FakeNodeApi(PAGE_SIZE)
     request = node_search.PodToPlace({"metadata": {}, "spec": {}}, build_volume(ZONE, "nowhere"))
-    assert node_search.read_nodes_for_moves(kube, [request]) == kube.by_name and kube.listed == PAGE_SIZE
+    assert (
+        node_search.read_nodes_for_moves(kube, [request]) == kube.by_name and kube.listed_count == PAGE_SIZE
+    )
 
 
-def test_listing_stops_when_there_is_an_answer_and_goes_on_until_then() -> None:
-    kube: t.Any = Nodes()
+def test_node_listing_continues_until_the_condition_is_met_and_then_stops() -> None:
+    kube: t.Any = FakeNodeApi()
     assert len(node_search.read_nodes_until(kube, bool)) == node_search.SMALL_PAGE_SIZE
     assert len(node_search.read_nodes_until(kube, lambda _nodes: False)) == 5000
 

@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nobody is away for longer than the log reaches back, where what it lacks then would be lacking for good."""
+"""The write rate limit: a member must not be down for longer than the raft log reaches back.
+
+The limit applies to servers on which that member would lose records permanently.
+"""
 
 from __future__ import annotations
 
@@ -29,25 +32,25 @@ EMPTY_SNAPSHOTS = RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000)
 
 
 def at(second: float, end: int) -> Observation:
-    """Three members whose logs end there."""
-    found = seen()
+    """Return an observation, taken at ``second``, of three members whose last log index is ``end``."""
+    state = seen()
     members = tuple(
         replace(m, raft={name: replace(view, last_log=end) for name, view in (m.raft or {}).items()})
-        for m in found.members
+        for m in state.members
     )
-    return replace(found, timestamp=second, members=members)
+    return replace(state, timestamp=second, members=members)
 
 
-def pace_of(*looks: tuple[float, int]) -> WriteRate:
-    found = WriteRate()
-    for second, end in looks:
+def measure_samples(*samples: tuple[float, int]) -> WriteRate:
+    write_rate = WriteRate()
+    for second, end in samples:
         observed = at(second, end)
-        found = measure_write_rate(found, observed, evaluation.evaluate_health(observed, LIMITS))
-    return found
+        write_rate = measure_write_rate(write_rate, observed, evaluation.evaluate_health(observed, LIMITS))
+    return write_rate
 
 
 @pytest.mark.parametrize(
-    "looks, rates",
+    "samples, rates",
     [
         ([(100, 0)], ()),
         ([(100, 0), (101, 500)], ()),
@@ -58,23 +61,23 @@ def pace_of(*looks: tuple[float, int]) -> WriteRate:
         ([(second, second) for second in range(100, 160, 2)], (1,) * 20),
     ],
     ids=[
-        "one look",
+        "one sample",
         "too short a time",
-        "two looks",
-        "three looks",
-        "it has slowed down",
-        "a new leader has less",
-        "the last twenty",
+        "two samples",
+        "three samples",
+        "writes have slowed down",
+        "a new leader has a shorter log",
+        "only the last twenty rates are kept",
     ],
 )
-def test_the_pace_is_that_of_the_last_seconds(
-    looks: list[tuple[float, int]], rates: tuple[float, ...]
+def test_write_rate_is_measured_from_recent_growth_of_the_raft_log(
+    samples: list[tuple[float, int]], rates: tuple[float, ...]
 ) -> None:
-    assert pace_of(*looks).entries_per_second == rates
+    assert measure_samples(*samples).entries_per_second == rates
 
 
 @pytest.mark.parametrize(
-    "snapshots, rate, closed",
+    "snapshots, rate, is_rejected",
     [
         (EMPTY_SNAPSHOTS, 399, False),
         (EMPTY_SNAPSHOTS, 400, True),
@@ -83,16 +86,16 @@ def test_the_pace_is_that_of_the_last_seconds(
         (DEFAULT_SNAPSHOT_BEHAVIOR, 10**6, False),
     ],
 )
-def test_it_closes_where_more_is_written_than_the_log_keeps(
-    snapshots: RaftSnapshotBehavior, rate: float | None, closed: bool
+def test_write_rate_is_rejected_if_writes_during_the_downtime_fill_the_log_window(
+    snapshots: RaftSnapshotBehavior, rate: float | None, is_rejected: bool
 ) -> None:
     reason = check_write_rate(
         WriteRate(entries_per_second=() if rate is None else (rate,)), snapshots, 2, downtime_seconds=2.5
     )
-    assert (reason is not None and reason.code == "log_window") is closed
+    assert (reason is not None and reason.code == "log_window") is is_rejected
 
 
-def test_one_quiet_moment_between_bursts_lets_nobody_go_and_one_burst_holds_nothing() -> None:
+def test_bursty_write_rate_fails_the_check_but_only_a_steady_rate_is_persistently_high() -> None:
     bursts = WriteRate(entries_per_second=(900.0, 0.0, 900.0, 900.0, 0.0))
     assert check_write_rate(
         bursts, EMPTY_SNAPSHOTS, 2, downtime_seconds=2.5
@@ -102,7 +105,7 @@ def test_one_quiet_moment_between_bursts_lets_nobody_go_and_one_burst_holds_noth
     )
 
 
-def test_writers_who_wait_for_a_restart_are_as_fast_as_before_it() -> None:
+def test_write_rate_check_uses_the_earlier_peak_while_clients_wait_for_a_restart() -> None:
     waiting = WriteRate(entries_per_second=(900.0, *(20.0,) * 10))
     assert check_write_rate(
         waiting, EMPTY_SNAPSHOTS, 2, downtime_seconds=2.5
@@ -118,7 +121,7 @@ def test_writers_who_wait_for_a_restart_are_as_fast_as_before_it() -> None:
         pytest.param((0, 200, 200, 200, 200, 0), 200, id="a burst as long as the downtime"),
     ],
 )
-def test_the_peak_rate_is_the_mean_over_the_downtime(rates, peak):
+def test_peak_write_rate_is_the_mean_over_the_downtime(rates, peak):
     assert WriteRate(entries_per_second=rates, sample_seconds=(2,) * len(rates)).compute_peak(8) == peak
 
 

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""``status`` and ``pc_pvc_check`` say the same of a claim, whatever its state: from objects to codes."""
+"""``status`` and ``pc_pvc_check`` derive the same reason codes from a PVC in any state."""
 
 from __future__ import annotations
 
@@ -48,13 +48,13 @@ from tests.messages import mentions
 from .test_evaluation import LIMITS
 
 Object = dict[str, t.Any]
-CLAIM = "data-pc-0"
-# The verdict has one word for a growth, whether it goes on or has failed.
-VERDICT_SAYS = {"resize_pending": "claim_resizing", "resize_failed": "claim_resizing"}
+PVC_NAME = "data-pc-0"
+# The health evaluation has one code for a resize, whether it is pending or has failed.
+HEALTH_CODES = {"resize_pending": "claim_resizing", "resize_failed": "claim_resizing"}
 
 
-def pod(name: str, ordinal: int | None, **status: t.Any) -> Object:
-    """It runs, and mounts the claim."""
+def build_pod(name: str, ordinal: int | None, **status: t.Any) -> Object:
+    """Return a running pod that mounts the PVC."""
     container = {"name": "placement-center", "image": "pc:1"}
     running = {"running": {"startedAt": "2026-01-01T00:00:00Z"}}
     return {
@@ -66,7 +66,7 @@ def pod(name: str, ordinal: int | None, **status: t.Any) -> Object:
         "spec": {
             "nodeName": "node",
             "containers": [container],
-            "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": CLAIM}}],
+            "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": PVC_NAME}}],
         },
         "status": {
             "phase": "Running",
@@ -77,8 +77,8 @@ def pod(name: str, ordinal: int | None, **status: t.Any) -> Object:
     }
 
 
-class Api:
-    """A connection to a cluster of one member, whose objects can be changed."""
+class FakeApi:
+    """A fake API client for a cluster of one member. Tests change its objects."""
 
     now = staticmethod(time.time)
     pod_router = SimpleNamespace(routes=PodRoutes())
@@ -86,12 +86,12 @@ class Api:
     def __init__(self) -> None:
         self.request_count = 0
         request = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
-        self.claim: Object = {
-            "metadata": {"name": CLAIM, "uid": "claim", "resourceVersion": "1"},
+        self.pvc: Object = {
+            "metadata": {"name": PVC_NAME, "uid": "claim", "resourceVersion": "1"},
             "spec": {**copy.deepcopy(request), "volumeName": "pv"},
             "status": {"phase": "Bound", "capacity": {"storage": "1Gi"}},
         }
-        self.set: Object = {
+        self.statefulset: Object = {
             "metadata": {"name": "pc", "namespace": "ns", "uid": "set", "annotations": {}},
             "spec": {
                 "replicas": 1,
@@ -107,9 +107,9 @@ class Api:
                 "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": request}],
             },
         }
-        self.pods = [pod("pc-0", 0)]
-        self.there = self.allowed = True
-        self.source: Object = {}  # what the volume is
+        self.pods = [build_pod("pc-0", 0)]
+        self.pvc_exists = self.allowed = True
+        self.source: Object = {}  # the volume source in the PersistentVolume's spec
         now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
         self.usage: Object = {
             "time": now,
@@ -117,7 +117,7 @@ class Api:
             "availableBytes": 50,
             "inodes": 100,
             "inodesFree": 50,
-            "pvcRef": {"name": CLAIM, "namespace": "ns"},
+            "pvcRef": {"name": PVC_NAME, "namespace": "ns"},
         }
 
     def get(self, kind: str, name: str, namespace: str = "") -> Object | None:
@@ -126,11 +126,11 @@ class Api:
             "spec": {"claimRef": {"uid": "claim"}, **self.source},
             "status": {"phase": "Bound"},
         }
-        return {"StatefulSet": self.set, "PersistentVolume": volume, "Node": {}}[kind]
+        return {"StatefulSet": self.statefulset, "PersistentVolume": volume, "Node": {}}[kind]
 
     def list_objects(self, kind: str, namespace: str = "", field_selector: str = "") -> ObjectList:
-        found = {"Pod": self.pods, "PersistentVolumeClaim": [self.claim] if self.there else []}
-        return ObjectList(found.get(kind, []), "1")
+        objects = {"Pod": self.pods, "PersistentVolumeClaim": [self.pvc] if self.pvc_exists else []}
+        return ObjectList(objects.get(kind, []), "1")
 
     def read_kubelet_stats(self, node: str) -> Object:
         if not self.allowed:
@@ -141,222 +141,236 @@ class Api:
         raise Unreachable("connection refused")
 
 
-def said(api: Api) -> tuple[t.Sequence[Reason], t.Sequence[Reason]]:
-    """The verdict's reasons, and those of ``pc_pvc_check``."""
+def collect_reasons(api: FakeApi) -> tuple[t.Sequence[Reason], t.Sequence[Reason]]:
+    """Return the reasons of the health evaluation and the reasons of ``pc_pvc_check``."""
     kube = t.cast(t.Any, api)
-    seen = Observer(kube, "ns", "pc", PROFILES["contract"]).observe()
+    observation = Observer(kube, "ns", "pc", PROFILES["contract"]).observe()
     storage = StorageObserver(kube, "ns", "pc").observe()
-    return evaluate_health(seen, LIMITS).reasons, findings.evaluate_pvcs(
+    return evaluate_health(observation, LIMITS).reasons, findings.evaluate_pvcs(
         storage, LIMITS.min_free_percent
     ).reasons
 
 
-def of_claim(reasons: t.Sequence[Reason]) -> set[str]:
-    assert all(r.member == 0 and r.pvc == CLAIM for r in reasons if r.pvc)
+def get_pvc_codes(reasons: t.Sequence[Reason]) -> set[str]:
+    assert all(r.member == 0 and r.pvc == PVC_NAME for r in reasons if r.pvc)
     return {r.code for r in reasons if r.pvc}
 
 
-def claim(part: str, **fields: t.Any) -> t.Callable[[Api], None]:
-    """Replaces fields of the claim."""
-    return lambda api: api.claim[part].update(fields)
+def with_pvc_fields(part: str, **fields: t.Any) -> t.Callable[[FakeApi], None]:
+    """Return a change that replaces fields of the PVC."""
+    return lambda api: api.pvc[part].update(fields)
 
 
-def condition(kind: str) -> t.Callable[[Api], None]:
-    return claim("status", conditions=[{"type": kind, "status": "True", "message": "words"}])
+def with_condition(kind: str) -> t.Callable[[FakeApi], None]:
+    return with_pvc_fields("status", conditions=[{"type": kind, "status": "True", "message": "words"}])
 
 
-def used(**fields: t.Any) -> t.Callable[[Api], None]:
-    """Replaces fields of what the kubelet has measured."""
+def with_usage(**fields: t.Any) -> t.Callable[[FakeApi], None]:
+    """Return a change that replaces fields of the kubelet's volume statistics."""
     return lambda api: api.usage.update(fields)
 
 
-def recorded(uid: str, volume: str, name: str = CLAIM) -> t.Callable[[Api], None]:
-    """The set says that its member stood on this claim."""
-    return lambda api: api.set["metadata"]["annotations"].update(
+def with_record(uid: str, volume: str, name: str = PVC_NAME) -> t.Callable[[FakeApi], None]:
+    """Return a change that records this PVC UID and volume in the StatefulSet's annotation."""
+    return lambda api: api.statefulset["metadata"]["annotations"].update(
         {PVC_RECORD_ANNOTATION: json.dumps({name: [uid, volume]})}
     )
 
 
 DELETED = {"deletionTimestamp": "2026-01-01T00:00:00Z"}
 LARGER = {"requests": {"storage": "2Gi"}}
-STATES: list[tuple[str, t.Callable[[Api], None], set[str]]] = [
-    ("it is at rest", claim("status"), set()),
-    ("it does not exist", lambda api: setattr(api, "there", False), {"claim_missing"}),
-    ("it waits", claim("status", phase="Pending"), {"claim_pending"}),
-    ("a phase that nobody knows", claim("status", phase="New"), {"claim_pending"}),
-    ("it says that it is bound, and has no volume", claim("spec", volumeName=""), {"claim_pending"}),
-    ("it is lost", claim("status", phase="Lost"), {"claim_lost"}),
-    ("it is being deleted", claim("metadata", **DELETED), {"claim_terminating"}),
-    ("and guarded", claim("metadata", **DELETED, finalizers=[GUARD_FINALIZER]), {"claim_terminating"}),
-    ("nobody has begun its growth", claim("spec", resources=LARGER), {"resize_pending"}),
-    ("its size is not known", claim("status", capacity={}), {"resize_pending"}),
-    ("it grows", condition("Resizing"), {"resize_pending"}),
-    ("its file system grows", condition("FileSystemResizePending"), {"resize_pending"}),
-    ("it could not grow", condition("ControllerResizeError"), {"resize_failed"}),
+PVC_STATES: list[tuple[str, t.Callable[[FakeApi], None], set[str]]] = [
+    ("bound", with_pvc_fields("status"), set()),
+    ("missing", lambda api: setattr(api, "pvc_exists", False), {"claim_missing"}),
+    ("pending", with_pvc_fields("status", phase="Pending"), {"claim_pending"}),
+    ("an unknown phase", with_pvc_fields("status", phase="New"), {"claim_pending"}),
+    ("Bound without a volume", with_pvc_fields("spec", volumeName=""), {"claim_pending"}),
+    ("lost", with_pvc_fields("status", phase="Lost"), {"claim_lost"}),
+    ("terminating", with_pvc_fields("metadata", **DELETED), {"claim_terminating"}),
     (
-        "it can never grow so far",
-        claim("status", allocatedResourceStatuses={"storage": "NodeResizeInfeasible"}),
+        "terminating with the guard finalizer",
+        with_pvc_fields("metadata", **DELETED, finalizers=[GUARD_FINALIZER]),
+        {"claim_terminating"},
+    ),
+    ("resize not started", with_pvc_fields("spec", resources=LARGER), {"resize_pending"}),
+    ("capacity unknown", with_pvc_fields("status", capacity={}), {"resize_pending"}),
+    ("resizing", with_condition("Resizing"), {"resize_pending"}),
+    ("file system resize pending", with_condition("FileSystemResizePending"), {"resize_pending"}),
+    ("resize failed", with_condition("ControllerResizeError"), {"resize_failed"}),
+    (
+        "resize infeasible",
+        with_pvc_fields("status", allocatedResourceStatuses={"storage": "NodeResizeInfeasible"}),
         {"resize_failed"},
     ),
-    ("a condition of something else", condition("ModifyingVolume"), set()),
-    ("a stranger mounts it", lambda api: api.pods.append(pod("copy", None)), {"claim_shared"}),
-    ("another member mounts it", lambda api: api.pods.append(pod("pc-1", 1)), {"claim_shared"}),
+    ("an unrelated condition", with_condition("ModifyingVolume"), set()),
+    ("mounted by an unrelated pod", lambda api: api.pods.append(build_pod("copy", None)), {"claim_shared"}),
+    ("mounted by another member", lambda api: api.pods.append(build_pod("pc-1", 1)), {"claim_shared"}),
     (
-        "one that has ended does not",
-        lambda api: api.pods.append(pod("copy", None, phase="Succeeded")),
+        "mounted by a finished pod",
+        lambda api: api.pods.append(build_pod("copy", None, phase="Succeeded")),
         set(),
     ),
-    ("few bytes", used(availableBytes=9), {"volume_full"}),
-    ("few inodes", used(inodesFree=9), {"volume_full"}),
-    ("measured long ago", used(time="2026-01-01T00:00:00Z"), {"free_space_unknown"}),
-    ("measured nobody knows when", used(time=""), {"free_space_unknown"}),
-    ("not measured yet", used(pvcRef=None), {"free_space_unknown"}),
-    ("it is the one that is recorded", recorded("claim", "pv"), set()),
-    ("it was made again, and its volume is new", recorded("before", "pv-before"), {"claim_unknown"}),
-    ("it was made again for the volume that it had", recorded("before", "pv"), set()),
-    ("another member's is recorded", recorded("before", "pv-before", "data-pc-1"), set()),
-    ("nobody may ask the node", lambda api: setattr(api, "allowed", False), {"free_space_unknown"}),
+    ("few bytes", with_usage(availableBytes=9), {"volume_full"}),
+    ("few inodes", with_usage(inodesFree=9), {"volume_full"}),
+    ("measured long ago", with_usage(time="2026-01-01T00:00:00Z"), {"free_space_unknown"}),
+    ("measured at an unknown time", with_usage(time=""), {"free_space_unknown"}),
+    ("not measured yet", with_usage(pvcRef=None), {"free_space_unknown"}),
+    ("matches the record", with_record("claim", "pv"), set()),
+    ("recreated with a new volume", with_record("before", "pv-before"), {"claim_unknown"}),
+    ("recreated for the same volume", with_record("before", "pv"), set()),
+    ("only another member's PVC is recorded", with_record("before", "pv-before", "data-pc-1"), set()),
+    ("node statistics are forbidden", lambda api: setattr(api, "allowed", False), {"free_space_unknown"}),
 ]
 
 
-@pytest.mark.parametrize("change, wanted", [c[1:] for c in STATES], ids=[c[0] for c in STATES])
-def test_both_say_the_same_of_a_claim(change: t.Callable[[Api], None], wanted: set[str]) -> None:
-    api = Api()
-    change(api)
-    verdict, check = said(api)
-    assert of_claim(check) == wanted
-    assert of_claim(verdict) == {VERDICT_SAYS.get(code, code) for code in wanted}
-
-
-@given(st.lists(st.sampled_from(STATES), min_size=2, max_size=5))
-def test_both_say_the_same_of_a_claim_with_several_faults(
-    faults: list[tuple[str, t.Callable[[Api], None], set[str]]],
+@pytest.mark.parametrize("change, expected", [c[1:] for c in PVC_STATES], ids=[c[0] for c in PVC_STATES])
+def test_status_and_pvc_check_report_the_same_codes_for_each_pvc_state(
+    change: t.Callable[[FakeApi], None], expected: set[str]
 ) -> None:
-    api = Api()
+    api = FakeApi()
+    change(api)
+    health, check = collect_reasons(api)
+    assert get_pvc_codes(check) == expected
+    assert get_pvc_codes(health) == {HEALTH_CODES.get(code, code) for code in expected}
+
+
+@given(st.lists(st.sampled_from(PVC_STATES), min_size=2, max_size=5))
+def test_status_and_pvc_check_report_the_same_codes_for_a_pvc_with_several_faults(
+    faults: list[tuple[str, t.Callable[[FakeApi], None], set[str]]],
+) -> None:
+    api = FakeApi()
     for _name, change, _codes in faults:
         change(api)
-    verdict, check = said(api)
-    assert of_claim(verdict) == {VERDICT_SAYS.get(code, code) for code in of_claim(check)}
+    health, check = collect_reasons(api)
+    assert get_pvc_codes(health) == {HEALTH_CODES.get(code, code) for code in get_pvc_codes(check)}
 
 
-@pytest.mark.parametrize("ordinal, wanted", [(0, set()), (1, {"claim_terminating"})])
-def test_a_claim_that_a_replacement_has_deleted_has_the_replacements_reason(
-    ordinal: int, wanted: set[str]
+@pytest.mark.parametrize("ordinal, expected", [(0, set()), (1, {"claim_terminating"})])
+def test_pvc_deleted_by_a_replacement_is_reported_as_replacement_unfinished(
+    ordinal: int, expected: set[str]
 ) -> None:
-    api = Api()
-    api.claim["metadata"].update(DELETED)
-    api.set["metadata"] |= names.build_replacement_annotation_patch(
+    api = FakeApi()
+    api.pvc["metadata"].update(DELETED)
+    api.statefulset["metadata"] |= names.build_replacement_annotation_patch(
         "1", ReplacementRecord(ordinal, "claim", phase=PHASE_HELD)
     )["metadata"]
-    assert REPLACING_ANNOTATION in api.set["metadata"]["annotations"]
-    verdict, check = said(api)
-    assert of_claim(verdict) == of_claim(check) == wanted
-    assert "replacement_unfinished" in {r.code for r in verdict}
+    assert REPLACING_ANNOTATION in api.statefulset["metadata"]["annotations"]
+    health, check = collect_reasons(api)
+    assert get_pvc_codes(health) == get_pvc_codes(check) == expected
+    assert "replacement_unfinished" in {r.code for r in health}
     assert ("replacement_unfinished" in {r.code for r in check}) == (ordinal == 0)
 
 
-def test_a_claim_that_a_replacement_has_made_is_not_unknown_while_that_lasts() -> None:
-    api = Api()
-    recorded("before", "pv-before")(api)
+def test_pvc_created_by_an_unfinished_replacement_is_not_reported_as_unknown() -> None:
+    api = FakeApi()
+    with_record("before", "pv-before")(api)
     patch = names.build_replacement_annotation_patch(
         "1", ReplacementRecord(0, "before", phase=PHASE_RELEASED)
     )
-    api.set["metadata"]["annotations"] |= patch["metadata"]["annotations"]
-    assert [of_claim(reasons) for reasons in said(api)] == [set(), set()]
+    api.statefulset["metadata"]["annotations"] |= patch["metadata"]["annotations"]
+    assert [get_pvc_codes(reasons) for reasons in collect_reasons(api)] == [set(), set()]
 
 
-CONCERNS: list[tuple[str, t.Callable[[Api], None], list[str | None]]] = [
-    ("it is as recorded", recorded("claim", "pv"), []),
-    ("it was made again for the volume that it had", recorded("before", "pv"), ["data-pc-0"]),
+WARNING_CASES: list[tuple[str, t.Callable[[FakeApi], None], list[str | None]]] = [
+    ("matches the record", with_record("claim", "pv"), []),
+    ("recreated for the same volume", with_record("before", "pv"), ["data-pc-0"]),
     (
-        "somebody has written over the record",
-        lambda api: api.set["metadata"]["annotations"].update({PVC_RECORD_ANNOTATION: "[1]"}),
+        "the record was overwritten",
+        lambda api: api.statefulset["metadata"]["annotations"].update({PVC_RECORD_ANNOTATION: "[1]"}),
         [None],
     ),
 ]
 
 
-@pytest.mark.parametrize("change, claims", [c[1:] for c in CONCERNS], ids=[c[0] for c in CONCERNS])
-def test_both_are_concerned_about_the_same(change: t.Callable[[Api], None], claims: list[str | None]) -> None:
-    api = Api()
+@pytest.mark.parametrize(
+    "change, expected_pvcs", [c[1:] for c in WARNING_CASES], ids=[c[0] for c in WARNING_CASES]
+)
+def test_status_and_pvc_check_give_the_same_warnings_about_the_pvc_record(
+    change: t.Callable[[FakeApi], None], expected_pvcs: list[str | None]
+) -> None:
+    api = FakeApi()
     change(api)
     kube = t.cast(t.Any, api)
-    verdict = evaluate_health(Observer(kube, "ns", "pc", PROFILES["contract"]).observe(), LIMITS)
+    health = evaluate_health(Observer(kube, "ns", "pc", PROFILES["contract"]).observe(), LIMITS)
     check = findings.evaluate_pvcs(StorageObserver(kube, "ns", "pc").observe(), LIMITS.min_free_percent)
-    for concerns in (verdict.concerns, check.concerns):
-        assert [r.pvc for r in concerns if r.code == "claim_unknown"] == claims
+    for concerns in (health.concerns, check.concerns):
+        assert [r.pvc for r in concerns if r.code == "claim_unknown"] == expected_pvcs
 
 
-@pytest.mark.parametrize("allowed", [True, False], ids=["the node may be asked", "it may not"])
-def test_a_volume_that_no_kubelet_measures_is_a_concern_and_nobody_waits_for_it(allowed: bool) -> None:
-    api = Api()
+@pytest.mark.parametrize(
+    "allowed", [True, False], ids=["node statistics allowed", "node statistics forbidden"]
+)
+def test_unmeasurable_host_path_volume_is_a_warning_and_not_a_failure(allowed: bool) -> None:
+    api = FakeApi()
     api.usage["pvcRef"], api.allowed = None, allowed
     api.source = {"hostPath": {"path": "/var/lib/rancher/k3s/storage/pvc-1"}}
-    assert [of_claim(reasons) for reasons in said(api)] == [set(), set()]
+    assert [get_pvc_codes(reasons) for reasons in collect_reasons(api)] == [set(), set()]
     kube = t.cast(t.Any, api)
-    verdict = evaluate_health(Observer(kube, "ns", "pc", PROFILES["contract"]).observe(), LIMITS)
+    health = evaluate_health(Observer(kube, "ns", "pc", PROFILES["contract"]).observe(), LIMITS)
     check = findings.evaluate_pvcs(StorageObserver(kube, "ns", "pc").observe(), LIMITS.min_free_percent)
-    for concerns in (verdict.concerns, check.concerns):
-        (told,) = [r for r in concerns if r.code == "space_unmeasurable"]
-        assert "hostPath" in told.message and told.member == 0
+    for concerns in (health.concerns, check.concerns):
+        (warning,) = [r for r in concerns if r.code == "space_unmeasurable"]
+        assert "hostPath" in warning.message and warning.member == 0
 
 
-def test_a_right_that_nobody_has_demanded_is_missed_by_nobody() -> None:
-    """Whoever may read node statistics may run commands in every pod of a node."""
-    api = Api()
+def test_forbidden_node_statistics_are_only_a_warning_when_missing_stats_are_tolerated() -> None:
+    """The permission is optional, because it also allows running commands in every pod of a node."""
+    api = FakeApi()
     kube = t.cast(t.Any, api)
 
-    def looked() -> list[tuple[set[str], list[str]]]:
-        seen = tolerate_missing_volume_stats(Observer(kube, "ns", "pc", PROFILES["contract"]).observe())
-        verdict = evaluate_health(seen, LIMITS)
+    def evaluate_both() -> list[tuple[set[str], list[str]]]:
+        observation = tolerate_missing_volume_stats(
+            Observer(kube, "ns", "pc", PROFILES["contract"]).observe()
+        )
+        health = evaluate_health(observation, LIMITS)
         storage = StorageObserver(kube, "ns", "pc").observe()
         storage = replace(
             storage, pvcs={n: mark_usage_unavailable(c, storage.observed_at) for n, c in storage.pvcs.items()}
         )
         check = findings.evaluate_pvcs(storage, LIMITS.min_free_percent)
         return [
-            (of_claim(each.reasons), [r.code for r in each.concerns if r.code == "space_unread"])
-            for each in (verdict, check)
+            (get_pvc_codes(each.reasons), [r.code for r in each.concerns if r.code == "space_unread"])
+            for each in (health, check)
         ]
 
     api.allowed = False
-    assert looked() == [(set(), ["space_unread"])] * 2
+    assert evaluate_both() == [(set(), ["space_unread"])] * 2
     api.allowed = True
     api.usage["availableBytes"] = 1
-    assert looked() == [({"volume_full"}, [])] * 2, "where it may be read it counts"
+    assert evaluate_both() == [({"volume_full"}, [])] * 2, "readable statistics count"
     api.usage["pvcRef"] = None
-    assert looked() == [({"free_space_unknown"}, [])] * 2, "and so does that nobody has measured it"
+    assert evaluate_both() == [({"free_space_unknown"}, [])] * 2, "a missing measurement counts too"
     api.pods[0]["status"]["startTime"] = "2026-01-01T00:00:00Z"
-    assert looked() == [(set(), [])] * 2, "of a volume that is mounted for long nobody ever will"
+    assert evaluate_both() == [(set(), [])] * 2, "a volume that was mounted long ago will never be measured"
 
 
-def test_that_nothing_is_recorded_is_a_concern_of_the_check_alone() -> None:
+def test_only_pvc_check_warns_that_no_pvc_is_recorded() -> None:
     """A first deployment waits for health before it records anything."""
-    api = Api()
+    api = FakeApi()
     kube = t.cast(t.Any, api)
-    verdict = evaluate_health(Observer(kube, "ns", "pc", PROFILES["contract"]).observe(), LIMITS)
+    health = evaluate_health(Observer(kube, "ns", "pc", PROFILES["contract"]).observe(), LIMITS)
     check = findings.evaluate_pvcs(StorageObserver(kube, "ns", "pc").observe(), LIMITS.min_free_percent)
     (unrecorded,) = [r.message for r in check.concerns if r.code == "claim_unknown"]
     assert mentions(unrecorded, 0)
-    assert "claim_unknown" not in {r.code for r in (*verdict.reasons, *verdict.concerns, *check.reasons)}
+    assert "claim_unknown" not in {r.code for r in (*health.reasons, *health.concerns, *check.reasons)}
 
 
-def test_the_free_space_of_a_volume_that_no_pod_mounts_is_asked_for_by_the_check_alone() -> None:
-    """A member without a pod has a reason of its own in the verdict."""
-    api = Api()
+def test_only_pvc_check_reports_unknown_free_space_for_an_unmounted_volume() -> None:
+    """The health evaluation reports a member without a pod as ``pod_missing`` instead."""
+    api = FakeApi()
     api.pods.clear()
-    verdict, check = said(api)
-    assert of_claim(check) == {"free_space_unknown"} and mentions(check[0].message, "data-pc-0", "pod")
-    assert of_claim(verdict) == set() and "pod_missing" in {r.code for r in verdict}
+    health, check = collect_reasons(api)
+    assert get_pvc_codes(check) == {"free_space_unknown"} and mentions(check[0].message, "data-pc-0", "pod")
+    assert get_pvc_codes(health) == set() and "pod_missing" in {r.code for r in health}
 
 
-def test_the_claims_of_a_set_that_was_made_by_hand_may_have_another_name() -> None:
-    api, name = Api(), "store-pc-0"
-    api.set["spec"]["volumeClaimTemplates"][0]["metadata"]["name"] = "store"
-    api.claim["metadata"]["name"] = api.usage["pvcRef"]["name"] = name
+def test_pvc_from_a_custom_volume_claim_template_name_causes_no_finding() -> None:
+    api, name = FakeApi(), "store-pc-0"
+    api.statefulset["spec"]["volumeClaimTemplates"][0]["metadata"]["name"] = "store"
+    api.pvc["metadata"]["name"] = api.usage["pvcRef"]["name"] = name
     api.pods[0]["spec"]["volumes"][0]["persistentVolumeClaim"]["claimName"] = name
-    verdict, check = said(api)
-    assert not [r for r in (*verdict, *check) if r.pvc]
+    health, check = collect_reasons(api)
+    assert not [r for r in (*health, *check) if r.pvc]
 
 
 @pytest.mark.parametrize("ordinal, owner", [(2, "member 2"), (101, "the broker")])

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What three processes of the real v0.1.28 answered, in states that were made on purpose, with the verdict
-that each demands.
+"""Health evaluation of the recorded replies of three real v0.1.28 processes.
+
+The recorded states were provoked on purpose.
 """
 
 from __future__ import annotations
@@ -33,11 +34,11 @@ PROFILE = PROFILES["v0_1"]
 
 
 def recorded(name: str) -> Observation:
-    """Its one group has no name of its own; ordinals begin at 1, as raft ids do."""
-    said = json.loads((RECORDED / f"v0.1.28-{name}.json").read_text())
+    """Load a recorded state. Its only raft group has no name. Ordinals start at 1, as raft ids do."""
+    replies = json.loads((RECORDED / f"v0.1.28-{name}.json").read_text())
 
-    def one(i: str) -> Member:
-        content = said[i].get("content")
+    def parse_member(i: str) -> Member:
+        content = replies[i].get("content")
         raft = (
             {str(PROFILE.single_raft_group_name): metrics.parse_raft_group_metrics(content)}
             if content
@@ -45,10 +46,10 @@ def recorded(name: str) -> Observation:
         )
         return member(int(i), raft, ready=raft is not None)
 
-    return observation(one(i) for i in sorted(said))
+    return observation(parse_member(i) for i in sorted(replies))
 
 
-# state, codes that must be there, whether writes are possible, members that answer and could be spared
+# Recording, required reason codes, whether writes are possible, answering members that are safe to restart.
 STATES: list[tuple[str, set[str], bool, set[int]]] = [
     ("whole", set(), True, {1, 2, 3}),
     ("one-alone", {"no_leader"}, False, set()),
@@ -66,57 +67,64 @@ STATES: list[tuple[str, set[str], bool, set[int]]] = [
 ]
 
 
-@pytest.mark.parametrize("name, wanted, writable, spare", STATES, ids=[row[0] for row in STATES])
-def test_a_recorded_state_gets_its_verdict(
-    name: str, wanted: set[str], writable: bool, spare: set[int]
+@pytest.mark.parametrize(
+    "name, expected_codes, writable, safe_to_restart", STATES, ids=[row[0] for row in STATES]
+)
+def test_recorded_v0_1_state_has_the_expected_health_and_members_safe_to_restart(
+    name: str, expected_codes: set[str], writable: bool, safe_to_restart: set[int]
 ) -> None:
-    seen = recorded(name)
-    verdict = cluster_verdict.evaluate_health(seen, LIMITS)
-    codes = {r.code for r in verdict.reasons}
-    assert wanted <= codes and verdict.healthy is not bool(wanted), verdict.reasons
+    state = recorded(name)
+    health = cluster_verdict.evaluate_health(state, LIMITS)
+    codes = {r.code for r in health.reasons}
+    assert expected_codes <= codes and health.healthy is not bool(expected_codes), health.reasons
     assert "split_brain" not in codes and "two_of_one_id" not in codes
-    assert [g.writes_possible for g in verdict.groups] == [writable]
-    answering = {m.ordinal for m in seen.members if m.raft}
-    assert {r.ordinal for r in verdict.restart_safety if r.is_safe} & answering == spare
+    assert [g.writes_possible for g in health.groups] == [writable]
+    answering = {m.ordinal for m in state.members if m.raft}
+    assert {r.ordinal for r in health.restart_safety if r.is_safe} & answering == safe_to_restart
 
 
-def test_every_recorded_state_has_its_row() -> None:
+def test_every_recorded_v0_1_state_has_a_test_case() -> None:
     assert {f"v0.1.28-{row[0]}.json" for row in STATES} == {
         path.name for path in RECORDED.glob("v0.1.28-*.json")
     }
 
 
-HALF = [
+JOIN_CASES = [
     ("empty-outside", JOIN_AWAITING_ADMISSION, "pc-2:1228"),
     ("learner", JOIN_STALLED, "pc-2:1228"),
     ("joined", "", "pc-2:1228"),
 ]
 
 
-@pytest.mark.parametrize("name, half, address", HALF, ids=[row[0] for row in HALF])
-def test_a_new_member_waits_to_be_taken_in_and_is_reached_as_its_peers_are(
-    name: str, half: str, address: str
+@pytest.mark.parametrize("name, join_state, address", JOIN_CASES, ids=[row[0] for row in JOIN_CASES])
+def test_new_v0_1_member_has_the_expected_join_state_and_an_address_like_its_peers(
+    name: str, join_state: str, address: str
 ) -> None:
-    seen = recorded(name)
-    it = build_raft_membership(seen.members[1], seen, cluster_verdict.evaluate_health(seen, LIMITS))
-    assert raft_membership.classify_stalled_join(it, LIMITS, needs_admission=True) == half
-    assert raft_membership.find_raft_address(it, seen) == address
-
-
-def test_an_address_is_not_taken_from_the_new_member_itself() -> None:
-    seen = recorded("empty-outside")
-    liar = t.cast(dict[str, t.Any], seen.members[1].raft)
-    raft = {
-        name: dataclasses.replace(view, nodes={**view.nodes, 2: "elsewhere:1"}) for name, view in liar.items()
-    }
-    seen = dataclasses.replace(
-        seen, members=(seen.members[0], dataclasses.replace(seen.members[1], raft=raft), seen.members[2])
+    state = recorded(name)
+    membership = build_raft_membership(
+        state.members[1], state, cluster_verdict.evaluate_health(state, LIMITS)
     )
-    it = build_raft_membership(seen.members[1], seen, cluster_verdict.evaluate_health(seen, LIMITS))
-    assert raft_membership.find_raft_address(it, seen) == "pc-2:1228"
+    assert raft_membership.classify_stalled_join(membership, LIMITS, needs_admission=True) == join_state
+    assert raft_membership.find_raft_address(membership, state) == address
 
 
-def test_an_emptied_voter_does_not_serve() -> None:
-    seen = recorded("emptied-voter")
-    verdict = cluster_verdict.evaluate_health(seen, LIMITS)
-    assert [build_raft_membership(m, seen, verdict).is_serving for m in seen.members] == [True, True, False]
+def test_raft_address_of_a_new_member_is_not_taken_from_its_own_metrics() -> None:
+    state = recorded("empty-outside")
+    own_views = t.cast(dict[str, t.Any], state.members[1].raft)
+    raft = {
+        name: dataclasses.replace(view, nodes={**view.nodes, 2: "elsewhere:1"})
+        for name, view in own_views.items()
+    }
+    state = dataclasses.replace(
+        state, members=(state.members[0], dataclasses.replace(state.members[1], raft=raft), state.members[2])
+    )
+    membership = build_raft_membership(
+        state.members[1], state, cluster_verdict.evaluate_health(state, LIMITS)
+    )
+    assert raft_membership.find_raft_address(membership, state) == "pc-2:1228"
+
+
+def test_v0_1_voter_with_an_emptied_volume_is_not_serving() -> None:
+    state = recorded("emptied-voter")
+    health = cluster_verdict.evaluate_health(state, LIMITS)
+    assert [build_raft_membership(m, state, health).is_serving for m in state.members] == [True, True, False]

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What people read: rows that line up, a verdict in one sentence, versions by tag."""
+"""The status screen: aligned rows, a one-sentence health summary, and versions taken from image tags."""
 
 from __future__ import annotations
 
@@ -28,19 +28,19 @@ VERSIONS = [
 
 
 @pytest.mark.parametrize("image, version", VERSIONS)
-def test_version(image: str, version: str) -> None:
+def test_version_is_parsed_from_the_image_tag_or_digest(image: str, version: str) -> None:
     assert parse_image_tag(image) == version
 
 
 def test_screen_layout_of_a_healthy_cluster_is_one_sentence_and_a_row_per_member() -> None:
-    seen = recorded("whole-leaders-split")
-    verdict = cluster_verdict.evaluate_health(seen, LIMITS)
-    assert report.format_health_summary(seen, verdict).startswith(
+    state = recorded("whole-leaders-split")
+    health = cluster_verdict.evaluate_health(state, LIMITS)
+    assert report.format_health_summary(state, health).startswith(
         "healthy: 3 members, data_0 led by member 3 in term 2"
     )
-    said, heading, *rows = [line["text"] for line in report.build_status_screen(seen, verdict)]
+    summary, heading, *rows = [line["text"] for line in report.build_status_screen(state, health)]
     rows, concerns = rows[:3], rows[3:]
-    assert said == report.format_health_summary(seen, verdict)
+    assert summary == report.format_health_summary(state, health)
     assert [line.partition(":")[0] for line in concerns] == ["leaders_apart", "    next"] and all(
         len(r) <= 120 for r in rows
     )
@@ -55,34 +55,35 @@ def test_the_screen_shows_that_updates_are_paused(annotations: dict[str, str]) -
     assert ("pc_paused=false" in str(screen)) == bool(annotations)
 
 
-def test_a_broken_cluster_names_the_first_reason_and_how_many_more() -> None:
-    seen = recorded("leader-dead-3s")
-    text = report.format_health_summary(seen, cluster_verdict.evaluate_health(seen, LIMITS))
-    reasons = cluster_verdict.evaluate_health(seen, LIMITS).reasons
+def test_summary_of_an_unhealthy_cluster_names_the_first_reason_and_counts_the_rest() -> None:
+    state = recorded("leader-dead-3s")
+    text = report.format_health_summary(state, cluster_verdict.evaluate_health(state, LIMITS))
+    reasons = cluster_verdict.evaluate_health(state, LIMITS).reasons
     assert (
         mentions(text, "no_leader", reasons[0].message, len(reasons) - 1) and reasons[1].message not in text
     )
 
 
-def test_the_screen_says_what_is_wrong_and_once_for_each_code_what_to_do_next() -> None:
-    seen = recorded("leader-dead-3s")
+def test_status_screen_lists_every_reason_and_one_hint_per_reason_code() -> None:
+    state = recorded("leader-dead-3s")
     lines = [
         line["text"]
-        for line in report.build_status_screen(seen, cluster_verdict.evaluate_health(seen, LIMITS))
+        for line in report.build_status_screen(state, cluster_verdict.evaluate_health(state, LIMITS))
     ]
     assert sum(line.startswith("no_leader: ") for line in lines) == 3
     assert sum(line.startswith("    ") and line.endswith(RULES["no_leader"].hint) for line in lines) == 1
 
 
-def test_an_empty_set_has_no_rows() -> None:
-    seen = observation([])
+def test_status_screen_of_a_statefulset_without_members_has_no_rows() -> None:
+    state = observation([])
     assert [
         line["state"]
-        for line in report.build_status_screen(seen, cluster_verdict.evaluate_health(seen, LIMITS))
+        for line in report.build_status_screen(state, cluster_verdict.evaluate_health(state, LIMITS))
     ][:2] == [
         "bad",
         "note",
     ]
     assert (
-        report.build_health_result(seen, cluster_verdict.evaluate_health(seen, LIMITS))["restart_safe"] == []
+        report.build_health_result(state, cluster_verdict.evaluate_health(state, LIMITS))["restart_safe"]
+        == []
     )

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""No member is let go that no node would take again."""
+"""A member is not restarted if no node could schedule its new pod."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from .test_neighbours import Api, look
 Object = dict[str, t.Any]
 CORDONED = {"unschedulable": True}
 TAINT = {"key": "maintenance", "value": "now", "effect": "NoSchedule"}
-TOLERATED = {"key": "maintenance", "value": "now"}
+TOLERATION = {"key": "maintenance", "value": "now"}
 
 
 def node(name: str, zone: str = "a", **spec: t.Any) -> Object:
@@ -41,105 +41,153 @@ def volume(key: str, *values: str) -> Object:
 
 
 @pytest.mark.parametrize(
-    "spec, tolerations, why",
+    "spec, tolerations, expected_text",
     [
         ({}, [], ""),
-        (CORDONED, [TOLERATED], "cordoned"),
+        (CORDONED, [TOLERATION], "cordoned"),
         (CORDONED, [{"operator": "Exists"}], ""),
         ({"taints": [TAINT]}, [], "maintenance"),
         ({"taints": [TAINT]}, [{"key": "maintenance", "value": "later"}], "maintenance"),
         ({"taints": [TAINT]}, [{"key": "maintenance", "operator": "Exists", "effect": "NoExecute"}], "maint"),
-        ({"taints": [TAINT]}, [TOLERATED], ""),
+        ({"taints": [TAINT]}, [TOLERATION], ""),
         ({"taints": [TAINT]}, [{"operator": "Exists"}], ""),
         ({"taints": [{**TAINT, "effect": "PreferNoSchedule"}]}, [], ""),
     ],
 )
-def test_whether_a_node_takes_new_pods(spec: Object, tolerations: list[Object], why: str) -> None:
-    said = scheduling.explain_blocking_taint(node("one", **spec), pod(tolerations=tolerations))
-    assert bool(said) == bool(why) and why in said
+def test_cordon_or_taint_blocks_a_pod_unless_tolerated(
+    spec: Object, tolerations: list[Object], expected_text: str
+) -> None:
+    explanation = scheduling.explain_blocking_taint(node("one", **spec), pod(tolerations=tolerations))
+    assert bool(explanation) == bool(expected_text) and expected_text in explanation
 
 
-ONE = node("one", **CORDONED)
-TWO, FAR = node("two"), node("far", zone="b")
-MEMBERS, OTHERS = {"matchLabels": {"app": "pc"}}, {"matchLabels": {"app": "kafka"}}
+CORDONED_NODE = node("one", **CORDONED)
+SECOND_NODE, OTHER_ZONE_NODE = node("two"), node("far", zone="b")
+MEMBER_SELECTOR, OTHER_SELECTOR = {"matchLabels": {"app": "pc"}}, {"matchLabels": {"app": "kafka"}}
 
 
-def apart(selector: Object) -> Object:
+def build_anti_affinity(selector: Object) -> Object:
     rule = {"topologyKey": "kubernetes.io/hostname", "labelSelector": selector}
     return {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [rule]}}
 
 
-def spread(key: str, when: str = "DoNotSchedule") -> list[Object]:
-    return [{"topologyKey": key, "whenUnsatisfiable": when, "maxSkew": 1, "labelSelector": MEMBERS}]
+def build_spread_constraints(key: str, when: str = "DoNotSchedule") -> list[Object]:
+    return [{"topologyKey": key, "whenUnsatisfiable": when, "maxSkew": 1, "labelSelector": MEMBER_SELECTOR}]
 
 
-EVENLY = spread("kubernetes.io/hostname")
-LEFT: list[tuple[str, Object, Object | None, list[Object], bool]] = [
-    ("the only node", pod(), None, [ONE], True),
-    ("another one", pod(), None, [ONE, TWO], False),
-    ("another one, which is cordoned too", pod(), None, [ONE, node("two", **CORDONED)], True),
-    ("a volume of the node", pod(), volume("kubernetes.io/hostname", "one"), [ONE, TWO], True),
-    ("a volume of the zone", pod(), volume("zone", "a"), [ONE, TWO], False),
-    ("a volume of the zone, and another zone", pod(), volume("zone", "a"), [ONE, FAR], True),
-    ("a selector of nodes", pod(nodeSelector={"zone": "a"}), None, [ONE, FAR], True),
-    ("each member on a node of its own", pod(affinity=apart(MEMBERS)), None, [ONE, TWO], True),
-    ("each member on a node, and one is free", pod(affinity=apart(MEMBERS)), None, [ONE, TWO, FAR], False),
-    ("kept apart from others alone", pod(affinity=apart(OTHERS)), None, [ONE, TWO], False),
-    ("spread without an exception", pod(topologySpreadConstraints=EVENLY), None, [ONE, TWO], True),
+HOSTNAME_SPREAD = build_spread_constraints("kubernetes.io/hostname")
+RESCHEDULING_CASES: list[tuple[str, Object, Object | None, list[Object], bool]] = [
+    ("the only node", pod(), None, [CORDONED_NODE], True),
+    ("another node", pod(), None, [CORDONED_NODE, SECOND_NODE], False),
+    ("another node that is also cordoned", pod(), None, [CORDONED_NODE, node("two", **CORDONED)], True),
     (
-        "spread if it can be",
-        pod(topologySpreadConstraints=spread("zone", "ScheduleAnyway")),
+        "a node-local volume",
+        pod(),
+        volume("kubernetes.io/hostname", "one"),
+        [CORDONED_NODE, SECOND_NODE],
+        True,
+    ),
+    ("a zonal volume", pod(), volume("zone", "a"), [CORDONED_NODE, SECOND_NODE], False),
+    (
+        "a zonal volume, and a node in another zone",
+        pod(),
+        volume("zone", "a"),
+        [CORDONED_NODE, OTHER_ZONE_NODE],
+        True,
+    ),
+    ("a node selector", pod(nodeSelector={"zone": "a"}), None, [CORDONED_NODE, OTHER_ZONE_NODE], True),
+    (
+        "anti-affinity between members",
+        pod(affinity=build_anti_affinity(MEMBER_SELECTOR)),
         None,
-        [ONE, TWO],
+        [CORDONED_NODE, SECOND_NODE],
+        True,
+    ),
+    (
+        "anti-affinity, and a free node",
+        pod(affinity=build_anti_affinity(MEMBER_SELECTOR)),
+        None,
+        [CORDONED_NODE, SECOND_NODE, OTHER_ZONE_NODE],
         False,
     ),
-    ("spread over zones", pod(topologySpreadConstraints=spread("zone")), None, [ONE, TWO], False),
     (
-        "spread over the nodes that it may have",
-        pod(topologySpreadConstraints=EVENLY, nodeSelector={"kubernetes.io/hostname": "two"}),
+        "anti-affinity only to other pods",
+        pod(affinity=build_anti_affinity(OTHER_SELECTOR)),
         None,
-        [ONE, TWO, FAR],
+        [CORDONED_NODE, SECOND_NODE],
+        False,
+    ),
+    (
+        "hard spread constraint",
+        pod(topologySpreadConstraints=HOSTNAME_SPREAD),
+        None,
+        [CORDONED_NODE, SECOND_NODE],
+        True,
+    ),
+    (
+        "soft spread constraint",
+        pod(topologySpreadConstraints=build_spread_constraints("zone", "ScheduleAnyway")),
+        None,
+        [CORDONED_NODE, SECOND_NODE],
+        False,
+    ),
+    (
+        "spread over zones",
+        pod(topologySpreadConstraints=build_spread_constraints("zone")),
+        None,
+        [CORDONED_NODE, SECOND_NODE],
+        False,
+    ),
+    (
+        "spread over the nodes that match the selector",
+        pod(topologySpreadConstraints=HOSTNAME_SPREAD, nodeSelector={"kubernetes.io/hostname": "two"}),
+        None,
+        [CORDONED_NODE, SECOND_NODE, OTHER_ZONE_NODE],
         False,
     ),
 ]
 
 
-@pytest.mark.parametrize("member, its, nodes, nowhere", [c[1:] for c in LEFT], ids=[c[0] for c in LEFT])
-def test_whether_another_node_would_take_it(
-    member: Object, its: Object | None, nodes: list[Object], nowhere: bool
+@pytest.mark.parametrize(
+    "member, member_volume, nodes, is_unschedulable",
+    [c[1:] for c in RESCHEDULING_CASES],
+    ids=[c[0] for c in RESCHEDULING_CASES],
+)
+def test_member_is_schedulable_only_if_a_node_meets_all_its_constraints(
+    member: Object, member_volume: Object | None, nodes: list[Object], is_unschedulable: bool
 ) -> None:
-    assert (not scheduling.list_schedulable_nodes(member, its, nodes, ["two"])) is nowhere
+    assert (not scheduling.list_schedulable_nodes(member, member_volume, nodes, ["two"])) is is_unschedulable
 
 
-def test_where_members_share_nodes_one_more_may_fit_as_evenly() -> None:
-    """Two nodes and three members: the one that is cordoned keeps one, the other takes a second."""
+def test_spread_constraint_allows_a_second_member_on_a_node_within_the_max_skew() -> None:
+    """With two nodes and three members, the cordoned node keeps one member and the other takes a second."""
     assert scheduling.list_schedulable_nodes(
-        pod(topologySpreadConstraints=EVENLY), None, [ONE, TWO], ["one", "two"]
+        pod(topologySpreadConstraints=HOSTNAME_SPREAD), None, [CORDONED_NODE, SECOND_NODE], ["one", "two"]
     ) == ["two"]
 
 
-def test_a_member_that_no_node_would_take_may_not_go_and_is_well() -> None:
-    seen = replace(three(), unschedulable_reasons={2: "node one is cordoned"})
-    verdict = evaluate_health(seen, LIMITS)
-    assert verdict.healthy and [r.ordinal for r in verdict.restart_safety if not r.is_safe] == [2]
-    assert [c.code for c in verdict.concerns] == ["nowhere_to_go"]
-    (refused,) = check_members_schedulable(seen, {0, 1, 2})
-    assert not list(check_members_schedulable(seen, {0, 1})), "who stays is not asked"
-    assert refused.reason == "nowhere_to_go" and "uncordon" in refused.hint
+def test_unschedulable_member_is_healthy_but_not_safe_to_restart() -> None:
+    state = replace(three(), unschedulable_reasons={2: "node one is cordoned"})
+    health = evaluate_health(state, LIMITS)
+    assert health.healthy and [r.ordinal for r in health.restart_safety if not r.is_safe] == [2]
+    assert [c.code for c in health.concerns] == ["nowhere_to_go"]
+    (error,) = check_members_schedulable(state, {0, 1, 2})
+    assert not list(check_members_schedulable(state, {0, 1})), "a member that is not restarted is not checked"
+    assert error.reason == "nowhere_to_go" and "uncordon" in error.hint
 
 
-class Closed(Api):
+class CordonedApi(Api):
     """All members run on the only node, which is cordoned."""
 
     def get(self, kind: str, name: str, _namespace: str = "") -> Object | None:
-        found = super().get(kind, name)
-        return {**found, **node(name, **CORDONED)} if kind == "Node" and found else found
+        obj = super().get(kind, name)
+        return {**obj, **node(name, **CORDONED)} if kind == "Node" and obj else obj
 
     def iter_pages(self, _kind: str, **_options: t.Any) -> t.Iterator[ObjectList]:
         yield ObjectList([node("node", **CORDONED)], "1")
 
 
-def test_it_is_seen_at_one_look() -> None:
-    verdict = look(Closed())
-    assert verdict.healthy and not any(member.is_safe for member in verdict.restart_safety)
-    assert "cordoned" in verdict.restart_safety[0].reason
+def test_first_observation_finds_members_on_the_only_cordoned_node_unsafe_to_restart() -> None:
+    health = look(CordonedApi())
+    assert health.healthy and not any(member.is_safe for member in health.restart_safety)
+    assert "cordoned" in health.restart_safety[0].reason

@@ -23,38 +23,55 @@ from tests.messages import mentions
 from ..membership.looks import look, silent, well
 
 
-def shard(topic: str, *in_sync: int, **more: t.Any) -> Shard:
+def shard(topic: str, *in_sync: int, **overrides: t.Any) -> Shard:
     """Return a shard that the first of these nodes leads."""
-    return Shard(f"{topic}-0", topic, 0, in_sync[0], in_sync, in_sync)._replace(**more)
+    return Shard(f"{topic}-0", topic, 0, in_sync[0], in_sync, in_sync)._replace(**overrides)
 
 
-def placed(one: Shard, ends: t.Mapping[int, int] | None = None) -> ShardPlacement:
-    """Return a placement of one shard. :param ends: node id -> end offset."""
-    return ShardPlacement([one], {(node, one): OffsetRange(0, end) for node, end in (ends or {}).items()})
+def build_placement(only_shard: Shard, ends: t.Mapping[int, int] | None = None) -> ShardPlacement:
+    """Return a placement of one shard.
+
+    :param ends: the end offset by node id.
+    """
+    return ShardPlacement(
+        [only_shard], {(node, only_shard): OffsetRange(0, end) for node, end in (ends or {}).items()}
+    )
 
 
-NOTHING = MessageLoss()
-LOST = MessageLoss((1,), only_copy_topics=("a",))
-ONLY = shard("a", 1)
+NO_LOSS = MessageLoss()
+ONLY_COPY_LOST = MessageLoss((1,), only_copy_topics=("a",))
+UNREPLICATED_SHARD = shard("a", 1)
 REPLACEMENTS: dict[str, tuple[ShardPlacement | None, bool, MessageLoss]] = {
-    "only copy": (placed(ONLY, {1: 3}), True, LOST),
-    "only copy, offsets unknown": (placed(ONLY), True, LOST),
-    "only copy, empty": (placed(ONLY, {1: 0}), True, NOTHING),
-    "only copy, expired": (ShardPlacement([ONLY], {(1, ONLY): OffsetRange(9, 9)}), True, NOTHING),
-    "unavailable": (placed(ONLY._replace(in_sync_replicas=(), available=False)), True, LOST),
-    "on another node": (placed(shard("a", 101)), True, NOTHING),
-    "in-sync follower": (placed(shard("a", 1, 2), {1: 3, 2: 3}), True, NOTHING),
-    "follower on a broker": (placed(shard("a", 1, 101), {1: 3}), True, NOTHING),
-    "follower out of sync": (placed(shard("a", 1, replicas=(1, 2))), True, LOST),
-    "follower in sync by name only": (placed(shard("a", 1, 2), {1: 3, 2: 0}), True, LOST),
-    "leader returns at once": (placed(shard("a", 1, 2)), False, MessageLoss((1,), truncated_topics=("a",))),
-    "follower returns at once": (placed(shard("a", 2, 1)), False, NOTHING),
+    "only copy": (build_placement(UNREPLICATED_SHARD, {1: 3}), True, ONLY_COPY_LOST),
+    "only copy, offsets unknown": (build_placement(UNREPLICATED_SHARD), True, ONLY_COPY_LOST),
+    "only copy, empty": (build_placement(UNREPLICATED_SHARD, {1: 0}), True, NO_LOSS),
+    "only copy, expired": (
+        ShardPlacement([UNREPLICATED_SHARD], {(1, UNREPLICATED_SHARD): OffsetRange(9, 9)}),
+        True,
+        NO_LOSS,
+    ),
+    "unavailable": (
+        build_placement(UNREPLICATED_SHARD._replace(in_sync_replicas=(), available=False)),
+        True,
+        ONLY_COPY_LOST,
+    ),
+    "on another node": (build_placement(shard("a", 101)), True, NO_LOSS),
+    "in-sync follower": (build_placement(shard("a", 1, 2), {1: 3, 2: 3}), True, NO_LOSS),
+    "follower on a broker": (build_placement(shard("a", 1, 101), {1: 3}), True, NO_LOSS),
+    "follower out of sync": (build_placement(shard("a", 1, replicas=(1, 2))), True, ONLY_COPY_LOST),
+    "follower in sync by name only": (build_placement(shard("a", 1, 2), {1: 3, 2: 0}), True, ONLY_COPY_LOST),
+    "leader returns at once": (
+        build_placement(shard("a", 1, 2)),
+        False,
+        MessageLoss((1,), truncated_topics=("a",)),
+    ),
+    "follower returns at once": (build_placement(shard("a", 2, 1)), False, NO_LOSS),
     "no listing": (None, True, MessageLoss((1,), unknown=True)),
 }
 
 
 @pytest.mark.parametrize("case", REPLACEMENTS)
-def test_replacement_loss(case: str) -> None:
+def test_message_loss_on_replacement_is_predicted_from_replicas_and_offsets(case: str) -> None:
     placement, hands_over, expected = REPLACEMENTS[case]
     assert shard_loss.predict_message_loss_on_replacement(placement, {1: 1}, hands_over) == expected
 
@@ -67,11 +84,11 @@ def test_two_lost_members_lose_the_shard_that_they_share() -> None:
 
 
 REMOVALS: dict[str, tuple[ShardPlacement | None, MessageLoss]] = {
-    "only copy, even if empty": (placed(shard("a", 5), {5: 0}), MessageLoss((5,), ("a",))),
-    "a copy stays": (placed(shard("a", 5, 1)), NOTHING),
-    "both copies leave and are moved": (placed(shard("a", 5, 4)), NOTHING),
+    "only copy, even if empty": (build_placement(shard("a", 5), {5: 0}), MessageLoss((5,), ("a",))),
+    "a copy stays": (build_placement(shard("a", 5, 1)), NO_LOSS),
+    "both copies leave and are moved": (build_placement(shard("a", 5, 4)), NO_LOSS),
     "segment files are not moved": (
-        placed(shard("a", 5, 4, updates_in_sync_replicas=False)),
+        build_placement(shard("a", 5, 4, updates_in_sync_replicas=False)),
         MessageLoss((4, 5), ("a",)),
     ),
     "an only copy prevents the move": (
@@ -83,7 +100,7 @@ REMOVALS: dict[str, tuple[ShardPlacement | None, MessageLoss]] = {
 
 
 @pytest.mark.parametrize("case", REMOVALS)
-def test_removal_loss(case: str) -> None:
+def test_message_loss_on_removal_is_predicted_for_shards_with_no_remaining_copy(case: str) -> None:
     placement, expected = REMOVALS[case]
     assert shard_loss.predict_message_loss_on_removal(placement, {4: 4, 5: 5}) == expected
 
@@ -91,20 +108,24 @@ def test_removal_loss(case: str) -> None:
 @pytest.mark.parametrize(
     "placement, pending",
     [
-        (placed(shard("a", 1, 2)), True),
-        (placed(shard("a", 1, 2), {2: 0}), False),
-        (placed(shard("a", 1)), False),
-        (placed(shard("a", 2, 1)), False),
-        (placed(shard("a", 2, 1, replicas=(1, 2))), True),
-        (placed(shard("a", 2, replicas=(1, 2))), False),
+        (build_placement(shard("a", 1, 2)), True),
+        (build_placement(shard("a", 1, 2), {2: 0}), False),
+        (build_placement(shard("a", 1)), False),
+        (build_placement(shard("a", 2, 1)), False),
+        (build_placement(shard("a", 2, 1, replicas=(1, 2))), True),
+        (build_placement(shard("a", 2, replicas=(1, 2))), False),
     ],
 )
-def test_pending_handovers(placement: ShardPlacement, pending: bool) -> None:
+def test_shard_needs_a_new_leader_only_if_an_in_sync_replica_can_take_over(
+    placement: ShardPlacement, pending: bool
+) -> None:
     assert bool(shard_loss.find_shards_needing_new_leader(placement, 1)) == pending
 
 
 @pytest.mark.parametrize("confirmed, refused", [((), True), ((4,), True), ((3,), True), ((4, 5), False)])
-def test_a_confirmation_covers_only_the_pods_that_it_names(confirmed: tuple[int, ...], refused: bool) -> None:
+def test_message_loss_confirmation_covers_only_the_pods_that_it_names(
+    confirmed: tuple[int, ...], refused: bool
+) -> None:
     reasons = shard_loss.check_message_loss_confirmed(
         MessageLoss((4, 5), ("orders",)), "pc", confirmed, "scale"
     )
@@ -114,20 +135,24 @@ def test_a_confirmation_covers_only_the_pods_that_it_names(confirmed: tuple[int,
 
 
 def test_only_members_with_all_raft_records_list_shards() -> None:
-    seen = look(
+    observation = look(
         5, leaders="333", instead=[silent(2)], content_comparisons={4: RecordComparison(9, missing=1)}
     ).observation
     assert [
-        m.ordinal for m in shard_loss.rank_members_for_listing_shards(seen, "metadata_0", excluded=[5])
+        m.ordinal for m in shard_loss.rank_members_for_listing_shards(observation, "metadata_0", excluded=[5])
     ] == [3, 1]
 
 
-def test_a_member_that_bootstrapped_alone_is_asked_last() -> None:
-    seen = look(leaders="222", instead=[well(1, voters=1)]).observation
-    assert [m.ordinal for m in shard_loss.rank_members_for_listing_shards(seen, "metadata_0")] == [2, 3, 1]
+def test_member_that_bootstrapped_alone_is_asked_last_for_the_shard_listing() -> None:
+    observation = look(leaders="222", instead=[well(1, voters=1)]).observation
+    assert [m.ordinal for m in shard_loss.rank_members_for_listing_shards(observation, "metadata_0")] == [
+        2,
+        3,
+        1,
+    ]
 
 
-def test_status_has_one_row_for_each_member_with_an_only_copy() -> None:
+def test_status_has_one_row_for_each_member_with_unreplicated_topics() -> None:
     placement = ShardPlacement([shard("a", 1), shard("b", 1), shard("c", 2, 3), shard("d", 101)])
     rows = [
         shard_loss.build_unreplicated_topics_result(loss)
@@ -140,7 +165,7 @@ def test_status_has_one_row_for_each_member_with_an_only_copy() -> None:
     "topic, end, is_lost", [("$retain-message", 5, True), ("$retain-message", 0, False), ("orders", 5, False)]
 )
 def test_replicas_do_not_protect_a_topic_that_is_read_by_key(topic, end, is_lost):
-    placement = placed(shard(topic, 1, 2, 3), dict.fromkeys((1, 2, 3), end))
+    placement = build_placement(shard(topic, 1, 2, 3), dict.fromkeys((1, 2, 3), end))
     expected = MessageLoss((1,), (topic,)) if is_lost else MessageLoss()
     assert shard_loss.predict_message_loss_on_replacement(placement, {1: 1}, True) == expected
     assert shard_loss.predict_message_loss_on_removal(placement, {1: 1}) == expected

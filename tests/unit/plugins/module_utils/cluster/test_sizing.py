@@ -48,7 +48,9 @@ def read_advised_variables(warning):
         ("contract", None, MEMBER.earlier_resources),
     ],
 )
-def test_unset_resources_keep_an_earlier_default_and_otherwise_get_the_profiles(profile, current, expected):
+def test_unset_resources_keep_an_earlier_default_and_otherwise_get_the_profile_default(
+    profile, current, expected
+):
     pod_spec = current and {"containers": [{"name": "placement-center", "resources": current}]}
     assert sizing.choose_member_resources(PROFILES[profile], pod_spec) == expected
 
@@ -58,7 +60,7 @@ def test_a_new_broker_gets_a_larger_volume_only_if_the_members_have_the_default(
     assert sizes == [BROKER.volume_size, "5Gi", "200Gi"]
 
 
-def test_the_defaults_leave_a_quarter_to_spare_and_fit_a_node_with_8_gib():
+def test_default_memory_limits_have_a_quarter_to_spare_and_requests_fit_an_8_gib_node():
     for server in (MEMBER, BROKER):
         aged_bytes = sizing.MIN_LIMIT_GIB * GIB
         assert sizing.get_memory_limit_bytes(server.resources) >= 1.25 * aged_bytes
@@ -78,7 +80,7 @@ def test_the_defaults_leave_a_quarter_to_spare_and_fit_a_node_with_8_gib():
         (build_resources("1Gi", "3Gi"), {"was_killed": True}, build_resources("1Gi", "5Gi")),
     ],
 )
-def test_a_low_limit_gets_a_line_for_the_variables_file_that_ends_the_warning(resources, observed, advised):
+def test_low_memory_limit_warning_advises_a_setting_that_resolves_the_warning(resources, observed, advised):
     (warning,) = check_memory(MEMBER, V0_4, resources, **observed)
     assert warning.code == "undersized" and read_advised_variables(warning) == {"pc_resources": advised}
     assert not check_memory(MEMBER, V0_4, advised, observed.get("used_bytes", 0))
@@ -103,12 +105,12 @@ def test_only_new_members_of_robustmq_0_4_get_the_allocator_settings_and_keep_th
     assert chosen == (sizing.ALLOCATOR_ENV if has_settings else {})
 
 
-def test_a_small_volume_gets_a_line_for_the_variables_file():
+def test_small_broker_volume_warning_advises_the_default_size():
     (warning,) = sizing.check_volume(BROKER, V0_4, "20Gi")
     assert read_advised_variables(warning) == {"pc_broker_storage_size": BROKER.volume_size}
 
 
-def test_other_profiles_and_containers_without_a_limit_get_no_warning():
+def test_other_profiles_and_containers_without_a_limit_get_no_sizing_warning():
     assert not check_memory(MEMBER, PROFILES["contract"], MEMBER.earlier_resources)
     assert not sizing.check_volume(MEMBER, PROFILES["v0_1"], "1Gi")
     assert not check_memory(MEMBER, V0_4, {"requests": {"memory": "1Gi"}}, 9 * GIB)

@@ -18,54 +18,57 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 from ..contract import CONTRACT_SET
 from ..membership.looks import describe, look
 
-ON_1_34 = CONTRACT_SET["spec"]["template"]
+TEMPLATE_1_34 = CONTRACT_SET["spec"]["template"]
 
 
-def on_1_33(template):
+def convert_to_1_33(template):
     return {**template, "metadata": {**template.get("metadata", {}), "creationTimestamp": None}}
 
 
-def stored_by_earlier_release(template):
+def hash_like_earlier_release(template):
     return hashlib.sha256(json.dumps(template, sort_keys=True).encode()).hexdigest()[:16]
 
 
-def statefulset(template, **annotations):
-    found = copy.deepcopy(CONTRACT_SET)
-    found["spec"]["template"] = copy.deepcopy(template)
-    found["metadata"] |= {
+def build_statefulset(template, **annotations):
+    result = copy.deepcopy(CONTRACT_SET)
+    result["spec"]["template"] = copy.deepcopy(template)
+    result["metadata"] |= {
         "uid": "u",
         "annotations": {names.KEY_PREFIX + k: v for k, v in annotations.items()},
     }
-    return found
+    return result
 
 
-STORED = [stored_by_earlier_release(on_1_33(ON_1_34)), stored_by_earlier_release(ON_1_34)]
+STORED_HASHES = [
+    hash_like_earlier_release(convert_to_1_33(TEMPLATE_1_34)),
+    hash_like_earlier_release(TEMPLATE_1_34),
+]
 
 
-def test_the_hash_is_the_same_on_both_versions():
+def test_pod_template_hash_is_the_same_on_kubernetes_1_33_and_1_34():
     assert (
-        views.hash_pod_template(on_1_33(ON_1_34))
-        == views.hash_pod_template(ON_1_34)
-        == stored_by_earlier_release(ON_1_34)
+        views.hash_pod_template(convert_to_1_33(TEMPLATE_1_34))
+        == views.hash_pod_template(TEMPLATE_1_34)
+        == hash_like_earlier_release(TEMPLATE_1_34)
     )
 
 
-@pytest.mark.parametrize("stored", STORED)
-@pytest.mark.parametrize("served", [on_1_33(ON_1_34), ON_1_34], ids=["1.33", "1.34"])
-def test_a_staged_template_is_recognised(stored, served):
-    live = statefulset(served, staged=stored, state="paused")
+@pytest.mark.parametrize("stored", STORED_HASHES)
+@pytest.mark.parametrize("served", [convert_to_1_33(TEMPLATE_1_34), TEMPLATE_1_34], ids=["1.33", "1.34"])
+def test_staged_template_is_recognised_by_a_hash_from_either_kubernetes_version(stored, served):
+    live = build_statefulset(served, staged=stored, state="paused")
     view = views.parse_statefulset(live, PROFILES["contract"])
     assert view.annotations[names.STAGED_ANNOTATION] == view.template_hash
     assert not StagedTemplate(live, live, {}).changed
     assert history.has_unfinished_rollout(live)
     assert not history.has_unfinished_rollout(
-        statefulset(served, staged=stored, finished=view.template_hash, state="paused")
+        build_statefulset(served, staged=stored, finished=view.template_hash, state="paused")
     )
 
 
-@pytest.mark.parametrize("stored", STORED)
-def test_a_changed_template_is_not_taken_for_the_staged_one(stored):
-    live = statefulset(ON_1_34, staged=stored)
+@pytest.mark.parametrize("stored", STORED_HASHES)
+def test_changed_template_does_not_match_the_staged_hash(stored):
+    live = build_statefulset(TEMPLATE_1_34, staged=stored)
     live["spec"]["template"]["spec"]["containers"][0]["image"] = "another:1"
     view = views.parse_statefulset(live, PROFILES["contract"])
     assert view.annotations[names.STAGED_ANNOTATION] != view.template_hash
@@ -73,15 +76,15 @@ def test_a_changed_template_is_not_taken_for_the_staged_one(stored):
 
 
 def test_a_cluster_that_hibernated_on_1_33_wakes():
-    stored = stored_by_earlier_release(on_1_33(look().statefulset["spec"]["template"]))
-    asleep = state_annotations.HibernationRecord(
+    stored = hash_like_earlier_release(convert_to_1_33(look().statefulset["spec"]["template"]))
+    record = state_annotations.HibernationRecord(
         1, 2, stored, ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": 5000}] * 3
     )
     assert "foreign_change" not in describe(
         sleep.choose_action_to_wake_cluster(
             look(
                 noted={
-                    names.HIBERNATION_ANNOTATION: state_annotations.serialize_record_for_annotation(asleep)
+                    names.HIBERNATION_ANNOTATION: state_annotations.serialize_record_for_annotation(record)
                 }
             ),
             (),
@@ -92,6 +95,6 @@ def test_a_cluster_that_hibernated_on_1_33_wakes():
 def test_scaling_that_began_on_1_33_continues():
     state = look()
     assert peers.is_template_unchanged(
-        state, stored_by_earlier_release(on_1_33(state.statefulset["spec"]["template"]))
+        state, hash_like_earlier_release(convert_to_1_33(state.statefulset["spec"]["template"]))
     )
-    assert not peers.is_template_unchanged(state, STORED[0])
+    assert not peers.is_template_unchanged(state, STORED_HASHES[0])

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""No answer is never a good answer: whatever nobody has told of a member, the cluster is not healthy."""
+"""A cluster is not healthy while any fact about a member is unknown."""
 
 from __future__ import annotations
 
@@ -24,67 +24,67 @@ from hypothesis import strategies as st
 
 from .test_evaluation import LIMITS, member, observation, view
 
-Loss = t.Callable[[Member, str], Member]  # a member without an answer; the name is a raft group's
-NOBODY_ASKED = ProbeResult(None)
+FactRemoval = t.Callable[[Member, str], Member]  # removes a fact from a member; the string names a raft group
+NOT_PROBED = ProbeResult(None)
 
 
 @st.composite
-def whole(draw: st.DrawFn) -> Observation:
-    """A healthy cluster of any size and generation, whoever leads which group."""
+def healthy_observations(draw: st.DrawFn) -> Observation:
+    """Generate a healthy cluster of any size and profile, with any member as the leader."""
     profile = PROFILES[draw(st.sampled_from(sorted(PROFILES)))]
     ids = range(1, draw(st.sampled_from((1, 3, 5))) + 1)
     voters = (frozenset(ids),)
     groups = [*profile.raft_groups, *draw(st.sets(st.sampled_from(("offset_1", "data_1"))))]
     log = {name: (draw(st.integers(1, 9)), draw(st.integers(1, 10**9))) for name in groups}
-    leader = draw(st.sampled_from(ids))  # one for all: led apart is a concern only
+    leader = draw(st.sampled_from(ids))  # leads all groups; split leaders are only a warning
 
-    def said(i: int, name: str) -> RaftGroupView:
+    def build_group_view(i: int, name: str) -> RaftGroupView:
         term, last = log[name]
         return view(i, leader, term=term, last_log=last, applied=last, voters=voters)
 
-    found = observation(member(i, {name: said(i, name) for name in groups}) for i in ids)
+    state = observation(member(i, {name: build_group_view(i, name) for name in groups}) for i in ids)
     healthy = ProbeResult(True)
-    asked = {
-        "ready": healthy if profile.ready_path else NOBODY_ASKED,
-        "alive": healthy if profile.alive_path else NOBODY_ASKED,
+    probes = {
+        "ready": healthy if profile.ready_path else NOT_PROBED,
+        "alive": healthy if profile.alive_path else NOT_PROBED,
     }
-    members = tuple(dataclasses.replace(m, **asked) for m in found.members)
-    return dataclasses.replace(found, members=members, profile=profile.name)
+    members = tuple(dataclasses.replace(m, **probes) for m in state.members)
+    return dataclasses.replace(state, members=members, profile=profile.name)
 
 
-def without(**fields: t.Any) -> Loss:
-    """It lacks what these fields of it had."""
+def without_fields(**fields: t.Any) -> FactRemoval:
+    """Return a function that overwrites these fields of a member."""
     return lambda m, group: dataclasses.replace(m, **fields)
 
 
 def without_group(m: Member, group: str) -> Member:
-    """It does not tell of one group."""
+    """Return the member without its view of one raft group."""
     return dataclasses.replace(m, raft={name: v for name, v in (m.raft or {}).items() if name != group})
 
 
-def without_fact(field: str, nothing: object = None) -> Loss:
-    """It leaves a field of one group away."""
+def without_fact(field: str, empty_value: object = None) -> FactRemoval:
+    """Return a function that clears one field in a member's view of a raft group."""
 
-    def lose(m: Member, group: str) -> Member:
-        said = dict(m.raft or {})
-        if group in said:
-            said[group] = dataclasses.replace(said[group], **{field: nothing})
-        return dataclasses.replace(m, raft=said)
+    def remove_fact(m: Member, group: str) -> Member:
+        views = dict(m.raft or {})
+        if group in views:
+            views[group] = dataclasses.replace(views[group], **{field: empty_value})
+        return dataclasses.replace(m, raft=views)
 
-    return lose
+    return remove_fact
 
 
-def unmeasured(m: Member, group: str) -> Member:
-    """Nobody knows what room its volume has."""
+def without_volume_usage(m: Member, group: str) -> Member:
+    """Return the member with unknown volume usage."""
     return m if m.pvc is None else dataclasses.replace(m, pvc=dataclasses.replace(m.pvc, usage=None))
 
 
-LOSSES: list[Loss] = [
-    without(raft=None),
-    without(raft={}),
-    without(pod=None),
-    without(pvc=None),
-    unmeasured,
+FACT_REMOVALS: list[FactRemoval] = [
+    without_fields(raft=None),
+    without_fields(raft={}),
+    without_fields(pod=None),
+    without_fields(pvc=None),
+    without_volume_usage,
     without_group,
     *(without_fact(field) for field in ("id", "state", "term", "leader", "applied")),
     without_fact("voters", ()),
@@ -92,25 +92,31 @@ LOSSES: list[Loss] = [
 ]
 
 
-@given(whole(), st.data())
-def test_without_any_answer_of_any_members_nobody_is_healthy(seen: Observation, data: st.DataObject) -> None:
-    verdict = evaluate_health(seen, LIMITS)
-    assert verdict.healthy, verdict.reasons
+@given(healthy_observations(), st.data())
+def test_cluster_is_unhealthy_if_any_fact_about_any_member_is_unknown(
+    seen: Observation, data: st.DataObject
+) -> None:
+    health = evaluate_health(seen, LIMITS)
+    assert health.healthy, health.reasons
 
     profile = PROFILES[seen.profile]
-    own = [without(**{name: NOBODY_ASKED}) for name in ("ready", "alive") if getattr(profile, f"{name}_path")]
-    lose = data.draw(st.sampled_from([*LOSSES, *own]))
+    probe_removals = [
+        without_fields(**{name: NOT_PROBED})
+        for name in ("ready", "alive")
+        if getattr(profile, f"{name}_path")
+    ]
+    remove_fact = data.draw(st.sampled_from([*FACT_REMOVALS, *probe_removals]))
     group = data.draw(st.sampled_from(profile.raft_groups))
-    silent = data.draw(st.sets(st.sampled_from([m.id for m in seen.members]), min_size=1))
-    members = tuple(lose(m, group) if m.id in silent else m for m in seen.members)
-    left = evaluate_health(dataclasses.replace(seen, members=members), LIMITS)
-    assert not left.healthy and left.reasons
+    affected_ids = data.draw(st.sets(st.sampled_from([m.id for m in seen.members]), min_size=1))
+    members = tuple(remove_fact(m, group) if m.id in affected_ids else m for m in seen.members)
+    health_after = evaluate_health(dataclasses.replace(seen, members=members), LIMITS)
+    assert not health_after.healthy and health_after.reasons
 
 
-@given(whole(), st.data())
-def test_a_group_of_which_nobody_tells_is_a_reason(seen: Observation, data: st.DataObject) -> None:
+@given(healthy_observations(), st.data())
+def test_raft_group_that_no_member_reports_fails_health(seen: Observation, data: st.DataObject) -> None:
     group = data.draw(st.sampled_from(PROFILES[seen.profile].raft_groups))
     members = tuple(without_group(m, group) for m in seen.members)
     reasons = evaluate_health(dataclasses.replace(seen, members=members), LIMITS).reasons
-    nothing_else = len(PROFILES[seen.profile].raft_groups) == 1 and not members[0].raft
-    assert any(r.code == "no_answer" if nothing_else else r.group == group for r in reasons)
+    has_no_other_group = len(PROFILES[seen.profile].raft_groups) == 1 and not members[0].raft
+    assert any(r.code == "no_answer" if has_no_other_group else r.group == group for r in reasons)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Kubernetes' objects into the model: what keeps a pod from running keeps Kubernetes' own words."""
+"""Parsing Kubernetes objects into the model. A pod's problem keeps the message that Kubernetes reported."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ NAME = "placement-center"
 UNSCHEDULABLE = "0/3 nodes are available: 3 Insufficient memory."
 
 
-def pod(
+def build_pod(
     phase: str = "Running", ready: str = "True", state: dict[str, t.Any] | None = None, **status: t.Any
 ) -> dict[str, t.Any]:
     container = {
@@ -45,31 +45,41 @@ def pod(
     }
 
 
-def waiting(reason: str, message: str = "words") -> dict[str, t.Any]:
+def build_waiting_state(reason: str, message: str = "words") -> dict[str, t.Any]:
     return {"waiting": {"reason": reason, "message": message}}
 
 
-def kept(kind: str, message: str) -> dict[str, t.Any]:
+def build_false_condition(kind: str, message: str) -> dict[str, t.Any]:
     return {"type": kind, "status": "False", "message": message}
 
 
-BESIDE = {"name": "mesh", "state": waiting("CrashLoopBackOff")}
-TROUBLE: list[tuple[str, dict[str, t.Any], str, str]] = [
-    ("runs", pod(), "", ""),
-    ("is being made", pod("Pending", "False", waiting("ContainerCreating")), "", "ContainerCreating"),
+CRASHING_SIDECAR = {"name": "mesh", "state": build_waiting_state("CrashLoopBackOff")}
+POD_PROBLEMS: list[tuple[str, dict[str, t.Any], str, str]] = [
+    ("runs", build_pod(), "", ""),
+    (
+        "is being created",
+        build_pod("Pending", "False", build_waiting_state("ContainerCreating")),
+        "",
+        "ContainerCreating",
+    ),
     (
         "no image",
-        pod("Pending", "False", waiting("ImagePullBackOff", "no such tag")),
+        build_pod("Pending", "False", build_waiting_state("ImagePullBackOff", "no such tag")),
         "pod_image",
         "no such tag",
     ),
-    ("no config", pod("Pending", "False", waiting("CreateContainerConfigError")), "pod_config", "words"),
+    (
+        "no config",
+        build_pod("Pending", "False", build_waiting_state("CreateContainerConfigError")),
+        "pod_config",
+        "words",
+    ),
     (
         "crashes",
-        pod(
+        build_pod(
             "Running",
             "False",
-            waiting("CrashLoopBackOff"),
+            build_waiting_state("CrashLoopBackOff"),
             container={"lastState": {"terminated": {"exitCode": 137}}},
         ),
         "pod_crashing",
@@ -77,10 +87,10 @@ TROUBLE: list[tuple[str, dict[str, t.Any], str, str]] = [
     ),
     (
         "is killed for its memory",
-        pod(
+        build_pod(
             "Running",
             "False",
-            waiting("CrashLoopBackOff"),
+            build_waiting_state("CrashLoopBackOff"),
             container={"lastState": {"terminated": {"exitCode": 137, "reason": "OOMKilled"}}},
         ),
         "pod_crashing",
@@ -88,10 +98,10 @@ TROUBLE: list[tuple[str, dict[str, t.Any], str, str]] = [
     ),
     (
         "has an image without the server",
-        pod(
+        build_pod(
             "Running",
             "False",
-            waiting("CrashLoopBackOff"),
+            build_waiting_state("CrashLoopBackOff"),
             container={
                 "lastState": {
                     "terminated": {
@@ -107,13 +117,15 @@ TROUBLE: list[tuple[str, dict[str, t.Any], str, str]] = [
     ),
     (
         "was evicted",
-        pod("Failed", "False", {"terminated": {"exitCode": 143}}, reason="Evicted", message="low on disk"),
+        build_pod(
+            "Failed", "False", {"terminated": {"exitCode": 143}}, reason="Evicted", message="low on disk"
+        ),
         "",
         "Evicted: low on disk",
     ),
     (
-        "waits for a gate of a balancer",
-        pod(
+        "waits for a load balancer's readiness gate",
+        build_pod(
             conditions=[{"type": "Ready", "status": "False", "message": "readiness gate elb does not exist"}],
             container={"ready": True},
         ),
@@ -122,37 +134,54 @@ TROUBLE: list[tuple[str, dict[str, t.Any], str, str]] = [
     ),
     (
         "an init container that crashes",
-        pod("Pending", "False", waiting("PodInitializing"), initContainerStatuses=[BESIDE]),
+        build_pod(
+            "Pending",
+            "False",
+            build_waiting_state("PodInitializing"),
+            initContainerStatuses=[CRASHING_SIDECAR],
+        ),
         "pod_crashing",
         "mesh: CrashLoopBackOff",
     ),
     (
         "a sidecar that crashes",
-        pod("Running", "False", {"running": {}}, containerStatuses=[BESIDE, {"name": NAME}]),
+        build_pod("Running", "False", {"running": {}}, containerStatuses=[CRASHING_SIDECAR, {"name": NAME}]),
         "pod_crashing",
         "mesh: CrashLoopBackOff",
     ),
-    ("a sidecar that crashed, and all are Ready", pod(initContainerStatuses=[BESIDE]), "", ""),
     (
-        "an init container that runs on",
-        pod(
+        "a sidecar that crashed, and all are Ready",
+        build_pod(initContainerStatuses=[CRASHING_SIDECAR]),
+        "",
+        "",
+    ),
+    (
+        "an init container that keeps running",
+        build_pod(
             "Pending",
             "False",
-            waiting("PodInitializing"),
-            conditions=[kept("Initialized", "containers with incomplete status: [vault-agent-init]")],
+            build_waiting_state("PodInitializing"),
+            conditions=[
+                build_false_condition("Initialized", "containers with incomplete status: [vault-agent-init]")
+            ],
         ),
         "",
         "incomplete status: [vault-agent-init]",
     ),
     (
-        "a gate that others open",
-        pod("Running", "False", {"running": {}}, conditions=[kept("Ready", "readiness gate x is not True")]),
+        "a readiness gate of another controller",
+        build_pod(
+            "Running",
+            "False",
+            {"running": {}},
+            conditions=[build_false_condition("Ready", "readiness gate x is not True")],
+        ),
         "",
         "readiness gate x is not True",
     ),
     (
-        "a finalizer that keeps what has ended",
-        pod(
+        "a finalizer blocks the deletion of a finished pod",
+        build_pod(
             "Failed",
             "False",
             {"terminated": {"exitCode": 0}},
@@ -162,9 +191,9 @@ TROUBLE: list[tuple[str, dict[str, t.Any], str, str]] = [
         "example.com/hold",
     ),
     (
-        "no room",
+        "unschedulable",
         {
-            **pod("Pending", "False"),
+            **build_pod("Pending", "False"),
             "status": {"conditions": [{"type": "PodScheduled", "status": "False", "message": UNSCHEDULABLE}]},
         },
         "pod_unschedulable",
@@ -173,67 +202,82 @@ TROUBLE: list[tuple[str, dict[str, t.Any], str, str]] = [
 ]
 
 
-@pytest.mark.parametrize("found, code, words", [c[1:] for c in TROUBLE], ids=[c[0] for c in TROUBLE])
-def test_trouble(found: dict[str, t.Any], code: str, words: str) -> None:
-    view = views.parse_pod(found, NAME)
-    assert view.problem_code == code and words in view.message and view.image == "pc:1"
+@pytest.mark.parametrize(
+    "pod_object, code, expected_text", [c[1:] for c in POD_PROBLEMS], ids=[c[0] for c in POD_PROBLEMS]
+)
+def test_pod_problem_is_parsed_into_a_code_and_the_kubernetes_message(
+    pod_object: dict[str, t.Any], code: str, expected_text: str
+) -> None:
+    view = views.parse_pod(pod_object, NAME)
+    assert view.problem_code == code and expected_text in view.message and view.image == "pc:1"
 
 
-def test_that_a_member_is_not_ready_is_not_said_twice() -> None:
-    itself = kept("Ready", f"containers with unready status: [{NAME}]")
-    assert views.parse_pod(pod("Running", "False", {"running": {}}, conditions=[itself]), NAME).message == ""
+def test_pod_message_omits_the_unready_condition_of_the_server_container_itself() -> None:
+    own_condition = build_false_condition("Ready", f"containers with unready status: [{NAME}]")
+    assert (
+        views.parse_pod(
+            build_pod("Running", "False", {"running": {}}, conditions=[own_condition]), NAME
+        ).message
+        == ""
+    )
 
 
-def test_a_member_in_a_container_of_another_name_is_seen_to_run() -> None:
-    found = pod()
-    found["spec"]["containers"] = [{"name": "meta", "image": "pc:1"}]
-    found["status"]["containerStatuses"][0]["name"] = "meta"
-    view = views.parse_pod(found, NAME)
+def test_server_container_with_a_custom_name_is_parsed_as_running() -> None:
+    pod_object = build_pod()
+    pod_object["spec"]["containers"] = [{"name": "meta", "image": "pc:1"}]
+    pod_object["status"]["containerStatuses"][0]["name"] = "meta"
+    view = views.parse_pod(pod_object, NAME)
     assert (view.container_running, view.restart_count, view.image) == (True, 2, "pc:1")
 
 
 LIVENESS = {"livenessProbe": {"initialDelaySeconds": 30, "periodSeconds": 10, "failureThreshold": 3}}
 STARTUP = {**LIVENESS, "startupProbe": {"periodSeconds": 1, "failureThreshold": 3600}}
-GRACES: list[tuple[str, dict[str, t.Any], bool, int]] = [
-    ("it has started, and is no longer waited for", STARTUP, True, 0),
-    ("its startup probe has not passed", STARTUP, False, 3600),
-    ("it has no startup probe, so that nothing tells", LIVENESS, True, 60),
-    ("it has no probe", {}, True, 30),
+STARTUP_GRACE_CASES: list[tuple[str, dict[str, t.Any], bool, int]] = [
+    ("startup probe passed", STARTUP, True, 0),
+    ("startup probe not passed", STARTUP, False, 3600),
+    ("only a liveness probe", LIVENESS, True, 60),
+    ("no probe", {}, True, 30),
 ]
 
 
-@pytest.mark.parametrize("probes, passed, seconds", [c[1:] for c in GRACES], ids=[c[0] for c in GRACES])
-def test_how_long_a_container_may_take_to_start(probes: dict[str, t.Any], passed: bool, seconds: int) -> None:
-    found = pod()
-    found["spec"]["containers"][1] |= probes
-    found["status"]["containerStatuses"][0]["started"] = passed
-    assert views.parse_pod(found, NAME).startup_grace_seconds == seconds
+@pytest.mark.parametrize(
+    "probes, passed, seconds", [c[1:] for c in STARTUP_GRACE_CASES], ids=[c[0] for c in STARTUP_GRACE_CASES]
+)
+def test_startup_grace_period_is_derived_from_the_containers_probes(
+    probes: dict[str, t.Any], passed: bool, seconds: int
+) -> None:
+    pod_object = build_pod()
+    pod_object["spec"]["containers"][1] |= probes
+    pod_object["status"]["containerStatuses"][0]["started"] = passed
+    assert views.parse_pod(pod_object, NAME).startup_grace_seconds == seconds
 
 
 EACH_SECOND = {"startupProbe": {"periodSeconds": 1}, "readinessProbe": {"periodSeconds": 1}}
-LATE = {**EACH_SECOND, "readinessProbe": {"initialDelaySeconds": 45, "periodSeconds": 1}}
-AFTER: list[tuple[str, dict[str, t.Any], str, int | None]] = [
-    ("its probes look each second", EACH_SECOND, "True", 3),
-    ("it is not ready now", EACH_SECOND, "False", None),
-    ("its readiness is first asked for after 45 seconds", LATE, "True", None),
-    ("it has no probe, so that it is ready at once", {}, "True", None),
+DELAYED_READINESS = {**EACH_SECOND, "readinessProbe": {"initialDelaySeconds": 45, "periodSeconds": 1}}
+TIME_TO_READY_CASES: list[tuple[str, dict[str, t.Any], str, int | None]] = [
+    ("probes run every second", EACH_SECOND, "True", 3),
+    ("not ready", EACH_SECOND, "False", None),
+    ("readiness probe delayed by 45 seconds", DELAYED_READINESS, "True", None),
+    ("no probe, so ready at once", {}, "True", None),
 ]
 
 
-@pytest.mark.parametrize("probes, ready, seconds", [c[1:] for c in AFTER], ids=[c[0] for c in AFTER])
-def test_how_long_a_container_took_to_be_ready(
+@pytest.mark.parametrize(
+    "probes, ready, seconds", [c[1:] for c in TIME_TO_READY_CASES], ids=[c[0] for c in TIME_TO_READY_CASES]
+)
+def test_seconds_to_ready_is_known_only_for_a_ready_pod_with_prompt_probes(
     probes: dict[str, t.Any], ready: str, seconds: int | None
 ) -> None:
-    found = pod()
-    found["spec"]["containers"][1] |= probes
-    found["status"]["containerStatuses"][0]["state"] = {"running": {"startedAt": "2026-12-21T13:03:42Z"}}
-    found["status"]["conditions"] = [
+    pod_object = build_pod()
+    pod_object["spec"]["containers"][1] |= probes
+    pod_object["status"]["containerStatuses"][0]["state"] = {"running": {"startedAt": "2026-12-21T13:03:42Z"}}
+    pod_object["status"]["conditions"] = [
         {"type": "Ready", "status": ready, "lastTransitionTime": "2026-12-21T13:03:45Z"}
     ]
-    assert views.parse_pod(found, NAME).seconds_to_ready == seconds
+    assert views.parse_pod(pod_object, NAME).seconds_to_ready == seconds
 
 
-def test_absent_fields_are_no_knowledge_and_no_error() -> None:
+def test_pod_without_a_status_is_parsed_as_unknown_and_not_ready() -> None:
     bare = {"metadata": {"name": "p", "uid": "u"}, "spec": {"containers": [{"name": "x", "image": "y"}]}}
     view = views.parse_pod(bare, NAME)
     assert (view.phase, view.ready, view.container_running, view.restart_count) == (
@@ -244,7 +288,7 @@ def test_absent_fields_are_no_knowledge_and_no_error() -> None:
     )
 
 
-def test_a_set_that_its_controller_has_not_seen_is_not_observed() -> None:
+def test_statefulset_generation_is_observed_only_when_observed_generation_matches() -> None:
     fresh = {**CONTRACT_SET, "metadata": {**CONTRACT_SET["metadata"], "uid": "u", "generation": 2}}
     assert not views.parse_statefulset(
         {**fresh, "status": {"observedGeneration": 1}}, PROFILES["contract"]
@@ -255,50 +299,52 @@ def test_a_set_that_its_controller_has_not_seen_is_not_observed() -> None:
     ).generation_observed
 
 
-def event(reason: str, at: str, message: str = "", about: str = "pc-0") -> dict[str, t.Any]:
+def build_event(reason: str, timestamp: str, message: str = "", pod_name: str = "pc-0") -> dict[str, t.Any]:
     return {
         "reason": reason,
-        "lastTimestamp": at,
+        "lastTimestamp": timestamp,
         "message": message,
-        "involvedObject": {"kind": "Pod", "name": about},
+        "involvedObject": {"kind": "Pod", "name": pod_name},
     }
 
 
 EVENTS: list[tuple[str, list[dict[str, t.Any]], str]] = [
     ("none", [], ""),
-    ("failed", [event("FailedCreate", "1", "exceeded quota")], "exceeded quota"),
+    ("failed", [build_event("FailedCreate", "1", "exceeded quota")], "exceeded quota"),
     (
-        "failed, then went well",
-        [event("FailedCreate", "1", "exceeded quota"), event("SuccessfulCreate", "2")],
+        "failed, then succeeded",
+        [build_event("FailedCreate", "1", "exceeded quota"), build_event("SuccessfulCreate", "2")],
         "",
     ),
     (
-        "went well, then failed",
-        [event("SuccessfulCreate", "1"), event("FailedCreate", "2", "exceeded quota")],
+        "succeeded, then failed",
+        [build_event("SuccessfulCreate", "1"), build_event("FailedCreate", "2", "exceeded quota")],
         "exceeded quota",
     ),
 ]
 
 
-@pytest.mark.parametrize("events, words", [c[1:] for c in EVENTS], ids=[c[0] for c in EVENTS])
-def test_the_controllers_last_word_on_making_a_pod_counts(events: list[dict[str, t.Any]], words: str) -> None:
-    assert find_pod_creation_error(events) == words
+@pytest.mark.parametrize("events, expected_text", [c[1:] for c in EVENTS], ids=[c[0] for c in EVENTS])
+def test_pod_creation_error_is_reported_only_if_the_latest_create_event_failed(
+    events: list[dict[str, t.Any]], expected_text: str
+) -> None:
+    assert find_pod_creation_error(events) == expected_text
 
 
-def test_only_the_last_minutes_warnings_about_the_members_are_kept_oldest_first() -> None:
+def test_only_recent_events_about_member_pods_are_kept_oldest_first() -> None:
     now = views.parse_timestamp("2026-01-01T01:00:00Z")
     assert now is not None
-    given = [
-        event("Late", "2026-01-01T00:59:00Z"),
-        event("Early", "2026-01-01T00:55:00.123456Z"),
-        event("Old", "2026-01-01T00:10:00Z"),
-        event("Foreign", "2026-01-01T00:59:00Z", about="other"),
+    events = [
+        build_event("Late", "2026-01-01T00:59:00Z"),
+        build_event("Early", "2026-01-01T00:55:00.123456Z"),
+        build_event("Old", "2026-01-01T00:10:00Z"),
+        build_event("Foreign", "2026-01-01T00:59:00Z", pod_name="other"),
     ]
-    assert [e.reason for e in views.parse_recent_events(given, {"pc-0"}, now)] == ["Early", "Late"]
+    assert [e.reason for e in views.parse_recent_events(events, {"pc-0"}, now)] == ["Early", "Late"]
 
 
-def test_a_node_that_says_nothing_of_itself_is_not_ready() -> None:
-    pressed = {
+def test_node_with_unknown_status_is_not_ready_and_pressure_conditions_are_parsed() -> None:
+    under_pressure = {
         "status": {
             "conditions": [{"type": "Ready", "status": "True"}, {"type": "DiskPressure", "status": "True"}]
         }
@@ -309,7 +355,7 @@ def test_a_node_that_says_nothing_of_itself_is_not_ready() -> None:
         views.parse_node("n", {"status": {"conditions": [{"type": "Ready", "status": "Unknown"}]}}).ready
         is False
     )
-    assert views.parse_node("n", pressed).pressure_conditions == ("DiskPressure",)
+    assert views.parse_node("n", under_pressure).pressure_conditions == ("DiskPressure",)
 
 
 SELECTORS: list[tuple[dict[str, t.Any] | None, bool]] = [
@@ -333,13 +379,15 @@ SELECTORS: list[tuple[dict[str, t.Any] | None, bool]] = [
 
 
 @pytest.mark.parametrize("selector, covers", SELECTORS)
-def test_a_budget_covers_what_its_selector_takes_in(selector: dict[str, t.Any] | None, covers: bool) -> None:
+def test_pdb_matches_the_members_according_to_its_label_selector(
+    selector: dict[str, t.Any] | None, covers: bool
+) -> None:
     budget = {"metadata": {"name": "b"}, "spec": {"selector": selector}, "status": {"disruptionsAllowed": 1}}
     assert bool(views.parse_matching_pdbs([budget], {"app": "robustmq"})) is covers
 
 
-def test_a_pod_that_mounts_a_members_claim_is_an_intruder_until_it_has_ended() -> None:
-    def mounting(name: str, phase: str, owner: str = "") -> dict[str, t.Any]:
+def test_other_pod_that_mounts_a_members_pvc_counts_as_a_writer_until_it_finishes() -> None:
+    def build_mounting_pod(name: str, phase: str, owner: str = "") -> dict[str, t.Any]:
         volumes = [{"name": "v", "persistentVolumeClaim": {"claimName": "data-pc-1"}}]
         return {
             "metadata": {"uid": name, "name": name, "ownerReferences": [{"uid": owner}]},
@@ -347,11 +395,15 @@ def test_a_pod_that_mounts_a_members_claim_is_an_intruder_until_it_has_ended() -
             "status": {"phase": phase},
         }
 
-    pods = [mounting("pc-1", "Running", "set"), mounting("copy", "Pending"), mounting("done", "Succeeded")]
+    pods = [
+        build_mounting_pod("pc-1", "Running", "set"),
+        build_mounting_pod("copy", "Pending"),
+        build_mounting_pod("done", "Succeeded"),
+    ]
     mounts = views.find_pvc_mounts(pods, {"metadata": {"name": "pc", "uid": "set"}})
     assert views.list_other_pods_writing_to_pvc(mounts["data-pc-1"], 1) == ("copy",)
     assert views.list_other_pods_writing_to_pvc(mounts["data-pc-1"], 0) == ("pc-1", "copy"), (
-        "another member is one too"
+        "another member also counts as a writer"
     )
 
 
@@ -363,13 +415,13 @@ def test_a_pod_that_mounts_a_members_claim_is_an_intruder_until_it_has_ended() -
         ({}, [[{"readOnly": True}], [{}]], True),
         ({}, [[]], True),
     ],
-    ids=["a container that reads", "a volume that is read", "one reads and one writes", "nobody knows"],
+    ids=["read-only mount", "read-only volume", "read-only and writable mounts", "no mount listed"],
 )
-def test_a_pod_that_only_reads_a_members_claim_harms_nobody(
+def test_pod_that_mounts_a_members_pvc_read_only_is_not_a_writer(
     volume: dict[str, t.Any], mounts: list[list[dict[str, t.Any]]], writes: bool
 ) -> None:
     containers = [{"volumeMounts": [{"name": "v", **mount} for mount in each]} for each in mounts]
     volumes = [{"name": "v", "persistentVolumeClaim": {"claimName": "data-pc-1", **volume}}]
-    pod = {"metadata": {"name": "k8up"}, "spec": {"volumes": volumes, "containers": containers}}
-    found = views.find_pvc_mounts([pod], None)["data-pc-1"]
-    assert found[0].pod == "k8up" and bool(views.list_other_pods_writing_to_pvc(found, 1)) is writes
+    reader_pod = {"metadata": {"name": "k8up"}, "spec": {"volumes": volumes, "containers": containers}}
+    pvc_mounts = views.find_pvc_mounts([reader_pod], None)["data-pc-1"]
+    assert pvc_mounts[0].pod == "k8up" and bool(views.list_other_pods_writing_to_pvc(pvc_mounts, 1)) is writes

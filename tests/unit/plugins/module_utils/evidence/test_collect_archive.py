@@ -24,7 +24,7 @@ def test_all_entries_are_in_a_directory_named_after_the_archive(tmp_path: pathli
         assert {(m.mode, m.mtime) for m in archive.getmembers()} == {(0o600, 1000)}
 
 
-def test_a_directory_that_cannot_be_created_is_rejected(tmp_path: pathlib.Path) -> None:
+def test_archive_directory_that_cannot_be_created_is_rejected(tmp_path: pathlib.Path) -> None:
     (tmp_path / "file").write_text("")
     with pytest.raises(BadInput, match=r"/file/below.* option dest: .*Not a directory"):
         collect.ensure_writable_directory(str(tmp_path / "file" / "below"))

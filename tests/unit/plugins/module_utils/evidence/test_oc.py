@@ -40,7 +40,7 @@ def read_provided_kubeconfig(options: dict[str, t.Any], env: dict[str, str]) -> 
     return {**config["clusters"][0]["cluster"], **config["users"][0]["user"]}
 
 
-def test_a_token_is_passed_in_a_private_temporary_file() -> None:
+def test_token_is_passed_to_the_cli_in_a_private_temporary_kubeconfig() -> None:
     with oc.provide_kubeconfig(HOST, EMPTY_ENV) as name:
         path = pathlib.Path(name)
         assert stat.S_IMODE(path.stat().st_mode) == 0o600
@@ -54,19 +54,19 @@ def test_a_credential_plugin_is_left_to_the_cli() -> None:
     assert (fields["server"], fields["exec"]) == ("https://other", {"command": "login"})
 
 
-def test_impersonation_and_proxies_of_the_environment() -> None:
+def test_cli_kubeconfig_includes_impersonation_and_the_proxy_from_the_environment() -> None:
     env = {"HTTPS_PROXY": "http://p", "K8S_AUTH_IMPERSONATE_GROUPS": "a,b"}
     fields = read_provided_kubeconfig({**HOST, "impersonate_user": "eve"}, env)
     assert (fields["as"], fields["as-groups"], fields["proxy-url"]) == ("eve", ["a", "b"], "http://p")
 
 
 @pytest.mark.parametrize("option", [{"no_proxy": "api"}, {"proxy_headers": {"user_agent": "me"}}])
-def test_a_setting_that_cannot_be_passed_is_rejected(option: dict[str, t.Any]) -> None:
+def test_connection_setting_that_cannot_be_passed_to_the_cli_is_rejected(option: dict[str, t.Any]) -> None:
     with pytest.raises(BadInput):
         read_provided_kubeconfig({**HOST, **option}, {})
 
 
-def test_certificates_by_content_and_by_path() -> None:
+def test_cli_kubeconfig_includes_certificates_given_by_content_or_by_path() -> None:
     config = oc.build_kubeconfig(
         ConnectionSettings("https://api", ca=b"pem", cert="/c.pem", key=b"k", tls_server_name="n")
     )
@@ -112,8 +112,8 @@ def test_the_command_line_has_the_kubeconfig_namespace_and_flags(tmp_path: pathl
 
 
 ANSWERS = [
-    ("nothing", "", []),
-    ("one", '{"kind":"Pod"}', [{"kind": "Pod"}]),
+    ("no output", "", []),
+    ("one object", '{"kind":"Pod"}', [{"kind": "Pod"}]),
     ("a list", '{"kind":"List","items":[{"a":1}]}', [{"a": 1}]),
 ]
 
@@ -132,6 +132,8 @@ FAILURES = [
 
 
 @pytest.mark.parametrize("text, output", [f[1:] for f in FAILURES], ids=[f[0] for f in FAILURES])
-def test_a_failed_command_reports_its_cause(tmp_path: pathlib.Path, text: str, output: str) -> None:
+def test_failed_cli_command_reports_its_error_output_or_timeout(
+    tmp_path: pathlib.Path, text: str, output: str
+) -> None:
     with pytest.raises(Unreachable, match=output):
         build_fake_client(tmp_path, text).run_command("get", "pods")

@@ -13,8 +13,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.redact i
 from ..contract import CONTRACT_SET, LABELS, Object
 
 NAME = "placement-center"
-SET: Object = {**CONTRACT_SET, "metadata": {**CONTRACT_SET["metadata"], "uid": "u1"}}
-CLUSTER = selection.build_cluster_identity(NAME, [SET])
+STATEFULSET: Object = {**CONTRACT_SET, "metadata": {**CONTRACT_SET["metadata"], "uid": "u1"}}
+CLUSTER = selection.build_cluster_identity(NAME, [STATEFULSET])
 
 
 def build_object(
@@ -24,7 +24,7 @@ def build_object(
     return {"metadata": meta, "spec": spec or {}}
 
 
-OURS = [
+CLUSTER_OBJECTS = [
     ("Pod", build_object("placement-center-0", owner="u1")),
     ("Pod", build_object("by-hand", labels=LABELS)),
     ("PersistentVolumeClaim", build_object("data-placement-center-12")),
@@ -36,7 +36,7 @@ OURS = [
     ("ControllerRevision", build_object("placement-center-6d5f", owner="u1")),
     ("Lease", build_object("placement-center-operation")),
 ]
-OTHERS = [
+UNRELATED_OBJECTS = [
     (
         "Pod",
         build_object(
@@ -53,14 +53,16 @@ OTHERS = [
     ("ConfigMap", build_object("kube-root-ca.crt")),
     ("ControllerRevision", build_object("placement-center-9c1d", owner="u2")),
 ]
-CASES = [(kind, obj, True) for kind, obj in OURS] + [(kind, obj, False) for kind, obj in OTHERS]
+CASES = [(kind, obj, True) for kind, obj in CLUSTER_OBJECTS] + [
+    (kind, obj, False) for kind, obj in UNRELATED_OBJECTS
+]
 
 
 @pytest.mark.parametrize(
-    "kind, obj, ours", CASES, ids=[f"{k} {o['metadata']['name']}" for k, o, _ours in CASES]
+    "kind, obj, is_selected", CASES, ids=[f"{k} {o['metadata']['name']}" for k, o, _is_selected in CASES]
 )
-def test_only_the_clusters_objects_are_selected(kind: str, obj: Object, ours: bool) -> None:
-    assert selection.belongs_to_cluster(kind, obj, CLUSTER) is ours
+def test_support_bundle_selects_only_the_clusters_objects(kind: str, obj: Object, is_selected: bool) -> None:
+    assert selection.belongs_to_cluster(kind, obj, CLUSTER) is is_selected
 
 
 def test_without_a_statefulset_pods_are_selected_by_label() -> None:
@@ -71,7 +73,7 @@ def test_without_a_statefulset_pods_are_selected_by_label() -> None:
     )
 
 
-def test_kinds_are_named_with_their_group() -> None:
+def test_resource_names_include_their_api_group_and_archive_paths_do_not() -> None:
     assert (selection.get_qualified_resource_name("Pod"), selection.get_qualified_resource_name("Lease")) == (
         "pods",
         "leases.coordination.k8s.io",
@@ -111,7 +113,7 @@ STATES = [
 
 
 @pytest.mark.parametrize("status, entries", [s[1:] for s in STATES], ids=[s[0] for s in STATES])
-def test_only_existing_logs_are_requested(status: Object, entries: list[str]) -> None:
+def test_support_bundle_requests_only_container_logs_that_exist(status: Object, entries: list[str]) -> None:
     pod = {"metadata": {"name": "p"}, "status": {"containerStatuses": [{"name": "pc", **status}]}}
     assert [log.archive_path for log in selection.list_container_logs([pod])] == [
         f"logs/p/{e}" for e in entries
@@ -122,23 +124,25 @@ def test_a_pod_without_a_status_has_no_log() -> None:
     assert selection.list_container_logs([{"metadata": {"name": "p"}}]) == []
 
 
-def test_a_secret_of_an_object_is_in_no_entry() -> None:
-    found = {
+def test_secret_value_from_a_pod_spec_is_redacted_in_every_bundle_entry() -> None:
+    entries_by_path = {
         "logs/a/pc.log": "said swordfish at the start",
         "objects/pods.json": [
             {"spec": {"containers": [{"env": [{"name": "MQ_PASSWORD", "value": "swordfish"}]}]}}
         ],
         "health.json": {"events": [{"message": "swordfish"}]},
     }
-    files = selection.render_redacted_files(found, Redactor())
-    assert list(files) == sorted(found) and not any(b"swordfish" in content for content in files.values())
+    files = selection.render_redacted_files(entries_by_path, Redactor())
+    assert list(files) == sorted(entries_by_path) and not any(
+        b"swordfish" in content for content in files.values()
+    )
     assert files["logs/a/pc.log"].decode() == f"said {REDACTED} at the start"
     assert json.loads(files["health.json"]) == {"events": [{"message": REDACTED}]}
 
 
-def test_receipts_are_those_of_this_cluster() -> None:
-    maps = [{"metadata": {"name": "placement-center-receipts"}, "data": {"1": "{}"}}]
+def test_support_bundle_includes_only_this_clusters_receipts() -> None:
+    configmaps = [{"metadata": {"name": "placement-center-receipts"}, "data": {"1": "{}"}}]
     assert (
-        selection.find_receipts(maps, NAME) == {"1": "{}"}
-        and selection.find_receipts(maps, "another") is None
+        selection.find_receipts(configmaps, NAME) == {"1": "{}"}
+        and selection.find_receipts(configmaps, "another") is None
     )

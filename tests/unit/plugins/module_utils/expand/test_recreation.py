@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A set that is made again is the one that was read, but for the size of one claim template."""
+"""A recreated StatefulSet equals the original, except for the size in one volumeClaimTemplate."""
 
 from __future__ import annotations
 
@@ -52,34 +52,34 @@ LIVE: dict[str, t.Any] = {
 }
 
 
-def test_only_one_templates_size_differs() -> None:
+def test_recreated_statefulset_differs_only_in_the_size_of_one_pvc_template() -> None:
     before = copy.deepcopy(LIVE)
-    made = plan.build_statefulset_with_new_pvc_size(LIVE, "data", "2Gi")
+    recreated = plan.build_statefulset_with_new_pvc_size(LIVE, "data", "2Gi")
     assert (
         before == LIVE
-        and "status" not in made
-        and set(made["metadata"]) == {"name", "namespace", "labels", "annotations"}
+        and "status" not in recreated
+        and set(recreated["metadata"]) == {"name", "namespace", "labels", "annotations"}
     )
-    data, other = made["spec"].pop("volumeClaimTemplates")
+    data, other = recreated["spec"].pop("volumeClaimTemplates")
     assert data == {"metadata": {"name": "data"}, "spec": {"resources": {"requests": {"storage": "2Gi"}}}}
     assert other["spec"]["resources"]["requests"]["storage"] == "1Gi"
-    assert made["spec"] == {"template": LIVE["spec"]["template"]}
+    assert recreated["spec"] == {"template": LIVE["spec"]["template"]}
     assert (
-        plan.rename_statefulset_for_dry_run(made)["metadata"]["name"] == "pc-recreate"
-        and made["metadata"]["name"] == "pc"
+        plan.rename_statefulset_for_dry_run(recreated)["metadata"]["name"] == "pc-recreate"
+        and recreated["metadata"]["name"] == "pc"
     )
 
 
-def test_the_note_gives_back_what_it_was_given() -> None:
-    made = plan.build_statefulset_with_new_pvc_size(LIVE, "data", "2Gi")
-    uid, wanted, managers = plan.parse_recreation_configmap(plan.build_recreation_configmap(LIVE, made))
-    assert (uid, wanted) == ("old", made)
+def test_recreation_configmap_parses_back_to_the_uid_statefulset_and_field_managers() -> None:
+    recreated = plan.build_statefulset_with_new_pvc_size(LIVE, "data", "2Gi")
+    uid, desired, managers = plan.parse_recreation_configmap(plan.build_recreation_configmap(LIVE, recreated))
+    assert (uid, desired) == ("old", recreated)
     assert [m["manager"] for m in managers] == ["robustmq.placement_center", "kubectl-edit"], (
-        "the status is the controller's to say again"
+        "the controller writes the status again"
     )
 
 
-def test_fields_are_given_back_only_on_a_set_that_was_just_made() -> None:
+def test_managed_fields_are_restored_only_on_a_newly_created_statefulset() -> None:
     own = {"manager": "robustmq.placement_center", "operation": "Update"}
     status = {"manager": "kube-controller-manager", "operation": "Update", "subresource": "status"}
     assert plan.needs_managed_fields_restored({"metadata": {"managedFields": [own, status]}})
@@ -90,8 +90,8 @@ def test_fields_are_given_back_only_on_a_set_that_was_just_made() -> None:
     }
 
 
-def _changed(field: str, value: t.Any) -> dict[str, t.Any]:
-    found: dict[str, t.Any] = {
+def _build_edited_configmap(field: str, value: t.Any) -> dict[str, t.Any]:
+    configmap: dict[str, t.Any] = {
         "metadata": {"name": "pc-recreate", "namespace": "ns"},
         "data": {
             "uid": "u",
@@ -106,16 +106,16 @@ def _changed(field: str, value: t.Any) -> dict[str, t.Any]:
             "managers": "[]",
         },
     }
-    made = json.loads(found["data"]["set"])
-    target = made if field in made else made["metadata"]
+    recreated = json.loads(configmap["data"]["set"])
+    target = recreated if field in recreated else recreated["metadata"]
     target[field] = value
-    found["data"]["set"] = json.dumps(made)
-    return found
+    configmap["data"]["set"] = json.dumps(recreated)
+    return configmap
 
 
-def test_a_note_makes_its_own_set() -> None:
-    uid, wanted, managers = plan.parse_recreation_configmap(_changed("kind", "StatefulSet"))
-    assert (uid, wanted["metadata"]["name"], managers) == ("u", "pc", [])
+def test_valid_recreation_configmap_is_parsed_into_its_statefulset() -> None:
+    uid, desired, managers = plan.parse_recreation_configmap(_build_edited_configmap("kind", "StatefulSet"))
+    assert (uid, desired["metadata"]["name"], managers) == ("u", "pc", [])
 
 
 @pytest.mark.parametrize(
@@ -131,61 +131,87 @@ def test_a_note_makes_its_own_set() -> None:
         ("spec", {"ordinals": 7, "template": {}}),
     ],
 )
-def test_a_note_that_was_edited_makes_nothing(field: str, value: str) -> None:
-    with pytest.raises(Refused) as refused:
-        plan.parse_recreation_configmap(_changed(field, value))
-    assert refused.value.reason == "recreate_pending"
+def test_edited_recreation_configmap_is_rejected(field: str, value: str) -> None:
+    with pytest.raises(Refused) as caught:
+        plan.parse_recreation_configmap(_build_edited_configmap(field, value))
+    assert caught.value.reason == "recreate_pending"
 
 
-def revision(template: dict[str, t.Any], number: int = 1, name: str = "pc-7d9f") -> dict[str, t.Any]:
+def build_revision(template: dict[str, t.Any], number: int = 1, name: str = "pc-7d9f") -> dict[str, t.Any]:
     data = {"spec": {"template": {**template, "$patch": "replace"}}}
     return {"metadata": {"name": name}, "revision": number, "data": data}
 
 
-def pod(name: str, **meta: str) -> dict[str, t.Any]:
+def build_pod(name: str, **meta: str) -> dict[str, t.Any]:
     return {"metadata": {"name": name, **meta}}
 
 
-POD = {"metadata": {"creationTimestamp": None}, "spec": {"containers": [{"image": "pc:1", "resources": {}}]}}
+POD_TEMPLATE = {
+    "metadata": {"creationTimestamp": None},
+    "spec": {"containers": [{"image": "pc:1", "resources": {}}]},
+}
 PLAIN = {"spec": {"containers": [{"image": "pc:1"}]}}
-NOTED: dict[str, t.Any] = {"metadata": {"name": "pc"}, "spec": {"replicas": 2, "template": POD}}
-RUNNING = [pod("pc-0"), pod("pc-1"), pod("other-7")]
+SAVED_STATEFULSET: dict[str, t.Any] = {
+    "metadata": {"name": "pc"},
+    "spec": {"replicas": 2, "template": POD_TEMPLATE},
+}
+RUNNING = [build_pod("pc-0"), build_pod("pc-1"), build_pod("other-7")]
 PRIVILEGED = {"spec": {"containers": [{"image": "pc:1", "securityContext": {"privileged": True}}]}}
-# what the note has in place of the set's own, what is there, and a word of the doubt
-NOTES: list[tuple[str, dict[str, t.Any], list[dict[str, t.Any]], list[dict[str, t.Any]], str]] = [
-    ("the set as it was", {}, [revision(POD)], RUNNING, ""),
+# Case id, changes to the saved spec, existing revisions, existing pods, a word of the expected mismatch.
+MISMATCH_CASES: list[tuple[str, dict[str, t.Any], list[dict[str, t.Any]], list[dict[str, t.Any]], str]] = [
+    ("unchanged", {}, [build_revision(POD_TEMPLATE)], RUNNING, ""),
     (
-        "without what is empty",
+        "empty fields omitted",
         {"template": {"spec": {"containers": [{"image": "pc:1"}]}}},
-        [revision(POD)],
+        [build_revision(POD_TEMPLATE)],
         [],
         "",
     ),
-    ("a privileged pod", {"template": PRIVILEGED}, [revision(POD)], RUNNING, "template"),
-    ("a template of long ago", {}, [revision(POD), revision(PRIVILEGED, 2, "pc-1")], RUNNING, "template"),
-    ("that of another set", {}, [revision(POD, name="pc-x-7d9f")], RUNNING, "template"),
-    ("fewer members", {"replicas": 1}, [revision(POD)], RUNNING, "pc-1"),
-    ("a member that goes", {"replicas": 1}, [revision(POD)], [pod("pc-1", deletionTimestamp="now")], ""),
+    ("a privileged pod", {"template": PRIVILEGED}, [build_revision(POD_TEMPLATE)], RUNNING, "template"),
     (
-        "claims that go with it",
+        "the template of an older revision",
+        {},
+        [build_revision(POD_TEMPLATE), build_revision(PRIVILEGED, 2, "pc-1")],
+        RUNNING,
+        "template",
+    ),
+    (
+        "the revision of another StatefulSet",
+        {},
+        [build_revision(POD_TEMPLATE, name="pc-x-7d9f")],
+        RUNNING,
+        "template",
+    ),
+    ("fewer members", {"replicas": 1}, [build_revision(POD_TEMPLATE)], RUNNING, "pc-1"),
+    (
+        "a terminating member",
+        {"replicas": 1},
+        [build_revision(POD_TEMPLATE)],
+        [build_pod("pc-1", deletionTimestamp="now")],
+        "",
+    ),
+    (
+        "PVCs are deleted with the StatefulSet",
         {"persistentVolumeClaimRetentionPolicy": {"whenDeleted": "Delete"}},
-        [revision(POD)],
+        [build_revision(POD_TEMPLATE)],
         RUNNING,
         "Delete",
     ),
 ]
 
 
-@pytest.mark.parametrize("changes, revisions, pods, word", [n[1:] for n in NOTES], ids=[n[0] for n in NOTES])
-def test_a_noted_set_is_made_only_where_it_is_the_one_that_the_members_had(
+@pytest.mark.parametrize(
+    "changes, revisions, pods, word", [n[1:] for n in MISMATCH_CASES], ids=[n[0] for n in MISMATCH_CASES]
+)
+def test_saved_statefulset_is_accepted_only_if_it_matches_the_latest_revision_and_the_pods(
     changes: dict[str, t.Any], revisions: list[dict[str, t.Any]], pods: list[dict[str, t.Any]], word: str
 ) -> None:
-    noted = {**NOTED, "spec": {**NOTED["spec"], **changes}}
-    doubt = plan.describe_statefulset_mismatch(noted, revisions, pods)
-    assert bool(doubt) == bool(word)
+    saved = {**SAVED_STATEFULSET, "spec": {**SAVED_STATEFULSET["spec"], **changes}}
+    mismatch = plan.describe_statefulset_mismatch(saved, revisions, pods)
+    assert bool(mismatch) == bool(word)
     if word == "Delete":
-        assert are_distinct(doubt, plan.describe_statefulset_mismatch(noted, [], pods)), (
+        assert are_distinct(mismatch, plan.describe_statefulset_mismatch(saved, [], pods)), (
             "the template is not the cause"
         )
     else:
-        assert word in doubt
+        assert word in mismatch

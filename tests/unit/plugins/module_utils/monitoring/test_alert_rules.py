@@ -41,13 +41,13 @@ Values = t.Callable[[int], "float | None"]  # minute -> sample; None if there is
 Series = dict[str, Values]
 
 
-def name_series(metric: str, **labels: str) -> str:
+def format_series(metric: str, **labels: str) -> str:
     pairs = ",".join(f'{key}="{value}"' for key, value in {"namespace": "mq", **labels}.items())
     return f"{metric}{{{pairs}}}"
 
 
-def name_status(metric: str, **labels: str) -> str:
-    return name_series(f"placement_center_{metric}", statefulset="pc", **labels)
+def format_status_series(metric: str, **labels: str) -> str:
+    return format_series(f"placement_center_{metric}", statefulset="pc", **labels)
 
 
 def always(value: float | None) -> Values:
@@ -58,40 +58,48 @@ def during(value: float | None, otherwise: float | None, minutes: int = MINUTES)
     return lambda minute: value if START <= minute < START + minutes else otherwise
 
 
-REPLICAS = name_series("kube_statefulset_replicas", statefulset="pc")
-READY = name_series("kube_statefulset_status_replicas_ready", statefulset="pc")
-CREATED = name_series("kube_pod_created", pod="pc-1")
-RESTARTS = name_series("kube_pod_container_status_restarts_total", pod="pc-1")
-BACKUP, DRILL = (name_series("kube_lease_renew_time", lease=f"pc-last-{of}") for of in ("backup", "drill"))
-FREE = name_series("kubelet_volume_stats_available_bytes", persistentvolumeclaim="data-pc-1")
-UP = name_series("up", statefulset="pc", job=rules.MEMBERS_JOB)
-FAILURES = name_series("raft_write_failures_total", statefulset="pc")
-CHECKED_AT, LEADERS = name_status("status_timestamp_seconds"), name_status("raft_leaders", group="data_0")
-AT_RISK, MISSING = name_status("quorum_at_risk"), name_status("missing_records", pod="pc-1")
-EXPIRY = name_status("credentials_expiry_timestamp_seconds", used_by="backup")
-CRON_JOB = name_series("kube_cronjob_info", cronjob="pc-status")
+REPLICAS = format_series("kube_statefulset_replicas", statefulset="pc")
+READY = format_series("kube_statefulset_status_replicas_ready", statefulset="pc")
+CREATED = format_series("kube_pod_created", pod="pc-1")
+RESTARTS = format_series("kube_pod_container_status_restarts_total", pod="pc-1")
+BACKUP, DRILL = (
+    format_series("kube_lease_renew_time", lease=f"pc-last-{playbook}") for playbook in ("backup", "drill")
+)
+FREE = format_series("kubelet_volume_stats_available_bytes", persistentvolumeclaim="data-pc-1")
+UP = format_series("up", statefulset="pc", job=rules.MEMBERS_JOB)
+FAILURES = format_series("raft_write_failures_total", statefulset="pc")
+CHECKED_AT, LEADERS = (
+    format_status_series("status_timestamp_seconds"),
+    format_status_series("raft_leaders", group="data_0"),
+)
+AT_RISK, MISSING = format_status_series("quorum_at_risk"), format_status_series("missing_records", pod="pc-1")
+EXPIRY = format_status_series("credentials_expiry_timestamp_seconds", used_by="backup")
+CRON_JOB = format_series("kube_cronjob_info", cronjob="pc-status")
 
 HEALTHY: Series = {
     **dict.fromkeys((REPLICAS, READY), always(3)),
     CREATED: always(-30 * DAY),
     **dict.fromkeys((BACKUP, DRILL), always(0)),
     **dict.fromkeys((RESTARTS, FAILURES, AT_RISK, MISSING), always(0)),
-    **dict.fromkeys((UP, LEADERS, CRON_JOB, name_status("status_success")), always(1)),
-    **{name_series("kube_lease_owner", lease=f"pc-last-{of}"): always(1) for of in ("backup", "drill")},
+    **dict.fromkeys((UP, LEADERS, CRON_JOB, format_status_series("status_success")), always(1)),
+    **{
+        format_series("kube_lease_owner", lease=f"pc-last-{playbook}"): always(1)
+        for playbook in ("backup", "drill")
+    },
     FREE: always(900),
-    name_series("kubelet_volume_stats_capacity_bytes", persistentvolumeclaim="data-pc-1"): always(1000),
-    name_series("raft_write_requests_total", statefulset="pc"): lambda minute: 100 * minute,
+    format_series("kubelet_volume_stats_capacity_bytes", persistentvolumeclaim="data-pc-1"): always(1000),
+    format_series("raft_write_requests_total", statefulset="pc"): lambda minute: 100 * minute,
     CHECKED_AT: lambda minute: minute // 60 * HOUR,  # an hourly schedule, with a run at START
     EXPIRY: always(30 * DAY),
     # Another cluster in the namespace, whose name starts with this cluster's name, is broken.
-    name_series("kube_statefulset_status_replicas_ready", statefulset="pc-b"): always(0),
-    name_series("kube_pod_container_status_restarts_total", pod="pc-b-1"): lambda minute: minute,
+    format_series("kube_statefulset_status_replicas_ready", statefulset="pc-b"): always(0),
+    format_series("kube_pod_container_status_restarts_total", pod="pc-b-1"): lambda minute: minute,
 }
 
 
 def hold_lease(operation: str, minutes: int, is_killed: bool = False) -> Series:
-    owner = name_series("kube_lease_owner", lease="pc-operation", lease_holder=f"host:1:ab {operation}")
-    renewed = name_series("kube_lease_renew_time", lease="pc-operation")
+    owner = format_series("kube_lease_owner", lease="pc-operation", lease_holder=f"host:1:ab {operation}")
+    renewed = format_series("kube_lease_renew_time", lease="pc-operation")
     return {
         owner: during(1, None, MINUTES if is_killed else minutes),
         renewed: lambda minute: 60 * min(minute, START + minutes) if minute >= START else None,
@@ -99,7 +107,7 @@ def hold_lease(operation: str, minutes: int, is_killed: bool = False) -> Series:
 
 
 def fail_operation(operation: str, reason: str) -> Series:
-    return {name_status("operation_success", operation=operation, reason=reason): during(0, None)}
+    return {format_status_series("operation_success", operation=operation, reason=reason): during(0, None)}
 
 
 def recreate_pod(at_minute: int) -> Series:
@@ -113,10 +121,10 @@ def fail_writes(minutes: int) -> Series:
 def use_memory(pod: str, percent: int) -> Series:
     labels = {"pod": pod, "container": "server"}
     return {
-        name_series("container_memory_rss", **labels): during(percent, 20),
-        name_series("container_memory_rss", pod=pod): during(percent, 20),  # the pod's total
-        name_series("kube_pod_container_resource_limits", resource="memory", **labels): always(100),
-        name_series("kube_pod_container_resource_limits", resource="cpu", **labels): always(1),
+        format_series("container_memory_rss", **labels): during(percent, 20),
+        format_series("container_memory_rss", pod=pod): during(percent, 20),  # the pod's total
+        format_series("kube_pod_container_resource_limits", resource="memory", **labels): always(100),
+        format_series("kube_pod_container_resource_limits", resource="cpu", **labels): always(1),
     }
 
 
@@ -126,7 +134,10 @@ def push_from_fleet(checked_at: Values, host: str = "europe", **values: int) -> 
         "status_timestamp_seconds": checked_at,
         **{name: always(each) for name, each in values.items()},
     }
-    return {name_status(name, instance="fleet", inventory_host=host): each for name, each in samples.items()}
+    return {
+        format_status_series(name, instance="fleet", inventory_host=host): each
+        for name, each in samples.items()
+    }
 
 
 BAD_STATUS: Series = {LEADERS: during(0, 1, 60), AT_RISK: during(1, 0, 60), MISSING: during(5, 0, 60)}
@@ -144,7 +155,7 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
             **fail_operation("backup", "operation_running"),
             **BAD_STATUS,
             READY: during(2, 3, 30),
-            name_status("operation_running"): during(1, 0, 60),
+            format_status_series("operation_running"): during(1, 0, 60),
         },
         "",
     ),
@@ -175,7 +186,7 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
             READY: lambda minute: 3 if minute >= START + 4 else 0,
             UP: lambda minute: 1 if minute >= START + 4 else None,
             LEADERS: lambda minute: int(minute >= 120),
-            name_status("hibernated"): lambda minute: int(minute < START),
+            format_status_series("hibernated"): lambda minute: int(minute < START),
         },
         "",
     ),
@@ -186,15 +197,15 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
         {**NO_STATUS, CRON_JOB: always(None), READY: during(1, 3)},
         "NoLeader MemberDown",
     ),
-    "one of three is lost": ({READY: during(2, 3)}, "QuorumAtRisk MemberDown"),
-    "one of five is lost": ({REPLICAS: always(5), READY: during(4, 5)}, "MemberDown"),
+    "one of three members is lost": ({READY: during(2, 3)}, "QuorumAtRisk MemberDown"),
+    "one of five members is lost": ({REPLICAS: always(5), READY: during(4, 5)}, "MemberDown"),
     "lost during a backup": ({**hold_lease("backup", 120), READY: during(2, 3)}, "QuorumAtRisk MemberDown"),
     "a Ready member does not vote": ({AT_RISK: during(1, 0)}, "QuorumAtRisk"),
     "a killed upgrade": (
         {
             **hold_lease("update", 2, is_killed=True),
             READY: during(2, 3),
-            name_status("operation_unfinished"): lambda minute: int(minute >= 120),
+            format_status_series("operation_unfinished"): lambda minute: int(minute >= 120),
         },
         "QuorumAtRisk MemberDown OperationUnfinished",
     ),
@@ -203,39 +214,48 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
     "writes fail": (fail_writes(20), "WriteFailures"),
     "records are missing": ({MISSING: during(5, 0)}, "MemberIncomplete"),
     "records are stale": (
-        {name_status("reason", code="content_stale", pod="pc-2"): during(1, None)},
+        {format_status_series("reason", code="content_stale", pod="pc-2"): during(1, None)},
         "MemberIncomplete",
     ),
     "two brokers": (
-        {name_status("reason", code="brokers_several", pod=""): during(1, None)},
+        {format_status_series("reason", code="brokers_several", pod=""): during(1, None)},
         "SeveralBrokers",
     ),
-    "messages stall": ({name_status("messages_flow"): during(0, 1)}, "MessagesNotFlowing"),
-    "a listener fails": ({name_status("broker_listener_up", listener="wss"): during(0, 1)}, "ListenerDown"),
+    "messages stall": ({format_status_series("messages_flow"): during(0, 1)}, "MessagesNotFlowing"),
+    "a listener fails": (
+        {format_status_series("broker_listener_up", listener="wss"): during(0, 1)},
+        "ListenerDown",
+    ),
     "the certificate expires between two checks": (
-        {name_status("broker_certificate_expiry_timestamp_seconds"): always(1.5 * HOUR)},
+        {format_status_series("broker_certificate_expiry_timestamp_seconds"): always(1.5 * HOUR)},
         "CertificateExpired",
     ),
     "a renewal is overdue": (
         {
-            name_status("broker_certificate_expiry_timestamp_seconds"): always(DAY),
-            name_status("broker_certificate_expiring"): during(1, 0),
+            format_status_series("broker_certificate_expiry_timestamp_seconds"): always(DAY),
+            format_status_series("broker_certificate_expiring"): during(1, 0),
         },
         "CertificateExpiring",
     ),
     "the TLS Secret is renewed": (
-        {name_status("broker_certificate_current"): during(0, 1)},
+        {format_status_series("broker_certificate_current"): during(0, 1)},
         "CertificateNotLoaded",
     ),
-    "the broker fails to write": ({name_status("broker_failed_writes"): during(3, 0)}, "BrokerWritesFailed"),
-    "a restarted broker fails again": (
-        {name_status("broker_failed_writes"): during(3, 9)},
+    "the broker fails to write": (
+        {format_status_series("broker_failed_writes"): during(3, 0)},
         "BrokerWritesFailed",
     ),
-    "old failures end with a restart": ({name_status("broker_failed_writes"): during(0, 9)}, ""),
-    "old failures are briefly unknown": ({name_status("broker_failed_writes"): during(None, 9, 60)}, ""),
+    "a restarted broker fails again": (
+        {format_status_series("broker_failed_writes"): during(3, 9)},
+        "BrokerWritesFailed",
+    ),
+    "old failures end with a restart": ({format_status_series("broker_failed_writes"): during(0, 9)}, ""),
+    "old failures are briefly unknown": (
+        {format_status_series("broker_failed_writes"): during(None, 9, 60)},
+        "",
+    ),
     "the log hold fills": (
-        {name_status("log_hold_room_entries", group="offset_0"): during(90_000, 197_000)},
+        {format_status_series("log_hold_room_entries", group="offset_0"): during(90_000, 197_000)},
         "LogHoldFilling",
     ),
     "a volume fills": ({FREE: lambda minute: 500 - minute}, "DiskFilling"),
@@ -255,7 +275,7 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
     "broken repository": (fail_operation("backup", "repository_unreachable"), "BackupFailed"),
     "failed restore test": (fail_operation("drill", "drill_failed"), "BackupFailed"),
     "credentials expire": ({EXPIRY: always(6 * DAY)}, "CredentialsExpiring"),
-    "the login of a past upgrade": ({EXPIRY.replace("backup", "upgrade"): always(0)}, ""),
+    "expired credentials of a past upgrade": ({EXPIRY.replace("backup", "upgrade"): always(0)}, ""),
     "an earlier fleet run saw hibernation": (
         {**push_from_fleet(always(-60), hibernated=1, operation_running=1), **BAD_STATUS},
         "NoLeader QuorumAtRisk MemberIncomplete",
@@ -272,7 +292,7 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
         "NoLeader",
     ),
     "only an earlier fleet run could read": (
-        {**push_from_fleet(always(-60), status_success=1), name_status("status_success"): always(0)},
+        {**push_from_fleet(always(-60), status_success=1), format_status_series("status_success"): always(0)},
         "MonitoringSilent",
     ),
     "the last run saw an outage a day ago": (
@@ -282,7 +302,7 @@ SCENARIOS: dict[str, tuple[Series, str]] = {
     "a new status schedule": ({**NO_STATUS, CRON_JOB: during(1, None)}, ""),
     "status has stopped": ({CHECKED_AT: always(0)}, "MonitoringSilent"),
     "status never ran": (NO_STATUS, "MonitoringSilent"),
-    "status cannot read": ({name_status("status_success"): always(0)}, "MonitoringSilent"),
+    "status cannot read": ({format_status_series("status_success"): always(0)}, "MonitoringSilent"),
     "no kube-state-metrics": (
         {name: always(None) for name in HEALTHY if name.startswith("kube_")},
         "MonitoringSilent",
@@ -305,8 +325,10 @@ def run_promtool(folder: pathlib.Path, *args: str, **documents: object) -> None:
     for name, document in documents.items():
         (folder / f"{name}.yml").write_text(json.dumps(document))
     env = {**os.environ, "GOGC": "800"}  # promtool otherwise spends much of its time on garbage collection
-    done = subprocess.run([promtool, *args], cwd=folder, env=env, check=False, capture_output=True, text=True)
-    assert done.returncode == 0, done.stdout + done.stderr
+    process = subprocess.run(
+        [promtool, *args], cwd=folder, env=env, check=False, capture_output=True, text=True
+    )
+    assert process.returncode == 0, process.stdout + process.stderr
     accepted.parent.mkdir(exist_ok=True)
     accepted.touch()
 
@@ -358,8 +380,8 @@ def assert_alerts_fire(changes: Series, expected: str, folder: pathlib.Path, tar
 def test_the_broker_alerts_on_memory_and_a_day_before_its_volume_is_full(tmp_path: pathlib.Path) -> None:
     volume = {"persistentvolumeclaim": "data-broker-101"}
     changes = use_memory("broker-101", 90) | {
-        name_series("kubelet_volume_stats_capacity_bytes", **volume): always(1000),
-        name_series("kubelet_volume_stats_available_bytes", **volume): lambda minute: 820 - minute / 2,
+        format_series("kubelet_volume_stats_capacity_bytes", **volume): always(1000),
+        format_series("kubelet_volume_stats_available_bytes", **volume): lambda minute: 820 - minute / 2,
     }
     target = dataclasses.replace(TARGET, broker_pvc="data-broker-101")
     assert_alerts_fire(changes, "DiskFilling MemoryHigh", tmp_path, target)
@@ -378,7 +400,7 @@ def test_exactly_the_expected_alerts_fire(scenario: str, tmp_path: pathlib.Path)
         pytest.param(lambda minute: minute // 100 * 6000, "", id="a backup per 50 minutes of running time"),
     ],
 )
-def test_the_running_time_between_hibernations_adds_up(
+def test_backup_age_alert_adds_up_the_running_time_between_hibernations(
     backup: Values, expected: str, tmp_path: pathlib.Path
 ) -> None:
     every_other_25_minutes = dict.fromkeys((REPLICAS, READY), lambda minute: 3 if minute % 50 < 25 else 0)
@@ -392,7 +414,7 @@ def test_the_alerts_work_without_the_metrics_that_openshift_drops(
 ) -> None:
     changes, expected = SCENARIOS[scenario]
     series = HEALTHY | changes
-    series[name_series("kube_pod_start_time", pod="pc-1")] = series[CREATED]
+    series[format_series("kube_pod_start_time", pod="pc-1")] = series[CREATED]
     dropped = {name: always(None) for name in series if re.match(r"kube_\w+_created", name)}
     assert_alerts_fire(series | dropped, expected, tmp_path)
 
@@ -428,12 +450,12 @@ def test_the_dashboard_colours_the_newest_result(tmp_path: pathlib.Path) -> None
             samples = [{"labels": "{}", "value": value}]
             checks.append({"expr": panel["targets"][0]["expr"], "eval_time": "1m", "exp_samples": samples})
     assert not expected
-    values = {REPLICAS: 5, READY: 4, name_status("healthy"): 0, BACKUP: None, DRILL: -9 * DAY}
+    values = {REPLICAS: 5, READY: 4, format_status_series("healthy"): 0, BACKUP: None, DRILL: -9 * DAY}
     earlier = push_from_fleet(always(-60), healthy=1, quorum_at_risk=1)
     run_queries(earlier | {name: always(value) for name, value in values.items()}, checks, tmp_path)
 
 
-def test_the_queries_know_every_documented_label_of_a_sample() -> None:
+def test_monitoring_queries_know_every_documented_metric_label() -> None:
     cells = re.findall(r"\* - ``\w+``\n     - (``.*)", (ROOT / "docs/docsite/rst/metrics.rst").read_text())
     assert set(re.findall(r"\w+", " ".join(cells))) == set(SAMPLE_LABELS) - {"exported_pod"}
 
@@ -444,7 +466,7 @@ def test_every_alert_fires_in_a_scenario() -> None:
 
 
 @pytest.mark.parametrize("value", ["https://docs.example.com/a.html", " https://docs.example.com/a.html#top"])
-def test_every_alert_links_to_its_section_if_the_page_has_an_address(value: str) -> None:
+def test_every_alert_links_to_its_section_if_a_runbook_url_is_set(value: str) -> None:
     target = dataclasses.replace(TARGET, runbook_url=rules.parse_runbook_url(value))
     for rule in rules.build_rule_groups(target)["groups"][0]["rules"]:
         assert (

@@ -21,15 +21,15 @@ def build_server(selector: Object | None, namespace: str = "monitoring", **spec:
     return {"kind": "Prometheus", "metadata": {"namespace": namespace, "name": "main"}, "spec": spec}
 
 
-def select(labels: Object, **spec: t.Any) -> Object:
+def build_server_matching(labels: Object, **spec: t.Any) -> Object:
     return build_server({"matchLabels": labels}, **spec)
 
 
-def require(operator: str, *values: str) -> Object:
+def build_server_requiring(operator: str, *values: str) -> Object:
     return build_server({"matchExpressions": [{"key": "release", "operator": operator, "values": values}]})
 
 
-def plan(
+def plan_metadata(
     objects: list[Object] | None, existing: Object, configured: Object | None = None, **defaults: str
 ) -> tuple[Object, str]:
     """Return the rule's metadata and the warning."""
@@ -43,20 +43,29 @@ def plan(
 @pytest.mark.parametrize(
     ("servers", "labels"),
     [
-        ([select(STACK), select(STACK)], STACK),
-        ([require("In", "stack", "other")], STACK),
-        ([require("Exists")], {"release": "true"}),
-        ([select(STACK, namespace="mq", ruleNamespaceSelector=None)], STACK),
-        ([select(STACK, ruleNamespaceSelector={"matchLabels": {"team": "mq"}})], STACK),
-        ([select(STACK), select(OTHER, ruleNamespaceSelector=None), require("Misspelled")], STACK),
+        ([build_server_matching(STACK), build_server_matching(STACK)], STACK),
+        ([build_server_requiring("In", "stack", "other")], STACK),
+        ([build_server_requiring("Exists")], {"release": "true"}),
+        ([build_server_matching(STACK, namespace="mq", ruleNamespaceSelector=None)], STACK),
+        ([build_server_matching(STACK, ruleNamespaceSelector={"matchLabels": {"team": "mq"}})], STACK),
+        (
+            [
+                build_server_matching(STACK),
+                build_server_matching(OTHER, ruleNamespaceSelector=None),
+                build_server_requiring("Misspelled"),
+            ],
+            STACK,
+        ),
         # As on OpenShift: the label would move the rule from Thanos Ruler to a server with fewer metrics.
-        ([require("In", "leaf"), require("NotIn", "leaf")], {}),
+        ([build_server_requiring("In", "leaf"), build_server_requiring("NotIn", "leaf")], {}),
     ],
 )
-def test_the_required_labels_are_found_and_kept(servers: list[Object], labels: Object) -> None:
-    metadata, warning = plan(servers, {})
+def test_prometheus_rule_gets_and_keeps_the_labels_that_the_servers_select(
+    servers: list[Object], labels: Object
+) -> None:
+    metadata, warning = plan_metadata(servers, {})
     assert (metadata["labels"], warning) == (labels, "")
-    assert plan(servers, metadata) == plan(None, metadata) == (metadata, "")
+    assert plan_metadata(servers, metadata) == plan_metadata(None, metadata) == (metadata, "")
 
 
 @pytest.mark.parametrize(
@@ -65,29 +74,34 @@ def test_the_required_labels_are_found_and_kept(servers: list[Object], labels: O
         (None, "ClusterRole"),
         ([], "ruleNamespaceSelector"),
         ([build_server(None)], "ruleSelector"),
-        ([select(STACK, ruleNamespaceSelector={"matchLabels": {"team": "web"}})], "ruleNamespaceSelector"),
-        ([select(STACK), select(OTHER)], "pc_monitoring_labels"),
-        ([select({"release": "{{ 1 }}"})], "pc_monitoring_labels"),
-        ([select({MONITORING_LABEL: "other"})], "pc_monitoring_labels"),
+        (
+            [build_server_matching(STACK, ruleNamespaceSelector={"matchLabels": {"team": "web"}})],
+            "ruleNamespaceSelector",
+        ),
+        ([build_server_matching(STACK), build_server_matching(OTHER)], "pc_monitoring_labels"),
+        ([build_server_matching({"release": "{{ 1 }}"})], "pc_monitoring_labels"),
+        ([build_server_matching({MONITORING_LABEL: "other"})], "pc_monitoring_labels"),
     ],
 )
-def test_a_rule_that_may_not_load_gets_a_warning(servers: list[Object] | None, advice: str) -> None:
-    metadata, warning = plan(servers, {})
+def test_prometheus_rule_that_may_not_be_loaded_gets_a_warning(
+    servers: list[Object] | None, advice: str
+) -> None:
+    metadata, warning = plan_metadata(servers, {})
     assert not metadata["labels"] and advice in warning
 
 
-def test_configured_labels_win_until_an_empty_dictionary_discards_them() -> None:
-    servers = [select(STACK)]
-    metadata, warning = plan(servers, {"labels": {"earlier": "yes"}}, OTHER)
+def test_configured_monitoring_labels_win_until_an_empty_dictionary_discards_them() -> None:
+    servers = [build_server_matching(STACK)]
+    metadata, warning = plan_metadata(servers, {"labels": {"earlier": "yes"}}, OTHER)
     assert metadata["labels"] == OTHER and "stack" in warning
-    assert plan(servers, metadata, release="of-the-statefulset") == (metadata, warning)
-    assert plan(servers, metadata, {})[0]["labels"] == STACK
+    assert plan_metadata(servers, metadata, release="of-the-statefulset") == (metadata, warning)
+    assert plan_metadata(servers, metadata, {})[0]["labels"] == STACK
 
 
 def test_an_account_without_the_cluster_role_keeps_the_labels_of_an_earlier_release() -> None:
-    assert plan(None, {"labels": STACK})[0]["labels"] == STACK
+    assert plan_metadata(None, {"labels": STACK})[0]["labels"] == STACK
 
 
-def test_an_empty_dictionary_ends_the_warning_about_the_cluster_role() -> None:
-    metadata, warning = plan(None, {}, {})
-    assert not warning and plan(None, metadata) == (metadata, "")
+def test_empty_monitoring_labels_end_the_warning_about_the_cluster_role() -> None:
+    metadata, warning = plan_metadata(None, {}, {})
+    assert not warning and plan_metadata(None, metadata) == (metadata, "")

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who leaves a node, where to, and what is refused before anything is changed."""
+"""Which members a drain moves, to which nodes, and which preconditions are checked before any change."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from tests.messages import mentions
 from ..cluster.test_scheduling import CORDONED, node, pod, volume
 
 Object = dict[str, t.Any]
-APART = {
+ANTI_AFFINITY = {
     "podAntiAffinity": {
         "requiredDuringSchedulingIgnoredDuringExecution": [
             {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "pc"}}}
@@ -33,86 +33,99 @@ APART = {
 def around(
     cordoned: str = "", volumes: dict[int, Object] | None = None, names: str = "abcd", **spec: t.Any
 ) -> NodeLayout:
-    """Nodes, and members 0 to 2 on the first three."""
+    """Return a layout of the named nodes, with members 0 to 2 on the first three."""
     nodes = {name: node(name, **(CORDONED if name in cordoned else {})) for name in names}
     pods = {ordinal: pod(nodeName=name, **spec) for ordinal, name in enumerate("abc")}
     return NodeLayout(nodes, pods, volumes or {})
 
 
-LOCAL = {1: volume("kubernetes.io/hostname", "b")}
-TOLERANT = [{"operator": "Exists"}]
+LOCAL_VOLUMES = {1: volume("kubernetes.io/hostname", "b")}
+TOLERATE_ALL = [{"operator": "Exists"}]
 CASES: list[tuple[str, NodeLayout, str, bool, dict[int, str], list[str]]] = [
     ("one node", around(), "b", True, {1: "acd"}, []),
-    ("members keep apart", around(affinity=APART), "b", True, {1: "d"}, []),
-    ("two have one place", around(affinity=APART), "ab", True, {0: "d", 1: ""}, ["nowhere_to_go"]),
+    ("anti-affinity between members", around(affinity=ANTI_AFFINITY), "b", True, {1: "d"}, []),
     (
-        "who has the fewest ways chooses first",
-        around(names="abcde", volumes={1: volume("kubernetes.io/hostname", "b", "d")}, affinity=APART),
+        "two members, one free node",
+        around(affinity=ANTI_AFFINITY),
+        "ab",
+        True,
+        {0: "d", 1: ""},
+        ["nowhere_to_go"],
+    ),
+    (
+        "the member with the fewest options chooses first",
+        around(
+            names="abcde", volumes={1: volume("kubernetes.io/hostname", "b", "d")}, affinity=ANTI_AFFINITY
+        ),
         "ab",
         True,
         {0: "e", 1: "d"},
         [],
     ),
-    ("nobody moves to a node that is next", around(), "bd", True, {1: "ac"}, []),
+    ("no member moves to a node that is also drained", around(), "bd", True, {1: "ac"}, []),
     ("two nodes", around(), "ab", True, {0: "cd", 1: "cd"}, []),
-    ("one that somebody has cordoned", around("b"), "b", False, {1: "acd"}, []),
-    ("one that is open", around(), "b", False, {1: "acd"}, ["node_open"]),
+    ("a node that is already cordoned", around("b"), "b", False, {1: "acd"}, []),
+    ("a node that is not cordoned", around(), "b", False, {1: "acd"}, ["node_open"]),
     (
-        "members that no cordon keeps away",
-        around(tolerations=TOLERANT),
+        "members that tolerate the cordon",
+        around(tolerations=TOLERATE_ALL),
         "b",
         True,
         {1: "abcd"},
         ["node_open"],
     ),
-    ("one without a member", around(), "d", True, {}, []),
-    ("one that does not exist", around(), "x", True, {}, ["node_missing"]),
-    ("the volume stays there", around(volumes=LOCAL), "b", True, {1: ""}, ["nowhere_to_go"]),
-    ("it is the last that takes pods", around("acd"), "b", True, {1: ""}, ["nowhere_to_go"]),
-    ("all of them", around(), "abcd", True, {0: "", 1: "", 2: ""}, ["nowhere_to_go"] * 3),
+    ("a node without a member", around(), "d", True, {}, []),
+    ("a node that does not exist", around(), "x", True, {}, ["node_missing"]),
+    ("a node-local volume", around(volumes=LOCAL_VOLUMES), "b", True, {1: ""}, ["nowhere_to_go"]),
+    ("the last schedulable node", around("acd"), "b", True, {1: ""}, ["nowhere_to_go"]),
+    ("all nodes", around(), "abcd", True, {0: "", 1: "", 2: ""}, ["nowhere_to_go"] * 3),
 ]
 
 
-@pytest.mark.parametrize("seen, names, cordon, to, codes", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_who_leaves_and_where_to(
-    seen: NodeLayout, names: str, cordon: bool, to: dict[int, str], codes: list[str]
+@pytest.mark.parametrize(
+    "layout, names, cordon, destinations, codes", [c[1:] for c in CASES], ids=[c[0] for c in CASES]
+)
+def test_drain_plans_each_members_destinations_and_checks_its_preconditions(
+    layout: NodeLayout, names: str, cordon: bool, destinations: dict[int, str], codes: list[str]
 ) -> None:
-    found = plan_member_moves(seen, set(names))
-    assert {move.ordinal: "".join(move.to) for move in found} == to
-    assert [
-        refused.reason for refused in check_drain_preconditions("pc", seen, names, cordon, found)
-    ] == codes
+    moves = plan_member_moves(layout, set(names))
+    assert {move.ordinal: "".join(move.to) for move in moves} == destinations
+    assert [error.reason for error in check_drain_preconditions("pc", layout, names, cordon, moves)] == codes
 
 
-def test_a_member_on_a_node_that_is_gone_is_not_asked_about() -> None:
-    seen = around()
-    gone = seen._replace(nodes={name: each for name, each in seen.nodes.items() if name != "b"})
+def test_drain_of_a_deleted_node_reports_only_node_missing() -> None:
+    layout = around()
+    without_node = layout._replace(nodes={name: each for name, each in layout.nodes.items() if name != "b"})
     assert [
-        refused.reason
-        for refused in check_drain_preconditions("pc", gone, "b", True, plan_member_moves(gone, "b"))
+        error.reason
+        for error in check_drain_preconditions(
+            "pc", without_node, "b", True, plan_member_moves(without_node, "b")
+        )
     ] == ["node_missing"]
 
 
 @pytest.mark.parametrize(
-    "seen, code, facts",
+    "layout, code, facts",
     [
-        (around(volumes=LOCAL), "nowhere_to_go", ("kubectl cordon b", "pc_discard=pc-1")),
-        (around("acd", volumes=LOCAL), "nowhere_to_go", ("kubectl uncordon",)),
-        (around(tolerations=TOLERANT), "node_open", ("toleration",)),
+        (around(volumes=LOCAL_VOLUMES), "nowhere_to_go", ("kubectl cordon b", "pc_discard=pc-1")),
+        (around("acd", volumes=LOCAL_VOLUMES), "nowhere_to_go", ("kubectl uncordon",)),
+        (around(tolerations=TOLERATE_ALL), "node_open", ("toleration",)),
     ],
-    ids=["its volume keeps it", "no node takes its pod", "it tolerates the cordon"],
+    ids=["a node-local volume", "no schedulable node", "the pod tolerates the cordon"],
 )
-def test_the_way_out_is_that_of_the_case(seen: NodeLayout, code: str, facts: tuple[str, ...]) -> None:
-    (refused,) = check_drain_preconditions("pc", seen, "b", True, plan_member_moves(seen, "b"))
-    assert refused.reason == code and mentions(refused, 1, "b") and mentions(refused.hint, *facts)
+def test_drain_precondition_hint_fits_the_reason_that_the_member_cannot_move(
+    layout: NodeLayout, code: str, facts: tuple[str, ...]
+) -> None:
+    (error,) = check_drain_preconditions("pc", layout, "b", True, plan_member_moves(layout, "b"))
+    assert error.reason == code and mentions(error, 1, "b") and mentions(error.hint, *facts)
 
 
-def test_only_who_takes_pods_is_cordoned() -> None:
+def test_only_an_existing_uncordoned_node_is_schedulable() -> None:
     assert [name for name in "abx" if is_node_schedulable(around("b"), name)] == ["a"]
 
 
-def test_the_plan_names_a_few_nodes() -> None:
-    said = format_move_plan("pc", [MemberMove(1, "b", ("a", "c")), MemberMove(0, "a", tuple("cdefg"))])
-    first, second = said
+def test_move_plan_lists_at_most_three_destination_nodes() -> None:
+    lines = format_move_plan("pc", [MemberMove(1, "b", ("a", "c")), MemberMove(0, "a", tuple("cdefg"))])
+    first, second = lines
     assert mentions(first, "pc-1", "b", "a, c")
     assert mentions(second, "pc-0", "c, d, e", 2) and not mentions(second, "f")

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which network plugins are taken to enforce policies."""
+"""Which network plugins are assumed to enforce NetworkPolicies."""
 
 from __future__ import annotations
 
@@ -20,14 +20,16 @@ from ..cluster.test_scheduling import pod
         ("aws-node", 3, ["--enable-network-policy=true"], True),
     ],
 )
-def test_a_plugin_counts_where_it_runs(name: str, pods: int, args: list[str], enforced: bool) -> None:
+def test_network_policies_count_as_enforced_only_if_a_capable_plugin_runs_in_kube_system(
+    name: str, pods: int, args: list[str], enforced: bool
+) -> None:
     spec = {"template": pod(containers=[{"args": args}])}
-    found = {
+    daemonset = {
         "metadata": {"name": name, "namespace": "kube-system"},
         "spec": spec,
         "status": {"numberReady": pods},
     }
-    assert (network_policies.warn_if_policies_not_enforced([found], ()) is None) == enforced
+    assert (network_policies.warn_if_policies_not_enforced([daemonset], ()) is None) == enforced
     assert network_policies.warn_if_policies_not_enforced(
-        [found | {"metadata": {"name": name, "namespace": "tenant"}}], ()
+        [daemonset | {"metadata": {"name": name, "namespace": "tenant"}}], ()
     )

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is said of members in one place, and of a place that is lost."""
+"""Warnings about members that share a node or zone, and the simulated outage of a node or zone."""
 
 from __future__ import annotations
 
@@ -27,13 +27,16 @@ from .test_spread import nodes, wanted
 
 
 def around(zones: str, members: str) -> NodeLayout:
-    """:param members: the number of each one's node; ordinals count from 1."""
+    """Return a layout with one node for each letter in ``zones``.
+
+    :param members: each member's node number, as one digit per member. Ordinals start at 1.
+    """
     pods = {ordinal: pod(nodeName=f"n{n}") for ordinal, n in enumerate(members, 1)}
     return NodeLayout({each["metadata"]["name"]: each for each in nodes(zones)}, pods, {})
 
 
 @pytest.mark.parametrize(
-    "zones, members, said",
+    "zones, members, expected",
     [
         ("abc", "012", []),
         ("---", "012", []),
@@ -45,21 +48,21 @@ def around(zones: str, members: str) -> NodeLayout:
         ("ab", "0", []),
     ],
 )
-def test_members_in_one_place_are_told_with_what_it_costs(
-    zones: str, members: str, said: list[tuple]
+def test_placement_warning_names_the_shared_node_or_zone_and_the_effect_of_losing_it(
+    zones: str, members: str, expected: list[tuple]
 ) -> None:
-    found = outage.find_placement_warnings(around(zones, members), wanted(len(members)))
-    for concern, (code, *facts) in zip(found, said, strict=True):
-        assert concern.code == code and mentions(concern.message, *facts)
+    warnings = outage.find_placement_warnings(around(zones, members), wanted(len(members)))
+    for warning, (code, *facts) in zip(warnings, expected, strict=True):
+        assert warning.code == code and mentions(warning.message, *facts)
         if len(facts) == 1 and code == "voters_together":  # writes stop, so no remaining members are counted
-            assert not any(map(str.isdigit, concern.message.rpartition(facts[0])[2]))
+            assert not any(map(str.isdigit, warning.message.rpartition(facts[0])[2]))
 
 
 GROUPS = ("data_0", "metadata_0", "offset_0")
 
 
 @pytest.mark.parametrize(
-    "state, place, stopped, elections",
+    "recording, place, stopped, elections",
     [
         ("whole", "n0", (), GROUPS),
         ("whole", "n1", (), ()),
@@ -68,27 +71,29 @@ GROUPS = ("data_0", "metadata_0", "offset_0")
         ("two-of-three-quorum", "n0", GROUPS, ()),
     ],
 )
-def test_a_loss_is_weighed_by_who_leads_and_who_is_well(
-    state: str, place: str, stopped: tuple[str, ...], elections: tuple[str, ...]
+def test_outage_impact_depends_on_the_leaders_and_on_the_healthy_members(
+    recording: str, place: str, stopped: tuple[str, ...], elections: tuple[str, ...]
 ) -> None:
-    seen = recorded(state)
-    found = outage.simulate_outage(place, around("abbc", "012"), seen, evaluate_health(seen, HealthLimits()))
-    assert (found.stopped, found.elections) == (stopped, elections)
-    line = outage.format_outage_impact("pc", found, 30_000)[0]
+    state = recorded(recording)
+    impact = outage.simulate_outage(
+        place, around("abbc", "012"), state, evaluate_health(state, HealthLimits())
+    )
+    assert (impact.stopped, impact.elections) == (stopped, elections)
+    line = outage.format_outage_impact("pc", impact, 30_000)[0]
     assert mentions(line, place, *stopped, *elections) and mentions(line, 30) == bool(elections)
 
 
 @pytest.mark.parametrize("place, topics", [("n0", ("first",)), ("n1", ()), ("b", ("pair",)), ("n3", ())])
-def test_an_outage_names_the_topics_whose_copies_are_all_there(place: str, topics: tuple[str, ...]) -> None:
-    seen, placement = recorded("whole"), ShardPlacement([shard("first", 1), shard("pair", 2, 3)])
-    found = outage.simulate_outage(
-        place, around("abbc", "012"), seen, evaluate_health(seen, HealthLimits()), placement
+def test_outage_impact_names_the_topics_that_lose_all_replicas(place: str, topics: tuple[str, ...]) -> None:
+    state, placement = recorded("whole"), ShardPlacement([shard("first", 1), shard("pair", 2, 3)])
+    impact = outage.simulate_outage(
+        place, around("abbc", "012"), state, evaluate_health(state, HealthLimits()), placement
     )
-    assert found.topics == topics
-    assert all(topic in outage.format_outage_impact("pc", found, 30_000)[-1] for topic in topics)
+    assert impact.topics == topics
+    assert all(topic in outage.format_outage_impact("pc", impact, 30_000)[-1] for topic in topics)
 
 
-def test_a_place_that_does_not_exist_is_not_called_harmless() -> None:
-    seen = recorded("whole")
+def test_outage_simulation_rejects_an_unknown_node_or_zone() -> None:
+    state = recorded("whole")
     with pytest.raises(Refused, check=lambda error: error.reason == "node_missing" and mentions(error, "x")):
-        outage.simulate_outage("x", around("abc", "012"), seen, evaluate_health(seen, HealthLimits()))
+        outage.simulate_outage("x", around("abc", "012"), state, evaluate_health(state, HealthLimits()))

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How strictly members are kept apart, by the nodes that there are."""
+"""How strict the members' topology spread constraints are, depending on the available nodes."""
 
 from __future__ import annotations
 
@@ -26,7 +26,10 @@ LABELS = {"app": "pc"}
 
 
 def nodes(zones: str) -> list[Object]:
-    """n0 and so on, one for each letter, which is its zone: a dash is none, a capital is cordoned."""
+    """Return nodes n0, n1 and so on, one for each letter.
+
+    The letter is the node's zone. A dash means no zone, and a capital letter means that the node is cordoned.
+    """
     return [
         {
             "metadata": {
@@ -47,11 +50,11 @@ def wanted(replicas: int = 3) -> Object:
     return {"spec": {"replicas": replicas, "selector": {"matchLabels": LABELS}, "template": template}}
 
 
-def how(rules: list[Object]) -> list[str]:
+def list_strictness(rules: list[Object]) -> list[str]:
     return [each["whenUnsatisfiable"] for each in rules]
 
 
-FOUNDED = {
+STRICTNESS_BY_ZONES = {
     "": [SCHEDULE_ANYWAY],
     "aaa": [SCHEDULE_ANYWAY],
     "aaaa": [DO_NOT_SCHEDULE],
@@ -63,23 +66,23 @@ FOUNDED = {
 }
 
 
-@pytest.mark.parametrize("zones", FOUNDED)
-def test_a_rule_is_hard_only_with_a_place_to_spare(zones: str) -> None:
+@pytest.mark.parametrize("zones", STRICTNESS_BY_ZONES)
+def test_spread_constraint_is_hard_only_with_more_nodes_or_zones_than_members(zones: str) -> None:
     rules = spread.build_initial_spread_constraints(wanted(), nodes(zones), is_placement_unrestricted=True)
-    assert how(rules) == FOUNDED[zones]
+    assert list_strictness(rules) == STRICTNESS_BY_ZONES[zones]
     assert (
         spread.apply_spread_option(
             spread.extract_own_spread_constraints({spread.SPREAD_CONSTRAINTS_KEY: rules}, LABELS), "auto"
         )
         == rules
     )
-    assert DO_NOT_SCHEDULE not in how(
+    assert DO_NOT_SCHEDULE not in list_strictness(
         spread.build_initial_spread_constraints(wanted(), nodes(zones), is_placement_unrestricted=False)
     )
 
 
-@pytest.mark.parametrize("zones", FOUNDED)
-def test_no_soft_rule_has_min_domains_which_kubernetes_refuses(zones: str) -> None:
+@pytest.mark.parametrize("zones", STRICTNESS_BY_ZONES)
+def test_relaxed_spread_constraint_has_no_min_domains_which_kubernetes_would_reject(zones: str) -> None:
     rules = spread.build_initial_spread_constraints(wanted(), nodes(zones), is_placement_unrestricted=True)
     soft = spread.build_initial_spread_constraints(wanted(), nodes(zones), is_placement_unrestricted=False)
     assert (
@@ -92,22 +95,22 @@ def test_no_soft_rule_has_min_domains_which_kubernetes_refuses(zones: str) -> No
 
 
 @given(st.text("abcd", min_size=1, max_size=9))
-def test_new_volumes_are_in_as_many_zones_and_nodes_as_there_are(zones: str) -> None:
+def test_new_volumes_are_spread_over_as_many_zones_and_nodes_as_possible(zones: str) -> None:
     taken: dict[str, set[str]] = {ZONE_LABEL: set(), HOSTNAME_LABEL: set()}
     for affinity in spread.assign_preferred_nodes(pod(), nodes(zones), range(3)).values():
         for term in affinity["nodeAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"]:
-            (wish,) = term["preference"]["matchExpressions"]
-            taken[wish["key"]].update(wish["values"])
+            (expression,) = term["preference"]["matchExpressions"]
+            taken[expression["key"]].update(expression["values"])
     assert (len(taken[ZONE_LABEL]), len(taken[HOSTNAME_LABEL])) == (
         min(3, len(set(zones))),
         min(3, len(zones)),
     )
 
 
-def test_no_volume_is_made_outside_the_members_pool() -> None:
+def test_no_volume_is_placed_outside_the_members_required_node_affinity() -> None:
     pool = {
         scheduling.REQUIRED_AFFINITY_FIELD: volume(HOSTNAME_LABEL, "n2")["spec"]["nodeAffinity"]["required"]
     }
-    found = spread.assign_preferred_nodes(pod(affinity={"nodeAffinity": pool}), nodes("abc"), range(3))
-    assert list(found) == [0]
-    assert pool.items() <= found[0]["nodeAffinity"].items() and "n0" not in str(found)
+    affinities = spread.assign_preferred_nodes(pod(affinity={"nodeAffinity": pool}), nodes("abc"), range(3))
+    assert list(affinities) == [0]
+    assert pool.items() <= affinities[0]["nodeAffinity"].items() and "n0" not in str(affinities)

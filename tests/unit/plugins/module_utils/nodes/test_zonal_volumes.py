@@ -37,7 +37,7 @@ def test_the_location_of_a_volume_comes_from_its_node_affinity(
 
 
 @pytest.mark.parametrize("others", [{}, {"unschedulable": True}], ids=["other zones", "all cordoned"])
-def test_a_drain_asks_for_a_node_in_the_zone(others: Object) -> None:
+def test_drain_hint_for_a_zonal_volume_asks_for_a_node_in_that_zone(others: Object) -> None:
     nodes = {"a": node("a", "west", **others), "b": node("b", "east")}
     layout = drain.NodeLayout(nodes, {1: pod(nodeName="b")}, {1: volume("zone", "east")})
     moves = drain.plan_member_moves(layout, "b")
@@ -66,7 +66,7 @@ def test_a_member_of_a_dead_node_needs_a_schedulable_node_in_its_zone() -> None:
     assert "Add a node in zone b or c" in reason.message and "pc_discard" not in reason.message
 
 
-def test_the_plan_for_the_last_node_of_a_zone_says_how_to_keep_the_volume() -> None:
+def test_plan_for_the_last_node_of_a_zone_explains_how_to_keep_the_volume() -> None:
     (warning,) = dead_node.explain_how_to_keep_volume(build_dead_node_state("c"), test_dead_node.GOAL)
     assert "in zone c" in warning
     assert not dead_node.explain_how_to_keep_volume(build_dead_node_state("b", "c"), test_dead_node.GOAL)

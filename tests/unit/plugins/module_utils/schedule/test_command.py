@@ -55,12 +55,12 @@ def test_only_the_reason_code_of_this_run_skips_or_repeats_a_job(
     ("variables", "reason"),
     [('{"pc_kubeconfig": "missing"}', "unreachable"), ('{"pc_nmae": "mq"}', "variable_unknown")],
 )
-def test_a_failed_playbook_leaves_its_reason_code_and_its_summary(tmp_path, variables, reason):
+def test_failed_scheduled_playbook_writes_its_reason_code_and_summary(tmp_path, variables, reason):
     exit_code, message = run_script(tmp_path, "backup", variables)
     assert exit_code == 2 and reason in message and "Next:" not in message
     assert (tmp_path / "result").read_text().splitlines() == [reason, message]
 
 
-def test_a_missing_collection_has_its_own_exit_code(tmp_path):
+def test_job_script_exits_with_a_distinct_code_if_the_collection_is_missing(tmp_path):
     result = run_script(tmp_path, "backup", ANSIBLE_COLLECTIONS_PATH=str(tmp_path))
     assert result == (command.EXIT_NO_COLLECTION, "")

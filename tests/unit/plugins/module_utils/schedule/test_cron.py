@@ -28,7 +28,7 @@ NOW = 1806062400
         ("0 0 31 4,6 *", ""),
     ],
 )
-def test_the_next_run_times(expression, expected):
+def test_next_run_times_follow_the_cron_expression_and_time_zone(expression, expected):
     times = cron.list_run_times(expression, "Europe/Berlin", NOW, 2)
     assert ", ".join(f"{each:%m-%d %H:%M}" for each in times) == expected
 
@@ -76,5 +76,5 @@ def test_a_schedule_that_starts_no_job_is_reported(minutes, spec, status, warns)
         ("61 * * * *", None),
     ],
 )
-def test_the_longest_gap_between_two_runs(expression, seconds):
+def test_longest_gap_between_runs_is_computed_from_the_cron_expression(expression, seconds):
     assert cron.find_longest_gap_seconds(expression) == seconds

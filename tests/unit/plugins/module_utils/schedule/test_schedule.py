@@ -20,10 +20,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.schedule
 
 ROOT = pathlib.Path(__file__).parents[5]
 NAME = "placement-center"
-ALL = dict.fromkeys(render.PLAYBOOKS, "0 3 * * *")
+ALL_SCHEDULES = dict.fromkeys(render.PLAYBOOKS, "0 3 * * *")
 
 
-def flatten(rules):
+def flatten_rules(rules):
     return {
         entry
         for rule in rules
@@ -33,15 +33,17 @@ def flatten(rules):
     }
 
 
-def read_documented(kind, *files):
+def read_documented_rules(kind, *files):
     documents = [yaml.safe_load((ROOT / f"docs/permissions/{file}.yml").read_text()) for file in files]
     roles = [role for document in documents for role in document.get("items", [document])]
-    return flatten(rule for role in roles if role["kind"] == kind for rule in role["rules"])
+    return flatten_rules(rule for role in roles if role["kind"] == kind for rule in role["rules"])
 
 
-def build(namespace="mq", name=NAME, **variables):
+def build_schedule_objects(namespace="mq", name=NAME, **variables):
     variables = {"drill": {"pc_drill_namespace": "scratch"}, **variables}
-    return render.build_objects(render.ScheduleSpec(namespace, name, ALL, "ee:1", variables=variables))
+    return render.build_objects(
+        render.ScheduleSpec(namespace, name, ALL_SCHEDULES, "ee:1", variables=variables)
+    )
 
 
 WRITES_OF_EVERY_COPY = {"jobs", "persistentvolumeclaims", "persistentvolumes", "configmaps"}
@@ -59,11 +61,11 @@ WRITES_OF_EVERY_COPY = {"jobs", "persistentvolumeclaims", "persistentvolumes", "
 def test_a_job_can_change_only_what_its_backup_source_needs(playbook, source, any_object, named_objects):
     variables = {"pc_backup_source": source}
     granted = {
-        "Role": flatten(rights.build_namespace_rules(playbook, NAME, variables)),
-        "ClusterRole": flatten(rights.build_cluster_rules(playbook, variables)),
+        "Role": flatten_rules(rights.build_namespace_rules(playbook, NAME, variables)),
+        "ClusterRole": flatten_rules(rights.build_cluster_rules(playbook, variables)),
     }
     for kind, entries in granted.items():  # a user with the documented Roles must be able to grant them
-        documented = read_documented(kind, "observe", "backup")
+        documented = read_documented_rules(kind, "observe", "backup")
         assert {(*entry[:3], "") for entry in entries - documented} <= documented
     writes = [entry for entry in set().union(*granted.values()) if entry[2] in ("patch", "delete")]
     assert {entry[1] for entry in writes if not entry[3]} == WRITES_OF_EVERY_COPY | set(any_object.split())
@@ -72,36 +74,44 @@ def test_a_job_can_change_only_what_its_backup_source_needs(playbook, source, an
 
 
 def test_a_drill_gets_the_documented_role_in_its_own_namespace():
-    assert flatten((*rights.DRILL_NAMESPACE_RULES, *rights.DRILL_BROKER_RULES)) == read_documented(
-        "Role", "drill"
+    assert flatten_rules(
+        (*rights.DRILL_NAMESPACE_RULES, *rights.DRILL_BROKER_RULES)
+    ) == read_documented_rules("Role", "drill")
+
+
+def test_scheduled_status_job_only_reads_and_has_no_access_to_secrets():
+    granted = flatten_rules(rights.build_namespace_rules("status", NAME, {}, ["pull"]))
+    assert granted == read_documented_rules("Role", "observe", "backup-status")
+    assert flatten_rules(rights.build_cluster_rules("status", {})) == read_documented_rules(
+        "ClusterRole", "observe"
     )
 
 
-def test_status_only_reads_and_has_no_access_to_secrets():
-    granted = flatten(rights.build_namespace_rules("status", NAME, {}, ["pull"]))
-    assert granted == read_documented("Role", "observe", "backup-status")
-    assert flatten(rights.build_cluster_rules("status", {})) == read_documented("ClusterRole", "observe")
-
-
-def test_the_playbook_passes_every_variable_that_a_job_can_get():
+def test_schedule_playbook_passes_every_variable_that_a_job_can_get():
     passed = yaml.safe_load((ROOT / "playbooks/vars/names.yml").read_text())["schedule_variables"]
     assert set(passed) == {options.SIGNING_KEY_FILE}.union(*options.VARIABLES_BY_PLAYBOOK.values())
 
 
-def test_two_clusters_share_no_object():
+def test_schedules_of_two_clusters_share_no_object_name():
     def list_keys(objects):
         return {(obj["kind"], obj["metadata"].get("namespace"), obj["metadata"]["name"]) for obj in objects}
 
-    assert not list_keys(build("a-b", "c")) & list_keys(build("a", "b-c"))
-    assert not list_keys(build(name="x" * 51 + "a")) & list_keys(build(name="x" * 51 + "b"))
-    assert {len(obj["metadata"]["name"]) for obj in build(name="x" * 52) if obj["kind"] == "CronJob"} == {52}
+    assert not list_keys(build_schedule_objects("a-b", "c")) & list_keys(build_schedule_objects("a", "b-c"))
+    assert not list_keys(build_schedule_objects(name="x" * 51 + "a")) & list_keys(
+        build_schedule_objects(name="x" * 51 + "b")
+    )
+    assert {
+        len(obj["metadata"]["name"])
+        for obj in build_schedule_objects(name="x" * 52)
+        if obj["kind"] == "CronJob"
+    } == {52}
 
 
 @pytest.mark.parametrize(
     ("dest", "has_gateway"), [("", True), ("/tmp/a.prom", True), ("http://gw:9091", False)]
 )
-def test_a_pushgateway_is_created_unless_the_user_has_one(dest, has_gateway):
-    objects = build(status=options.select_variables("status", {"pc_metrics_dest": dest}))
+def test_schedule_creates_a_pushgateway_unless_a_pushgateway_url_is_set(dest, has_gateway):
+    objects = build_schedule_objects(status=options.select_variables("status", {"pc_metrics_dest": dest}))
     assert ({"Deployment", "Service", "NetworkPolicy"} <= {obj["kind"] for obj in objects}) == has_gateway
     container = objects[-1]["spec"]["jobTemplate"]["spec"]["template"]["spec"]["containers"][0]
     expected = f"http://{NAME}-metrics.mq.svc:9091" if has_gateway else dest
@@ -115,17 +125,21 @@ def test_only_a_job_that_calls_the_users_pushgateway_stays_in_a_mesh():
         ]
         return [each["spec"]["template"]["metadata"]["annotations"] for each in workloads]
 
-    assert [each["linkerd.io/inject"] for each in list_annotations(build())] == ["disabled"] * 4
-    status = list_annotations(build(status={"pc_metrics_dest": "http://gw:9091"}))[-1]
+    assert [each["linkerd.io/inject"] for each in list_annotations(build_schedule_objects())] == [
+        "disabled"
+    ] * 4
+    status = list_annotations(build_schedule_objects(status={"pc_metrics_dest": "http://gw:9091"}))[-1]
     assert "linkerd.io/inject" not in status and status["sidecar.istio.io/nativeSidecar"] == "true"
 
 
 def test_a_job_expires_once_the_next_job_must_have_ended():
-    jobs = [obj["spec"]["jobTemplate"]["spec"] for obj in build() if obj["kind"] == "CronJob"]
+    jobs = [
+        obj["spec"]["jobTemplate"]["spec"] for obj in build_schedule_objects() if obj["kind"] == "CronJob"
+    ]
     assert [job["ttlSecondsAfterFinished"] / 3600 for job in jobs] == [27, 27, 24.25]
 
 
-def test_text_is_escaped_for_the_kubelet_and_for_ansible():
+def test_job_variables_are_escaped_for_the_kubelet_and_for_ansible():
     argument = command.build_command("backup", {"pc_annotations": {"a": "{{ 1 }}", "b": "$(HOME)"}})[-1]
     assert json.loads(argument) == {"pc_annotations": {"a": {"__ansible_unsafe": "{{ 1 }}"}, "b": "$$(HOME)"}}
 

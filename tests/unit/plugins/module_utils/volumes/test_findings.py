@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Claims judged against ordinals: one fault, one code; what is not known never passes."""
+"""Evaluating a StatefulSet's PVCs. Each fault has its reason code, and an unknown fact never passes."""
 
 from __future__ import annotations
 
@@ -55,9 +55,9 @@ OWNER = StatefulSetStorageView(
 )
 GIB = 1 << 30
 NOW = 1767225600.0  # 2026-01-01
-HALF = VolumeUsage(GIB, GIB // 2, 1000, 900, "2026-01-01T00:00:00Z")
+HALF_FULL = VolumeUsage(GIB, GIB // 2, 1000, 900, "2026-01-01T00:00:00Z")
 FORBIDDEN = Reason("forbidden", "could not get it: forbidden")
-LEAST = 10
+MIN_FREE_PERCENT = 10
 
 
 def claim(ordinal: int, **other: t.Any) -> Pvc:
@@ -74,71 +74,76 @@ def claim(ordinal: int, **other: t.Any) -> Pvc:
         "volume": f"pv-{name}",
         "labels": {"app": "robustmq"},
         "mounts": (PvcMount(f"pc-{ordinal}", "node", ordinal),),
-        "usage": HALF,
+        "usage": HALF_FULL,
     }
     return Pvc(**{**fields, **other})
 
 
-def facts(*claims: Pvc, **other: t.Any) -> StorageObservation:
-    """Three members whose claims are whole; a claim given replaces the one of its name or is added."""
-    held = {c.name: c for c in (*(claim(o) for o in range(3)), *claims)}
+def facts(*pvcs: Pvc, **other: t.Any) -> StorageObservation:
+    """Return the storage of three members with healthy PVCs.
+
+    Each given PVC replaces the PVC of the same name, or is added.
+    """
+    by_name = {c.name: c for c in (*(claim(o) for o in range(3)), *pvcs)}
     fields: dict[str, t.Any] = {
-        "pvcs": held,
-        "volumes": {c.volume: PersistentVolumeView("Bound", "Retain", "ebs", c.uid) for c in held.values()},
+        "pvcs": by_name,
+        "volumes": {
+            c.volume: PersistentVolumeView("Bound", "Retain", "ebs", c.uid) for c in by_name.values()
+        },
         "storage_classes": {"ssd": StorageClassView("ebs", True, True)},
         "snapshot_drivers": frozenset({"ebs"}),
     }
     return StorageObservation(NOW, 1, 1, **{"sts": OWNER, **fields, **other})
 
 
-def codes(findings: t.Iterable[Reason]) -> list[str]:
+def list_codes(findings: t.Iterable[Reason]) -> list[str]:
     return sorted(f.code for f in findings)
 
 
-def volume(**other: t.Any) -> StorageObservation:
-    whole = facts()
+def with_volume(**other: t.Any) -> StorageObservation:
+    healthy = facts()
     return replace(
-        whole,
+        healthy,
         volumes={
-            **whole.volumes,
+            **healthy.volumes,
             "pv-data-pc-1": replace(PersistentVolumeView("Bound", "Retain", "ebs", "uid-data-pc-1"), **other),
         },
     )
 
 
 def without(field: str, key: str) -> StorageObservation:
-    whole = facts()
-    return replace(whole, **{field: {k: v for k, v in getattr(whole, field).items() if k != key}})
+    healthy = facts()
+    return replace(healthy, **{field: {k: v for k, v in getattr(healthy, field).items() if k != key}})
 
 
-def used(usage: VolumeUsage | Reason | None, *ordinals: int) -> StorageObservation:
-    """That was measured of these claims, or of the second."""
+def with_usage(usage: VolumeUsage | Reason | None, *ordinals: int) -> StorageObservation:
+    """Return the storage with this usage on the PVCs of these ordinals (default: ordinal 1)."""
     return facts(*(claim(o, usage=usage) for o in ordinals or (1,)))
 
 
-REASONS: list[tuple[str, StorageObservation, list[str]]] = [
+FAILURE_CASES: list[tuple[str, StorageObservation, list[str]]] = [
     ("nothing is wrong", facts(), []),
-    ("no set", facts(sts=None), ["set_missing"]),
+    ("no StatefulSet", facts(sts=None), ["set_missing"]),
     ("no members", facts(sts=replace(OWNER, ordinals=range(0))), ["no_members"]),
-    ("no claim template", facts(sts=replace(OWNER, pvc_templates=())), ["no_claim_template"]),
+    ("no volumeClaimTemplate", facts(sts=replace(OWNER, pvc_templates=())), ["no_claim_template"]),
     (
-        "no container mounts it",
+        "no container mounts the PVC",
         facts(sts=replace(OWNER, pvc_templates=(replace(DATA, is_mounted=False),))),
         ["claim_unused"],
     ),
-    ("a claim is not there", without("pvcs", "data-pc-1"), ["claim_missing"]),
-    ("a claim waits", facts(claim(1, phase="Pending", volume="", capacity="")), ["claim_pending"]),
-    ("a phase nobody knows", facts(claim(1, phase="Unknown")), ["claim_pending"]),
-    ("a claim has lost its volume", facts(claim(1, phase="Lost")), ["claim_lost"]),
+    ("a PVC is missing", without("pvcs", "data-pc-1"), ["claim_missing"]),
+    ("a PVC is pending", facts(claim(1, phase="Pending", volume="", capacity="")), ["claim_pending"]),
+    ("an unknown phase", facts(claim(1, phase="Unknown")), ["claim_pending"]),
+    ("a PVC has lost its volume", facts(claim(1, phase="Lost")), ["claim_lost"]),
     ("the volume does not exist", without("volumes", "pv-data-pc-1"), ["claim_lost"]),
-    ("the volume has failed", volume(phase="Failed"), ["claim_lost"]),
-    ("the volume is another claim's", volume(pvc_uid="other"), ["claim_lost"]),
-    ("the volume is being deleted", volume(terminating=True), ["claim_terminating"]),
-    ("the claim is being deleted", facts(claim(1, terminating=True)), ["claim_terminating"]),
+    ("the volume has failed", with_volume(phase="Failed"), ["claim_lost"]),
+    ("the volume is bound to another PVC", with_volume(pvc_uid="other"), ["claim_lost"]),
+    ("the volume is being deleted", with_volume(terminating=True), ["claim_terminating"]),
+    ("the PVC is being deleted", facts(claim(1, terminating=True)), ["claim_terminating"]),
     ("too small", facts(claim(1, requested_size="500Mi")), ["claim_size"]),
-    ("the same size in other words", facts(claim(1, requested_size="1024Mi")), []),
+    ("the same size in another unit", facts(claim(1, requested_size="1024Mi")), []),
     (
-        "another class",
+        "another StorageClass",
         facts(
             claim(1, storage_class="slow"),
             storage_classes={
@@ -148,48 +153,52 @@ REASONS: list[tuple[str, StorageObservation, list[str]]] = [
         ),
         ["claim_class"],
     ),
-    ("no class", facts(claim(1, storage_class="")), ["claim_class"]),
-    ("any class will do", facts(sts=replace(OWNER, pvc_templates=(replace(DATA, storage_class=None),))), []),
+    ("no StorageClass", facts(claim(1, storage_class="")), ["claim_class"]),
+    (
+        "the template names no StorageClass",
+        facts(sts=replace(OWNER, pvc_templates=(replace(DATA, storage_class=None),))),
+        [],
+    ),
     (
         "another access mode",
         facts(claim(1, modes=frozenset({"ReadWriteMany", "Filesystem"}))),
         ["claim_mode"],
     ),
     ("a block device", facts(claim(1, modes=frozenset({"ReadWriteOnce", "Block"}))), ["claim_mode"]),
-    ("made for another set", facts(claim(1, labels={"app": "other"})), ["claim_foreign"]),
-    ("made by hand, without labels", facts(claim(1, labels={})), []),
-    ("owned by somebody else", facts(claim(1, owners={"x": "Backup b"})), ["claim_foreign"]),
-    ("owned by the set, which deletes it one day", facts(claim(1, owners={"set": "StatefulSet pc"})), []),
+    ("created for another StatefulSet", facts(claim(1, labels={"app": "other"})), ["claim_foreign"]),
+    ("created by hand, without labels", facts(claim(1, labels={})), []),
+    ("owned by an unrelated object", facts(claim(1, owners={"x": "Backup b"})), ["claim_foreign"]),
+    ("owned by the StatefulSet", facts(claim(1, owners={"set": "StatefulSet pc"})), []),
     ("owned by its pod, which was scaled in", facts(claim(1, owners={"pod-1": "Pod pc-1"})), []),
     (
-        "a stranger mounts it too",
+        "also mounted by an unrelated pod",
         facts(claim(1, mounts=(*claim(1).mounts, PvcMount("job", "node", None)))),
         ["claim_shared"],
     ),
-    ("another member mounts it", facts(claim(1, mounts=(PvcMount("pc-2", "node", 2),))), ["claim_shared"]),
-    ("it grows", facts(claim(1, conditions={"Resizing": ""})), ["resize_pending"]),
+    ("mounted by another member", facts(claim(1, mounts=(PvcMount("pc-2", "node", 2),))), ["claim_shared"]),
+    ("resizing", facts(claim(1, conditions={"Resizing": ""})), ["resize_pending"]),
     (
-        "its file system grows",
+        "file system resize pending",
         facts(claim(1, conditions={"FileSystemResizePending": "waits for the pod"})),
         ["resize_pending"],
     ),
-    ("asked to grow, nobody has begun", facts(claim(1, requested_size="2Gi")), ["resize_pending"]),
-    ("its size is unknown", facts(claim(1, capacity="")), ["resize_pending"]),
-    ("it grows on the node", facts(claim(1, resize_status="NodeResizePending")), ["resize_pending"]),
-    ("it cannot grow", facts(claim(1, resize_status="ControllerResizeInfeasible")), ["resize_failed"]),
+    ("resize requested but not started", facts(claim(1, requested_size="2Gi")), ["resize_pending"]),
+    ("capacity unknown", facts(claim(1, capacity="")), ["resize_pending"]),
+    ("node resize pending", facts(claim(1, resize_status="NodeResizePending")), ["resize_pending"]),
+    ("resize infeasible", facts(claim(1, resize_status="ControllerResizeInfeasible")), ["resize_failed"]),
     (
-        "it could not grow",
+        "resize failed",
         facts(claim(1, conditions={"ControllerResizeError": "no room"})),
         ["resize_failed"],
     ),
-    ("a condition of something else", facts(claim(1, conditions={"ModifyingVolume": ""})), []),
-    ("short of bytes", used(HALF._replace(free_bytes=GIB // 11)), ["volume_full"]),
-    ("short of inodes", used(HALF._replace(inodes_free=99)), ["volume_full"]),
-    ("just enough", used(HALF._replace(inodes_free=100)), []),
-    ("inodes are not counted there", used(HALF._replace(inodes=0, inodes_free=0)), []),
+    ("an unrelated condition", facts(claim(1, conditions={"ModifyingVolume": ""})), []),
+    ("short of bytes", with_usage(HALF_FULL._replace(free_bytes=GIB // 11)), ["volume_full"]),
+    ("short of inodes", with_usage(HALF_FULL._replace(inodes_free=99)), ["volume_full"]),
+    ("just enough", with_usage(HALF_FULL._replace(inodes_free=100)), []),
+    ("the file system counts no inodes", with_usage(HALF_FULL._replace(inodes=0, inodes_free=0)), []),
     (
         "a file system of no size",
-        used(HALF._replace(capacity_bytes=0, free_bytes=0, inodes=0, inodes_free=0)),
+        with_usage(HALF_FULL._replace(capacity_bytes=0, free_bytes=0, inodes=0, inodes_free=0)),
         ["volume_full"],
     ),
     (
@@ -197,36 +206,40 @@ REASONS: list[tuple[str, StorageObservation, list[str]]] = [
         replace(facts(), observed_at=NOW + 901),
         ["free_space_unknown"] * 3,
     ),
-    ("measured nobody knows when", used(HALF._replace(measured_at="")), ["free_space_unknown"]),
-    ("statistics are forbidden", used(FORBIDDEN), ["free_space_unknown"]),
-    ("not measured yet", used(None), ["free_space_unknown"]),
+    ("measured at an unknown time", with_usage(HALF_FULL._replace(measured_at="")), ["free_space_unknown"]),
+    ("statistics are forbidden", with_usage(FORBIDDEN), ["free_space_unknown"]),
+    ("not measured yet", with_usage(None), ["free_space_unknown"]),
     ("volumes are forbidden", facts(volumes=dict.fromkeys(facts().volumes, FORBIDDEN)), ["forbidden"] * 3),
-    ("the class is forbidden", facts(storage_classes={"ssd": FORBIDDEN}), ["forbidden"]),
+    ("the StorageClass is forbidden", facts(storage_classes={"ssd": FORBIDDEN}), ["forbidden"]),
     ("snapshot classes are forbidden", facts(snapshot_drivers=FORBIDDEN), ["forbidden"]),
     ("pods are forbidden", facts(read_failures=(FORBIDDEN,)), ["forbidden"]),
 ]
 
 
-@pytest.mark.parametrize("seen, wanted", [c[1:] for c in REASONS], ids=[c[0] for c in REASONS])
-def test_one_fault_has_its_own_code(seen: StorageObservation, wanted: list[str]) -> None:
-    assert codes(volumes_findings.evaluate_pvcs(seen, LEAST).reasons) == wanted
+@pytest.mark.parametrize(
+    "storage, expected", [c[1:] for c in FAILURE_CASES], ids=[c[0] for c in FAILURE_CASES]
+)
+def test_pvc_check_reports_each_fault_with_its_reason_code(
+    storage: StorageObservation, expected: list[str]
+) -> None:
+    assert list_codes(volumes_findings.evaluate_pvcs(storage, MIN_FREE_PERCENT).reasons) == expected
 
 
-CONCERNS: list[tuple[str, StorageObservation, list[str]]] = [
-    ("nobody has recorded the claims", facts(sts=replace(OWNER, annotations={})), ["claim_unknown"]),
-    ("no concern", facts(), []),
-    ("the volume goes with the claim", volume(reclaim_policy="Delete"), ["reclaim_delete"]),
+WARNING_CASES: list[tuple[str, StorageObservation, list[str]]] = [
+    ("the PVCs are not recorded", facts(sts=replace(OWNER, annotations={})), ["claim_unknown"]),
+    ("no warning", facts(), []),
+    ("the volume is deleted with the PVC", with_volume(reclaim_policy="Delete"), ["reclaim_delete"]),
     (
-        "the set deletes its claims",
+        "the StatefulSet deletes its PVCs",
         facts(sts=replace(OWNER, deletes_pvcs_when=("deleted",))),
         ["retention_delete"],
     ),
     (
-        "the class does not let it grow",
+        "the StorageClass does not allow expansion",
         facts(storage_classes={"ssd": StorageClassView("ebs", False, True)}),
         ["not_expandable"],
     ),
-    ("the class is gone", facts(storage_classes={"ssd": None}), ["class_missing"]),
+    ("the StorageClass is missing", facts(storage_classes={"ssd": None}), ["class_missing"]),
     ("no snapshot class", facts(snapshot_drivers=frozenset({"other"})), ["no_snapshot_class"]),
     (
         "no CSI driver",
@@ -243,51 +256,59 @@ CONCERNS: list[tuple[str, StorageObservation, list[str]]] = [
 ]
 
 
-@pytest.mark.parametrize("seen, wanted", [c[1:] for c in CONCERNS], ids=[c[0] for c in CONCERNS])
-def test_what_is_worth_knowing_is_no_reason(seen: StorageObservation, wanted: list[str]) -> None:
-    found = volumes_findings.evaluate_pvcs(seen, LEAST)
-    assert codes(found.concerns) == wanted and found.reasons == ()
+@pytest.mark.parametrize(
+    "storage, expected", [c[1:] for c in WARNING_CASES], ids=[c[0] for c in WARNING_CASES]
+)
+def test_pvc_check_reports_each_warning_without_failing(
+    storage: StorageObservation, expected: list[str]
+) -> None:
+    evaluated = volumes_findings.evaluate_pvcs(storage, MIN_FREE_PERCENT)
+    assert list_codes(evaluated.concerns) == expected and evaluated.reasons == ()
 
 
 def test_the_command_that_retains_a_volume_names_the_volume() -> None:
-    (finding,) = volumes_findings.evaluate_pvcs(volume(reclaim_policy="Delete"), LEAST).concerns
+    (finding,) = volumes_findings.evaluate_pvcs(
+        with_volume(reclaim_policy="Delete"), MIN_FREE_PERCENT
+    ).concerns
     assert "kubectl patch pv pv-data-pc-1 " in finding.format_hint()
 
 
-def test_an_orphan_that_was_made_for_something_else_is_named_as_foreign() -> None:
-    found = volumes_findings.evaluate_pvcs(facts(claim(3, labels={"app": "other"}), claim(4)), LEAST)
-    assert [f.pvc for f in found.foreign_pvcs] == ["data-pc-3"] and [f.pvc for f in found.orphaned_pvcs] == [
-        "data-pc-4"
-    ]
-    assert found.reasons == () and mentions(found.orphaned_pvcs[0].message, "data-pc-4", "pc-4")
+def test_leftover_pvc_with_another_statefulsets_labels_is_foreign_and_not_orphaned() -> None:
+    evaluated = volumes_findings.evaluate_pvcs(
+        facts(claim(3, labels={"app": "other"}), claim(4)), MIN_FREE_PERCENT
+    )
+    assert [f.pvc for f in evaluated.foreign_pvcs] == ["data-pc-3"] and [
+        f.pvc for f in evaluated.orphaned_pvcs
+    ] == ["data-pc-4"]
+    assert evaluated.reasons == () and mentions(evaluated.orphaned_pvcs[0].message, "data-pc-4", "pc-4")
 
 
-def test_ordinals_may_begin_anywhere_and_every_template_is_checked() -> None:
+def test_pvc_check_covers_every_template_and_any_start_ordinal() -> None:
     owner = replace(OWNER, ordinals=range(2, 4), pvc_templates=(DATA, replace(DATA, name="log")))
-    found = volumes_findings.evaluate_pvcs(facts(sts=owner), LEAST)
-    assert [(r.pvc, r.member) for r in found.reasons] == [
+    evaluated = volumes_findings.evaluate_pvcs(facts(sts=owner), MIN_FREE_PERCENT)
+    assert [(r.pvc, r.member) for r in evaluated.reasons] == [
         ("log-pc-2", 2),
         ("data-pc-3", 3),
         ("log-pc-3", 3),
     ]
-    assert [f.pvc for f in found.orphaned_pvcs] == ["data-pc-0", "data-pc-1"]
+    assert [f.pvc for f in evaluated.orphaned_pvcs] == ["data-pc-0", "data-pc-1"]
 
 
-def test_a_pending_claim_tells_the_provisioners_words_else_what_it_waits_for() -> None:
+def test_pending_pvc_message_quotes_the_provisioner_event_or_names_what_the_pvc_waits_for() -> None:
     waiting = claim(1, phase="Pending", volume="", capacity="", mounts=())
 
-    def said(one: Pvc) -> str:
-        return volumes_findings.evaluate_pvcs(facts(one), LEAST).reasons[0].message
+    def get_message(pvc: Pvc) -> str:
+        return volumes_findings.evaluate_pvcs(facts(pvc), MIN_FREE_PERCENT).reasons[0].message
 
-    explained = said(replace(waiting, event_message="ProvisioningFailed: no room"))
+    explained = get_message(replace(waiting, event_message="ProvisioningFailed: no room"))
     assert mentions(explained, "data-pc-1", "Pending", "ProvisioningFailed: no room")
-    unscheduled, unexplained = said(waiting), said(replace(waiting, mounts=claim(1).mounts))
+    unscheduled, unexplained = get_message(waiting), get_message(replace(waiting, mounts=claim(1).mounts))
     assert are_distinct(unscheduled, unexplained) and mentions(unscheduled, "data-pc-1", "Pending", "pod")
 
 
-def test_without_the_gate_free_space_is_nobodys_concern() -> None:
-    for usage in (None, FORBIDDEN, HALF._replace(free_bytes=0)):
-        assert volumes_findings.evaluate_pvcs(used(usage, 0, 1, 2), 0).reasons == ()
+def test_pvc_check_ignores_free_space_if_the_minimum_is_zero() -> None:
+    for usage in (None, FORBIDDEN, HALF_FULL._replace(free_bytes=0)):
+        assert volumes_findings.evaluate_pvcs(with_usage(usage, 0, 1, 2), 0).reasons == ()
 
 
 NAMES = [
@@ -302,7 +323,7 @@ NAMES = [
 
 
 @pytest.mark.parametrize("name, ordinal", NAMES)
-def test_a_claims_name_gives_its_ordinal_or_none(name: str, ordinal: int | None) -> None:
+def test_pvc_name_parses_to_its_ordinal_or_none(name: str, ordinal: int | None) -> None:
     assert parse_pvc_ordinal(name, "pc", "data") == ordinal
     assert ordinal is None or format_pvc_name("pc", ordinal) == name
 
@@ -325,8 +346,8 @@ FAULTS: list[tuple[str, t.Any]] = [
     ("volumes", {"phase": "Released"}),
     ("volumes", {"pvc_uid": ""}),
     ("volumes", {"terminating": True}),
-    ("pvcs", {"usage": HALF._replace(free_bytes=0)}),
-    ("pvcs", {"usage": HALF._replace(inodes_free=0)}),
+    ("pvcs", {"usage": HALF_FULL._replace(free_bytes=0)}),
+    ("pvcs", {"usage": HALF_FULL._replace(inodes_free=0)}),
     ("pvcs", {"usage": None}),
     ("pvcs", {"usage": FORBIDDEN}),
     ("pvcs", None),
@@ -338,34 +359,34 @@ FAULTS: list[tuple[str, t.Any]] = [
 ]
 
 
-def worse(seen: StorageObservation, field: str, fault: t.Any, ordinal: int) -> StorageObservation:
-    """One fact changed to a fault, or forgotten (None), or told as unlearned."""
+def apply_fault(storage: StorageObservation, field: str, fault: t.Any, ordinal: int) -> StorageObservation:
+    """Return the observation with one fact changed to a fault, removed (None), or unreadable (a Reason)."""
     if field in ("read_failures", "storage_classes", "snapshot_drivers"):
-        return replace(seen, **{field: fault})
+        return replace(storage, **{field: fault})
     key = {"volumes": f"pv-data-pc-{ordinal}"}.get(field, f"data-pc-{ordinal}")
-    have = dict(getattr(seen, field))
-    old = have.pop(key, None)
+    entries = dict(getattr(storage, field))
+    old = entries.pop(key, None)
     if isinstance(fault, Reason):
-        have[key] = fault
+        entries[key] = fault
     elif fault is not None and old is not None:
-        have[key] = old if isinstance(old, Reason) else replace(old, **fault)
-    return replace(seen, **{field: have})
+        entries[key] = old if isinstance(old, Reason) else replace(old, **fault)
+    return replace(storage, **{field: entries})
 
 
 @given(st.lists(st.tuples(st.sampled_from(FAULTS), st.integers(0, 2)), min_size=1, max_size=6))
-def test_adding_faults_or_removing_knowledge_never_makes_it_good(
+def test_pvc_check_never_passes_after_faults_are_added_or_facts_removed(
     history: list[tuple[tuple[str, t.Any], int]],
 ) -> None:
-    seen = facts()
+    storage = facts()
     for (field, fault), ordinal in history:
-        seen = worse(seen, field, fault, ordinal)
-        found = volumes_findings.evaluate_pvcs(seen, LEAST)
-        assert found.reasons
-        told = report.build_pvc_check_result(seen, found, [])
-        assert not told["ok"] and len(told["claims"]) == 3 and len(told["table"]) == 4
+        storage = apply_fault(storage, field, fault, ordinal)
+        evaluated = volumes_findings.evaluate_pvcs(storage, MIN_FREE_PERCENT)
+        assert evaluated.reasons
+        result = report.build_pvc_check_result(storage, evaluated, [])
+        assert not result["ok"] and len(result["claims"]) == 3 and len(result["table"]) == 4
 
 
-def row(**other: t.Any) -> dict[str, t.Any]:
+def build_earlier_row(**other: t.Any) -> dict[str, t.Any]:
     return {
         "claim": "data-pc-1",
         "uid": "uid-data-pc-1",
@@ -376,34 +397,36 @@ def row(**other: t.Any) -> dict[str, t.Any]:
     }
 
 
-GROWTH: list[tuple[str, dict[str, t.Any], int | None, float | None]] = [
-    ("half full in half an hour", row(), GIB, 0.5),
-    ("it shrinks", row(used_bytes=GIB), -GIB, None),
-    ("it stands still", row(used_bytes=GIB // 2), 0, None),
-    ("not measured anew", row(measured=HALF.measured_at), None, None),
-    ("measured later than now", row(measured="2027-01-01T00:00:00Z"), None, None),
-    ("another claim", row(uid="x"), None, None),
-    ("another volume", row(volume="x"), None, None),
-    ("unknown then", row(used_bytes=None, measured=None), None, None),
-    ("no time", row(measured="yesterday"), None, None),
-    ("a time without a zone", row(measured="2025-12-31T23:30:00"), None, None),
-    ("nothing", {}, None, None),
+GROWTH_CASES: list[tuple[str, dict[str, t.Any], int | None, float | None]] = [
+    ("half full in half an hour", build_earlier_row(), GIB, 0.5),
+    ("usage shrinks", build_earlier_row(used_bytes=GIB), -GIB, None),
+    ("usage is constant", build_earlier_row(used_bytes=GIB // 2), 0, None),
+    ("not measured again", build_earlier_row(measured=HALF_FULL.measured_at), None, None),
+    ("measured later than now", build_earlier_row(measured="2027-01-01T00:00:00Z"), None, None),
+    ("another PVC", build_earlier_row(uid="x"), None, None),
+    ("another volume", build_earlier_row(volume="x"), None, None),
+    ("earlier usage unknown", build_earlier_row(used_bytes=None, measured=None), None, None),
+    ("an invalid time", build_earlier_row(measured="yesterday"), None, None),
+    ("a time without a zone", build_earlier_row(measured="2025-12-31T23:30:00"), None, None),
+    ("an empty row", {}, None, None),
 ]
 
 
-@pytest.mark.parametrize("before, rate, hours", [c[1:] for c in GROWTH], ids=[c[0] for c in GROWTH])
-def test_growth_is_told_where_two_measurements_compare(
+@pytest.mark.parametrize(
+    "before, rate, hours", [c[1:] for c in GROWTH_CASES], ids=[c[0] for c in GROWTH_CASES]
+)
+def test_usage_growth_is_reported_only_if_two_measurements_are_comparable(
     before: dict[str, t.Any], rate: int | None, hours: float | None
 ) -> None:
-    seen = facts()
-    now = report.build_pvc_check_result(
-        seen, volumes_findings.evaluate_pvcs(seen, LEAST), [before, "garbage"]
+    storage = facts()
+    current_row = report.build_pvc_check_result(
+        storage, volumes_findings.evaluate_pvcs(storage, MIN_FREE_PERCENT), [before, "garbage"]
     )["claims"][1]
-    assert (now["bytes_per_hour"], now["hours_until_full"]) == (rate, hours)
+    assert (current_row["bytes_per_hour"], current_row["hours_until_full"]) == (rate, hours)
 
 
-def test_a_row_tells_what_is_behind_the_claim_and_null_where_it_is_unknown() -> None:
-    seen = facts(
+def test_pvc_row_describes_the_volume_and_has_null_for_unknown_fields() -> None:
+    storage = facts(
         claim(2, phase="Pending", volume=""),
         volumes={
             "pv-data-pc-0": PersistentVolumeView("Bound", "Delete", "ebs", "uid-data-pc-0"),
@@ -411,7 +434,7 @@ def test_a_row_tells_what_is_behind_the_claim_and_null_where_it_is_unknown() -> 
         },
     )
     first, second, third = report.build_pvc_check_result(
-        seen, volumes_findings.evaluate_pvcs(seen, LEAST), []
+        storage, volumes_findings.evaluate_pvcs(storage, MIN_FREE_PERCENT), []
     )["claims"]
     assert (first["reclaim_policy"], first["driver"], first["snapshot_capable"], first["expandable"]) == (
         "Delete",
@@ -424,22 +447,26 @@ def test_a_row_tells_what_is_behind_the_claim_and_null_where_it_is_unknown() -> 
     assert (first["used_bytes"], first["free_percent"], first["inodes_used"]) == (GIB // 2, 50.0, 100)
 
 
-def test_every_row_has_the_fields_that_the_manual_names() -> None:
+def test_every_pvc_row_has_exactly_the_documented_fields() -> None:
     documented = set(yaml.safe_load(pc_pvc_check.RETURN)["claims"]["contains"])
-    for seen in (facts(), without("pvcs", "data-pc-1"), used(None)):
-        for told in report.build_pvc_check_result(seen, volumes_findings.evaluate_pvcs(seen, LEAST), [])[
-            "claims"
-        ]:
-            assert set(told) == documented
+    for storage in (facts(), without("pvcs", "data-pc-1"), with_usage(None)):
+        for pvc_row in report.build_pvc_check_result(
+            storage, volumes_findings.evaluate_pvcs(storage, MIN_FREE_PERCENT), []
+        )["claims"]:
+            assert set(pvc_row) == documented
 
 
-def test_the_answer_is_one_sentence_and_a_line_a_claim() -> None:
-    seen = facts(claim(3, mounts=()))
-    told = report.build_pvc_check_result(seen, volumes_findings.evaluate_pvcs(seen, LEAST), [row()])
-    assert mentions(told["summary"], "ok", 3, "50.0 %", "orphan")
-    assert "512.0Mi" in told["table"][2] and "1.0Gi/h" in told["table"][2] and "0.5 h" in told["table"][2]
-    assert mentions(told["orphans"][0].pop("message"), "data-pc-3")
-    assert told["orphans"] == [
+def test_pvc_check_result_has_a_summary_a_table_row_per_pvc_and_the_orphans() -> None:
+    storage = facts(claim(3, mounts=()))
+    result = report.build_pvc_check_result(
+        storage, volumes_findings.evaluate_pvcs(storage, MIN_FREE_PERCENT), [build_earlier_row()]
+    )
+    assert mentions(result["summary"], "ok", 3, "50.0 %", "orphan")
+    assert (
+        "512.0Mi" in result["table"][2] and "1.0Gi/h" in result["table"][2] and "0.5 h" in result["table"][2]
+    )
+    assert mentions(result["orphans"][0].pop("message"), "data-pc-3")
+    assert result["orphans"] == [
         {
             "code": "orphan",
             "claim": "data-pc-3",
@@ -449,11 +476,13 @@ def test_the_answer_is_one_sentence_and_a_line_a_claim() -> None:
             "reclaim_policy": "Retain",
         }
     ]
-    full = used(HALF._replace(free_bytes=0))
-    now = row(used_bytes=GIB - 100)
-    table = report.build_pvc_check_result(full, volumes_findings.evaluate_pvcs(full, LEAST), [now])["table"]
+    full = with_usage(HALF_FULL._replace(free_bytes=0))
+    earlier_row = build_earlier_row(used_bytes=GIB - 100)
+    table = report.build_pvc_check_result(
+        full, volumes_findings.evaluate_pvcs(full, MIN_FREE_PERCENT), [earlier_row]
+    )["table"]
     assert table[2].split()[-6:] == ["1.0Gi", "0.0", "%", "200/h", "0.0", "h"]
-    seen = facts(sts=None)
-    missing = volumes_findings.evaluate_pvcs(seen, LEAST)
-    summary = report.build_pvc_check_result(seen, missing, [])["summary"]
+    storage = facts(sts=None)
+    missing = volumes_findings.evaluate_pvcs(storage, MIN_FREE_PERCENT)
+    summary = report.build_pvc_check_result(storage, missing, [])["summary"]
     assert mentions(summary, "set_missing", missing.reasons[0].message) and not summary.startswith("ok")

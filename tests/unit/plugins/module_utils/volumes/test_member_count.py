@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The way back from a StatefulSet that was scaled without the collection."""
+"""The hint for a StatefulSet that was scaled without the collection."""
 
 from __future__ import annotations
 
@@ -52,15 +52,15 @@ def find_hint(state: StepState, recorded: int = 3, pvc_ordinals: t.Iterable[int]
     ids=[
         "extra pods crash",
         "no annotation",
-        "they may join",
-        "one joined",
+        "extra pods may join",
+        "an extra pod joined",
         "no quorum",
-        "down",
-        "down to one",
+        "scaled down",
+        "scaled down to one",
         "a PVC is gone",
     ],
 )
-def test_the_hint_names_only_the_commands_that_are_safe(hint: str, named: set[str]) -> None:
+def test_hint_after_manual_scaling_names_only_the_commands_that_are_safe(hint: str, named: set[str]) -> None:
     assert {text for text in (SCALE, KUBECTL, "recover") if text in hint} == named
     assert "scale playbook" not in hint, "the summary would offer it as a command, without the member count"
 
@@ -82,5 +82,5 @@ def test_the_hint_names_only_the_commands_that_are_safe(hint: str, named: set[st
         "a cold backup is running",
     ],
 )
-def test_other_replica_counts_are_not_reported(state: StepState) -> None:
+def test_replica_count_with_a_known_cause_is_not_reported_as_manual_scaling(state: StepState) -> None:
     assert find_hint(state) is None

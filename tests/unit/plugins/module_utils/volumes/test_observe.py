@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What Kubernetes says of claims, as facts; and a refusal of any one question as a fact of its own."""
+"""Reading PVCs and their storage from Kubernetes. Each failed read is recorded in the observation."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
 )
 
 Object = dict[str, t.Any]
-SET: Object = {
+STATEFULSET: Object = {
     "metadata": {"name": "pc", "uid": "set"},
     "spec": {
         "replicas": 2,
@@ -42,14 +42,14 @@ SET: Object = {
 }
 
 
-def pod(name: str, claim: str, **other: t.Any) -> Object:
+def build_pod(name: str, pvc_name: str, **other: t.Any) -> Object:
     owners = [{"uid": "set"}] if other.get("owned", True) else []
     return {
         "metadata": {"name": name, "uid": f"uid-{name}", "ownerReferences": owners},
         "spec": {
             "nodeName": "node",
             "volumes": [
-                {"name": "data", "persistentVolumeClaim": {"claimName": claim}},
+                {"name": "data", "persistentVolumeClaim": {"claimName": pvc_name}},
                 {"name": "x", "emptyDir": {}},
             ],
         },
@@ -57,7 +57,7 @@ def pod(name: str, claim: str, **other: t.Any) -> Object:
     }
 
 
-def claim(name: str, **status: t.Any) -> Object:
+def build_pvc(name: str, **status: t.Any) -> Object:
     spec = {
         "accessModes": ["ReadWriteOnce"],
         "storageClassName": "ssd",
@@ -71,30 +71,30 @@ def claim(name: str, **status: t.Any) -> Object:
     }
 
 
-class Stub:
-    """Stands in for a connection; ``refused`` maps a kind to the error that its questions bring."""
+class FakeApi:
+    """A fake API client. ``errors`` maps a kind to the exception that reading the kind raises."""
 
-    def __init__(self, **refused: Exception) -> None:
-        self.request_count, self.refused = 0, refused
+    def __init__(self, **errors: Exception) -> None:
+        self.request_count, self.errors = 0, errors
         self.lists: dict[str, list[Object]] = {
-            "Pod": [pod("pc-1", "data-pc-1"), pod("pc-2", "data-pc-2")],
+            "Pod": [build_pod("pc-1", "data-pc-1"), build_pod("pc-2", "data-pc-2")],
             "PersistentVolumeClaim": [
-                claim("data-pc-1"),
-                claim("data-pc-2"),
-                claim("data-pc-0"),
-                claim("data-other-1"),
+                build_pvc("data-pc-1"),
+                build_pvc("data-pc-2"),
+                build_pvc("data-pc-0"),
+                build_pvc("data-other-1"),
             ],
             "VolumeSnapshotClass": [{"driver": "ebs.csi.aws.com"}],
             "Event": [],
         }
 
-    def _asked(self, kind: str) -> None:
+    def _record_request(self, kind: str) -> None:
         self.request_count += 1
-        if kind in self.refused:
-            raise self.refused[kind]
+        if kind in self.errors:
+            raise self.errors[kind]
 
     def get(self, kind: str, name: str, namespace: str = "") -> Object | None:
-        self._asked(kind)
+        self._record_request(kind)
         volume = {
             "metadata": {"name": name},
             "spec": {"persistentVolumeReclaimPolicy": "Retain", "claimRef": {"uid": f"uid-{name[3:]}"}},
@@ -102,7 +102,7 @@ class Stub:
         }
         volume["spec"]["awsElasticBlockStore"] = {}
         return {
-            "StatefulSet": SET,
+            "StatefulSet": STATEFULSET,
             "PersistentVolume": volume,
             "StorageClass": {"provisioner": "kubernetes.io/aws-ebs", "allowVolumeExpansion": True},
         }[kind]
@@ -111,18 +111,18 @@ class Stub:
         return time.time()
 
     def list_objects(self, kind: str, namespace: str = "", field_selector: str = "") -> ObjectList:
-        self._asked(kind)
+        self._record_request(kind)
         return ObjectList(self.lists[kind], "7")
 
     def read_kubelet_stats(self, node: str) -> Object:
-        self._asked("stats")
-        figures = {"capacityBytes": 100, "availableBytes": 50, "inodes": 10, "inodesFree": 5}
+        self._record_request("stats")
+        stats = {"capacityBytes": 100, "availableBytes": 50, "inodes": 10, "inodesFree": 5}
         now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
         return {
             "pods": [
                 {
                     "volume": [
-                        {**figures, "time": now, "pvcRef": {"name": f"data-pc-{o}", "namespace": "ns"}}
+                        {**stats, "time": now, "pvcRef": {"name": f"data-pc-{o}", "namespace": "ns"}}
                         for o in (1, 2)
                     ]
                 }
@@ -130,73 +130,75 @@ class Stub:
         }
 
 
-def look(**refused: Exception) -> t.Any:
-    return observe.StorageObserver(t.cast(t.Any, Stub(**refused)), "ns", "pc").observe()
+def observe_storage(**errors: Exception) -> t.Any:
+    return observe.StorageObserver(t.cast(t.Any, FakeApi(**errors)), "ns", "pc").observe()
 
 
-def test_one_look_asks_each_question_once() -> None:
-    seen = look()
-    assert findings.evaluate_pvcs(seen, 10).reasons == ()
-    assert sorted(seen.pvcs) == ["data-pc-0", "data-pc-1", "data-pc-2"] and seen.sts.deletes_pvcs_when == (
-        "deleted",
-    )
-    assert seen.volumes["pv-data-pc-1"] == PersistentVolumeView(
+def test_storage_observation_reads_each_object_once() -> None:
+    observed = observe_storage()
+    assert findings.evaluate_pvcs(observed, 10).reasons == ()
+    assert sorted(observed.pvcs) == [
+        "data-pc-0",
+        "data-pc-1",
+        "data-pc-2",
+    ] and observed.sts.deletes_pvcs_when == ("deleted",)
+    assert observed.volumes["pv-data-pc-1"] == PersistentVolumeView(
         "Bound", "Retain", "ebs.csi.aws.com", "uid-data-pc-1"
     )
-    assert seen.request_count == 4 + 3 + 1 + 1  # set, pods, claims, snapshot classes; volumes; class; node
+    assert observed.request_count == 4 + 3 + 1 + 1  # StatefulSet and 3 lists; PVs; StorageClass; node
 
 
-def test_what_is_refused_is_told_and_never_passes() -> None:
-    refusals: list[tuple[str, Exception, str]] = [
+def test_failed_read_of_any_storage_kind_fails_the_pvc_check_with_its_error() -> None:
+    failures: list[tuple[str, Exception, str]] = [
         ("Pod", Forbidden("no pods"), "forbidden"),
         ("PersistentVolume", Unreachable("cut"), "unreachable"),
         ("StorageClass", Forbidden("no classes"), "forbidden"),
         ("VolumeSnapshotClass", Forbidden("no snapshot classes"), "forbidden"),
         ("stats", Forbidden("no stats"), "free_space_unknown"),
     ]
-    for kind, error, code in refusals:
-        found = findings.evaluate_pvcs(look(**{kind: error}), 10)
-        assert code in {r.code for r in found.reasons}, kind
-        assert any(str(error) in r.message for r in found.reasons), kind
+    for kind, error, code in failures:
+        evaluated = findings.evaluate_pvcs(observe_storage(**{kind: error}), 10)
+        assert code in {r.code for r in evaluated.reasons}, kind
+        assert any(str(error) in r.message for r in evaluated.reasons), kind
 
 
-def test_events_are_asked_for_only_where_a_claim_is_not_at_rest() -> None:
-    stub = Stub(Event=Forbidden("no events"))
-    storage = observe.StorageObserver(t.cast(t.Any, stub), "ns", "pc")
+def test_events_are_read_only_if_a_pvc_is_in_transition() -> None:
+    api = FakeApi(Event=Forbidden("no events"))
+    storage = observe.StorageObserver(t.cast(t.Any, api), "ns", "pc")
     assert storage.observe().read_failures == ()
-    stub.lists["PersistentVolumeClaim"][0] = claim(
+    api.lists["PersistentVolumeClaim"][0] = build_pvc(
         "data-pc-1", conditions=[{"type": "Resizing", "status": "True"}]
     )
     assert storage.observe().read_failures == (Reason("forbidden", "no events"),)
 
 
-def test_a_pod_mounts_as_the_member_that_its_set_and_name_say() -> None:
+def test_pvc_mount_has_an_ordinal_only_if_the_pod_is_a_member_by_owner_and_name() -> None:
     pods = [
-        pod("pc-1", "a"),
-        pod("pc-2", "a", owned=False),
-        pod("job", "a", phase="Succeeded"),
-        pod("pc-x", "b"),
+        build_pod("pc-1", "a"),
+        build_pod("pc-2", "a", owned=False),
+        build_pod("job", "a", phase="Succeeded"),
+        build_pod("pc-x", "b"),
     ]
-    assert views.find_pvc_mounts(pods, SET) == {
+    assert views.find_pvc_mounts(pods, STATEFULSET) == {
         "a": (PvcMount("pc-1", "node", 1), PvcMount("pc-2", "node", None)),
         "b": (PvcMount("pc-x", "node", None),),
     }
 
 
-def test_a_refusal_is_not_hidden_by_the_waiting_that_follows_it() -> None:
-    def event(kind: str, reason: str, at: str, uid: str = "u") -> Object:
+def test_latest_warning_event_is_preferred_to_a_later_normal_event() -> None:
+    def build_event(kind: str, reason: str, timestamp: str, uid: str = "u") -> Object:
         return {
             "involvedObject": {"uid": uid},
             "type": kind,
             "reason": reason,
             "message": "words",
-            "lastTimestamp": at,
+            "lastTimestamp": timestamp,
         }
 
     events = [
-        event("Warning", "Old", "2026-01-01"),
-        event("Warning", "ProvisioningFailed", "2026-01-02"),
-        event("Normal", "ExternalProvisioning", "2026-01-03"),
+        build_event("Warning", "Old", "2026-01-01"),
+        build_event("Warning", "ProvisioningFailed", "2026-01-02"),
+        build_event("Normal", "ExternalProvisioning", "2026-01-03"),
     ]
     assert format_relevant_event(events, "u") == "ProvisioningFailed: words"
     assert format_relevant_event(events[2:], "u") == "ExternalProvisioning: words"

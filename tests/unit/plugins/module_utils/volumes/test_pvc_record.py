@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which claims are recorded as the members' own: none that is not proven, and none twice."""
+"""Recording the members' PVCs on the StatefulSet: only verified PVCs are recorded, and only once."""
 
 from __future__ import annotations
 
@@ -38,80 +38,107 @@ from tests.messages import mentions
 from ..cluster.test_content import SAME, three
 
 Object = dict[str, t.Any]
-NAMES = [f"data-pc-{ordinal}" for ordinal in (1, 2, 3)]
-NOW = {f"data-pc-{o}": PvcBinding(f"claim-{o}", f"pv-{o}") for o in (1, 2, 3)}
+PVC_NAMES = [f"data-pc-{ordinal}" for ordinal in (1, 2, 3)]
+CURRENT_BINDINGS = {f"data-pc-{o}": PvcBinding(f"claim-{o}", f"pv-{o}") for o in (1, 2, 3)}
 
 
-def on_other_volumes(*ordinals: int) -> dict[str, str]:
-    """The record, where these members stood on others."""
+def build_record_with_other_volumes(*ordinals: int) -> dict[str, str]:
+    """Return the PVC record annotation, in which these members used other volumes than they do now."""
     before = {f"data-pc-{o}": PvcBinding(f"before-{o}", f"pv-before-{o}") for o in ordinals}
-    return pvc_findings.build_pvc_bindings_annotation({}, {**NOW, **before})
+    return pvc_findings.build_pvc_bindings_annotation({}, {**CURRENT_BINDINGS, **before})
 
 
-def members(annotations: t.Mapping[str, str], found: Observation | None = None) -> Observation:
-    """Three that hold the same, of a set with these annotations."""
-    seen = found or three(SNAPSHOT_COMPLETE, SAME)
-    assert seen.sts
-    return replace(seen, sts=replace(seen.sts, annotations=annotations))
+def build_annotated_cluster(annotations: t.Mapping[str, str], base: Observation | None = None) -> Observation:
+    """Return ``base`` with these StatefulSet annotations. The default is three members with equal records."""
+    state = base or three(SNAPSHOT_COMPLETE, SAME)
+    assert state.sts
+    return replace(state, sts=replace(state.sts, annotations=annotations))
 
 
-def alone(annotations: t.Mapping[str, str]) -> Observation:
-    seen = members(annotations, three(SNAPSHOT_COMPLETE, None))
-    (first, *_others) = seen.members
+def build_single_member(annotations: t.Mapping[str, str]) -> Observation:
+    state = build_annotated_cluster(annotations, three(SNAPSHOT_COMPLETE, None))
+    (first, *_others) = state.members
     views = {name: replace(view, voters=(frozenset({1}),)) for name, view in (first.raft or {}).items()}
-    return replace(seen, members=(replace(first, raft=views),))
+    return replace(state, members=(replace(first, raft=views),))
 
 
-SILENT = {**SAME, 3: RecordComparison(error="HTTP 500")}
-AGAINST: list[tuple[str, Observation, set[str]]] = [
-    ("nothing was recorded, and all hold the same", members({}), set()),
-    ("one claim is unknown, and all hold the same", members(on_other_volumes(3)), set()),
+UNREADABLE_MEMBER = {**SAME, 3: RecordComparison(error="HTTP 500")}
+BLOCKER_CASES: list[tuple[str, Observation, set[str]]] = [
+    ("no record, and all members have the same records", build_annotated_cluster({}), set()),
     (
-        "it lacks records",
-        members({}, three(SNAPSHOT_COMPLETE, {**SAME, 3: RecordComparison(100, 7)})),
+        "one PVC is unknown, and all members have the same records",
+        build_annotated_cluster(build_record_with_other_volumes(3)),
+        set(),
+    ),
+    (
+        "a member is missing records",
+        build_annotated_cluster({}, three(SNAPSHOT_COMPLETE, {**SAME, 3: RecordComparison(100, 7)})),
         {"content_missing"},
     ),
-    ("it could not be compared", members({}, three(SNAPSHOT_COMPLETE, SILENT)), {"content_unknown"}),
-    ("nobody was compared", members({}, three(SNAPSHOT_COMPLETE, None)), {"content_unknown"}),
     (
-        "a snapshot that brings nothing has filled it",
-        members({}, three(SNAPSHOT_EMPTY, SAME, purged=4900)),
+        "a member could not be compared",
+        build_annotated_cluster({}, three(SNAPSHOT_COMPLETE, UNREADABLE_MEMBER)),
+        {"content_unknown"},
+    ),
+    (
+        "no member was compared",
+        build_annotated_cluster({}, three(SNAPSHOT_COMPLETE, None)),
+        {"content_unknown"},
+    ),
+    (
+        "a member installed an empty snapshot",
+        build_annotated_cluster({}, three(SNAPSHOT_EMPTY, SAME, purged=4900)),
         {"filled_by_snapshot"},
     ),
     (
-        "most volumes are unknown: all may have lost the same",
-        members(on_other_volumes(2, 3)),
+        "most volumes are unknown: all members may have lost the same records",
+        build_annotated_cluster(build_record_with_other_volumes(2, 3)),
         {"claim_unknown"},
     ),
-    ("one alone has nobody to differ from", alone({}), set()),
-    ("one alone on an unknown volume has nobody to prove it", alone(on_other_volumes(1)), {"claim_unknown"}),
-]
-
-
-@pytest.mark.parametrize("seen, wanted", [case[1:] for case in AGAINST], ids=[case[0] for case in AGAINST])
-def test_what_speaks_against_recording(seen: Observation, wanted: set[str]) -> None:
-    verdict = evaluate_health(seen, HealthLimits(min_free_percent=0, require_verified_content=False))
-    assert {
-        reason.code for reason in pvc_record.find_reasons_not_to_record_pvcs(seen, verdict, "ns")
-    } == wanted
-
-
-LEFT: list[tuple[str, dict[str, PvcBinding], dict[str, str], tuple[str, ...]]] = [
-    ("all are recorded", NOW, on_other_volumes(), ()),
-    ("nothing is recorded", NOW, {}, tuple(NAMES)),
-    ("one has another volume", NOW, on_other_volumes(2), (NAMES[1],)),
-    ("one is not there", {name: NOW[name] for name in NAMES[:2]}, on_other_volumes(), (NAMES[2],)),
-    ("the record cannot be read", NOW, {names.PVC_RECORD_ANNOTATION: "?"}, tuple(NAMES)),
+    ("a single member needs no comparison", build_single_member({}), set()),
+    (
+        "a single member on an unknown volume cannot be verified",
+        build_single_member(build_record_with_other_volumes(1)),
+        {"claim_unknown"},
+    ),
 ]
 
 
 @pytest.mark.parametrize(
-    "now, annotations, left", [case[1:] for case in LEFT], ids=[case[0] for case in LEFT]
+    "state, expected", [case[1:] for case in BLOCKER_CASES], ids=[case[0] for case in BLOCKER_CASES]
 )
-def test_which_claims_are_left(
-    now: dict[str, PvcBinding], annotations: dict[str, str], left: tuple[str, ...]
+def test_pvcs_are_not_recorded_unless_the_members_records_are_verified(
+    state: Observation, expected: set[str]
 ) -> None:
-    assert pvc_record.list_unrecorded_pvcs(NAMES, now, annotations) == left
+    health = evaluate_health(state, HealthLimits(min_free_percent=0, require_verified_content=False))
+    assert {
+        reason.code for reason in pvc_record.find_reasons_not_to_record_pvcs(state, health, "ns")
+    } == expected
+
+
+UNRECORDED_CASES: list[tuple[str, dict[str, PvcBinding], dict[str, str], tuple[str, ...]]] = [
+    ("all are recorded", CURRENT_BINDINGS, build_record_with_other_volumes(), ()),
+    ("nothing is recorded", CURRENT_BINDINGS, {}, tuple(PVC_NAMES)),
+    ("a PVC has another volume", CURRENT_BINDINGS, build_record_with_other_volumes(2), (PVC_NAMES[1],)),
+    (
+        "a PVC is missing",
+        {name: CURRENT_BINDINGS[name] for name in PVC_NAMES[:2]},
+        build_record_with_other_volumes(),
+        (PVC_NAMES[2],),
+    ),
+    ("the record cannot be read", CURRENT_BINDINGS, {names.PVC_RECORD_ANNOTATION: "?"}, tuple(PVC_NAMES)),
+]
+
+
+@pytest.mark.parametrize(
+    "bindings, annotations, expected",
+    [case[1:] for case in UNRECORDED_CASES],
+    ids=[case[0] for case in UNRECORDED_CASES],
+)
+def test_pvc_is_unrecorded_if_it_is_missing_or_differs_from_the_record(
+    bindings: dict[str, PvcBinding], annotations: dict[str, str], expected: tuple[str, ...]
+) -> None:
+    assert pvc_record.list_unrecorded_pvcs(PVC_NAMES, bindings, annotations) == expected
 
 
 @pytest.mark.parametrize(
@@ -129,29 +156,29 @@ def test_an_empty_volume_explains_only_its_own_missing_records(problems, expecte
     assert pvc_record.are_explained_by_empty_volumes(reasons, [2]) == expected
 
 
-def _in_full(m: Member) -> Member:
-    """It answers all that a server of the contract is asked."""
+def _complete_answers(m: Member) -> Member:
+    """Return the member with answers for all probes and raft groups of the contract profile."""
     raft = m.raft and dict.fromkeys(PROFILES["contract"].raft_groups, m.raft["metadata_0"])
     return replace(m, raft=raft, ready=ProbeResult(True), alive=ProbeResult(True))
 
 
 @dataclass
-class Api:
-    """A set of three, its claims, and an observer that finds its members well, from some look on."""
+class FakeCluster:
+    """A fake API client and observer for a StatefulSet with three members and their PVCs."""
 
     annotations: dict[str, str] = field(default_factory=dict)
-    conflicts: int = 0  # writes that somebody forestalls
-    claims: int = 3
-    there: bool = True
-    joined_at: int = 0  # the look from which on member 3 answers
-    found: Observation | None = None  # of members that hold something else
-    looks: int = 0
-    rehearsed: int = 0
+    conflicts: int = 0  # the number of writes that fail with a conflict
+    pvc_count: int = 3
+    statefulset_exists: bool = True
+    joined_at: int = 0  # the first observation in which member 3 answers
+    base_observation: Observation | None = None  # replaces the default of members with equal records
+    observation_count: int = 0
+    dry_run_count: int = 0
     namespace: str = "ns"
     name: str = "pc"
 
     @property
-    def kube(self) -> Api:
+    def kube(self) -> FakeCluster:
         return self
 
     def get(self, _kind: str, name: str, namespace: str) -> Object | None:
@@ -164,112 +191,125 @@ class Api:
             "template": {"spec": {"containers": []}},
             "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": request}],
         }
-        return {"metadata": meta, "spec": spec} if self.there else None
+        return {"metadata": meta, "spec": spec} if self.statefulset_exists else None
 
     def list_objects(self, _kind: str, _namespace: str) -> ObjectList:
-        return ObjectList([self._claim(name, NOW[name]) for name in NAMES[: self.claims]], "1")
+        return ObjectList(
+            [self._build_pvc(name, CURRENT_BINDINGS[name]) for name in PVC_NAMES[: self.pvc_count]], "1"
+        )
 
-    def _claim(self, name: str, bound: PvcBinding) -> Object:
-        spec = {"resources": {"requests": {"storage": "1Gi"}}, "volumeName": bound.volume}
-        return {"metadata": {"name": name, "uid": bound.uid}, "spec": spec, "status": {"phase": "Bound"}}
+    def _build_pvc(self, name: str, binding: PvcBinding) -> Object:
+        spec = {"resources": {"requests": {"storage": "1Gi"}}, "volumeName": binding.volume}
+        return {"metadata": {"name": name, "uid": binding.uid}, "spec": spec, "status": {"phase": "Bound"}}
 
     def observe(self) -> Observation:
-        self.looks += 1
-        seen = members(self.annotations, self.found)
-        if self.looks < self.joined_at:
-            silent = replace(
-                seen.members[2], raft=None, raft_error=ProbeResult(False, "starting", "it starts")
+        self.observation_count += 1
+        state = build_annotated_cluster(self.annotations, self.base_observation)
+        if self.observation_count < self.joined_at:
+            starting = replace(
+                state.members[2], raft=None, raft_error=ProbeResult(False, "starting", "it starts")
             )
-            seen = replace(seen, members=(*seen.members[:2], silent))
-        said = tuple(_in_full(m) for m in seen.members)
-        return replace(seen, members=said, profile="contract")
+            state = replace(state, members=(*state.members[:2], starting))
+        answering = tuple(_complete_answers(m) for m in state.members)
+        return replace(state, members=answering, profile="contract")
 
     def merge_patch(self, _kind: str, _namespace: str, _name: str, patch: Object, dry_run: bool) -> None:
         assert "resourceVersion" in patch["metadata"], "a write has a precondition"
         if self.conflicts:
             self.conflicts -= 1
             raise Conflict("somebody was first")
-        self.rehearsed += dry_run
+        self.dry_run_count += dry_run
         if not dry_run:
             self.annotations = {**self.annotations, **patch["metadata"]["annotations"]}
 
 
 @pytest.fixture(autouse=True)
-def _hasty(monkeypatch: pytest.MonkeyPatch) -> None:
+def _no_retry_delay(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(pvc_record_act, "RETRY_INTERVAL_SECONDS", 0)
 
 
-def run(api: Api, check_mode: bool = False) -> pvc_record.PvcRecordUpdateResult:
+def record_pvcs(api: FakeCluster, check_mode: bool = False) -> pvc_record.PvcRecordUpdateResult:
     return pvc_record_act.record_pvcs_on_statefulset(t.cast(t.Any, api), check_mode)
 
 
-def test_it_is_written_once_and_a_second_run_asks_no_member() -> None:
-    api = Api({"of": "somebody else"})
-    assert run(api) == pvc_record.PvcRecordUpdateResult(changed=True)
+def test_pvc_record_is_written_once_and_a_second_run_queries_no_member() -> None:
+    api = FakeCluster({"of": "somebody else"})
+    assert record_pvcs(api) == pvc_record.PvcRecordUpdateResult(changed=True)
     assert (
-        pvc_findings.parse_pvc_bindings_annotation(api.annotations) == NOW
+        pvc_findings.parse_pvc_bindings_annotation(api.annotations) == CURRENT_BINDINGS
         and api.annotations["of"] == "somebody else"
     )
-    assert run(api) == pvc_record.PvcRecordUpdateResult() and api.looks == 1
+    assert record_pvcs(api) == pvc_record.PvcRecordUpdateResult() and api.observation_count == 1
 
 
-def test_a_plan_rehearses_the_write() -> None:
-    api = Api()
-    assert run(api, check_mode=True).changed and api.rehearsed == 1 and not api.annotations
-    assert run(Api(there=False), check_mode=True).changed, "of a set that is yet to be made"
+def test_check_mode_writes_the_pvc_record_only_as_a_dry_run() -> None:
+    api = FakeCluster()
+    assert record_pvcs(api, check_mode=True).changed and api.dry_run_count == 1 and not api.annotations
+    assert record_pvcs(FakeCluster(statefulset_exists=False), check_mode=True).changed, (
+        "also before the StatefulSet exists"
+    )
 
 
-def test_it_waits_for_claims_that_are_not_there() -> None:
-    api = Api(claims=2)
+def test_no_pvc_is_recorded_while_a_pvc_is_missing() -> None:
+    api = FakeCluster(pvc_count=2)
     assert (
-        run(api) == pvc_record.PvcRecordUpdateResult(unrecorded_pvcs=tuple(NAMES))
-        and not api.looks
+        record_pvcs(api) == pvc_record.PvcRecordUpdateResult(unrecorded_pvcs=tuple(PVC_NAMES))
+        and not api.observation_count
         and not api.annotations
     )
 
 
-def test_a_set_that_changes_is_looked_at_again_but_not_for_ever() -> None:
-    api = Api(conflicts=2)
-    assert run(api).changed and api.looks == 3
-    api = Api(conflicts=99)
-    assert [r.code for r in run(api).blockers] == [
+def test_pvc_record_write_is_retried_a_limited_number_of_times_after_conflicts() -> None:
+    api = FakeCluster(conflicts=2)
+    assert record_pvcs(api).changed and api.observation_count == 3
+    api = FakeCluster(conflicts=99)
+    assert [r.code for r in record_pvcs(api).blockers] == [
         "changed_meanwhile"
-    ] and api.looks == pvc_record_act.MAX_CONFLICT_ATTEMPTS
+    ] and api.observation_count == pvc_record_act.MAX_CONFLICT_ATTEMPTS
 
 
-def test_a_member_that_has_just_begun_on_another_claim_is_given_time_to_follow() -> None:
-    api = Api(on_other_volumes(3), joined_at=4)
+def test_pvc_recording_waits_for_a_member_that_is_starting_on_a_new_volume() -> None:
+    api = FakeCluster(build_record_with_other_volumes(3), joined_at=4)
     assert (
-        run(api).changed
-        and api.looks == 4
-        and pvc_findings.parse_pvc_bindings_annotation(api.annotations) == NOW
+        record_pvcs(api).changed
+        and api.observation_count == 4
+        and pvc_findings.parse_pvc_bindings_annotation(api.annotations) == CURRENT_BINDINGS
     )
 
 
-def test_nobody_waits_for_a_member_on_the_claim_that_it_had_nor_for_what_no_time_mends() -> None:
-    """A deployment goes on to what may cure it."""
-    api = Api({}, joined_at=4)
-    assert run(api).blockers and api.looks == 1
-    api = Api(on_other_volumes(3), joined_at=4)
-    assert run(api, check_mode=True).blockers and api.looks == 1, "a plan does not wait"
-    api = Api(on_other_volumes(3), found=three(SNAPSHOT_COMPLETE, {**SAME, 3: RecordComparison(100, 7)}))
-    assert [r.code for r in run(api).blockers] == ["content_missing"] and api.looks == 1
+def test_pvc_recording_does_not_wait_without_a_new_volume_in_check_mode_or_for_missing_records() -> None:
+    """The deployment continues to the steps that may fix the problem."""
+    api = FakeCluster({}, joined_at=4)
+    assert record_pvcs(api).blockers and api.observation_count == 1
+    api = FakeCluster(build_record_with_other_volumes(3), joined_at=4)
+    assert record_pvcs(api, check_mode=True).blockers and api.observation_count == 1, "a plan does not wait"
+    api = FakeCluster(
+        build_record_with_other_volumes(3),
+        base_observation=three(SNAPSHOT_COMPLETE, {**SAME, 3: RecordComparison(100, 7)}),
+    )
+    assert [r.code for r in record_pvcs(api).blockers] == ["content_missing"] and api.observation_count == 1
 
 
-def test_members_that_may_not_be_asked_fail_no_deployment(monkeypatch: pytest.MonkeyPatch) -> None:
-    def forbidden(_api: Api) -> t.NoReturn:
+def test_forbidden_observation_during_pvc_recording_is_a_warning_and_not_a_failure(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def raise_forbidden(_api: FakeCluster) -> t.NoReturn:
         raise Forbidden("pods may not be listed")
 
-    monkeypatch.setattr(Api, "observe", forbidden)
-    (text,) = pvc_record.format_unrecorded_pvc_warnings(run(Api()))
+    monkeypatch.setattr(FakeCluster, "observe", raise_forbidden)
+    (text,) = pvc_record.format_unrecorded_pvc_warnings(record_pvcs(FakeCluster()))
     assert "forbidden: pods may not be listed" in text
 
 
-def test_a_claim_that_is_not_accepted_is_told_with_the_reason() -> None:
-    api = Api(on_other_volumes(2, 3))
+def test_warning_about_unrecorded_pvcs_gives_the_reason_and_the_kubectl_command() -> None:
+    api = FakeCluster(build_record_with_other_volumes(2, 3))
     before = dict(api.annotations)
-    refused = run(api)
-    assert refused.unrecorded_pvcs == tuple(NAMES[1:]) and api.annotations == before and api.looks == 1
-    (text,) = pvc_record.format_unrecorded_pvc_warnings(refused)
+    result = record_pvcs(api)
+    assert (
+        result.unrecorded_pvcs == tuple(PVC_NAMES[1:])
+        and api.annotations == before
+        and api.observation_count == 1
+    )
+    (text,) = pvc_record.format_unrecorded_pvc_warnings(result)
     assert mentions(text, "claim_unknown", 2, 3)
     assert f"kubectl annotate statefulset pc -n ns {names.PVC_RECORD_ANNOTATION}-" in text

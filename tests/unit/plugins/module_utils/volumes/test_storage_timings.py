@@ -13,22 +13,25 @@ NOW = 1_800_000_000.0
 VALID = {"storage": "ssd", "measured_at": NOW - 60, "snapshot": 180, "clone": 2.5}
 
 
-def read(text: str) -> dict[str, float]:
+def read_timings(text: str) -> dict[str, float]:
     annotations = {storage_timings.get_timings_annotation("copy"): text}
     return storage_timings.read_storage_timings(annotations, "copy", "ssd", ("snapshot", "clone"), NOW)
 
 
-def test_a_valid_measurement_is_returned() -> None:
-    assert read(json.dumps({**VALID, "added_by_a_later_release": []})) == {"snapshot": 180.0, "clone": 2.5}
+def test_valid_storage_timings_are_returned() -> None:
+    assert read_timings(json.dumps({**VALID, "added_by_a_later_release": []})) == {
+        "snapshot": 180.0,
+        "clone": 2.5,
+    }
 
 
-def test_a_missing_annotation_means_not_measured() -> None:
+def test_missing_storage_timings_annotation_means_not_measured() -> None:
     assert not storage_timings.read_storage_timings({}, "copy", "ssd", ("snapshot",), NOW)
 
 
 @pytest.mark.parametrize("text", ["", "{", "[]", "7", "[" * 5000])
-def test_text_that_is_not_a_json_object_means_not_measured(text: str) -> None:
-    assert not read(text)
+def test_storage_timings_that_are_not_a_json_object_mean_not_measured(text: str) -> None:
+    assert not read_timings(text)
 
 
 @pytest.mark.parametrize(
@@ -42,5 +45,5 @@ def test_text_that_is_not_a_json_object_means_not_measured(text: str) -> None:
     ],
     ids=str,
 )
-def test_one_unusable_value_discards_the_whole_measurement(change: dict[str, object]) -> None:
-    assert not read(json.dumps({**VALID, **change}))
+def test_one_unusable_value_discards_all_storage_timings(change: dict[str, object]) -> None:
+    assert not read_timings(json.dumps({**VALID, **change}))
