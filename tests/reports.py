@@ -17,45 +17,45 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.m
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.page import ReportContent
 
 RECEIPTS = pathlib.Path(__file__).parent / "receipts"
-ALL = ("rollback", "hold", "update", "growth")  # newest first
+SAMPLE_RECEIPT_NAMES = ("rollback", "hold", "update", "growth")  # newest first
 NOW = datetime(2026, 11, 25, 4, tzinfo=UTC).timestamp()
 HOSTILE = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)>]]></style></svg>{{ 7 * 7 }}&amp;\u202e"
 
 
-def said(name: str) -> t.Any:
+def load_sample_json(name: str) -> t.Any:
     """Return the parsed JSON of a sample file in tests/receipts."""
     return json.loads((RECEIPTS / f"{name}.json").read_text())
 
 
-def drawn(name: str) -> OperationReport:
+def load_operation_report(name: str) -> OperationReport:
     """Return the OperationReport of a sample receipt."""
-    report = parse_receipt(said(name))
+    report = parse_receipt(load_sample_json(name))
     assert report is not None
     return report
 
 
-def content(*names: str) -> ReportContent:
+def build_report_content(*names: str) -> ReportContent:
     """Return report content with the named sample receipts and the sample backups."""
     return ReportContent(
         "placement-center in namespace robustmq",
-        [drawn(name) for name in names],
-        [parse_backup(backup) for backup in said("backups")],
+        [load_operation_report(name) for name in names],
+        [parse_backup(backup) for backup in load_sample_json("backups")],
         "",
         NOW,
     )
 
 
-def poisoned(value: t.Any) -> t.Any:
+def inject_markup(value: t.Any) -> t.Any:
     """Return a copy with markup injected into every string value, except timestamps and the state."""
     if isinstance(value, dict):
         unchanged_keys = ("started", "ended", "begun", "created", "proven", "state")
-        return {key: item if key in unchanged_keys else poisoned(item) for key, item in value.items()}
+        return {key: item if key in unchanged_keys else inject_markup(item) for key, item in value.items()}
     if isinstance(value, list):
-        return [poisoned(item) for item in value]
+        return [inject_markup(item) for item in value]
     return HOSTILE + value if isinstance(value, str) else value
 
 
-def contrast(first_colour: t.Sequence[float], second_colour: t.Sequence[float]) -> float:
+def compute_contrast_ratio(first_colour: t.Sequence[float], second_colour: t.Sequence[float]) -> float:
     """Return the WCAG 2 contrast ratio of two RGB colours whose channels range from 0 to 255."""
     low, high = sorted((_compute_luminance(first_colour), _compute_luminance(second_colour)))
     return (high + 0.05) / (low + 0.05)

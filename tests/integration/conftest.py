@@ -57,7 +57,7 @@ def long_dns_cache(cluster: Cluster) -> t.Iterator[None]:
 
 
 @pytest.fixture
-def running(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
+def running_cluster(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
     """Yield a healthy default cluster that other tests share. It may have data and any raft leader."""
     with contextlib.ExitStack() as stack:  # ansible-test's pylint rejects a plain `with` around this yield
         yield stack.enter_context(
@@ -88,14 +88,14 @@ def operator(cluster: Cluster, tmp_path: pathlib.Path) -> t.Iterator[t.Callable[
 
 
 @pytest.fixture
-def space(cluster: Cluster) -> str:
+def namespace_name(cluster: Cluster) -> str:
     """Create an empty namespace and return its name."""
     kubectl("create", "namespace", cluster.namespace)
     return cluster.namespace
 
 
 @pytest.fixture
-def stateful_set(space: str) -> Object:
+def stateful_set(namespace_name: str) -> Object:
     """Create a StatefulSet with 0 replicas, for tests that need an owner for other objects."""
     labels = {"app": "robustmq"}
     container = {
@@ -111,7 +111,7 @@ def stateful_set(space: str) -> Object:
     statefulset: Object = {
         "apiVersion": "apps/v1",
         "kind": "StatefulSet",
-        "metadata": {"name": NAME, "namespace": space},
+        "metadata": {"name": NAME, "namespace": namespace_name},
         "spec": spec,
     }
     return Kube({}).create(statefulset)

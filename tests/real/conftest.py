@@ -46,7 +46,7 @@ def _build_cluster(server: Server, name: str) -> RealCluster:
 
 
 @pytest.fixture
-def fresh(request: pytest.FixtureRequest, server: Server) -> t.Iterator[RealCluster]:
+def fresh_cluster(request: pytest.FixtureRequest, server: Server) -> t.Iterator[RealCluster]:
     """Yield a cluster whose namespace does not exist yet. Delete the namespace and its volumes afterwards."""
     new_cluster = _build_cluster(server, request.node.name)
     yield new_cluster

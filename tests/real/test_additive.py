@@ -55,56 +55,56 @@ def repair_with_volume_copy(cluster: RealCluster, ordinal: int, row: RecordFigur
 
 
 def test_health_reports_deleted_records_left_on_a_suspended_member_and_a_copy_removes_them(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
-    fresh.play_successfully("deploy")
-    with WriteFlood(fresh, "old") as old_flood:
+    fresh_cluster.play_successfully("deploy")
+    with WriteFlood(fresh_cluster, "old") as old_flood:
         old_flood.wait_for_count(1000)
-    assert count_missing_values(fresh, old_flood) == {}, (
+    assert count_missing_values(fresh_cluster, old_flood) == {}, (
         "a member is missing values before the fault was injected"
     )
     leader_ip, ordinal = (
-        read_member_ip(fresh, fresh.wait_for_leaders().popitem()[1]),
-        list_followers(fresh)[0],
+        read_member_ip(fresh_cluster, fresh_cluster.wait_for_leaders().popitem()[1]),
+        list_followers(fresh_cluster)[0],
     )
-    with faults.suspend_members(fresh, ordinal):
+    with faults.suspend_members(fresh_cluster, ordinal):
         for key in old_flood.acknowledged:
-            delete_key(leader_ip, key, service=fresh.service)
-        with WriteFlood(fresh, "new") as flood:
+            delete_key(leader_ip, key, service=fresh_cluster.service)
+        with WriteFlood(fresh_cluster, "new") as flood:
             flood.wait_for_count(VALUE_COUNT, 120)
-    wait_for_catch_up(fresh, 120)
-    remaining = {o: len(fresh.list_values(o, old_flood.name)) for o in fresh.ordinals}
-    assert remaining == {o: len(old_flood.acknowledged) if o == ordinal else 0 for o in fresh.ordinals}, (
-        f"no surplus on member {ordinal}: {remaining}"
-    )
+    wait_for_catch_up(fresh_cluster, 120)
+    remaining = {o: len(fresh_cluster.list_values(o, old_flood.name)) for o in fresh_cluster.ordinals}
+    assert remaining == {
+        o: len(old_flood.acknowledged) if o == ordinal else 0 for o in fresh_cluster.ordinals
+    }, f"no surplus on member {ordinal}: {remaining}"
     row("deleted values still on the member", f"{remaining[ordinal]} of {len(old_flood.acknowledged)}")
-    health = fresh.probe_health()
+    health = fresh_cluster.probe_health()
     row("status", format_health(health))
     assert ("content_surplus", ordinal) in {(r["code"], r["member"]) for r in health["reasons"]}
-    repair_with_volume_copy(fresh, ordinal, row, pc_fill="seed")
-    assert [len(fresh.list_values(o, old_flood.name)) for o in fresh.ordinals] == [0, 0, 0]
+    repair_with_volume_copy(fresh_cluster, ordinal, row, pc_fill="seed")
+    assert [len(fresh_cluster.list_values(o, old_flood.name)) for o in fresh_cluster.ordinals] == [0, 0, 0]
 
 
 def test_health_reports_an_unfinished_raft_snapshot_and_replace_member_repairs_the_member(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
-    fresh.play_successfully("deploy")
-    ordinal = list_followers(fresh)[0]
+    fresh_cluster.play_successfully("deploy")
+    ordinal = list_followers(fresh_cluster)[0]
     with (
-        faults.suspend_members(fresh, ordinal),
-        WriteFlood(fresh, "large", value="x" * LARGE_VALUE_BYTES) as flood,
+        faults.suspend_members(fresh_cluster, ordinal),
+        WriteFlood(fresh_cluster, "large", value="x" * LARGE_VALUE_BYTES) as flood,
     ):
         flood.wait_for_count(VALUE_COUNT, 120)
     with contextlib.suppress(AssertionError):
-        wait_for_catch_up(fresh, 90)
+        wait_for_catch_up(fresh_cluster, 90)
         pytest.fail(f"member {ordinal} has caught up: its snapshot of {VALUE_COUNT} KB was transferred")
-    health = fresh.probe_health()
+    health = fresh_cluster.probe_health()
     row("status after 90 s", format_health(health))
     raft_state = {
         g: (v["last_applied"], v["snapshot"], v["purged"])
-        for g, v in fresh.read_raft_metrics(ordinal).items()
+        for g, v in fresh_cluster.read_raft_metrics(ordinal).items()
     }
     assert ("snapshot_unfinished", ordinal) in {(r["code"], r["member"]) for r in health["reasons"]}, (
         raft_state
     )
-    repair_with_volume_copy(fresh, ordinal, row)
+    repair_with_volume_copy(fresh_cluster, ordinal, row)

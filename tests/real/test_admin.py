@@ -70,60 +70,69 @@ def read_member_logs(cluster: RealCluster) -> str:
 
 
 def test_only_the_secrets_credentials_log_in_and_deploy_rolls_out_changed_credentials(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
-    fresh.server.skip_unless_profile("v0_4", "it has no administrator")
-    fresh.play_successfully("deploy")
-    old_credentials = read_secret(fresh)
+    fresh_cluster.server.skip_unless_profile("v0_4", "it has no administrator")
+    fresh_cluster.play_successfully("deploy")
+    old_credentials = read_secret(fresh_cluster)
     for user, password in (("admin", "admin"), ("false", "false"), ("", "")):
-        assert try_login_on_members(fresh, user, password) == [False] * 3, (user, password)
-    assert try_login_on_members(fresh, old_credentials["username"], old_credentials["password"]) == [True] * 3
-    assert try_token_on_members(fresh, build_token("robustmq-change-me-in-production")) == [False] * 3, (
-        "a token signed with the upstream template's secret must be rejected"
+        assert try_login_on_members(fresh_cluster, user, password) == [False] * 3, (user, password)
+    assert (
+        try_login_on_members(fresh_cluster, old_credentials["username"], old_credentials["password"])
+        == [True] * 3
     )
-    assert try_token_on_members(fresh, build_token(old_credentials["jwt_secret"])) == [True] * 3
-    assert not any(old_credentials[key] in read_member_logs(fresh) for key in ("password", "jwt_secret")), (
-        "the log contains a secret: by default the server logs its entire configuration"
-    )
+    assert (
+        try_token_on_members(fresh_cluster, build_token("robustmq-change-me-in-production")) == [False] * 3
+    ), "a token signed with the upstream template's secret must be rejected"
+    assert try_token_on_members(fresh_cluster, build_token(old_credentials["jwt_secret"])) == [True] * 3
+    assert not any(
+        old_credentials[key] in read_member_logs(fresh_cluster) for key in ("password", "jwt_secret")
+    ), "the log contains a secret: by default the server logs its entire configuration"
 
     new_credentials = {
         "username": 'op"s',
         "password": f"\\\"'#=[x]ü {secrets.token_hex(8)}",
         "jwt_secret": secrets.token_hex(32),
     }
-    apply_secret(fresh, **new_credentials)
-    run = fresh.play_successfully("deploy")
+    apply_secret(fresh_cluster, **new_credentials)
+    run = fresh_cluster.play_successfully("deploy")
     gaps = [
         step["write_gap_ms"]
         for step in run.last_result("pc_partition_step")["receipt"]["steps"]
         if step.get("write_gap_ms") is not None
     ]
     row("writes stopped", f"{sum(gaps) / 1000:.1f} s in total" if gaps else "not measured")
-    assert try_login_on_members(fresh, new_credentials["username"], new_credentials["password"]) == [True] * 3
     assert (
-        try_login_on_members(fresh, old_credentials["username"], old_credentials["password"]) == [False] * 3
+        try_login_on_members(fresh_cluster, new_credentials["username"], new_credentials["password"])
+        == [True] * 3
     )
-    assert try_token_on_members(fresh, build_token(old_credentials["jwt_secret"])) == [False] * 3, (
+    assert (
+        try_login_on_members(fresh_cluster, old_credentials["username"], old_credentials["password"])
+        == [False] * 3
+    )
+    assert try_token_on_members(fresh_cluster, build_token(old_credentials["jwt_secret"])) == [False] * 3, (
         "old tokens must be rejected"
     )
-    assert not any(new_credentials[key] in read_member_logs(fresh) for key in ("password", "jwt_secret"))
+    assert not any(
+        new_credentials[key] in read_member_logs(fresh_cluster) for key in ("password", "jwt_secret")
+    )
 
 
-def test_member_does_not_start_without_the_admin_environment_variables(fresh: RealCluster) -> None:
+def test_member_does_not_start_without_the_admin_environment_variables(fresh_cluster: RealCluster) -> None:
     """The placeholders in the file are not strings, so the server exits instead of accepting them."""
-    fresh.server.skip_unless_profile("v0_4", "it has no administrator")
-    fresh.play_successfully("deploy")
+    fresh_cluster.server.skip_unless_profile("v0_4", "it has no administrator")
+    fresh_cluster.play_successfully("deploy")
     id_variable = {
         "name": "ROBUST_MQ_SERVER_BROKER_ID",
         "valueFrom": {"fieldRef": {"fieldPath": "metadata.labels['apps.kubernetes.io/pod-index']"}},
     }
-    container = fresh.get("pod", f"{NAME}-3")["spec"]["containers"][0] | {"env": [id_variable]}
+    container = fresh_cluster.get("pod", f"{NAME}-3")["spec"]["containers"][0] | {"env": [id_variable]}
     for probe in ("readinessProbe", "startupProbe"):
         container.pop(probe, None)
     container["volumeMounts"] = [m for m in container["volumeMounts"] if m["name"] in ("config", "data")]
     config_volume = next(
         v
-        for v in fresh.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"]
+        for v in fresh_cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"]
         if v["name"] == "config"
     )
     meta = {"name": "alone", "labels": {"apps.kubernetes.io/pod-index": "9"}}
@@ -134,8 +143,13 @@ def test_member_does_not_start_without_the_admin_environment_variables(fresh: Re
         "securityContext": {"runAsUser": 1000},
     }
     pod = {"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": spec}
-    kubectl("apply", "-n", fresh.namespace, "-f", "-", text=json.dumps(pod))
+    kubectl("apply", "-n", fresh_cluster.namespace, "-f", "-", text=json.dumps(pod))
     kubectl(
-        "wait", "pod/alone", "-n", fresh.namespace, "--for=jsonpath={.status.phase}=Failed", "--timeout=60s"
+        "wait",
+        "pod/alone",
+        "-n",
+        fresh_cluster.namespace,
+        "--for=jsonpath={.status.phase}=Failed",
+        "--timeout=60s",
     )
-    assert "expected a string" in kubectl("logs", "alone", "-n", fresh.namespace)
+    assert "expected a string" in kubectl("logs", "alone", "-n", fresh_cluster.namespace)

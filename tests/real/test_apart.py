@@ -15,7 +15,7 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
 from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.members.raw_grpc import join_cluster, leave_cluster, put_key
-from tests.integration.support.playbooks.call_health import reason_codes, reason_codes_with_members
+from tests.integration.support.playbooks.call_health import get_reason_codes, get_reason_codes_with_members
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.real.support.members import RealCluster
 
@@ -54,13 +54,13 @@ def test_health_reports_a_member_that_left_only_some_raft_groups_and_upgrade_fai
         row("server error", str(error)[:120])
     health = wait_until(
         cluster.probe_health,
-        lambda result: {"voter_missing", "membership_differs"} & reason_codes(result),
+        lambda result: {"voter_missing", "membership_differs"} & get_reason_codes(result),
         30,
     )
     groups = sorted(g for g, v in cluster.read_voters(leaders["metadata_0"]).items() if victim not in v)
     row("left only", ", ".join(groups))
     assert 0 < len(groups) < 3, "the member must have left some groups, but not all"
-    assert ("voter_missing", victim) in reason_codes_with_members(health) and not health["healthy"]
+    assert ("voter_missing", victim) in get_reason_codes_with_members(health) and not health["healthy"]
     assert (
         cluster.play(
             "upgrade", quick=False, pc_image=cluster.server.next, pc_stable_seconds=1, pc_wait_patience=3
@@ -70,40 +70,42 @@ def test_health_reports_a_member_that_left_only_some_raft_groups_and_upgrade_fai
 
 
 def test_health_reports_a_member_that_joined_only_some_raft_groups(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
-    fresh.server.skip_unless_profile("v0_4", "it has only one raft group")
-    fresh.play_successfully("deploy")
-    address = fresh.read_raft_metrics(1)["metadata_0"]["membership_config"]["membership"]["nodes"]["3"][
-        "rpc_addr"
-    ]
-    leave_cluster(read_member_ip(fresh, 1), 3)
+    fresh_cluster.server.skip_unless_profile("v0_4", "it has only one raft group")
+    fresh_cluster.play_successfully("deploy")
+    address = fresh_cluster.read_raft_metrics(1)["metadata_0"]["membership_config"]["membership"]["nodes"][
+        "3"
+    ]["rpc_addr"]
+    leave_cluster(read_member_ip(fresh_cluster, 1), 3)
 
     for _attempt in range(4):
-        leader = fresh.wait_for_leaders()["metadata_0"]
-        with faults.isolate_members(fresh, 3 - leader):  # it requests votes, with a shorter log in one group
+        leader = fresh_cluster.wait_for_leaders()["metadata_0"]
+        with faults.isolate_members(
+            fresh_cluster, 3 - leader
+        ):  # it requests votes, with a shorter log in one group
             with contextlib.suppress(OSError):
-                put_key(read_member_ip(fresh, leader), "never", "acknowledged", timeout=1)
+                put_key(read_member_ip(fresh_cluster, leader), "never", "acknowledged", timeout=1)
             time.sleep(ISOLATION_SECONDS + 10)
         wait_until(
-            fresh.probe_health,
+            fresh_cluster.probe_health,
             lambda result: all(group["writes_possible"] for group in result["groups"]),
             120,
         )
-        if len(set(fresh.wait_for_leaders().values())) > 1:
+        if len(set(fresh_cluster.wait_for_leaders().values())) > 1:
             break
 
     for ordinal in (1, 2):
         with contextlib.suppress(OSError):
-            join_cluster(read_member_ip(fresh, ordinal), 3, address)
-    groups = sorted(group for group, voters in fresh.read_voters(1).items() if 3 in voters)
+            join_cluster(read_member_ip(fresh_cluster, ordinal), 3, address)
+    groups = sorted(group for group, voters in fresh_cluster.read_voters(1).items() if 3 in voters)
     row("joined only", ", ".join(groups))
     assert 0 < len(groups) < 3, "the member must have joined some groups, but not all"
 
-    health = fresh.probe_health()
-    assert ("voter_missing", 3) in reason_codes_with_members(health) and "membership_differs" in reason_codes(
+    health = fresh_cluster.probe_health()
+    assert ("voter_missing", 3) in get_reason_codes_with_members(
         health
-    )
+    ) and "membership_differs" in get_reason_codes(health)
 
 
 def _delete_member_volume(cluster: RealCluster, ordinal: int) -> None:
@@ -114,26 +116,32 @@ def _delete_member_volume(cluster: RealCluster, ordinal: int) -> None:
 
 
 def test_health_reports_split_brain_when_a_member_bootstraps_on_an_empty_volume(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
     """Member 1 starts with an empty volume while its peers are down. The peers return with their data."""
-    fresh.server.skip_unless_profile("v0_4", "a single empty member bootstraps no cluster")
-    fresh.play_successfully("deploy")
-    fresh.wait_until_healthy()
-    fresh.write_key("before", "held by the two others")
-    fresh.scale(0)
-    wait_until(lambda: not fresh.get("pods")["items"], seconds=60, message="a member is still running")
-    _delete_member_volume(fresh, 1)
-    fresh.scale(1)
+    fresh_cluster.server.skip_unless_profile("v0_4", "a single empty member bootstraps no cluster")
+    fresh_cluster.play_successfully("deploy")
+    fresh_cluster.wait_until_healthy()
+    fresh_cluster.write_key("before", "held by the two others")
+    fresh_cluster.scale(0)
     wait_until(
-        lambda: can_write_to_member(fresh, 1), seconds=90, message="member 1 accepts no write on its own"
+        lambda: not fresh_cluster.get("pods")["items"], seconds=60, message="a member is still running"
     )
-    fresh.scale(3)
+    _delete_member_volume(fresh_cluster, 1)
+    fresh_cluster.scale(1)
     wait_until(
-        fresh.probe_health, lambda result: ("split_brain", None) in reason_codes_with_members(result), 120
+        lambda: can_write_to_member(fresh_cluster, 1),
+        seconds=90,
+        message="member 1 accepts no write on its own",
     )
-    health = fresh.probe_health()
-    row("reported as", ", ".join(sorted(reason_codes(health))))
+    fresh_cluster.scale(3)
+    wait_until(
+        fresh_cluster.probe_health,
+        lambda result: ("split_brain", None) in get_reason_codes_with_members(result),
+        120,
+    )
+    health = fresh_cluster.probe_health()
+    row("reported as", ", ".join(sorted(get_reason_codes(health))))
     assert health["restart_safe"] == [] and not health["healthy"]
 
 

@@ -69,48 +69,48 @@ def test_snapshot_backup_passes_a_drill_and_is_restored_after_a_total_loss(
 
 
 def test_backup_from_an_unfrozen_snapshot_restores_all_acknowledged_writes(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
     """Most clouds take snapshots without a freeze, and the server's log stays in the page cache at first."""
-    fresh.play_successfully("deploy")
-    fresh.wait_until_healthy()
-    with RealWriter(fresh) as writer:
+    fresh_cluster.play_successfully("deploy")
+    fresh_cluster.wait_until_healthy()
+    with RealWriter(fresh_cluster) as writer:
         wait_for_writes(writer)
         before_backup, started_at = list(writer.acknowledged), time.monotonic()
-        backup = create_backup(fresh, **UNFROZEN_SNAPSHOTS)
+        backup = create_backup(fresh_cluster, **UNFROZEN_SNAPSHOTS)
         row(
             "backup from an unfrozen snapshot",
             f"{time.monotonic() - started_at:.1f} s, level {backup['level']}",
         )
         wait_for_writes(writer)
     assert backup["level"] == 2
-    destroy_members_and_data(fresh)
-    run = run_restore(fresh, backup["id"], pc_step_timeout=300)
+    destroy_members_and_data(fresh_cluster)
+    run = run_restore(fresh_cluster, backup["id"], pc_step_timeout=300)
     assert run.exit_code == 0, run.output
-    fresh.wait_until_healthy()
-    assert count_missing_writes(fresh, before_backup) == {}
+    fresh_cluster.wait_until_healthy()
+    assert count_missing_writes(fresh_cluster, before_backup) == {}
 
 
 def test_restic_backups_of_a_snapshot_and_of_a_stopped_member_are_both_restored(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
-    fresh.play_successfully("deploy")
-    fresh.wait_until_healthy()
-    create_repository(fresh)
+    fresh_cluster.play_successfully("deploy")
+    fresh_cluster.wait_until_healthy()
+    create_repository(fresh_cluster)
     for source in ("snapshot", "cold"):
-        with RealWriter(fresh) as writer:
+        with RealWriter(fresh_cluster) as writer:
             wait_for_writes(writer)
             before_backup, started_at = list(writer.acknowledged), time.monotonic()
             backup = create_backup(
-                fresh, **RESTIC, **({"pc_backup_source": "cold"} if source == "cold" else {})
+                fresh_cluster, **RESTIC, **({"pc_backup_source": "cold"} if source == "cold" else {})
             )
             row(f"restic, {source}", f"{time.monotonic() - started_at:.1f} s, grade {backup['grade']}")
-        fresh.wait_until_healthy()
+        fresh_cluster.wait_until_healthy()
         assert writer.count_lost_by_member() == {}, "every member must have all writes after a backup"
-        destroy_members_and_data(fresh)
+        destroy_members_and_data(fresh_cluster)
         started_at = time.monotonic()
-        run = run_restore(fresh, backup["id"], pc_step_timeout=300, **RESTIC)
+        run = run_restore(fresh_cluster, backup["id"], pc_step_timeout=300, **RESTIC)
         assert run.exit_code == 0, run.output
         row(f"restore, {source}", f"{time.monotonic() - started_at:.1f} s")
-        fresh.wait_until_healthy()
-        assert count_missing_writes(fresh, before_backup) == {}
+        fresh_cluster.wait_until_healthy()
+        assert count_missing_writes(fresh_cluster, before_backup) == {}

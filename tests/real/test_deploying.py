@@ -13,7 +13,7 @@ from itertools import pairwise
 
 import pytest
 
-from tests.integration.support.cluster import ready_since
+from tests.integration.support.cluster import get_ready_time
 from tests.integration.support.eventually import wait_until
 from tests.real.support.members import QUICK_VARIABLES, RealCluster
 
@@ -24,42 +24,44 @@ USER = 23456  # neither the image's own nor the collection's default
 
 @pytest.mark.core
 def test_members_start_one_after_the_other_and_a_second_deploy_writes_nothing(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
     started_at = time.monotonic()
-    run = fresh.play_successfully("deploy", pc_user=USER)
+    run = fresh_cluster.play_successfully("deploy", pc_user=USER)
     row("healthy after", f"{time.monotonic() - started_at:.1f} s")
-    pods = fresh.list_member_pods()
+    pods = fresh_cluster.list_member_pods()
     for earlier_pod, later_pod in pairwise(pods):
-        assert datetime.fromisoformat(later_pod["metadata"]["creationTimestamp"]) >= ready_since(earlier_pod)
+        assert datetime.fromisoformat(later_pod["metadata"]["creationTimestamp"]) >= get_ready_time(
+            earlier_pod
+        )
     assert all(p["spec"]["securityContext"]["runAsUser"] == USER for p in pods)
     assert all(c["restartCount"] == 0 for p in pods for c in p["status"]["containerStatuses"])
     health = run.last_result("pc_health")
-    assert health["healthy"] and health["restart_safe"] == list(fresh.ordinals)
-    for ordinal in fresh.ordinals:
-        assert set(map(tuple, fresh.read_voters(ordinal).values())) == {(1, 2, 3)}
-    fresh.write_key("told", "to all")
+    assert health["healthy"] and health["restart_safe"] == list(fresh_cluster.ordinals)
+    for ordinal in fresh_cluster.ordinals:
+        assert set(map(tuple, fresh_cluster.read_voters(ordinal).values())) == {(1, 2, 3)}
+    fresh_cluster.write_key("told", "to all")
     wait_until(
-        lambda: [fresh.list_values(o, "told") for o in fresh.ordinals],
+        lambda: [fresh_cluster.list_values(o, "told") for o in fresh_cluster.ordinals],
         lambda values: values == [["to all"]] * 3,
     )
-    versions = fresh.read_resource_versions()
-    second_run = fresh.play_successfully("deploy", pc_user=USER)
-    assert second_run.changed == 0 and fresh.read_resource_versions() == versions, second_run.output
+    versions = fresh_cluster.read_resource_versions()
+    second_run = fresh_cluster.play_successfully("deploy", pc_user=USER)
+    assert second_run.changed == 0 and fresh_cluster.read_resource_versions() == versions, second_run.output
 
 
 def test_deploy_succeeds_with_the_profile_defaults_and_is_idempotent(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
     """Probes and sizes have their defaults. Only the resources are set, because a CI node is small."""
     started_at = time.monotonic()
     small_resources = {
         "pc_resources": {**QUICK_VARIABLES["pc_resources"], "limits": {"memory": "1Gi", "cpu": "1000m"}}
     }
-    run = fresh.play_successfully("deploy", quick=False, **small_resources)
+    run = fresh_cluster.play_successfully("deploy", quick=False, **small_resources)
     assert run.last_result("pc_health")["healthy"]
     row("healthy after", f"{time.monotonic() - started_at:.1f} s")
-    assert fresh.play_successfully("deploy", quick=False, **small_resources).changed == 0
+    assert fresh_cluster.play_successfully("deploy", quick=False, **small_resources).changed == 0
 
 
 def test_login_with_the_password_of_the_upstream_template_is_refused(cluster: RealCluster) -> None:

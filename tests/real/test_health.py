@@ -17,9 +17,9 @@ from tests.integration.support.members import faults, member_processes
 from tests.integration.support.members.faults import fill_volume, isolate_members, suspend_members
 from tests.integration.support.members.raw_grpc import leave_cluster, set_voters
 from tests.integration.support.playbooks.call_health import (
+    get_reason_codes,
+    get_reason_codes_with_members,
     probe_health,
-    reason_codes,
-    reason_codes_with_members,
 )
 from tests.integration.support.playbooks.health_cases import (
     ELECTION_CODES,
@@ -59,7 +59,7 @@ def fill_member_volume(cluster: Cluster, ordinal: int) -> t.Iterator[None]:
     with fill_volume(member_processes.find_data_dir(cluster, ordinal)):
         yield
     health = probe_health(cluster.namespace, profile=cluster.profile, min_free_percent=0, **SHORT_TIMEOUT)
-    if ("raft_stopped", ordinal) in reason_codes_with_members(health):
+    if ("raft_stopped", ordinal) in get_reason_codes_with_members(health):
         old_pid = faults.kill_member(cluster, ordinal)
         member_processes.wait_for_server_pid(cluster, ordinal, other_than=old_pid, seconds=120)
 
@@ -206,29 +206,31 @@ def test_health_reports_a_closed_raft_port_suspended_members_and_an_isolated_maj
 
 
 def test_health_reports_a_member_that_is_no_longer_a_raft_voter(
-    fresh: RealCluster, row: conftest.RecordFigure
+    fresh_cluster: RealCluster, row: conftest.RecordFigure
 ) -> None:
     """On v0_1 the member becomes a learner. On v0_4 the member leaves every raft group."""
-    fresh.play_successfully("deploy")
-    fresh.play_successfully("gather")
-    (leader,) = set(fresh.wait_for_leaders().values())
-    victim = max(set(fresh.ordinals) - {leader})
-    address = read_member_ip(fresh, leader)
-    if fresh.profile == "v0_1":
+    fresh_cluster.play_successfully("deploy")
+    fresh_cluster.play_successfully("gather")
+    (leader,) = set(fresh_cluster.wait_for_leaders().values())
+    victim = max(set(fresh_cluster.ordinals) - {leader})
+    address = read_member_ip(fresh_cluster, leader)
+    if fresh_cluster.profile == "v0_1":
         set_voters(address, {1, 2, 3} - {victim})
     else:
         leave_cluster(address, victim)
     health = wait_until(
-        fresh.probe_health, lambda result: ("voter_missing", victim) in reason_codes_with_members(result), 30
+        fresh_cluster.probe_health,
+        lambda result: ("voter_missing", victim) in get_reason_codes_with_members(result),
+        30,
     )
-    row("learner or left", f"reported as {', '.join(sorted(reason_codes(health)))}")
+    row("learner or left", f"reported as {', '.join(sorted(get_reason_codes(health)))}")
     assert not health["healthy"] and set(health["restart_safe"]) <= {victim}
-    if fresh.profile == "v0_1":
+    if fresh_cluster.profile == "v0_1":
         set_voters(address, {1, 2, 3})
-        fresh.wait_until_healthy()
+        fresh_cluster.wait_until_healthy()
     else:
-        run = fresh.play_successfully(
+        run = fresh_cluster.play_successfully(
             "replace_member", quick=False, pc_ordinal=victim, pc_stable_seconds=1, pc_wait_patience=3
         )
         row("repaired by replace_member", run.last_result("pc_replace_member")["state"])
-        fresh.wait_until_healthy()
+        fresh_cluster.wait_until_healthy()

@@ -159,21 +159,21 @@ def test_replace_member_repairs_missing_records_with_a_copy_of_a_complete_member
 
 
 def test_upgrade_stops_at_the_first_member_that_restarts_with_missing_records(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
     """The loss is not prevented yet, but no other member is restarted while a member is incomplete."""
-    fresh.play_successfully("deploy", pc_log_hold=False)
+    fresh_cluster.play_successfully("deploy", pc_log_hold=False)
     with (
-        WriteFlood(fresh, "update", writers=6) as flood,
-        SlowStart(fresh, list_followers(fresh)[0], flood) as slow_start,
+        WriteFlood(fresh_cluster, "update", writers=6) as flood,
+        SlowStart(fresh_cluster, list_followers(fresh_cluster)[0], flood) as slow_start,
     ):
-        run = fresh.play("upgrade", pc_image=fresh.server.next, pc_wait_patience=3)
+        run = fresh_cluster.play("upgrade", pc_image=fresh_cluster.server.next, pc_wait_patience=3)
     row(
         "written",
         f"{len(flood.acknowledged)} values, {flood.rate:.0f} a second; member {slow_start.ordinal} started"
         f" {slow_start.seconds:.1f} s late",
     )
-    missing_counts = count_missing_values(fresh, flood)
+    missing_counts = count_missing_values(fresh_cluster, flood)
     row("missing", ", ".join(f"{missing} on member {o}" for o, missing in missing_counts.items()) or "none")
     assert set(missing_counts) == {slow_start.ordinal}, "only the delayed member must be missing values"
     row("upgrade", run.failure()["reason"])
@@ -181,31 +181,31 @@ def test_upgrade_stops_at_the_first_member_that_restarts_with_missing_records(
 
 
 def test_health_reports_missing_records_on_a_member_whose_pvc_was_recreated(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
-    fresh.play_successfully("deploy", pc_log_hold=False)
-    with WriteFlood(fresh, "claim") as flood:
+    fresh_cluster.play_successfully("deploy", pc_log_hold=False)
+    with WriteFlood(fresh_cluster, "claim") as flood:
         flood.wait_for_count(WRITES_TO_FORCE_SNAPSHOT)
-    wait_for_catch_up(fresh)
-    ordinal = list_followers(fresh)[0]
+    wait_for_catch_up(fresh_cluster)
+    ordinal = list_followers(fresh_cluster)[0]
     pvc_name, old_pod_uid, old_pid = (
         f"data-{NAME}-{ordinal}",
-        read_pod_uid(fresh, ordinal),
-        wait_for_server_pid(fresh, ordinal),
+        read_pod_uid(fresh_cluster, ordinal),
+        wait_for_server_pid(fresh_cluster, ordinal),
     )
-    kubectl("delete", "pvc", pvc_name, "-n", fresh.namespace, "--wait=false")
-    kubectl("delete", "pod", f"{NAME}-{ordinal}", "-n", fresh.namespace)
+    kubectl("delete", "pvc", pvc_name, "-n", fresh_cluster.namespace, "--wait=false")
+    kubectl("delete", "pod", f"{NAME}-{ordinal}", "-n", fresh_cluster.namespace)
     wait_until(
-        lambda: read_pod_uid(fresh, ordinal) not in ("", old_pod_uid),
+        lambda: read_pod_uid(fresh_cluster, ordinal) not in ("", old_pod_uid),
         message="the member's pod is not recreated",
     )
-    wait_for_server_pid(fresh, ordinal, other_than=old_pid, seconds=90)
-    missing_counts = count_missing_values(fresh, flood)
+    wait_for_server_pid(fresh_cluster, ordinal, other_than=old_pid, seconds=90)
+    missing_counts = count_missing_values(fresh_cluster, flood)
     assert set(missing_counts) == {ordinal}, (
         f"member {ordinal} is missing no values on its new PVC: {missing_counts}"
     )
     row("missing on the member", f"{missing_counts[ordinal]} of {len(flood.acknowledged)}")
-    health = fresh.probe_health()
+    health = fresh_cluster.probe_health()
     row("status", format_health(health))
     assert ("content_missing", ordinal) in {(r["code"], r["member"]) for r in health["reasons"]}
 
@@ -227,26 +227,35 @@ def run_with_suggested_pause(
 
 
 def test_upgrade_under_fast_writers_needs_a_write_pause_and_then_loses_no_record(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
     """With the pause that the error suggests, no member is missing a record."""
-    fresh.play_successfully("deploy", pc_log_hold=False)
-    with WriteFlood(fresh, "fast", writers=16) as flood:
+    fresh_cluster.play_successfully("deploy", pc_log_hold=False)
+    with WriteFlood(fresh_cluster, "fast", writers=16) as flood:
         flood.wait_for_count(WRITES_TO_FORCE_SNAPSHOT)
         run_with_suggested_pause(
-            fresh, row, "upgrade", "pc_partition_step", pc_image=fresh.server.next, pc_wait_patience=3
+            fresh_cluster,
+            row,
+            "upgrade",
+            "pc_partition_step",
+            pc_image=fresh_cluster.server.next,
+            pc_wait_patience=3,
         )
     row("written", f"{flood.rate:.0f} a second")
-    assert count_missing_values(fresh, flood) == {}, "members are missing values despite the write pause"
+    assert count_missing_values(fresh_cluster, flood) == {}, (
+        "members are missing values despite the write pause"
+    )
 
 
 def test_rollback_under_fast_writers_needs_a_write_pause_and_then_loses_no_record(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
-    fresh.play_successfully("deploy", pc_log_hold=False)
-    fresh.play_successfully("upgrade", pc_image=fresh.server.next)
-    with WriteFlood(fresh, "fast", writers=16) as flood:
+    fresh_cluster.play_successfully("deploy", pc_log_hold=False)
+    fresh_cluster.play_successfully("upgrade", pc_image=fresh_cluster.server.next)
+    with WriteFlood(fresh_cluster, "fast", writers=16) as flood:
         flood.wait_for_count(WRITES_TO_FORCE_SNAPSHOT)
-        run_with_suggested_pause(fresh, row, "rollback", "pc_rollback", pc_wait_patience=3)
+        run_with_suggested_pause(fresh_cluster, row, "rollback", "pc_rollback", pc_wait_patience=3)
     row("written", f"{flood.rate:.0f} a second")
-    assert count_missing_values(fresh, flood) == {}, "members are missing values despite the write pause"
+    assert count_missing_values(fresh_cluster, flood) == {}, (
+        "members are missing values despite the write pause"
+    )

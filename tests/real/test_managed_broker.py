@@ -37,15 +37,15 @@ with_topics_on_members = pytest.mark.parametrize(
 
 
 @pytest.fixture
-def broker(fresh, deploy_variables):
-    fresh.server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
-    fresh.play_successfully("deploy", pc_probes="quick", **deploy_variables)
-    plan = fresh.play_successfully("broker").last_result("pc_broker")["plan"]
+def broker(fresh_cluster, deploy_variables):
+    fresh_cluster.server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
+    fresh_cluster.play_successfully("deploy", pc_probes="quick", **deploy_variables)
+    plan = fresh_cluster.play_successfully("broker").last_result("pc_broker")["plan"]
     assert not [line for line in plan if "MQTT user" in line], "the members must have created the superuser"
-    return ManagedBroker(fresh)
+    return ManagedBroker(fresh_cluster)
 
 
-def test_every_acknowledged_message_survives_a_total_loss(fresh, broker, row, tmp_path):
+def test_every_acknowledged_message_survives_a_total_loss(fresh_cluster, broker, row, tmp_path):
     key, queued = create_key_file(tmp_path), [(f"queue/{number % 12}", str(number)) for number in range(60)]
     with broker.connect("offline", keep_session=True) as client:
         client.subscribe("queue/#")
@@ -56,12 +56,12 @@ def test_every_acknowledged_message_survives_a_total_loss(fresh, broker, row, tm
         time.sleep(10)
         readings = list(sensors.log.readings.items())
         acknowledged = [(each.topic, payload.decode()) for payload, each in readings if each.acknowledged_at]
-        backup = create_backup(fresh, **key)
+        backup = create_backup(fresh_cluster, **key)
         row("during the backup", sensors.measure())
     assert backup["complete"] and not backup["shards"]["not_covered"]
 
-    delete_namespace_and_volumes(fresh)
-    restore(fresh, backup["id"], **key)
+    delete_namespace_and_volumes(fresh_cluster)
+    restore(fresh_cluster, backup["id"], **key)
     assert not can_log_in(broker, PUBLISHED)
     with broker.connect("offline", resume=True) as client:
         wait_for_payloads(client, queued)
@@ -80,10 +80,10 @@ def test_every_acknowledged_message_survives_a_total_loss(fresh, broker, row, tm
     )
 
 
-def test_mqtt_sessions_survive_a_broker_restart_and_ended_subscriptions_stay_ended(fresh, broker):
-    context = ssl.create_default_context(cadata=login.read_secret(fresh, "broker-tls")["tls.crt"])
+def test_mqtt_sessions_survive_a_broker_restart_and_ended_subscriptions_stay_ended(fresh_cluster, broker):
+    context = ssl.create_default_context(cadata=login.read_secret(fresh_cluster, "broker-tls")["tls.crt"])
     with socket.create_connection((broker.address, 1885), 10) as stream:
-        context.wrap_socket(stream, server_hostname=f"broker.{fresh.namespace}.svc").close()
+        context.wrap_socket(stream, server_hostname=f"broker.{fresh_cluster.namespace}.svc").close()
 
     def run_old_client(*arguments):
         user, password = broker.superuser
@@ -112,7 +112,7 @@ def test_mqtt_sessions_survive_a_broker_restart_and_ended_subscriptions_stay_end
     time.sleep(40)  # longer than the server's default session expiry
     with broker.connect("reset", keep_session=True) as client:
         client.publish_until_accepted("news", "queued")
-    fresh.play_successfully("broker", pc_broker_action="restart")
+    fresh_cluster.play_successfully("broker", pc_broker_action="restart")
     with broker.connect("reset", resume=True) as client:
         assert run_old_client("-t", "unused", "-C", "1", "-W", "30") == "queued\n"
         time.sleep(3)
@@ -120,36 +120,40 @@ def test_mqtt_sessions_survive_a_broker_restart_and_ended_subscriptions_stay_end
 
 
 @with_topics_on_members
-def test_suspended_member_causes_no_lost_mqtt5_message_and_no_delivery_on_a_wrong_topic(fresh, broker, row):
+def test_suspended_member_causes_no_lost_mqtt5_message_and_no_delivery_on_a_wrong_topic(
+    fresh_cluster, broker, row
+):
     with Sensors(broker.address, broker.superuser) as sensors:
-        assert run_status(fresh, pc_status_probe=True)["messages_flow"]
-        with faults.suspend_members(fresh, 3):
+        assert run_status(fresh_cluster, pc_status_probe=True)["messages_flow"]
+        with faults.suspend_members(fresh_cluster, 3):
             time.sleep(FAULT_SECONDS)
         row("freeze", figures := sensors.measure())
         assert (figures.missing_mqtt5, figures.wrong_topic) == (0, 0)
-        assert [count_restarts(fresh, ordinal) for ordinal in fresh.ordinals] == [0, 0, 1]
+        assert [count_restarts(fresh_cluster, ordinal) for ordinal in fresh_cluster.ordinals] == [0, 0, 1]
 
 
 @with_topics_on_members
 def test_status_detects_misdelivery_after_a_network_partition_and_a_broker_restart_ends_it(
-    fresh, broker, row
+    fresh_cluster, broker, row
 ):
     with Sensors(broker.address, broker.superuser) as sensors:
-        assert run_status(fresh, pc_status_probe=True)["messages_flow"]
-        with faults.drop_port_packets(fresh, "placement-center-3", 1779):
+        assert run_status(fresh_cluster, pc_status_probe=True)["messages_flow"]
+        with faults.drop_port_packets(fresh_cluster, "placement-center-3", 1779):
             time.sleep(FAULT_SECONDS)
         wait_until(lambda: sensors.log.wrong_topic, seconds=120)
-        assert run_status(fresh, pc_status_probe=True)["messages_flow"] is False
+        assert run_status(fresh_cluster, pc_status_probe=True)["messages_flow"] is False
         row("deliveries on a wrong topic so far", sensors.log.wrong_topic)
-        fresh.play_successfully("broker", pc_broker_action="restart")
+        fresh_cluster.play_successfully("broker", pc_broker_action="restart")
     with Sensors(broker.address, broker.superuser, 20) as sensors:
-        assert run_status(fresh, pc_status_probe=True)["messages_flow"]
+        assert run_status(fresh_cluster, pc_status_probe=True)["messages_flow"]
         assert sensors.measure().wrong_topic == 0
 
 
-def test_retained_last_will_and_qos_2_messages_arrive_while_the_first_member_is_dead(fresh, broker, row):
-    fresh.play_successfully("fence", pc_ordinal=1)
-    fresh.wait_for_leaders()
+def test_retained_last_will_and_qos_2_messages_arrive_while_the_first_member_is_dead(
+    fresh_cluster, broker, row
+):
+    fresh_cluster.play_successfully("fence", pc_ordinal=1)
+    fresh_cluster.wait_for_leaders()
     plain, retained, qos_2, wills = (
         [(f"dead/{kind}/{number}", kind) for number in range(6)]
         for kind in ("plain", "retained", "qos2", "will")
@@ -169,5 +173,5 @@ def test_retained_last_will_and_qos_2_messages_arrive_while_the_first_member_is_
         client.request_retained("dead/retained/#")
         wait_until(lambda: {each[:2] for each in client.received if each.is_retained} == set(retained))
 
-    fresh.play_successfully("fence", pc_ordinal=1, pc_fence=False)
-    assert not list_topics_on_members(fresh)
+    fresh_cluster.play_successfully("fence", pc_ordinal=1, pc_fence=False)
+    assert not list_topics_on_members(fresh_cluster)

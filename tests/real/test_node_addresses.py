@@ -14,16 +14,18 @@ from tests.real.support.messages import Sample
 
 
 def test_switch_from_ip_addresses_to_names_keeps_messages_and_the_broker_can_stop_or_be_removed(
-    fresh, row, tmp_path
+    fresh_cluster, row, tmp_path
 ):
-    fresh.server.skip_unless_profile("v0_4", "its members store no messages")
-    fresh.play_successfully("deploy", pc_config={"meta_runtime": {"heartbeat_timeout_ms": 30000}})
-    broker = Broker.install(fresh, tmp_path)
+    fresh_cluster.server.skip_unless_profile("v0_4", "its members store no messages")
+    fresh_cluster.play_successfully("deploy", pc_config={"meta_runtime": {"heartbeat_timeout_ms": 30000}})
+    broker = Broker.install(fresh_cluster, tmp_path)
     old_sample = Sample(broker)
     written_counts = old_sample.write()
 
-    fresh.play_successfully("deploy", pc_config={"meta_runtime": {"heartbeat_timeout_ms": 1000000000000}})
-    run_successfully(fresh, "restart")
+    fresh_cluster.play_successfully(
+        "deploy", pc_config={"meta_runtime": {"heartbeat_timeout_ms": 1000000000000}}
+    )
+    run_successfully(fresh_cluster, "restart")
     broker.restart()
     row("after the change", kept_counts := old_sample.read(subscribes_again=True))
     assert kept_counts == written_counts == old_sample.expected
@@ -37,5 +39,5 @@ def test_switch_from_ip_addresses_to_names_keeps_messages_and_the_broker_can_sto
     assert kept_counts == new_sample.expected
 
     broker.stop()
-    fresh.play_successfully("broker", pc_broker_action="remove", pc_discard_messages="broker-101")
-    wait_until(Messages(fresh).read_registered_hosts, lambda hosts: hosts.keys() == {1, 2, 3})
+    fresh_cluster.play_successfully("broker", pc_broker_action="remove", pc_discard_messages="broker-101")
+    wait_until(Messages(fresh_cluster).read_registered_hosts, lambda hosts: hosts.keys() == {1, 2, 3})

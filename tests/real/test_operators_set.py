@@ -11,7 +11,7 @@ import json
 
 from tests.integration.support.cluster import Object, kubectl
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.playbooks.call_health import reason_codes
+from tests.integration.support.playbooks.call_health import get_reason_codes
 from tests.real.support.members import QUICK_VARIABLES, STEP_TIMEOUTS, RealCluster
 
 from .conftest import RecordFigure
@@ -91,23 +91,27 @@ def build_operator_objects(cluster: RealCluster) -> list[Object]:
 
 
 def test_statefulset_whose_pods_share_one_member_id_is_reported_and_left_unchanged(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
-    fresh.server.skip_unless_profile("v0_4", "RobustMQ's operator creates no StatefulSet for this version")
-    kubectl("create", "namespace", fresh.namespace)
-    items = {"apiVersion": "v1", "kind": "List", "items": build_operator_objects(fresh)}
-    kubectl("apply", "-n", fresh.namespace, "-f", "-", text=json.dumps(items))
-    kubectl("rollout", "status", f"statefulset/{NAME}", "-n", fresh.namespace, "--timeout=110s")
-    versions = fresh.read_resource_versions()
+    fresh_cluster.server.skip_unless_profile(
+        "v0_4", "RobustMQ's operator creates no StatefulSet for this version"
+    )
+    kubectl("create", "namespace", fresh_cluster.namespace)
+    items = {"apiVersion": "v1", "kind": "List", "items": build_operator_objects(fresh_cluster)}
+    kubectl("apply", "-n", fresh_cluster.namespace, "-f", "-", text=json.dumps(items))
+    kubectl("rollout", "status", f"statefulset/{NAME}", "-n", fresh_cluster.namespace, "--timeout=110s")
+    versions = fresh_cluster.read_resource_versions()
     health = wait_until(
-        lambda: fresh.probe_health(name=NAME), lambda result: "two_of_one_id" in reason_codes(result), 60
+        lambda: fresh_cluster.probe_health(name=NAME),
+        lambda result: "two_of_one_id" in get_reason_codes(result),
+        60,
     )
     duplicate_id = next(reason for reason in health["reasons"] if reason["code"] == "two_of_one_id")
-    row("pc_health", f"{', '.join(sorted(reason_codes(health)))}; {duplicate_id['message']}")
+    row("pc_health", f"{', '.join(sorted(get_reason_codes(health)))}; {duplicate_id['message']}")
     assert not health["healthy"]
     for playbook in ("deploy", "upgrade"):
-        variables = {"pc_name": NAME, "pc_image": fresh.server.next, "pc_storage_size": "1Gi"}
-        failure = fresh.play(playbook, quick=False, **STEP_TIMEOUTS, **variables).failure()
+        variables = {"pc_name": NAME, "pc_image": fresh_cluster.server.next, "pc_storage_size": "1Gi"}
+        failure = fresh_cluster.play(playbook, quick=False, **STEP_TIMEOUTS, **variables).failure()
         refusal_codes = [failure["reason"], *(each["reason"] for each in failure.get("refusals", []))]
         row(playbook, f"refused: {', '.join(dict.fromkeys(refusal_codes))}")
-    assert fresh.read_resource_versions() == versions, "no object may be changed"
+    assert fresh_cluster.read_resource_versions() == versions, "no object may be changed"

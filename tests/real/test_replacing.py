@@ -30,21 +30,21 @@ def list_cluster_pv_names(cluster: RealCluster) -> set[str]:
 
 @pytest.mark.core
 def test_replace_member_finishes_in_one_attempt_and_retains_only_the_old_volume(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
     """The cluster is new and gets no writes meanwhile. The tests of missing records cover older clusters."""
-    fresh.play_successfully("deploy")
-    fresh.wait_until_healthy()
+    fresh_cluster.play_successfully("deploy")
+    fresh_cluster.wait_until_healthy()
     for number in range(VALUE_COUNT):
-        fresh.write_key(f"w{number}", str(number))
-    leaders = set(fresh.wait_for_leaders().values())
-    victim = max(set(fresh.ordinals) - leaders)
+        fresh_cluster.write_key(f"w{number}", str(number))
+    leaders = set(fresh_cluster.wait_for_leaders().values())
+    victim = max(set(fresh_cluster.ordinals) - leaders)
     volumes_before, old_volume = (
-        list_cluster_pv_names(fresh),
-        fresh.get("pvc", f"data-{NAME}-{victim}")["spec"]["volumeName"],
+        list_cluster_pv_names(fresh_cluster),
+        fresh_cluster.get("pvc", f"data-{NAME}-{victim}")["spec"]["volumeName"],
     )
     started_at = time.monotonic()
-    run = fresh.play_successfully(
+    run = fresh_cluster.play_successfully(
         "replace_member",
         quick=False,
         pc_ordinal=victim,
@@ -56,13 +56,13 @@ def test_replace_member_finishes_in_one_attempt_and_retains_only_the_old_volume(
     row(
         "replacement",
         f"{time.monotonic() - started_at:.1f} s, {rounds} round,"
-        f" {len(list_cluster_pv_names(fresh) - volumes_before)} new volume",
+        f" {len(list_cluster_pv_names(fresh_cluster) - volumes_before)} new volume",
     )
-    fresh.wait_until_healthy()
+    fresh_cluster.wait_until_healthy()
     result = run.last_result("pc_replace_member")
     assert result["state"] == "done" and [kept["volume"] for kept in result["kept"]] == [old_volume]
-    assert rounds == 1 and len(list_cluster_pv_names(fresh) - volumes_before) == 1
-    assert fresh.get("pvc", f"data-{NAME}-{victim}")["spec"]["volumeName"] != old_volume
-    assert set(map(tuple, fresh.read_voters(victim).values())) == {(1, 2, 3)}
+    assert rounds == 1 and len(list_cluster_pv_names(fresh_cluster) - volumes_before) == 1
+    assert fresh_cluster.get("pvc", f"data-{NAME}-{victim}")["spec"]["volumeName"] != old_volume
+    assert set(map(tuple, fresh_cluster.read_voters(victim).values())) == {(1, 2, 3)}
     expected = {str(number) for number in range(VALUE_COUNT)}
-    wait_until(lambda: expected - set(fresh.list_values(victim)), lambda missing: not missing, 30)
+    wait_until(lambda: expected - set(fresh_cluster.list_values(victim)), lambda missing: not missing, 30)

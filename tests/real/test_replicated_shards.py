@@ -53,12 +53,14 @@ def wait_for_replicas(cluster: RealCluster) -> list[Shard]:
 
 
 def test_scaling_in_and_replacing_a_shard_leader_keep_the_messages(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
-    fresh.server.skip_unless_profile("v0_4", "its members store no messages")
-    fresh.play_successfully("deploy", pc_replicas=5, pc_config={"runtime": {"default_topic_replica_num": 2}})
-    scale_in(fresh, row)
-    replace_leader(fresh, row)
+    fresh_cluster.server.skip_unless_profile("v0_4", "its members store no messages")
+    fresh_cluster.play_successfully(
+        "deploy", pc_replicas=5, pc_config={"runtime": {"default_topic_replica_num": 2}}
+    )
+    scale_in(fresh_cluster, row)
+    replace_leader(fresh_cluster, row)
 
 
 def scale_in(cluster: RealCluster, row: RecordFigure) -> None:

@@ -44,10 +44,10 @@ def test_reproduction_script_shows_that_a_suspended_member_catches_up_without_th
     server: Server, tmp_path: pathlib.Path, row: RecordFigure
 ) -> None:
     server.skip_unless_profile("v0_4", "only 0.4 installs snapshots without records")
-    if not server.program:
+    if not server.binary:
         pytest.skip("the server's binary is in an image")
     for _attempt in range(ATTEMPTS):
-        if results := RESULT_LINE.findall(run_script(server.program, tmp_path)):
+        if results := RESULT_LINE.findall(run_script(server.binary, tmp_path)):
             break
     members = {int(member): tuple(map(int, figures)) for member, *figures in results}
     assert set(members) == {1, 2, 3}, f"the script printed no result in {ATTEMPTS} runs"

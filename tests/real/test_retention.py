@@ -61,24 +61,24 @@ def count_stored_wills(members):
 
 
 @pytest.mark.long
-def test_old_messages_are_deleted_while_retained_messages_and_wills_stay(fresh):
-    fresh.server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
-    fresh.play_successfully("deploy")
-    broker = ManagedBroker.deploy(fresh, pc_broker_message_retention="1d")
-    copy_clock_library(fresh)
+def test_old_messages_are_deleted_while_retained_messages_and_wills_stay(fresh_cluster):
+    fresh_cluster.server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
+    fresh_cluster.play_successfully("deploy")
+    broker = ManagedBroker.deploy(fresh_cluster, pc_broker_message_retention="1d")
+    copy_clock_library(fresh_cluster)
     with broker.connect() as client:
         client.publish_until_accepted("state", "off")
         assert client.publish("state", "on", retain=True) == 0
         client.publish_until_accepted("wills", "created")
     with Connection(broker.address, broker.superuser, "with-will", keep_session=True, will=("wills", "gone")):
-        restart_on_day(fresh, broker, 8)
+        restart_on_day(fresh_cluster, broker, 8)
     assert not read_stored_payloads(broker, "state")
     assert_retained(broker)
     with broker.connect("with-will", resume=True, keep_session=True) as client:
-        assert count_stored_wills(fresh) == 1
+        assert count_stored_wills(fresh_cluster) == 1
         client.publish_until_accepted("new", "day 8")
 
-    restart_on_day(fresh, broker, 10)
+    restart_on_day(fresh_cluster, broker, 10)
     assert read_stored_payloads(broker, "new") == {"day 8"}
     with broker.connect() as client:
         client.publish_until_accepted("new", "day 10")

@@ -64,21 +64,23 @@ def repair_with_suggested_pause(
 
 
 def test_each_suspended_follower_is_detected_and_repaired_under_fast_writers(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
     """The two followers are suspended in turn. The volume snapshots are taken without a freeze."""
-    fresh.play_successfully("deploy", pc_log_hold=False)
+    fresh_cluster.play_successfully("deploy", pc_log_hold=False)
     pauses, floods = list[WritePause](), list[WriteFlood]()
     for number in range(ROUNDS):
         incomplete = make_follower_miss_records(
-            fresh, list_followers(fresh)[-(number % 2)], f"frozen{number}-"
+            fresh_cluster, list_followers(fresh_cluster)[-(number % 2)], f"frozen{number}-"
         )
-        findings = {(reason["code"], reason["member"]) for reason in fresh.probe_health()["reasons"]}
+        findings = {(reason["code"], reason["member"]) for reason in fresh_cluster.probe_health()["reasons"]}
         assert ("content_missing", incomplete.ordinal) in findings
 
-        with WriteFlood(fresh, f"fast{number}-", writers=4, max_rate=160) as flood:
+        with WriteFlood(fresh_cluster, f"fast{number}-", writers=4, max_rate=160) as flood:
             pauses.append(
-                repair_with_suggested_pause(fresh, incomplete.ordinal, "log_window", **UNFROZEN_SNAPSHOTS)
+                repair_with_suggested_pause(
+                    fresh_cluster, incomplete.ordinal, "log_window", **UNFROZEN_SNAPSHOTS
+                )
             )
         floods += [incomplete.flood, flood]
         row(
@@ -86,7 +88,7 @@ def test_each_suspended_follower_is_detected_and_repaired_under_fast_writers(
             f"writes paused for {pauses[-1].measured:.1f} s, {pauses[-1].forecast:.1f} s were forecast",
         )
 
-    assert [count_missing_values(fresh, each) for each in floods] == [{}] * len(floods)
+    assert [count_missing_values(fresh_cluster, each) for each in floods] == [{}] * len(floods)
     error = statistics.median(
         abs(pause.forecast - pause.measured) / pause.measured for pause in pauses if pause.forecast
     )
@@ -98,10 +100,10 @@ def test_each_suspended_follower_is_detected_and_repaired_under_fast_writers(
 
 
 def test_member_with_missing_records_is_repaired_on_storage_without_volume_snapshots(
-    fresh: RealCluster, row: RecordFigure
+    fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
-    fresh.play_successfully("deploy", pc_log_hold=False, **NO_SNAPSHOTS)
-    incomplete = make_follower_miss_records(fresh, list_followers(fresh)[0], "frozen")
-    pause = repair_with_suggested_pause(fresh, incomplete.ordinal, "no_snapshot_class")
+    fresh_cluster.play_successfully("deploy", pc_log_hold=False, **NO_SNAPSHOTS)
+    incomplete = make_follower_miss_records(fresh_cluster, list_followers(fresh_cluster)[0], "frozen")
+    pause = repair_with_suggested_pause(fresh_cluster, incomplete.ordinal, "no_snapshot_class")
     row("writes paused", f"for {pause.measured:.1f} s, {pause.forecast:.1f} s were forecast")
-    assert count_missing_values(fresh, incomplete.flood) == {}
+    assert count_missing_values(fresh_cluster, incomplete.flood) == {}

@@ -10,8 +10,10 @@ from tests.integration.support.playbooks.tutorial_runs import TutorialRun, build
 from tests.real.support.members import RealCluster
 
 
-def test_every_tutorial_command_succeeds_on_a_real_server(fresh: RealCluster, tmp_path: pathlib.Path) -> None:
-    fresh.server.skip_unless_profile("v0_4", "the tutorial is written for RobustMQ 0.4")
-    run = TutorialRun(fresh, tmp_path, fresh.server.image)
+def test_every_tutorial_command_succeeds_on_a_real_server(
+    fresh_cluster: RealCluster, tmp_path: pathlib.Path
+) -> None:
+    fresh_cluster.server.skip_unless_profile("v0_4", "the tutorial is written for RobustMQ 0.4")
+    run = TutorialRun(fresh_cluster, tmp_path, fresh_cluster.server.image)
     run.env |= build_mosquitto_environment()
     run.follow(with_clients=True)

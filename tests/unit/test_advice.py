@@ -165,46 +165,52 @@ def find_names(text: str) -> set[str]:
 
 def for_each_text(texts: t.Iterable[MessageText]) -> t.Any:
     """Parametrize a test with these texts."""
-    return pytest.mark.parametrize("said", texts, ids=lambda said: f"{said.path}: {said.text[:50]}")
+    return pytest.mark.parametrize(
+        "message", texts, ids=lambda message: f"{message.path}: {message.text[:50]}"
+    )
 
 
 # The log hold's script is Bash code, not a message.
 ALL_TEXTS = [text for text in list_message_texts() if not text.path.endswith("pod_script_texts.py")]
-TEXTS_WITH_NAMES = [said for said in ALL_TEXTS if find_names(said.text)]
+TEXTS_WITH_NAMES = [message for message in ALL_TEXTS if find_names(message.text)]
 TEXTS_WITH_SETTINGS = [
-    said for said in ALL_TEXTS if any(name in VARIABLES for name, _value in SETTING.findall(said.text))
+    message
+    for message in ALL_TEXTS
+    if any(name in VARIABLES for name, _value in SETTING.findall(message.text))
 ]
-TEXTS_WITH_COMMANDS = [said for said in ALL_TEXTS if "kubectl " in said.text]
+TEXTS_WITH_COMMANDS = [message for message in ALL_TEXTS if "kubectl " in message.text]
 
 
 def test_source_scan_finds_every_hint_and_many_texts_with_names_settings_and_commands() -> None:
-    assert {rule.hint for rule in RULES.values() if " " in rule.hint} <= {said.text for said in ALL_TEXTS}
+    assert {rule.hint for rule in RULES.values() if " " in rule.hint} <= {
+        message.text for message in ALL_TEXTS
+    }
     assert len(TEXTS_WITH_NAMES) > 80 and len(TEXTS_WITH_SETTINGS) > 10 and len(TEXTS_WITH_COMMANDS) > 5
 
 
 @for_each_text(TEXTS_WITH_NAMES)
-def test_every_variable_option_and_playbook_named_in_a_message_exists(said: MessageText) -> None:
-    assert find_names(said.text) - KNOWN == set()
+def test_every_variable_option_and_playbook_named_in_a_message_exists(message: MessageText) -> None:
+    assert find_names(message.text) - KNOWN == set()
 
 
 @for_each_text(TEXTS_WITH_NAMES)
-def test_a_text_that_names_an_option_also_names_its_playbook_variable(said: MessageText) -> None:
-    names = find_names(said.text)
+def test_a_text_that_names_an_option_also_names_its_playbook_variable(message: MessageText) -> None:
+    names = find_names(message.text)
     variable_sets = [VARIABLES_BY_OPTION[name] for name in names - PLAYBOOKS if VARIABLES_BY_OPTION.get(name)]
     assert [variables for variables in variable_sets if not variables & names] == []
 
 
 @for_each_text(TEXTS_WITH_SETTINGS)
-def test_value_suggested_in_a_message_is_valid_for_its_variable(said: MessageText) -> None:
-    for name, value in SETTING.findall(said.text):
+def test_value_suggested_in_a_message_is_valid_for_its_variable(message: MessageText) -> None:
+    for name, value in SETTING.findall(message.text):
         if name in VARIABLES and value not in (PLACEHOLDER, "ORDINAL"):
             spec = {key: VARIABLES[name][key] for key in ("type", "choices") if key in VARIABLES[name]}
             assert ArgumentSpecValidator({name: spec}).validate({name: value}).error_messages == []
 
 
 @for_each_text(TEXTS_WITH_COMMANDS)
-def test_kubectl_command_in_a_message_is_valid_and_has_a_namespace(said: MessageText) -> None:
-    for command in re.findall(r"kubectl ([^`;]+)", said.text):
+def test_kubectl_command_in_a_message_is_valid_and_has_a_namespace(message: MessageText) -> None:
+    for command in re.findall(r"kubectl ([^`;]+)", message.text):
         verb, kind, *arguments = command.split()
         assert (verb, kind) in KUBECTL, command
         assert KUBECTL_COMMAND_PATTERN.match(f"kubectl {command}"), "the connection flags must be added to it"

@@ -32,7 +32,7 @@ from .awx_assets import (
     parse_assets,
     parse_create_options,
 )
-from .test_names import EXPRESSIONS, VARIABLES, depends, values
+from .test_names import EXPRESSIONS, VARIABLES, depends_on, evaluate_expressions
 
 (WORKFLOW,) = DATA["workflow_job_templates"]
 NIGHTLY = "placement-center backup every night"
@@ -192,7 +192,7 @@ def test_every_playbook_that_uses_an_override_variable_offers_it_in_its_awx_surv
     using = {
         each
         for each in PLAYBOOKS.values()
-        if any(depends(name, variable) for name in list_playbook_expressions(each))
+        if any(depends_on(name, variable) for name in list_playbook_expressions(each))
     }
     assert asking and asking == using - {"schedule"}, "schedule would store the override in its CronJobs"
 
@@ -291,12 +291,14 @@ QUESTIONS = [
 def test_survey_question_sets_a_playbook_variable_and_states_the_playbooks_default(
     playbook: str, question: Object
 ) -> None:
-    dependents = [name for name in list_playbook_expressions(playbook) if depends(name, question["variable"])]
+    dependents = [
+        name for name in list_playbook_expressions(playbook) if depends_on(name, question["variable"])
+    ]
     assert dependents, "the playbook does not use this variable"
     default = "".join(re.findall(r"The default is (\w+)\.$", question["question_description"]))
-    assert convert_to_strings(values(dependents, **{question["variable"]: default})) == convert_to_strings(
-        values(dependents)
-    )
+    assert convert_to_strings(
+        evaluate_expressions(dependents, **{question["variable"]: default})
+    ) == convert_to_strings(evaluate_expressions(dependents))
     assert not question["required"] or default == ""
     if question["type"] == "multiplechoice":
         assert default in question["choices"] or "Empty keeps" in question["question_description"]
@@ -322,7 +324,9 @@ def test_workflow_survey_asks_only_for_variables_of_its_jobs_and_not_for_pc_cana
     playbooks = [PLAYBOOKS[job["playbook"]] for job in JOBS if job["name"] in jobs]
     for variable in asked - {"pc_hosts"} | yaml.safe_load(WORKFLOW["extra_vars"]).keys():
         assert any(
-            depends(name, variable) for playbook in playbooks for name in list_playbook_expressions(playbook)
+            depends_on(name, variable)
+            for playbook in playbooks
+            for name in list_playbook_expressions(playbook)
         ), variable
     assert "pc_canary" not in asked and "pc_image" in asked
 

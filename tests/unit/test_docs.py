@@ -20,7 +20,7 @@ from tests.documented import PAGES, ROOT, RST, find_playbook_commands
 from tools import docs, interface, reference
 from tools.role_options import read_argument_spec, read_module_options
 
-from .plugins.module_utils.cluster.test_evaluation import LIMITS, recorded
+from .plugins.module_utils.cluster.test_evaluation import LIMITS, load_recorded_observation
 
 PLAYBOOKS = {p.stem for p in (ROOT / "playbooks").glob("*.yml")}
 KNOWN_VARIABLES = checking.find_known_variables(p.read_text() for p in (ROOT / "playbooks").rglob("*.yml"))
@@ -171,7 +171,7 @@ def test_the_permissions_page_shows_the_comment_that_explains_each_file() -> Non
 @pytest.mark.parametrize("name, state", SCREENS)
 def test_status_screen_in_the_docs_matches_the_printed_screen(name: str, state: str) -> None:
     block = re.search(rf":name: {name}\n\n((?:    .*\n)+)", (RST / "status.rst").read_text())
-    observed = recorded(state)
+    observed = load_recorded_observation(state)
     printed = [
         strip_backticks(line["text"])
         for line in report.build_status_screen(observed, evaluation.evaluate_health(observed, LIMITS))

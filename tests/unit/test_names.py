@@ -85,7 +85,7 @@ def list_words(expression: str) -> frozenset[str]:
     return words.union(*(list_words(name) for name in words & NAMES.keys()))
 
 
-def depends(expression: str, variable: str) -> bool:
+def depends_on(expression: str, variable: str) -> bool:
     return variable in list_words(expression)
 
 
@@ -109,7 +109,7 @@ def compile_each_template_once() -> t.Iterator[None]:
         yield
 
 
-def values(names: list[str], **given: t.Any) -> dict[str, t.Any]:
+def evaluate_expressions(names: list[str], **given: t.Any) -> dict[str, t.Any]:
     """Evaluate the named expressions with these variables. An omitted value gets its default or is absent."""
     # Ansible copies all variables for each template, so it gets only those that are used.
     used = {word: TRUSTED_NAMES[word] for name in names for word in list_words(name) if word in NAMES}
@@ -121,21 +121,21 @@ def values(names: list[str], **given: t.Any) -> dict[str, t.Any]:
 
 @pytest.mark.parametrize("variable", VARIABLES)
 def test_empty_string_and_null_leave_a_playbook_variable_unset(variable: str) -> None:
-    dependents = [name for name in PUBLIC_EXPRESSIONS if depends(name, variable)]
+    dependents = [name for name in PUBLIC_EXPRESSIONS if depends_on(name, variable)]
     assert dependents, "no expression uses this variable"
-    unset = values(dependents)
+    unset = evaluate_expressions(dependents)
     for empty in ("", None):
-        assert values(dependents, **{variable: empty}) == unset
+        assert evaluate_expressions(dependents, **{variable: empty}) == unset
 
 
 @pytest.mark.parametrize("variable", FLAGS)
 @pytest.mark.parametrize("flag", [False, True])
 def test_every_spelling_of_a_boolean_variable_has_the_same_effect(variable: str, flag: bool) -> None:
-    dependents = [name for name in PUBLIC_EXPRESSIONS if depends(name, variable)]
-    expected = values(dependents, **{variable: flag})
+    dependents = [name for name in PUBLIC_EXPRESSIONS if depends_on(name, variable)]
+    expected = evaluate_expressions(dependents, **{variable: flag})
     for spelling in (str(flag), str(flag).lower(), int(flag), "ny"[flag]):
-        assert values(dependents, **{variable: spelling}) == expected
-    assert values(dependents, **{variable: not flag}) != expected
+        assert evaluate_expressions(dependents, **{variable: spelling}) == expected
+    assert evaluate_expressions(dependents, **{variable: not flag}) != expected
 
 
 NUMBERS = [
@@ -151,7 +151,7 @@ def test_numeric_variable_gets_its_default_if_empty_and_keeps_zero(
     role_variable: str, shared: str, default: str
 ) -> None:
     results = [
-        values([role_variable], **given)[role_variable]
+        evaluate_expressions([role_variable], **given)[role_variable]
         for given in ({}, {shared: ""}, {shared: 0}, {shared: "7"})
     ]
     assert list(map(str, results)) == [default, default, "0", "7"]
@@ -203,7 +203,7 @@ def list_samples(variable: str) -> list[t.Any]:
 
 def evaluate_and_validate(names: list[str], **given: t.Any) -> ValidationResult:
     """Return the values as modules receive them, converted to the specified types."""
-    evaluated = values(names, **given)
+    evaluated = evaluate_expressions(names, **given)
     spec = {name: select_type_keys(ROLE_OPTIONS[name]) for name in evaluated if name in ROLE_OPTIONS}
     return ArgumentSpecValidator({**{name: {"type": "raw"} for name in evaluated}, **spec}).validate(
         evaluated
@@ -238,7 +238,7 @@ def pass_in_survey(_name: str, value: t.Any, _folder: pathlib.Path) -> t.Any:
 
 def evaluate_yaml_samples(variable: str) -> tuple[list[str], list[t.Any]]:
     """Return the expressions that depend on a variable, and their values for each sample passed as YAML."""
-    dependents = [name for name in PUBLIC_EXPRESSIONS if depends(name, variable)]
+    dependents = [name for name in PUBLIC_EXPRESSIONS if depends_on(name, variable)]
     results = [evaluate_and_validate(dependents, **{variable: value}) for value in list_samples(variable)]
     assert not any(each.error_messages for each in results)
 

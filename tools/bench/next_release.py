@@ -30,7 +30,7 @@ MAX_TRIAL_SECONDS = 90
 NAMES: dict[str, t.Callable[[RealCluster], str]] = {
     "version": lambda cluster: cluster.server.next,
     "tag": lambda cluster: support.tag_in_mirror(cluster, cluster.server.next),
-    "digest": lambda cluster: support.name_by_digest(cluster.server.next),
+    "digest": lambda cluster: support.tag_by_digest(cluster.server.next),
 }
 
 

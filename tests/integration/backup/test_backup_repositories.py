@@ -145,13 +145,13 @@ def test_backup_retention_changes_nothing_until_the_storage_allows_deletions(clu
 
 
 def test_undeletable_backup_keeps_its_data_while_another_backup_is_pruned(
-    cluster: Cluster, space: str
+    cluster: Cluster, namespace_name: str
 ) -> None:
     assert not cluster.run_module("pc_apply", storage={}).get("failed")
     s3 = S3(cluster)
 
     def store_snapshot(backup_id: str, kind: str) -> None:
-        tags = f"pc-{kind},pc-id={backup_id},pc-set={space}/{NAME}"
+        tags = f"pc-{kind},pc-id={backup_id},pc-set={namespace_name}/{NAME}"
         assert s3.run_restic("backup", "--tag", tags, "/etc/hostname") == 0  # differs from pod to pod
 
     with s3.route_through_gateway() as gateway:
@@ -167,11 +167,11 @@ def test_undeletable_backup_keeps_its_data_while_another_backup_is_pruned(
         repository = s3.backup_variables["pc_backup_repository"]
         images = {"restic": DEFAULT_RESTIC_IMAGE}
         mover = DataMoverConfig(
-            space, {}, build_pod_security_context(1000), images, {}, repository, f"{NAME}-backup"
+            namespace_name, {}, build_pod_security_context(1000), images, {}, repository, f"{NAME}-backup"
         )
         removal = restic.delete_backups(
             JobRunner(Kube({}), mover, print, Waiter(120)),
-            BackupRef(space, NAME, "new"),
+            BackupRef(namespace_name, NAME, "new"),
             "2000-01-01T00:00:00Z",
             [{"id": "protected"}, {"id": "expired"}],
         )

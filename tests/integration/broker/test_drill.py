@@ -14,7 +14,7 @@ from tests.integration.support.members.messages import call_grpc, encode_field
 from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.restore_runs import list_drill_leftovers
-from tests.integration.trial.support import name_faulty_image
+from tests.integration.trial.support import format_faulty_image_name
 
 from .support import assert_messages_kept, deploy_with_messages
 
@@ -62,7 +62,7 @@ def test_drill_reads_broker_messages_without_connectors_and_tests_an_upgrade(
     assert "10 of 10 sampled" in drill.output and drill.output.count("upgrading test pod") == 4
 
     if not REAL_SERVER:
-        run = members.play("drill", pc_drill_next_image=name_faulty_image("misreads"), **variables)
+        run = members.play("drill", pc_drill_next_image=format_faulty_image_name("misreads"), **variables)
         assert run.failure()["reason"] == "drill_failed" and "were lost" in run.failure()["msg"], run.output
         kubectl("create", "quota", "members-only", "--hard=pods=3", "-n", drill_cluster.namespace)
         run = members.play_successfully("drill", **variables)

@@ -11,7 +11,7 @@ import pytest
 
 from tests.integration.broker.support import assert_messages_kept, publish_messages, read_pod_uids, restore
 from tests.integration.membership.support import KILLED_RUN_OPTIONS, REAL_SERVER, run_successfully
-from tests.integration.support.access.protection import may_delete
+from tests.integration.support.access.protection import can_delete
 from tests.integration.support.cluster import NAME, XFS, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.faults import fill_volume
@@ -103,11 +103,11 @@ def test_recover_rebinds_the_broker_volume_without_restarting_the_members(member
     assert is_guarded(members)
     members.run_module("pc_protect", users=["somebody-else"])
     try:
-        wait_until(lambda: not may_delete(members, "pvc", PVC))
-        assert not may_delete(members, "statefulset", "broker")
+        wait_until(lambda: not can_delete(members, "pvc", PVC))
+        assert not can_delete(members, "statefulset", "broker")
     finally:
         members.run_module("pc_protect", state="absent")
-    wait_until(lambda: may_delete(members, "pvc", PVC))
+    wait_until(lambda: can_delete(members, "pvc", PVC))
     members.play_successfully("broker", pc_broker_action="remove", pc_discard_messages=POD)
     wait_until(lambda: PVC not in kubectl("get", "pvc", "-n", members.namespace))
 

@@ -110,5 +110,5 @@ def test_broker_playbook_adopts_a_user_installed_broker_and_replaces_its_default
     assert "mqtt_published" in output and f"PVC data-{POD} gets a new volume" in output
 
 
-def test_broker_playbook_refuses_a_profile_without_brokers(running):
-    assert running.play("broker").failure()["reason"] == "other_profile"
+def test_broker_playbook_refuses_a_profile_without_brokers(running_cluster):
+    assert running_cluster.play("broker").failure()["reason"] == "other_profile"

@@ -65,7 +65,9 @@ def read_raft_ids(cluster: Cluster) -> list[int]:
     return [cluster.read_raft_metrics(ordinal)["metadata_0"]["id"] for ordinal in range(3)]
 
 
-def test_raft_ids_are_unchanged_by_hibernation_adoption_and_an_upgrade(cluster: Cluster, space: str) -> None:
+def test_raft_ids_are_unchanged_by_hibernation_adoption_and_an_upgrade(
+    cluster: Cluster, namespace_name: str
+) -> None:
     apply_by_hand(cluster)
     assert list(wait_healthy(cluster)["broker"]["meta_addrs"]) == ["1", "2", "3"]
     for playbook in ("hibernate", "wake"):

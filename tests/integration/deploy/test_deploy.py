@@ -13,7 +13,7 @@ from itertools import pairwise
 
 import pytest
 
-from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, ready_since, wait_healthy
+from tests.integration.support.cluster import NAME, Cluster, Object, get_ready_time, kubectl, wait_healthy
 from tests.integration.support.members.raw_grpc import get_key, put_key, read_metrics
 from tests.integration.support.playbooks.upgrade_runs import read_pod_uid
 from tests.phrases import Phrase
@@ -69,7 +69,7 @@ def test_members_start_in_order_as_planned_and_a_second_deploy_writes_nothing(cl
     assert run.exit_code == 0, run.output
     pods = [cluster.get("pod", name) for name in PODS]
     for earlier, later in pairwise(pods):
-        assert datetime.fromisoformat(later["metadata"]["creationTimestamp"]) >= ready_since(earlier)
+        assert datetime.fromisoformat(later["metadata"]["creationTimestamp"]) >= get_ready_time(earlier)
     assert watch.samples > 10 and watch.double_leaders == [], "no raft group ever has two leaders"
     health = run.last_result("pc_health")
     assert health["healthy"] and health["restart_safe"] == [0, 1, 2]
@@ -98,33 +98,33 @@ def read_pv_names(cluster: Cluster) -> dict[str, str]:
     return {c["metadata"]["name"]: c["spec"]["volumeName"] for c in cluster.get("pvc")["items"]}
 
 
-def test_deleted_pod_reuses_its_pvc_and_rejoins_as_a_follower(running: Cluster) -> None:
+def test_deleted_pod_reuses_its_pvc_and_rejoins_as_a_follower(running_cluster: Cluster) -> None:
     before, applied_indexes, pv_names = (
-        wait_healthy(running),
-        read_applied_indexes(running, 2),
-        read_pv_names(running),
+        wait_healthy(running_cluster),
+        read_applied_indexes(running_cluster, 2),
+        read_pv_names(running_cluster),
     )
     leader = before["groups"][0]["leader"]
     victim = next(o for o in (2, 1) if o != leader)
-    kubectl("delete", "pod", f"{NAME}-{victim}", "-n", running.namespace)
-    after = wait_healthy(running)
-    assert read_pv_names(running) == pv_names
+    kubectl("delete", "pod", f"{NAME}-{victim}", "-n", running_cluster.namespace)
+    after = wait_healthy(running_cluster)
+    assert read_pv_names(running_cluster) == pv_names
     assert after["members"][victim]["uid"] != before["members"][victim]["uid"]
     assert after["members"][victim]["roles"] == dict.fromkeys(applied_indexes, "Follower")
-    assert all(read_applied_indexes(running, victim)[g] >= i for g, i in applied_indexes.items())
+    assert all(read_applied_indexes(running_cluster, victim)[g] >= i for g, i in applied_indexes.items())
 
 
 @pytest.mark.core
 @pytest.mark.gate
-def test_all_pods_deleted_at_once_come_back_with_their_data_and_one_leader(running: Cluster) -> None:
-    key = write_value(running, "all-at-once")
-    pv_names = read_pv_names(running)
-    kubectl("delete", "pod", *PODS, "-n", running.namespace)
-    after = wait_healthy(running)
-    assert read_pv_names(running) == pv_names
+def test_all_pods_deleted_at_once_come_back_with_their_data_and_one_leader(running_cluster: Cluster) -> None:
+    key = write_value(running_cluster, "all-at-once")
+    pv_names = read_pv_names(running_cluster)
+    kubectl("delete", "pod", *PODS, "-n", running_cluster.namespace)
+    after = wait_healthy(running_cluster)
+    assert read_pv_names(running_cluster) == pv_names
     assert all(g["leader"] is not None for g in after["groups"]) and after["restart_safe"] == [0, 1, 2]
     for ordinal in range(3):
-        assert read_value(running, ordinal, key) == "all-at-once"
+        assert read_value(running_cluster, ordinal, key) == "all-at-once"
 
 
 def write_value(cluster: Cluster, value: str) -> str:

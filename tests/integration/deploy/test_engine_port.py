@@ -58,7 +58,7 @@ def deploy_with_implicit_settings(cluster: Cluster) -> None:
 
 @pytest.mark.core
 def test_deploy_corrects_the_engine_port_in_an_existing_network_policy_without_a_restart(
-    cluster: Cluster, space: str
+    cluster: Cluster, namespace_name: str
 ) -> None:
     deploy_with_implicit_settings(cluster)
 

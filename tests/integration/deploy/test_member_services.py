@@ -108,8 +108,10 @@ def test_existing_cluster_switches_to_member_services_despite_killed_runs_and_sw
     assert list_member_services(cluster) == []
 
 
-def test_taken_service_name_warns_on_a_new_cluster_and_blocks_a_switch_to_member_services(cluster, space):
-    kubectl("create", "service", "clusterip", f"{NAME}-member-2", "--tcp=80", "-n", space)
+def test_taken_service_name_warns_on_a_new_cluster_and_blocks_a_switch_to_member_services(
+    cluster, namespace_name
+):
+    kubectl("create", "service", "clusterip", f"{NAME}-member-2", "--tcp=80", "-n", namespace_name)
     output = deploy(cluster).output
     assert STALL in output and f"{NAME}-member-2" in output
     assert_names_resolve_to(cluster, "pod")
@@ -118,8 +120,8 @@ def test_taken_service_name_warns_on_a_new_cluster_and_blocks_a_switch_to_member
     failure = cluster.play("deploy", **V0_4, pc_member_services=True).failure()
     assert (failure["reason"], failure["changed"]) == ("service_name_taken", False)
 
-    kubectl("delete", "service", f"{NAME}-member-2", "-n", space)
-    kubectl("create", "quota", "few", "--hard=services=4", "-n", space)
+    kubectl("delete", "service", f"{NAME}-member-2", "-n", namespace_name)
+    kubectl("create", "quota", "few", "--hard=services=4", "-n", namespace_name)
     wait_until(lambda: cluster.get("resourcequota", "few")["status"].get("used"))
     failure = cluster.play("deploy", **V0_4, pc_member_services=True).failure()
     assert (failure["reason"], failure["changed"]) == ("quota_exceeded", False)

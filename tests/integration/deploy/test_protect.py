@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from tests.integration.support.access.operator_account import Operator, load_documented_roles
-from tests.integration.support.access.protection import may_delete
+from tests.integration.support.access.protection import can_delete
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks import restore_runs
@@ -26,11 +26,11 @@ def test_protected_cluster_can_be_deleted_only_by_destroy_with_an_allowed_accoun
 
     assert cluster.play("deploy", "--check", pc_protect=True).last_result("pc_protect")["changed"]
     deploy_cluster(cluster, pc_protect=True)
-    wait_until(lambda: not may_delete(cluster, "statefulset", NAME))
-    assert not may_delete(cluster, "pvc", f"data-{NAME}-1")
-    assert not may_delete(cluster, "namespace", cluster.namespace)
-    assert not may_delete(cluster, "--raw", f"/api/v1/namespaces/{cluster.namespace}/persistentvolumeclaims")
-    assert may_delete(cluster, "pod", f"{NAME}-1")
+    wait_until(lambda: not can_delete(cluster, "statefulset", NAME))
+    assert not can_delete(cluster, "pvc", f"data-{NAME}-1")
+    assert not can_delete(cluster, "namespace", cluster.namespace)
+    assert not can_delete(cluster, "--raw", f"/api/v1/namespaces/{cluster.namespace}/persistentvolumeclaims")
+    assert can_delete(cluster, "pod", f"{NAME}-1")
     for users in ([], [f"system:serviceaccount:{cluster.namespace}:operator"]):
         assert not cluster.run_module("pc_protect", users=users)["changed"]
 

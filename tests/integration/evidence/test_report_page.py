@@ -19,7 +19,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.m
 )
 
 from tests.integration.support.services.browser import Browser, Tab
-from tests.reports import ALL, content, contrast, drawn, poisoned, said
+from tests.reports import (
+    SAMPLE_RECEIPT_NAMES,
+    build_report_content,
+    compute_contrast_ratio,
+    inject_markup,
+    load_operation_report,
+    load_sample_json,
+)
 
 OUTPUT = pathlib.Path(__file__).parents[3] / "tests/output/report"
 SCREENS = [(1280, False), (1280, True), (390, False), (390, True), (890, False)]
@@ -75,19 +82,25 @@ def files(tmp_path_factory: pytest.TempPathFactory) -> dict[str, pathlib.Path]:
     """Write each kind of page and its SVG picture, and return the paths. "held" shows a stopped update."""
     folder = tmp_path_factory.mktemp("pages")
     hostile_operations = [
-        operation for operation in (parse_receipt(poisoned(said(name))) for name in ALL) if operation
+        operation
+        for operation in (
+            parse_receipt(inject_markup(load_sample_json(name))) for name in SAMPLE_RECEIPT_NAMES
+        )
+        if operation
     ]
     contents_by_name = {
-        "all": content(*ALL),
-        "held": content("hold", "update"),
+        "all": build_report_content(*SAMPLE_RECEIPT_NAMES),
+        "held": build_report_content("hold", "update"),
         "hostile": (
-            content()._replace(
+            build_report_content()._replace(
                 operations=hostile_operations,
-                backups=[parse_backup(poisoned(backup)) for backup in said("backups")],
+                backups=[parse_backup(inject_markup(backup)) for backup in load_sample_json("backups")],
                 title="x" * 300,
             )
         ),
-        "empty": content()._replace(backups=None, backups_error="forbidden: may not list configmaps"),
+        "empty": build_report_content()._replace(
+            backups=None, backups_error="forbidden: may not list configmaps"
+        ),
     }
     paths = {}
     for name, report_content in contents_by_name.items():
@@ -128,7 +141,7 @@ def assert_page_is_readable(tab: Tab, url: str, width: int) -> list[dict[str, t.
     assert texts
     for each in texts:
         assert each["box"][0] >= -1 and each["box"][2] <= width + 1, each
-        assert contrast(parse_rgb(each["colour"]), parse_rgb(each["behind"])) >= 4.5, each
+        assert compute_contrast_ratio(parse_rgb(each["colour"]), parse_rgb(each["behind"])) >= 4.5, each
         assert each["size"] >= MIN_FONT_PIXELS, each
     assert find_overlapping_texts(texts) == []
     return texts
@@ -153,7 +166,7 @@ def test_report_timelines_show_every_member_lane_and_phase_at_each_screen_width(
     tab = Tab(browser, files["all"].as_uri(), width, dark)
     texts = [text for text in tab.evaluate(VISIBLE_TEXTS_SCRIPT) if text["svg"] >= 0]
     for name in ("rollback", "hold", "update"):
-        for ordinal in drawn(name).member_ordinals:
+        for ordinal in load_operation_report(name).member_ordinals:
             lanes = [text for text in texts if text["words"] == f"placement-center-{ordinal}"]
             assert len(lanes) == 3, "one lane per operation, and the alternative drawing is hidden"
     assert len([text for text in texts if text["words"] == "Write probe"]) == 3
@@ -162,7 +175,9 @@ def test_report_timelines_show_every_member_lane_and_phase_at_each_screen_width(
         " && b.height).length"
     )
     assert tab.evaluate(count_visible_phases_script) >= sum(
-        len(step.phases) for name in ("rollback", "hold", "update") for step in drawn(name).steps
+        len(step.phases)
+        for name in ("rollback", "hold", "update")
+        for step in load_operation_report(name).steps
     )
     background = parse_rgb(tab.evaluate("getComputedStyle(document.body).backgroundColor"))
     assert (sum(background) < 300) is dark

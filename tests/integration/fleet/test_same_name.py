@@ -66,12 +66,12 @@ def test_pushgateway_keeps_separate_metrics_for_clusters_with_the_same_name(
 
 
 def test_status_runs_for_clusters_with_the_same_name_write_separate_metrics_files(
-    play: Play, space: str, tmp_path: pathlib.Path
+    play: Play, namespace_name: str, tmp_path: pathlib.Path
 ) -> None:
     for host in ("europe", "asia"):
         run = play("status", host, pc_metrics_dest=f"{tmp_path}/new/")
         assert run.exit_code == 0, run.output
-        text = (tmp_path / f"new/placement-center_{space}_{NAME}_{host}.prom").read_text()
+        text = (tmp_path / f"new/placement-center_{namespace_name}_{NAME}_{host}.prom").read_text()
         assert set(re.findall(r'inventory_host="(\w+)"', text)) == {host}
 
 
@@ -108,19 +108,26 @@ def test_same_output_path_for_two_clusters_is_refused_and_a_path_per_host_works(
 
 @pytest.mark.parametrize(("playbook", "suffix"), [("report", ".html"), ("evidence", "-*.tar.gz")])
 def test_clusters_with_the_same_name_get_separate_report_and_support_bundle_files(
-    play: Play, space: str, playbook: str, suffix: str, tmp_path: pathlib.Path
+    play: Play, namespace_name: str, playbook: str, suffix: str, tmp_path: pathlib.Path
 ) -> None:
     run = play(playbook, **{f"pc_{playbook}_dest": str(tmp_path)})
     assert run.exit_code == 0, run.output
-    assert [len(list(tmp_path.glob(f"{space}-{NAME}{site}{suffix}"))) for site in ("", "_*")] == [1, 1]
+    assert [len(list(tmp_path.glob(f"{namespace_name}-{NAME}{site}{suffix}"))) for site in ("", "_*")] == [
+        1,
+        1,
+    ]
 
 
 def test_clusters_with_the_same_name_get_separate_receipt_folders(
-    space: str, asia_connection: Object, tmp_path: pathlib.Path
+    namespace_name: str, asia_connection: Object, tmp_path: pathlib.Path
 ) -> None:
-    receipt = Receipt("upgrade", NAME, space, 1_800_000_000.0, None, "done")
+    receipt = Receipt("upgrade", NAME, namespace_name, 1_800_000_000.0, None, "done")
     first, second, repeated = (
         pathlib.Path(save_receipt(Kube(each), receipt, str(tmp_path))[0])
         for each in ({}, asia_connection, {})
     )
-    assert first == repeated and first.parent == tmp_path / space / NAME != second.parent and second.is_file()
+    assert (
+        first == repeated
+        and first.parent == tmp_path / namespace_name / NAME != second.parent
+        and second.is_file()
+    )

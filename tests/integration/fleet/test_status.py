@@ -37,7 +37,9 @@ def build_kubeconfig(server: socket.socket) -> Object:
 
 
 @pytest.fixture
-def run_fleet(running: Cluster, tmp_path: pathlib.Path) -> t.Iterator[t.Callable[..., PlaybookResult]]:
+def run_fleet(
+    running_cluster: Cluster, tmp_path: pathlib.Path
+) -> t.Iterator[t.Callable[..., PlaybookResult]]:
     """Yield a function that runs the playbook on an inventory of working and failing hosts."""
     password, vaulted, inventory = (tmp_path / name for name in ("password", "vaulted", "hosts.json"))
     password.write_text("vault password")
@@ -68,19 +70,19 @@ def run_fleet(running: Cluster, tmp_path: pathlib.Path) -> t.Iterator[t.Callable
             "hanging": {"pc_kubeconfig": build_kubeconfig(hanging), "pc_request_timeout": 2},
             "refusing": {"pc_kubeconfig": json.dumps(build_kubeconfig(refusing))},
         }
-        shared = {"pc_namespace": running.namespace, "pc_min_free_percent": 0}
+        shared = {"pc_namespace": running_cluster.namespace, "pc_min_free_percent": 0}
         inventory.write_text(json.dumps({"all": {"hosts": hosts, "vars": shared}}))
 
         def run(*flags: str, **variables: t.Any) -> PlaybookResult:
             files = ("-i", str(inventory), "--vault-password-file", str(password))
-            return running.play("fleet", *files, *flags, quick=False, pc_hosts="all", **variables)
+            return running_cluster.play("fleet", *files, *flags, quick=False, pc_hosts="all", **variables)
 
         yield run
 
 
 @pytest.mark.core
 def test_fleet_reports_each_host_as_a_table_row_as_json_and_as_openmetrics(
-    run_fleet: t.Callable[..., PlaybookResult], running: Cluster, tmp_path: pathlib.Path
+    run_fleet: t.Callable[..., PlaybookResult], running_cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     table_run = run_fleet("-vvv")
     assert table_run.exit_code == 0 and table_run.changed == 0, table_run.output
@@ -88,7 +90,9 @@ def test_fleet_reports_each_host_as_a_table_row_as_json_and_as_openmetrics(
     assert sum(task["action"].endswith("pc_fleet") for task in table_run.tasks) == 1
     rows = [line.split() for line in table_run.output.partition("\nHOST ")[2].splitlines()[1:10]]
     assert [(row[0], row[2], row[5].rstrip(":")) for row in rows[:7]] == EXPECTED_ROWS
-    assert [rows[0][1], rows[3][1]] == [f"{running.namespace}/{name}" for name in ("missing", "misspelled")]
+    assert [rows[0][1], rows[3][1]] == [
+        f"{running_cluster.namespace}/{name}" for name in ("missing", "misspelled")
+    ]
     assert [(row[0], row[3]) for row in rows[7:]] == [("relative", "3/3"), ("vaulted", "3/3")]
     assert "?" not in {row[4] for row in rows[7:]}, "the backups were read"
 
@@ -104,7 +108,7 @@ def test_fleet_reports_each_host_as_a_table_row_as_json_and_as_openmetrics(
     run = run_fleet("--limit", "relative,refusing", pc_status_format="openmetrics", pc_metrics_dest=str(dest))
     assert run.exit_code == 0 and "\nHOST " not in run.output, run.output
     for host, value in (("relative", 1), ("refusing", 0)):
-        labels = f'inventory_host="{host}",namespace="{running.namespace}",statefulset="{NAME}"'
+        labels = f'inventory_host="{host}",namespace="{running_cluster.namespace}",statefulset="{NAME}"'
         assert f"placement_center_status_success{{{labels}}} {value}\n" in dest.read_text()
 
 

@@ -13,7 +13,7 @@ from tests.integration.support.playbooks.call_health import probe_health
 OPTIONS = {"assume_stable": True, "must_pass": True, "min_free_percent": 0, "wait_timeout": 300}
 
 
-def test_an_api_request_that_times_out_does_not_start_the_stability_wait(running: Cluster) -> None:
+def test_an_api_request_that_times_out_does_not_start_the_stability_wait(running_cluster: Cluster) -> None:
     node_requests, has_ended = [], threading.Event()
 
     def withhold_first_node(path: str, _response: Object) -> None:
@@ -23,13 +23,13 @@ def test_an_api_request_that_times_out_does_not_start_the_stability_wait(running
                 has_ended.wait()
 
     with faulty_api_proxy(edit=withhold_first_node) as (connection, _faults):
-        health = probe_health(running.namespace, stable_seconds=200, **OPTIONS, **connection)
+        health = probe_health(running_cluster.namespace, stable_seconds=200, **OPTIONS, **connection)
         has_ended.set()
     assert health["healthy"] and len(node_requests) > 1, "the check was repeated"
     assert health["waited_seconds"] < 200
 
 
-def test_initially_unready_pod_starts_the_stability_wait(running: Cluster) -> None:
+def test_initially_unready_pod_starts_the_stability_wait(running_cluster: Cluster) -> None:
     has_edited = threading.Event()
 
     def mark_pod_unready_once(path: str, response: Object) -> None:
@@ -39,5 +39,5 @@ def test_initially_unready_pod_starts_the_stability_wait(running: Cluster) -> No
                 condition["status"] = "False" if condition["type"] == "Ready" else condition["status"]
 
     with faulty_api_proxy(edit=mark_pod_unready_once) as (connection, _faults):
-        health = probe_health(running.namespace, stable_seconds=15, **OPTIONS, **connection)
+        health = probe_health(running_cluster.namespace, stable_seconds=15, **OPTIONS, **connection)
     assert health["healthy"] and health["waited_seconds"] >= 15

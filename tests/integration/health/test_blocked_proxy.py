@@ -29,7 +29,7 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
 from tests.integration.support.members.member_processes import read_node_ip
 from tests.integration.support.playbooks.backup_runs import create_backup
-from tests.integration.support.playbooks.call_health import probe_health, reason_codes_with_members
+from tests.integration.support.playbooks.call_health import get_reason_codes_with_members, probe_health
 from tests.integration.support.playbooks.health_cases import TOLERANT_PROBES, poll_until_healthy, write_key
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, read_pod_uid
 
@@ -124,7 +124,7 @@ def check_playbooks_work_through_port_forwards(
     ):
         with fault:  # both paths fail, so the member is at fault and the policy is not blamed
             reported = wait_until(
-                lambda: reason_codes_with_members(probe_health(cluster.namespace)),
+                lambda: get_reason_codes_with_members(probe_health(cluster.namespace)),
                 lambda reported, code=code: (code, 2) in reported,
             )
         assert ("proxy_blocked", None) not in reported
@@ -139,7 +139,7 @@ def check_playbooks_work_through_port_forwards(
         print(f"a full health check took {health['seconds']:.1f} s: {find_warning(health, 'proxy_blocked')}")
         with faults.suspend_members(cluster, 0, 1, 2):
             hung = probe_health(cluster.namespace)
-        assert reason_codes_with_members(hung) == {("no_answer", ordinal) for ordinal in range(3)}
+        assert get_reason_codes_with_members(hung) == {("no_answer", ordinal) for ordinal in range(3)}
         poll_until_healthy(cluster)
 
         assert create_backup(cluster)["level"] == 2

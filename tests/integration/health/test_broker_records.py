@@ -20,7 +20,7 @@ from tests.integration.support.playbooks.backup_runs import (
     read_verified_manifest,
     run_backup,
 )
-from tests.integration.support.playbooks.call_health import probe_health, reason_codes_with_members
+from tests.integration.support.playbooks.call_health import get_reason_codes_with_members, probe_health
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.replace_runs import find_member_pvc, run_replace
 
@@ -77,7 +77,9 @@ def test_health_finds_missing_sessions_and_offsets_and_the_snapshot_install_is_r
 
     def is_missing_both(result: Object) -> bool:
         missing = [(m["content"] or {}).get("missing") for m in result["members"]]
-        return missing == [0, 0, 2] and reason_codes_with_members(result) == {("content_missing", FOLLOWER)}
+        return missing == [0, 0, 2] and get_reason_codes_with_members(result) == {
+            ("content_missing", FOLLOWER)
+        }
 
     wait_until(lambda: probe_cluster_health(cluster, kubeconfig=observer_kubeconfig), is_missing_both)
     run_backup(cluster, "--check", pc_ordinal=FOLLOWER)

@@ -19,7 +19,7 @@ from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, kubectl, wait_healthy
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
-from tests.integration.support.playbooks.call_health import probe_health, reason_codes_with_members
+from tests.integration.support.playbooks.call_health import get_reason_codes_with_members, probe_health
 from tests.integration.support.playbooks.replace_runs import find_member_pvc
 from tests.integration.support.playbooks.runbook import Runbook
 from tests.integration.support.playbooks.upgrade_runs import read_annotation, read_pod_uid
@@ -58,7 +58,7 @@ def test_recreated_pvc_is_reported_as_claim_unknown_until_deploy_has_compared_it
     kubectl("delete", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace)
     health = wait_until(
         lambda: probe_health(cluster.namespace),
-        lambda health: reason_codes_with_members(health) == {("claim_unknown", ordinal)},
+        lambda health: get_reason_codes_with_members(health) == {("claim_unknown", ordinal)},
         90,
     )
     (reason,) = health["reasons"]
@@ -109,7 +109,7 @@ def check_only_a_user_can_accept_a_majority_of_unknown_volumes(cluster: Cluster)
     other_record = {name: [uid, f"{volume}-before"] for name, (uid, volume) in original_record.items()}
     record = f"placement-center.robustmq.io/claims={json.dumps(other_record)}"
     kubectl("annotate", "statefulset", NAME, "-n", cluster.namespace, "--overwrite", record)
-    assert reason_codes_with_members(probe_health(cluster.namespace)) == {
+    assert get_reason_codes_with_members(probe_health(cluster.namespace)) == {
         ("claim_unknown", o) for o in range(3)
     }
 

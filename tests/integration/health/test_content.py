@@ -20,7 +20,7 @@ from tests.integration.support.members.elections import make_leader
 from tests.integration.support.members.faults import suspend_until_log_is_purged
 from tests.integration.support.members.raw_grpc import MemberConnection, get_key
 from tests.integration.support.playbooks.backup_runs import UNFROZEN_SNAPSHOTS, expect_backup_failure
-from tests.integration.support.playbooks.call_health import probe_health, reason_codes_with_members
+from tests.integration.support.playbooks.call_health import get_reason_codes_with_members, probe_health
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.replace_runs import find_member_pvc, run_replace
 from tests.integration.support.playbooks.upgrade_runs import read_pod_uid, run_upgrade
@@ -85,7 +85,7 @@ def test_member_with_records_missing_after_a_snapshot_install_is_reported_and_re
 
     def is_incomplete_without_lag(health: Object) -> bool:
         members = {m["ordinal"]: m for m in health["members"]}
-        return ("content_missing", incomplete) in reason_codes_with_members(health) and (
+        return ("content_missing", incomplete) in get_reason_codes_with_members(health) and (
             members[incomplete]["lags"] == members[leader]["lags"]
         )
 
@@ -95,7 +95,7 @@ def test_member_with_records_missing_after_a_snapshot_install_is_reported_and_re
     assert members[incomplete]["content"]["missing"] > 100 and members[leader]["content"]["missing"] == 0
     assert health["restart_safe"] == [incomplete], "both complete members must keep running"
     assert "content_missing" not in {
-        code for code, _member in reason_codes_with_members(probe(content="off"))
+        code for code, _member in get_reason_codes_with_members(probe(content="off"))
     }
 
     old_pv = find_member_pvc(cluster, incomplete)["spec"]["volumeName"]
@@ -134,7 +134,7 @@ def test_leader_with_missing_records_is_reported_blocks_operations_and_is_repair
     incomplete, _leader = make_follower_miss_records(
         cluster, wait_until(probe, lambda health: bool(health["healthy"]))
     )
-    wait_until(probe, lambda health: ("content_missing", incomplete) in reason_codes_with_members(health))
+    wait_until(probe, lambda health: ("content_missing", incomplete) in get_reason_codes_with_members(health))
     make_leader(cluster, incomplete)
     wait_until(
         probe,
@@ -143,7 +143,7 @@ def test_leader_with_missing_records_is_reported_blocks_operations_and_is_repair
     other = min(set(cluster.ordinals) - {incomplete})
 
     report = wait_until(
-        probe, lambda health: ("content_missing", incomplete) in reason_codes_with_members(health)
+        probe, lambda health: ("content_missing", incomplete) in get_reason_codes_with_members(health)
     )
     missing_by_member = {m["ordinal"]: m["content"]["missing"] for m in report["members"]}
     assert (

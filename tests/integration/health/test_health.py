@@ -40,29 +40,29 @@ def test_health_wait_that_times_out_fails_with_the_reason_code(cluster: Cluster)
 
 @pytest.mark.core
 @pytest.mark.gate
-def test_health_reports_each_fault_of_a_running_member_with_its_reason_code(running: Cluster) -> None:
+def test_health_reports_each_fault_of_a_running_member_with_its_reason_code(running_cluster: Cluster) -> None:
     """Inject, in turn on one cluster, the five cases in which a running process is not a working service."""
-    initial_health = wait_healthy(running)
+    initial_health = wait_healthy(running_cluster)
     assert initial_health["requests"] <= 12 + 3 * 3 and initial_health["restart_safe"] == [0, 1, 2]
-    set_fault(running, 2, "disk_full")
-    health = wait_for_reason_codes(running, {"storage_error"})
+    set_fault(running_cluster, 2, "disk_full")
+    health = wait_for_reason_codes(running_cluster, {"storage_error"})
     assert {r["member"] for r in health["reasons"] if r["code"] == "storage_error"} == {2}
     assert 0 not in health["restart_safe"] and 1 not in health["restart_safe"]
-    set_fault(running, 2, "clear", "all")
-    wait_healthy(running)
-    set_fault(running, 2, "peers_lost")
-    wait_for_reason_codes(running, {"cluster_disconnected"})
-    set_fault(running, 2, "clear", "all")
-    wait_healthy(running)
-    set_fault(running, 2, "unresponsive")
-    wait_for_reason_codes(running, {"process_unresponsive"})
-    set_fault(running, 2, "clear", "all")
-    wait_healthy(running)
-    set_fault(running, 2, "deadlock")
+    set_fault(running_cluster, 2, "clear", "all")
+    wait_healthy(running_cluster)
+    set_fault(running_cluster, 2, "peers_lost")
+    wait_for_reason_codes(running_cluster, {"cluster_disconnected"})
+    set_fault(running_cluster, 2, "clear", "all")
+    wait_healthy(running_cluster)
+    set_fault(running_cluster, 2, "unresponsive")
+    wait_for_reason_codes(running_cluster, {"process_unresponsive"})
+    set_fault(running_cluster, 2, "clear", "all")
+    wait_healthy(running_cluster)
+    set_fault(running_cluster, 2, "deadlock")
     # The check runs in this process, so that Ansible's start is not counted.
-    health = probe_health(running.namespace, request_timeout=3)
+    health = probe_health(running_cluster.namespace, request_timeout=3)
     assert "no_answer" in get_reason_codes(health) and health["seconds"] < 15
-    kubectl("delete", "pod", f"{NAME}-2", "-n", running.namespace, "--grace-period=1")
+    kubectl("delete", "pod", f"{NAME}-2", "-n", running_cluster.namespace, "--grace-period=1")
 
 
 def test_crashing_container_ends_the_deploy_wait_with_its_exit_code(cluster: Cluster) -> None:

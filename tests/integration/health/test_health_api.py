@@ -23,9 +23,9 @@ from tests.integration.support.cluster import Cluster, Object, kubectl
 from tests.integration.support.members.faults import inject_fault
 from tests.integration.support.playbooks.call_health import (
     build_health_context,
+    get_reason_codes,
+    get_reason_codes_with_members,
     probe_health,
-    reason_codes,
-    reason_codes_with_members,
     run_health_check,
 )
 from tests.integration.support.playbooks.health_cases import poll_until_healthy
@@ -39,21 +39,21 @@ API_FAULTS: tuple[Object, ...] = (
 REPEAT_COUNT = 10
 
 
-def test_slow_or_failing_api_server_does_not_change_the_health_result(running: Cluster) -> None:
+def test_slow_or_failing_api_server_does_not_change_the_health_result(running_cluster: Cluster) -> None:
     """A healthy cluster is always reported healthy, and an unhealthy cluster never is."""
     for api_fault in API_FAULTS:
         with faulty_api_proxy(**api_fault) as (options, proxy):
             for _attempt in range(
                 3 if "failure_rate" not in api_fault and "disconnect_rate" not in api_fault else REPEAT_COUNT
             ):
-                health = probe_health(running.namespace, **options)
+                health = probe_health(running_cluster.namespace, **options)
                 assert health["healthy"], (api_fault, health.get("msg") or health["summary"])
             print(
                 api_fault,
                 f"{proxy.disrupted_requests} of {proxy.requests} requests disrupted;"
                 f" the last check took {health['seconds']:.1f} s",
             )
-    with inject_fault(running, 2, "never_ready"):
+    with inject_fault(running_cluster, 2, "never_ready"):
         for api_fault in API_FAULTS:
             with faulty_api_proxy(**api_fault) as (options, proxy):
                 for _attempt in range(
@@ -61,17 +61,17 @@ def test_slow_or_failing_api_server_does_not_change_the_health_result(running: C
                     if "failure_rate" not in api_fault and "disconnect_rate" not in api_fault
                     else REPEAT_COUNT
                 ):
-                    health = probe_health(running.namespace, **options)
-                    assert not health["healthy"] and reason_codes(health) & {
+                    health = probe_health(running_cluster.namespace, **options)
+                    assert not health["healthy"] and get_reason_codes(health) & {
                         "raft_not_ready",
                         "unreachable",
                     }, (
                         api_fault,
                         health,
                     )
-    poll_until_healthy(running)
-    check_node_problems_are_reported(running)
-    check_bad_credentials_are_reported(running)
+    poll_until_healthy(running_cluster)
+    check_node_problems_are_reported(running_cluster)
+    check_bad_credentials_are_reported(running_cluster)
 
 
 def check_node_problems_are_reported(cluster: Cluster) -> None:
@@ -101,9 +101,9 @@ def check_node_problems_are_reported(cluster: Cluster) -> None:
     ):
         with faulty_api_proxy(edit=edit) as (options, _proxy):
             health = probe_health(cluster.namespace, **options)
-        assert reason_codes_with_members(health) == {(code, m) for m in members}, (
+        assert get_reason_codes_with_members(health) == {(code, m) for m in members}, (
             code,
-            reason_codes_with_members(health),
+            get_reason_codes_with_members(health),
         )
 
 
@@ -200,19 +200,19 @@ class PodChurn(threading.Thread):
 
 @pytest.mark.long
 def test_healthy_cluster_is_reported_healthy_500_times_while_unrelated_pods_come_and_go(
-    running: Cluster,
+    running_cluster: Cluster,
 ) -> None:
-    churn = PodChurn(running, poll_until_healthy(running)["rollout"]["image"])
+    churn = PodChurn(running_cluster, poll_until_healthy(running_cluster)["rollout"]["image"])
     churn.start()
     # Every tenth check opens new connections. This resembles a module run, at half the cost.
     results = [
         run_health_check(ctx)
-        for ctx in (build_health_context(running.namespace) for _context in range(50))
+        for ctx in (build_health_context(running_cluster.namespace) for _context in range(50))
         for _call in range(10)
     ]
     churn.stop_event.set()
     churn.join()
-    kubectl("delete", "deployment,job", "--all", "--cascade=foreground", "-n", running.namespace)
+    kubectl("delete", "deployment,job", "--all", "--cascade=foreground", "-n", running_cluster.namespace)
     false_alarms = [health.get("msg") or health["summary"] for health in results if not health["healthy"]]
     durations = sorted(health["seconds"] for health in results)
     print(f"median {durations[250]:.3f} s, slowest {durations[-1]:.3f} s, {churn.rounds} rounds of pod churn")

@@ -24,7 +24,7 @@ from tests.integration.support.members.faults import (
     suspend_members,
 )
 from tests.integration.support.members.raw_grpc import put_key
-from tests.integration.support.playbooks.call_health import probe_health, reason_codes
+from tests.integration.support.playbooks.call_health import get_reason_codes, probe_health
 from tests.integration.support.playbooks.health_cases import (
     ELECTION_CODES,
     TOLERANT_PROBES,
@@ -285,7 +285,7 @@ def check_hanging_members_cost_one_timeout(cluster: Cluster) -> None:
     for ordinals in ((2,), (0, 1, 2)):
         with suspend_members(cluster, *ordinals):
             health = probe_health(cluster.namespace, request_timeout=3)
-        assert not health["healthy"] and "no_answer" in reason_codes(health)
+        assert not health["healthy"] and "no_answer" in get_reason_codes(health)
         assert health["seconds"] < 2 * 3, "the members were not queried in parallel"
 
 

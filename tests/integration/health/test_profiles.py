@@ -16,14 +16,14 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.faults import fill_volume, isolate_members, suspend_members
 from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.playbooks.call_health import (
+    get_reason_codes,
+    get_reason_codes_with_members,
     probe_health,
-    reason_codes,
-    reason_codes_with_members,
 )
 
 
-def test_faults_have_the_same_codes_on_the_default_profile(running: Cluster) -> None:
-    check_fault_codes(running, "contract", groups=1)
+def test_faults_have_the_same_codes_on_the_default_profile(running_cluster: Cluster) -> None:
+    check_fault_codes(running_cluster, "contract", groups=1)
 
 
 @pytest.mark.parametrize(
@@ -58,29 +58,29 @@ def check_fault_codes(cluster: Cluster, profile: str, groups: int) -> None:
 
     with suspend_members(cluster, follower):
         hung = probe()
-        assert ("no_answer", follower) in reason_codes_with_members(hung) and hung["writes_possible"]
+        assert ("no_answer", follower) in get_reason_codes_with_members(hung) and hung["writes_possible"]
         assert not {leader, other} & set(hung["restart_safe"]), "the majority needs both remaining members"
     wait_until(probe, is_healthy)
 
     with isolate_members(cluster, follower, except_node=True):
         isolated = wait_until(
-            probe, lambda health: ("leaders_differ", follower) in reason_codes_with_members(health)
+            probe, lambda health: ("leaders_differ", follower) in get_reason_codes_with_members(health)
         )
         assert isolated["writes_possible"] and leader not in isolated["restart_safe"]
     wait_until(probe, is_healthy)
 
     with fill_volume(find_data_dir(cluster, follower)):
-        wait_until(probe, lambda health: ("volume_full", follower) in reason_codes_with_members(health))
+        wait_until(probe, lambda health: ("volume_full", follower) in get_reason_codes_with_members(health))
     wait_until(probe, is_healthy)
 
     leader = probe()["groups"][0]["leader"]
     with suspend_members(cluster, leader):
         leader_down = probe()
-        assert ("no_answer", leader) in reason_codes_with_members(leader_down)
+        assert ("no_answer", leader) in get_reason_codes_with_members(leader_down)
         if (
             leader_down["groups"][0]["leader"] is None
         ):  # on a busy machine, the election can end before the check
-            assert "no_leader" in reason_codes(leader_down)
+            assert "no_leader" in get_reason_codes(leader_down)
             assert leader_down["restart_safe"] == [] and not leader_down["writes_possible"]
         assert leader_down["groups"][0]["leader"] != leader
         after_election = wait_until(probe, lambda health: bool(health["writes_possible"]))

@@ -131,8 +131,8 @@ def test_unusable_metrics_destination_fails_without_showing_its_password(cluster
         assert "sesame" not in json.dumps(run.failure())
 
 
-def test_operation_that_ends_during_the_health_check_is_not_reported_as_unfinished(running):
-    kube, namespace = Kube({}), running.namespace
+def test_operation_that_ends_during_the_health_check_is_not_reported_as_unfinished(running_cluster):
+    kube, namespace = Kube({}), running_cluster.namespace
     with contextlib.ExitStack() as operation:
         operation.enter_context(Lease(kube, namespace, NAME, "update"))
         operation.enter_context(block_evictions_temporarily(kube, namespace, NAME, print))

@@ -13,6 +13,6 @@ from .support import PROFILES, deploy_generation
 
 
 @pytest.fixture(params=PROFILES)
-def three(request: pytest.FixtureRequest, cluster: Cluster) -> RealCluster:
+def members(request: pytest.FixtureRequest, cluster: Cluster) -> RealCluster:
     """Deploy three members and return the cluster once it is healthy."""
     return deploy_generation(cluster, request.param)

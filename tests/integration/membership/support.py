@@ -11,7 +11,7 @@ import typing as t
 
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, PlaybookResult, kubectl
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.playbooks.call_health import reason_codes
+from tests.integration.support.playbooks.call_health import get_reason_codes
 from tests.integration.support.playbooks.runbook import Runbook
 from tests.integration.support.playbooks.upgrade_runs import wait_for_writes
 from tests.real.support.flood import WriteFlood
@@ -149,7 +149,7 @@ def cause_split_brain(cluster: RealCluster) -> None:
     cluster.scale(1)
     wait_until(cluster.probe_health, lambda health: health["writes_possible"], 120)
     cluster.scale(3)
-    wait_until(cluster.probe_health, lambda health: "split_brain" in reason_codes(health), 120)
+    wait_until(cluster.probe_health, lambda health: "split_brain" in get_reason_codes(health), 120)
 
 
 def open_runbook(cluster: RealCluster, folder: pathlib.Path) -> Runbook:

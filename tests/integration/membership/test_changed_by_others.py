@@ -12,7 +12,7 @@ import pytest
 from tests.integration.membership.support import recreate_pvcs_from_snapshots
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.playbooks.call_health import reason_codes
+from tests.integration.support.playbooks.call_health import get_reason_codes
 from tests.integration.support.playbooks.hint_follower import follow_hint
 from tests.messages import mentions
 from tests.real.support.members import RealCluster
@@ -124,7 +124,7 @@ def test_pods_that_joined_raft_after_a_manual_scale_up_are_removed_from_raft(clu
     wait_until(lambda: all(4 in voters for voters in members.read_voters(1).values()), seconds=120)
     members.scale(3)
     wait_until(lambda: not members.find("pod", f"{NAME}-4"), seconds=120)
-    wait_until(members.probe_health, lambda health: "voter_unexpected" in reason_codes(health))
+    wait_until(members.probe_health, lambda health: "voter_unexpected" in get_reason_codes(health))
 
     members.scale(4)
     kubectl("rollout", "status", "statefulset", NAME, "-n", members.namespace)

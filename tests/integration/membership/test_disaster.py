@@ -22,7 +22,7 @@ from tests.integration.support.members.crashes import (
     list_memory_limits,
 )
 from tests.integration.support.playbooks.backup_runs import PASSWORD
-from tests.integration.support.playbooks.call_health import reason_codes, reason_codes_with_members
+from tests.integration.support.playbooks.call_health import get_reason_codes, get_reason_codes_with_members
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete, run_until_killed
 from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX, read_member_versions
 from tests.integration.support.services.s3 import ACCESS_KEY, S3, SECRET_KEY
@@ -58,14 +58,14 @@ EXAMPLE_REPOSITORY = "s3:https://s3.example.com/bucket/folder"
 def test_runbook_replaces_one_lost_member_and_restores_a_backup_after_all_are_lost(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
-    three = deploy_generation(cluster, "contract")
-    earlier_writes, runbook = write_past_log_retention(three), open_runbook(three, tmp_path)
+    members = deploy_generation(cluster, "contract")
+    earlier_writes, runbook = write_past_log_retention(members), open_runbook(members, tmp_path)
 
     # One member is lost.
-    with expect_no_lost_writes(three):
-        faults.corrupt_member(three, 1)
+    with expect_no_lost_writes(members):
+        faults.corrupt_member(members, 1)
         assert runbook.run("member-log").strip()
-        assert run_expecting_refusal(three, "recover", pc_confirm=NAME) == "nothing_to_recover"
+        assert run_expecting_refusal(members, "recover", pc_confirm=NAME) == "nothing_to_recover"
         runbook.run("replace-member")
     runbook.run("verify")
     runbook.run("afterwards")
@@ -73,87 +73,87 @@ def test_runbook_replaces_one_lost_member_and_restores_a_backup_after_all_are_lo
     backup_id = backup_run.last_result("pc_backup")["id"]
 
     # All members are lost, and only that backup is left.
-    stop_all_members(three)
-    delete_member_volumes(three, *three.ordinals)
-    assert run_expecting_refusal(three, "recover", pc_confirm=NAME) == "no_survivor"
+    stop_all_members(members)
+    delete_member_volumes(members, *members.ordinals)
+    assert run_expecting_refusal(members, "recover", pc_confirm=NAME) == "no_survivor"
     assert backup_id in runbook.run("restore-plan")
     assert "allowing clients to connect again" in runbook.run("restore", {EXAMPLE_BACKUP_ID: backup_id})
-    assert count_missing_values(three, earlier_writes) == {}
+    assert count_missing_values(members, earlier_writes) == {}
 
 
 @pytest.mark.parametrize("is_guarded", [False, True], ids=["unguarded", "guarded"])
 def test_a_member_keeps_the_volume_of_its_deleted_pvc(cluster, is_guarded, tmp_path):
-    three = deploy_generation(cluster, "v0_4", pc_guard_claims=is_guarded)
-    volumes, runbook = list_pv_names(three), open_runbook(three, tmp_path)
+    members = deploy_generation(cluster, "v0_4", pc_guard_claims=is_guarded)
+    volumes, runbook = list_pv_names(members), open_runbook(members, tmp_path)
     kubectl("patch", "pv", *volumes, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
-    with expect_no_lost_writes(three, choose_write_pause(three)):
-        kubectl("delete", "pvc", f"data-{NAME}-2", "--wait=false", "-n", three.namespace)
-        other_restarts = list_pod_restarts(three)[::2]
-        assert run_successfully(three, "recover").changed == 0
+    with expect_no_lost_writes(members, choose_write_pause(members)):
+        kubectl("delete", "pvc", f"data-{NAME}-2", "--wait=false", "-n", members.namespace)
+        other_restarts = list_pod_restarts(members)[::2]
+        assert run_successfully(members, "recover").changed == 0
         runbook.run("deleted-pvc")
-    assert list_pv_names(three) == volumes and list_pod_restarts(three)[::2] == other_restarts
+    assert list_pv_names(members) == volumes and list_pod_restarts(members)[::2] == other_restarts
     assert "claim_unknown" not in runbook.run("verify")
-    finalizers = three.get("pvc", f"data-{NAME}-2")["metadata"]["finalizers"]
+    finalizers = members.get("pvc", f"data-{NAME}-2")["metadata"]["finalizers"]
     assert ("placement-center.robustmq.io/guard" in finalizers) == is_guarded
 
 
 def test_recover_continues_after_the_blocking_pvc_was_bound_to_the_volume_copy(cluster):
     """Kubernetes tries to bind each Pending PVC every 15 seconds, even a PVC that is terminating."""
-    three = deploy_generation(cluster, "v0_4")
-    earlier_writes = write_past_log_retention(three)  # so that the member needs a copy
-    stop_all_members(three)
-    delete_member_volumes(three, 1)
+    members = deploy_generation(cluster, "v0_4")
+    earlier_writes = write_past_log_retention(members)  # so that the member needs a copy
+    stop_all_members(members)
+    delete_member_volumes(members, 1)
     writes = []
     while "ReserveClonedVolume: patch PersistentVolume claimRef" not in writes:
-        writes.append(run_until_killed(three, "pc_recover", writes, confirm=NAME, **KILLED_RUN_OPTIONS))
+        writes.append(run_until_killed(members, "pc_recover", writes, confirm=NAME, **KILLED_RUN_OPTIONS))
         assert writes[-1], f"the recovery ended without reserving a copy: {writes}"
-    copy_volume = wait_until(lambda: three.get("pvc", f"data-{NAME}-1")["spec"].get("volumeName"))
+    copy_volume = wait_until(lambda: members.get("pvc", f"data-{NAME}-1")["spec"].get("volumeName"))
 
-    run_successfully(three, "recover", pc_confirm=NAME)
-    assert_member_count(three, 3)
-    assert read_pv_name(three, 1) == copy_volume and count_missing_values(three, earlier_writes) == {}
+    run_successfully(members, "recover", pc_confirm=NAME)
+    assert_member_count(members, 3)
+    assert read_pv_name(members, 1) == copy_volume and count_missing_values(members, earlier_writes) == {}
 
 
 def test_runbook_recovers_members_that_all_run_out_of_memory_and_then_of_disk_space(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
-    three = deploy_generation(cluster, "contract", **XFS)
-    runbook = open_runbook(three, tmp_path)
+    members = deploy_generation(cluster, "contract", **XFS)
+    runbook = open_runbook(members, tmp_path)
     runbook.edit_variables_file(**XFS)
 
     # All members run out of memory.
-    with expect_no_lost_writes(three), break_new_pods(three, HAS_OLD_LIMIT, TOO_LITTLE_MEMORY):
-        crash_members(three, *three.ordinals)
+    with expect_no_lost_writes(members), break_new_pods(members, HAS_OLD_LIMIT, TOO_LITTLE_MEMORY):
+        crash_members(members, *members.ordinals)
         runbook.edit_variables_file(pc_resources=MORE_MEMORY)
         runbook.run("crashing")
-    assert list_memory_limits(three) == ["2Gi"] * 3
+    assert list_memory_limits(members) == ["2Gi"] * 3
 
     # All volumes are full.
-    with faults.fill_all_volumes(three):
-        expected = {("volume_full", ordinal) for ordinal in three.ordinals}
+    with faults.fill_all_volumes(members):
+        expected = {("volume_full", ordinal) for ordinal in members.ordinals}
         wait_until(
-            lambda: expected <= reason_codes_with_members(three.probe_health(min_free_percent=10)),
+            lambda: expected <= get_reason_codes_with_members(members.probe_health(min_free_percent=10)),
             seconds=180,
         )
         runbook.run("disk")
-        three.write_key("room", "again")
-    assert {pvc["status"]["capacity"]["storage"] for pvc in three.get("pvc")["items"]} == {"40Gi"}
+        members.write_key("room", "again")
+    assert {pvc["status"]["capacity"]["storage"] for pvc in members.get("pvc")["items"]} == {"40Gi"}
 
 
 def test_runbook_recovers_a_stopped_cluster_whose_first_volume_is_lost(
-    three: RealCluster, tmp_path: pathlib.Path
+    members: RealCluster, tmp_path: pathlib.Path
 ) -> None:
-    earlier_writes, runbook = write_past_log_retention(three), open_runbook(three, tmp_path)
-    with expect_no_lost_writes(three, choose_write_pause(three)):
-        stop_all_members(three)
-        delete_member_volumes(three, three.ordinals[0])
-        before = three.read_resource_versions()
+    earlier_writes, runbook = write_past_log_retention(members), open_runbook(members, tmp_path)
+    with expect_no_lost_writes(members, choose_write_pause(members)):
+        stop_all_members(members)
+        delete_member_volumes(members, members.ordinals[0])
+        before = members.read_resource_versions()
         runbook.run("first-steps")
-        assert runbook.playbook_runs[-1].changed == 0 and three.read_resource_versions() == before
+        assert runbook.playbook_runs[-1].changed == 0 and members.read_resource_versions() == before
         assert "A majority of the members has elected a leader" in runbook.run("majority")
     assert (
-        count_missing_values(three, earlier_writes) == {}
-        and run_successfully(three, "recover", pc_confirm=NAME).changed == 0
+        count_missing_values(members, earlier_writes) == {}
+        and run_successfully(members, "recover", pc_confirm=NAME).changed == 0
     )
 
 
@@ -161,26 +161,26 @@ def test_runbook_recovers_a_stopped_cluster_whose_first_volume_is_lost(
 def test_runbook_recovers_from_the_last_volume_when_that_volume_is_newer_than_the_backup(
     cluster, profile, tmp_path
 ):
-    three = deploy_generation(cluster, profile)
-    lines = three.play_successfully("backup").output.splitlines()
+    members = deploy_generation(cluster, profile)
+    lines = members.play_successfully("backup").output.splitlines()
     hashed = [line for line in lines if Phrase.FILES_HASHED in line and Phrase.STILL_WAITING not in line]
     assert hashed and all(line.startswith("  member ") for line in hashed), hashed
-    earlier_writes = write_past_log_retention(three)
-    assert count_missing_values(three, earlier_writes) == {}
-    survivor = list_followers(three)[0]
-    survivor_volume, applied = read_pv_name(three, survivor), three.read_applied_indexes(survivor)
-    stop_all_members(three)
-    delete_member_volumes(three, *set(three.ordinals) - {survivor})
+    earlier_writes = write_past_log_retention(members)
+    assert count_missing_values(members, earlier_writes) == {}
+    survivor = list_followers(members)[0]
+    survivor_volume, applied = read_pv_name(members, survivor), members.read_applied_indexes(survivor)
+    stop_all_members(members)
+    delete_member_volumes(members, *set(members.ordinals) - {survivor})
 
-    runbook = open_runbook(three, tmp_path)
+    runbook = open_runbook(members, tmp_path)
     runbook.run("minority", {" -e pc_lost=1,2": ""})  # as the page says for PVCs that are gone
     entries = runbook.playbook_runs[-1].last_result("pc_recover")["entries"]
     assert all(row["last"] >= applied[row["group"]] >= row["backup"] for row in entries)
     assert (
-        count_missing_values(three, earlier_writes) == {}
-        and three.get("pv", survivor_volume)["status"]["phase"] == "Released"
+        count_missing_values(members, earlier_writes) == {}
+        and members.get("pv", survivor_volume)["status"]["phase"] == "Released"
     )
-    assert_member_count(three, 3)
+    assert_member_count(members, 3)
 
 
 @pytest.mark.parametrize(
@@ -189,25 +189,25 @@ def test_runbook_recovers_from_the_last_volume_when_that_volume_is_newer_than_th
     ids=["uninterrupted", "killed"],
 )
 def test_runbook_recovers_a_cluster_with_two_damaged_volumes(cluster, kill_phrases, tmp_path):
-    three = deploy_generation(cluster, "contract")
-    earlier_writes, runbook = write_past_log_retention(three), open_runbook(three, tmp_path)
-    assert count_missing_values(three, earlier_writes) == {}
+    members = deploy_generation(cluster, "contract")
+    earlier_writes, runbook = write_past_log_retention(members), open_runbook(members, tmp_path)
+    assert count_missing_values(members, earlier_writes) == {}
     for ordinal in (1, 2):
-        faults.corrupt_member(three, ordinal)
-    volumes = list_pv_names(three)
+        faults.corrupt_member(members, ordinal)
+    volumes = list_pv_names(members)
 
     runbook.run("minority-plan")
-    assert list_pv_names(three) == volumes
+    assert list_pv_names(members) == volumes
 
     variables = {"pc_confirm": NAME, "pc_lost": "1,2"}
     for phrase in kill_phrases:
-        run = three.start_playbook("recover", **variables)
+        run = members.start_playbook("recover", **variables)
         run.wait_for_output(phrase)
         run.kill()
     assert "allowing clients to connect again" in runbook.run("minority")
-    assert count_missing_values(three, earlier_writes) == {}
-    assert {three.get("pv", volume)["status"]["phase"] for volume in volumes} == {"Released"}
-    assert run_successfully(three, "recover", **variables).changed == 0
+    assert count_missing_values(members, earlier_writes) == {}
+    assert {members.get("pv", volume)["status"]["phase"] for volume in volumes} == {"Released"}
+    assert run_successfully(members, "recover", **variables).changed == 0
 
 
 def test_recover_of_two_lost_volumes_out_of_five_resumes_after_a_kill_at_every_action(
@@ -228,53 +228,55 @@ def delete_pvcs_and_pods(cluster: Cluster) -> None:
 
 
 def test_runbook_binds_the_volumes_of_deleted_pvcs_again(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    three = deploy_generation(cluster, "contract")
-    earlier_writes, volumes = write_past_log_retention(three), list_pv_names(three)
-    runbook = open_runbook(three, tmp_path)
+    members = deploy_generation(cluster, "contract")
+    earlier_writes, volumes = write_past_log_retention(members), list_pv_names(members)
+    runbook = open_runbook(members, tmp_path)
 
     # The objects are deleted while the members are stopped.
     for kinds in ("pvc", "pvc,statefulset"):
         print(f"Deleting: {kinds}")
-        with expect_no_lost_writes(three):
-            stop_all_members(three)
-            kubectl("delete", kinds, "--all", "-n", three.namespace)
+        with expect_no_lost_writes(members):
+            stop_all_members(members)
+            kubectl("delete", kinds, "--all", "-n", members.namespace)
             runbook.run("volumes")
-        assert list_pv_names(three) == volumes, kinds
+        assert list_pv_names(members) == volumes, kinds
 
     # The cluster is destroyed. The variables file sets the size that the volumes have.
-    run_successfully(three, "destroy", pc_confirm=NAME, pc_destroy_claims=True)
+    run_successfully(members, "destroy", pc_confirm=NAME, pc_destroy_claims=True)
     runbook.run("volumes")
-    assert list_pv_names(three) == volumes and count_missing_values(three, earlier_writes) == {}
+    assert list_pv_names(members) == volumes and count_missing_values(members, earlier_writes) == {}
 
     # The PVCs and pods are deleted, and the StatefulSet starts the members on empty volumes.
-    delete_pvcs_and_pods(three)
-    wait_until(lambda: "claim_unknown" in reason_codes(three.probe_health()), seconds=120)
+    delete_pvcs_and_pods(members)
+    wait_until(lambda: "claim_unknown" in get_reason_codes(members.probe_health()), seconds=120)
     runbook.run("volumes")
-    assert list_pv_names(three) == volumes and count_missing_values(three, earlier_writes) == {}
+    assert list_pv_names(members) == volumes and count_missing_values(members, earlier_writes) == {}
 
 
 def test_recover_refuses_to_mix_the_volumes_of_two_destroyed_clusters(cluster: Cluster) -> None:
     volumes = []
     for value in ("first", "second"):
-        three = deploy_generation(cluster, "contract")
-        three.write_key("cluster", value)
-        volumes.append(list_pv_names(three))
-        run_successfully(three, "destroy", pc_confirm=NAME, pc_destroy_claims=True)
+        members = deploy_generation(cluster, "contract")
+        members.write_key("cluster", value)
+        volumes.append(list_pv_names(members))
+        run_successfully(members, "destroy", pc_confirm=NAME, pc_destroy_claims=True)
     first_volumes, second_volumes = volumes
-    wait_until(lambda: all(three.get("pv", name)["status"]["phase"] == "Released" for name in second_volumes))
+    wait_until(
+        lambda: all(members.get("pv", name)["status"]["phase"] == "Released" for name in second_volumes)
+    )
     mixture = {"pc_volumes": [second_volumes[0], *first_volumes[1:]], "pc_confirm": NAME}
-    assert run_expecting_refusal(three, "recover", **mixture) == "bad_input"
+    assert run_expecting_refusal(members, "recover", **mixture) == "bad_input"
 
-    three.play_successfully("deploy")
-    assert run_expecting_refusal(three, "recover", **mixture) == "bad_input"
+    members.play_successfully("deploy")
+    assert run_expecting_refusal(members, "recover", **mixture) == "bad_input"
 
     # Earlier releases recorded nothing on the volumes.
     record = "placement-center.robustmq.io/claims"
-    assert mentions(three.get("pv", first_volumes[0])["metadata"]["annotations"][record], *first_volumes)
+    assert mentions(members.get("pv", first_volumes[0])["metadata"]["annotations"][record], *first_volumes)
     kubectl("annotate", "pv", *first_volumes, *second_volumes, f"{record}-")
-    assert run_expecting_refusal(three, "recover", **mixture) == "bad_input"
-    run_successfully(three, "recover", pc_volumes=first_volumes, pc_confirm=NAME)
-    assert list_pv_names(three) == first_volumes and three.list_values(2, "cluster") == ["first"]
+    assert run_expecting_refusal(members, "recover", **mixture) == "bad_input"
+    run_successfully(members, "recover", pc_volumes=first_volumes, pc_confirm=NAME)
+    assert list_pv_names(members) == first_volumes and members.list_values(2, "cluster") == ["first"]
 
 
 def start_namespace_deletion(cluster: Cluster) -> None:
@@ -288,62 +290,62 @@ def start_namespace_deletion(cluster: Cluster) -> None:
 def test_guarded_volumes_are_recovered_after_the_namespace_cluster_or_pvcs_are_deleted(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
-    three = deploy_generation(cluster, "contract", pc_guard_claims=True)
-    three.write_key("before", "kept")
-    earlier_writes, volumes = write_past_log_retention(three), list_pv_names(three)
-    runbook, placeholders = open_runbook(three, tmp_path), {"VOLUMES": " ".join(volumes)}
+    members = deploy_generation(cluster, "contract", pc_guard_claims=True)
+    members.write_key("before", "kept")
+    earlier_writes, volumes = write_past_log_retention(members), list_pv_names(members)
+    runbook, placeholders = open_runbook(members, tmp_path), {"VOLUMES": " ".join(volumes)}
     runbook.edit_variables_file(pc_guard_claims=True)
 
     # The namespace is deleted.
     delete_policy = '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}'
     kubectl("patch", "pv", *volumes, "-p", delete_policy)
-    start_namespace_deletion(three)
-    cause = three.probe_health()["reasons"][0]
+    start_namespace_deletion(members)
+    cause = members.probe_health()["reasons"][0]
     assert cause["code"] == "namespace_terminating" and mentions(cause["next"], "recover")
 
     runbook.run("namespace-manual", placeholders)
-    assert {three.get("pv", volume)["spec"]["persistentVolumeReclaimPolicy"] for volume in volumes} == {
+    assert {members.get("pv", volume)["spec"]["persistentVolumeReclaimPolicy"] for volume in volumes} == {
         "Retain"
     }
     kubectl("patch", "pv", volumes[0], "-p", delete_policy)  # the playbook must retain this volume itself
-    assert three.server.image in runbook.run("namespace-plan")
+    assert members.server.image in runbook.run("namespace-plan")
     plan = runbook.playbook_runs[-1].last_result("pc_recover")["plan"]
-    assert mentions(" ".join(plan), three.namespace, three.server.image, *volumes)
-    assert len(three.get("pvc")["items"]) == 3
+    assert mentions(" ".join(plan), members.namespace, members.server.image, *volumes)
+    assert len(members.get("pvc")["items"]) == 3
     runbook.run("namespace")
-    assert list_pv_names(three) == volumes
+    assert list_pv_names(members) == volumes
 
     # The cluster is destroyed. Without a size, the recovery uses the size of the volumes.
-    run_successfully(three, "destroy", pc_confirm=NAME, pc_destroy_claims=True)
-    assert run_expecting_refusal(three, "recover", pc_confirm=NAME, pc_storage_size="2Gi") == "claim_taken"
+    run_successfully(members, "destroy", pc_confirm=NAME, pc_destroy_claims=True)
+    assert run_expecting_refusal(members, "recover", pc_confirm=NAME, pc_storage_size="2Gi") == "claim_taken"
     runbook.edit_variables_file(pc_storage_size="")
     runbook.run("volumes")
-    assert list_pv_names(three) == volumes and count_missing_values(three, earlier_writes) == {}
-    assert three.wait_until_healthy() and three.list_values(2, "before") == ["kept"]
+    assert list_pv_names(members) == volumes and count_missing_values(members, earlier_writes) == {}
+    assert members.wait_until_healthy() and members.list_values(2, "before") == ["kept"]
 
     # The PVCs and pods are deleted while the StatefulSet exists. The guard keeps the PVCs in Terminating.
-    runbook = open_runbook(three, tmp_path)  # the variables file has a size again, and no pc_guard_claims
-    delete_pvcs_and_pods(three)
+    runbook = open_runbook(members, tmp_path)  # the variables file has a size again, and no pc_guard_claims
+    delete_pvcs_and_pods(members)
     runbook.run("volumes", pc_guard_claims=True)
-    assert list_pv_names(three) == volumes and count_missing_values(three, earlier_writes) == {}
+    assert list_pv_names(members) == volumes and count_missing_values(members, earlier_writes) == {}
 
     # The namespace is deleted again, and is recovered without pc_guard_claims.
-    start_namespace_deletion(three)
-    assert len(three.get("pvc")["items"]) == 3
+    start_namespace_deletion(members)
+    assert len(members.get("pvc")["items"]) == 3
     runbook.run("namespace")
-    assert list_pv_names(three) == volumes and count_missing_values(three, earlier_writes) == {}
+    assert list_pv_names(members) == volumes and count_missing_values(members, earlier_writes) == {}
 
 
 def test_recover_stops_and_keeps_the_volumes_when_the_quorum_returns_meanwhile(cluster: Cluster) -> None:
-    three = deploy_generation(cluster, "contract")
-    volumes = list_pv_names(three)
-    with faults.isolate_members(three, 1, 2):
-        run = three.start_playbook("recover", pc_confirm=NAME, pc_lost="1,2")
+    members = deploy_generation(cluster, "contract")
+    volumes = list_pv_names(members)
+    with faults.isolate_members(members, 1, 2):
+        run = members.start_playbook("recover", pc_confirm=NAME, pc_lost="1,2")
         run.wait_for_output(Phrase.FILES_HASHED)
     assert run.wait_for_exit(400) and "quorum_lives" in run.output, run.output
     assert [
-        read_pv_name(three, ordinal) for ordinal in three.ordinals
-    ] == volumes and three.wait_until_healthy()
+        read_pv_name(members, ordinal) for ordinal in members.ordinals
+    ] == volumes and members.wait_until_healthy()
 
 
 @pytest.fixture
@@ -358,10 +360,10 @@ def backup_site(cluster: Cluster) -> t.Iterator[Cluster]:
 def test_runbook_restores_a_cluster_from_only_the_repository_and_the_keys(
     cluster: Cluster, backup_site: Cluster, tmp_path: pathlib.Path
 ) -> None:
-    three = deploy_generation(cluster, "contract")
+    members = deploy_generation(cluster, "contract")
     earlier_writes, runbook, s3 = (
-        write_past_log_retention(three),
-        open_runbook(three, tmp_path),
+        write_past_log_retention(members),
+        open_runbook(members, tmp_path),
         S3(backup_site),
     )
     files = {
@@ -372,46 +374,46 @@ def test_runbook_restores_a_cluster_from_only_the_repository_and_the_keys(
     }
     for name, text in files.items():
         (tmp_path / name).write_text(text)
-    s3.apply_credentials(cluster=three)
-    run = three.play_successfully(
+    s3.apply_credentials(cluster=members)
+    run = members.play_successfully(
         "backup", pc_backup_signing_key_file=f"{tmp_path}/{NAME}.key", **s3.backup_variables
     )
     backup_id = run.last_result("pc_backup")["id"]
-    three.remove()
-    wait_until(lambda: not three.find("namespace", three.namespace), seconds=180, pause=2)
+    members.remove()
+    wait_until(lambda: not members.find("namespace", members.namespace), seconds=180, pause=2)
 
     repository = {EXAMPLE_REPOSITORY: s3.backup_variables["pc_backup_repository"]}
     runbook.run("repository-secret")
     assert backup_id in runbook.run("repository-plan", repository)
     runbook.run("repository-restore", {**repository, EXAMPLE_BACKUP_ID: backup_id})
-    assert count_missing_values(three, earlier_writes) == {}
+    assert count_missing_values(members, earlier_writes) == {}
 
 
 def test_runbook_rolls_back_a_crashing_image_that_was_set_with_kubectl(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     """The annotation of the earlier upgrade names a different revision as the previous revision."""
-    three = deploy_generation(cluster, "contract", pc_image=f"{IMAGE_PREFIX}0.3.0")
-    run_successfully(three, "upgrade", pc_image=f"{IMAGE_PREFIX}0.4.0")
-    with expect_no_lost_writes(three):
-        kubectl("set", "image", f"statefulset/{NAME}", f"{NAME}={CRASHING_IMAGE}", "-n", three.namespace)
-        wait_until(three.probe_health, lambda health: "pod_crashing" in reason_codes(health), 90)
-        runbook = open_runbook(three, tmp_path)
+    members = deploy_generation(cluster, "contract", pc_image=f"{IMAGE_PREFIX}0.3.0")
+    run_successfully(members, "upgrade", pc_image=f"{IMAGE_PREFIX}0.4.0")
+    with expect_no_lost_writes(members):
+        kubectl("set", "image", f"statefulset/{NAME}", f"{NAME}={CRASHING_IMAGE}", "-n", members.namespace)
+        wait_until(members.probe_health, lambda health: "pod_crashing" in get_reason_codes(health), 90)
+        runbook = open_runbook(members, tmp_path)
         runbook.run("version")
-    assert read_member_versions(three) == ["0.4.0"] * 3
+    assert read_member_versions(members) == ["0.4.0"] * 3
 
 
 @pytest.mark.parametrize("profile", ["contract", "v0_4"])  # on v0_1, one empty member bootstraps nothing
 def test_runbook_repairs_a_split_brain_after_a_member_bootstraps_its_own_cluster(cluster, profile, tmp_path):
-    three = deploy_generation(cluster, profile)
-    earlier_writes, runbook = write_past_log_retention(three), open_runbook(three, tmp_path)
-    cause_split_brain(three)
+    members = deploy_generation(cluster, profile)
+    earlier_writes, runbook = write_past_log_retention(members), open_runbook(members, tmp_path)
+    cause_split_brain(members)
 
-    separate_volume = read_pv_name(three, three.ordinals[0])
+    separate_volume = read_pv_name(members, members.ordinals[0])
     runbook.run("split-brain")
-    assert count_missing_values(three, earlier_writes) == {} and three.probe_health()["healthy"]
+    assert count_missing_values(members, earlier_writes) == {} and members.probe_health()["healthy"]
     # A `contract` member usually rejoins by itself before the playbook starts, and then keeps its volume.
-    is_replaced = read_pv_name(three, three.ordinals[0]) != separate_volume
+    is_replaced = read_pv_name(members, members.ordinals[0]) != separate_volume
     assert is_replaced or profile == "contract"
-    assert three.get("pv", separate_volume)["status"]["phase"] == ("Released" if is_replaced else "Bound")
-    assert_member_count(three, 3)
+    assert members.get("pv", separate_volume)["status"]["phase"] == ("Released" if is_replaced else "Bound")
+    assert_member_count(members, 3)

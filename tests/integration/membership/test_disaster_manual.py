@@ -19,7 +19,7 @@ from tests.integration.support.members.crashes import (
     crash_members,
     list_memory_limits,
 )
-from tests.integration.support.playbooks.call_health import reason_codes
+from tests.integration.support.playbooks.call_health import get_reason_codes
 from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX, read_member_versions
 from tests.real.support.members import QUICK_VARIABLES, RealCluster
 
@@ -139,7 +139,7 @@ def test_manual_runbook_steps_copy_the_last_volume_to_all_members_and_accept_the
     runbook.run("copy-snapshot")
     runbook.save("pvc-file", "pvc.yml", {"STORAGE_CLASS": "ssd", "SIZE": QUICK_VARIABLES["pc_storage_size"]})
     runbook.run("copy-start")
-    wait_until(members.probe_health, lambda health: reason_codes(health) == {"claim_unknown"}, 180)
+    wait_until(members.probe_health, lambda health: get_reason_codes(health) == {"claim_unknown"}, 180)
     members.write_key("afterwards")
     assert has_marker_on_all_members(members)
     assert {members.get("pv", volume)["status"]["phase"] for volume in volumes} == {"Released"}
@@ -158,7 +158,7 @@ def test_runbook_steps_undo_a_partial_and_a_complete_rollout(
     # A crashing image has reached one member, and is rolled back by hand.
     with expect_no_lost_writes(members):
         kubectl("set", "image", f"statefulset/{NAME}", f"{NAME}={image}", "-n", members.namespace)
-        wait_until(members.probe_health, lambda health: "pod_crashing" in reason_codes(health), 90)
+        wait_until(members.probe_health, lambda health: "pod_crashing" in get_reason_codes(health), 90)
 
         (pod,) = [line.split()[0] for line in runbook.run("version-stop").splitlines() if image in line]
         runbook.run("version-delete", {"POD_NAME": pod})
@@ -213,7 +213,7 @@ def test_manual_runbook_steps_stop_the_member_that_caused_a_split_brain(
     )
     wait_until(
         members.probe_health,
-        lambda health: health["writes_possible"] and "split_brain" not in reason_codes(health),
+        lambda health: health["writes_possible"] and "split_brain" not in get_reason_codes(health),
         120,
     )
 

@@ -14,7 +14,7 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
 from tests.integration.support.members.elections import QUICK_ELECTIONS, split_leaders
 from tests.integration.support.playbooks import playbook_runs
-from tests.integration.support.playbooks.call_health import reason_codes, reason_codes_with_members
+from tests.integration.support.playbooks.call_health import get_reason_codes, get_reason_codes_with_members
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.phrases import Phrase
 from tests.real.support.flood import WriteFlood
@@ -91,8 +91,8 @@ def test_replace_member_gathers_split_raft_leaders_before_replacing_a_lost_volum
     wait_until(
         members.probe_health,
         lambda health: (
-            ("pod_not_ready", lost) in reason_codes_with_members(health)
-            or "pod_crashing" in reason_codes(health)
+            ("pod_not_ready", lost) in get_reason_codes_with_members(health)
+            or "pod_crashing" in get_reason_codes(health)
         ),
         90,
     )

@@ -56,23 +56,23 @@ def test_scale_out_never_reuses_the_old_volume_of_a_removed_member(cluster: Clus
     )
 
 
-def test_scale_from_three_to_five_members_and_back_restarts_no_member(three: RealCluster) -> None:
-    earlier_writes, restarts = write_past_log_retention(three), list_pod_restarts(three)
-    with expect_no_lost_writes(three, choose_write_pause(three)):
-        plan = run_successfully(three, "scale", "--check", pc_replicas=5).last_result("pc_scale")["plan"]
-        run = run_successfully(three, "scale", pc_replicas=5, pc_gather=True)
+def test_scale_from_three_to_five_members_and_back_restarts_no_member(members: RealCluster) -> None:
+    earlier_writes, restarts = write_past_log_retention(members), list_pod_restarts(members)
+    with expect_no_lost_writes(members, choose_write_pause(members)):
+        plan = run_successfully(members, "scale", "--check", pc_replicas=5).last_result("pc_scale")["plan"]
+        run = run_successfully(members, "scale", pc_replicas=5, pc_gather=True)
         print(run.output)
         assert run.last_result("pc_scale")["plan"] == plan
-        assert_member_count(three, 5)
-    assert count_missing_values(three, earlier_writes) == {} and list_pod_restarts(three)[:3] == restarts
-    assert three.play_successfully("deploy").changed == 0, (
+        assert_member_count(members, 5)
+    assert count_missing_values(members, earlier_writes) == {} and list_pod_restarts(members)[:3] == restarts
+    assert members.play_successfully("deploy").changed == 0, (
         "deploy without pc_replicas must accept the five members"
     )
 
-    with expect_no_lost_writes(three):
-        print(run_successfully(three, "scale", pc_replicas=3, pc_gather=True).output)
-        assert_member_count(three, 3)
-    assert run_successfully(three, "scale", pc_replicas=3).changed == 0 and read_partition(three) == 0
+    with expect_no_lost_writes(members):
+        print(run_successfully(members, "scale", pc_replicas=3, pc_gather=True).output)
+        assert_member_count(members, 3)
+    assert run_successfully(members, "scale", pc_replicas=3).changed == 0 and read_partition(members) == 0
 
 
 @pytest.mark.long

@@ -10,7 +10,7 @@ import pytest
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, kubectl
-from tests.integration.support.playbooks.call_health import reason_codes
+from tests.integration.support.playbooks.call_health import get_reason_codes
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.integration.support.playbooks.upgrade_runs import read_annotation, read_partition
 from tests.real.support.members import RealCluster
@@ -38,7 +38,7 @@ def check_hibernate_and_wake_lose_no_writes(members: RealCluster) -> None:
         run = run_successfully(members, "hibernate")
         assert run.last_result("pc_backup")["id"] and not members.get("pods")["items"]
         assert (
-            reason_codes(members.probe_health()) == {"asleep"}
+            get_reason_codes(members.probe_health()) == {"asleep"}
             and run_successfully(members, "hibernate").changed == 0
         )
         assert run_expecting_refusal(members, "deploy") == "asleep"
@@ -56,7 +56,7 @@ def check_fenced_member_is_readable_and_returns_intact(members: RealCluster) -> 
     exec_in_fence_pod = ("exec", f"{NAME}-fence", "-n", members.namespace, "--", "/bin/sh", "-c")
     assert "/source/*" not in kubectl(*exec_in_fence_pod, "echo /source/*")
     assert "not written" in kubectl(*exec_in_fence_pod, "(echo > /source/mine) || echo not written")
-    assert "member_fenced" in reason_codes(members.probe_health())
+    assert "member_fenced" in get_reason_codes(members.probe_health())
     assert run_successfully(members, "fence", pc_ordinal=ordinal).changed == 0
     assert (
         run_expecting_refusal(

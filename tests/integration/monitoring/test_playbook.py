@@ -41,15 +41,15 @@ def read_objects(cluster: Cluster, kinds: str = BUILT_IN_KINDS) -> dict[str, Obj
 
 @pytest.mark.core
 def test_monitoring_playbook_writes_plain_files_idempotently_and_removes_them(
-    running: Cluster, tmp_path: pathlib.Path
+    running_cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     dest = tmp_path / "files"
     settings = {"pc_monitoring_dest": str(dest), "pc_backup_max_age": "2d", "pc_request_timeout": 20}
     settings["pc_runbook_url"] = "https://docs.example.com/alerts.html"
-    assert run_monitoring(running, "--check", **settings).changed
-    assert not dest.exists() and not read_objects(running)
+    assert run_monitoring(running_cluster, "--check", **settings).changed
+    assert not dest.exists() and not read_objects(running_cluster)
     try:
-        assert run_monitoring(running, **settings).changed
+        assert run_monitoring(running_cluster, **settings).changed
         subprocess.run(
             [ensure_program("promtool"), "check", "rules", dest / "rules.yml"],
             check=True,
@@ -60,12 +60,15 @@ def test_monitoring_playbook_writes_plain_files_idempotently_and_removes_them(
         assert {path.name: path.stat().st_mode & 0o777 for path in dest.iterdir()} == dict.fromkeys(
             ("rules.yml", "scrape.yml", "dashboard.json"), 0o644
         )
-        created = read_objects(running)
+        created = read_objects(running_cluster)
         assert created.keys() == {"last-backup", "last-drill"}
-        assert not run_monitoring(running, **settings).changed and read_objects(running) == created
+        assert (
+            not run_monitoring(running_cluster, **settings).changed
+            and read_objects(running_cluster) == created
+        )
     finally:
-        removal = run_monitoring(running, pc_monitoring=False, **settings)
-    assert removal.changed and not read_objects(running) and not list(dest.iterdir())
+        removal = run_monitoring(running_cluster, pc_monitoring=False, **settings)
+    assert removal.changed and not read_objects(running_cluster) and not list(dest.iterdir())
 
 
 def test_new_last_backup_lease_starts_at_the_time_of_the_newest_backup(
@@ -87,16 +90,18 @@ def test_new_last_backup_lease_starts_at_the_time_of_the_newest_backup(
 
 
 def test_missing_prometheus_crds_stop_the_monitoring_playbook_before_it_creates_anything(
-    running: Cluster,
+    running_cluster: Cluster,
 ) -> None:
     def hide_pod_monitors(path: str, reply: Object) -> None:  # another test may have installed the CRDs
         if path.startswith("/apis/monitoring.coreos.com/v1") and "resources" in reply:
             reply["resources"] = [each for each in reply["resources"] if each["name"] != "podmonitors"]
 
     with faulty_api_proxy(edit=hide_pod_monitors) as (connection, _faults):
-        failure = running.play("monitoring", quick=False, pc_kubeconfig=connection["kubeconfig"]).failure()
+        failure = running_cluster.play(
+            "monitoring", quick=False, pc_kubeconfig=connection["kubeconfig"]
+        ).failure()
     assert failure["reason"] == "crd_missing" and "PodMonitor" in failure["msg"]
-    assert not read_objects(running)
+    assert not read_objects(running_cluster)
 
 
 @pytest.mark.long

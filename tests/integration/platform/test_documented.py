@@ -232,7 +232,7 @@ def test_every_documented_playbook_command_succeeds_or_fails_with_the_expected_r
             size_variables = {"pc_storage_size": "40Gi"}
 
 
-def test_the_documented_monitoring_commands_succeed(running: Cluster, tmp_path: pathlib.Path) -> None:
+def test_the_documented_monitoring_commands_succeed(running_cluster: Cluster, tmp_path: pathlib.Path) -> None:
     install_operator_crds()
     (tmp_path / "inventory.ini").write_text("[placement_center]\nproduction\n")
     # The schedule is removed long before its first Job, so the image need not exist.
@@ -241,5 +241,5 @@ def test_the_documented_monitoring_commands_succeed(running: Cluster, tmp_path: 
     paths = re.compile(r"/var/lib/prometheus/\S+|monitoring/robustmq|inventory\.ini|schedules\.yml")
     for line in MONITORING_COMMANDS:
         local = paths.sub(lambda path: str(tmp_path / path[0].lstrip("/")), line)
-        run = running.play(*shlex.split(local))
+        run = running_cluster.play(*shlex.split(local))
         assert run.exit_code == 0, f"{line}\n{run.output}"

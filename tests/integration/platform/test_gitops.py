@@ -20,9 +20,9 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.faults import try_to_evict
 from tests.integration.support.playbooks.call_health import (
+    get_reason_codes,
+    get_reason_codes_with_members,
     probe_health,
-    reason_codes,
-    reason_codes_with_members,
 )
 from tests.integration.support.playbooks.upgrade_runs import STEP_TIMEOUTS, read_pod_uid
 
@@ -60,7 +60,7 @@ def hand_over_to_gitops(cluster: Cluster) -> set[gitops.ObjectKey]:
     for obj in list_objects(cluster, "statefulset,service,pdb,networkpolicy,configmap"):
         group, kind, name = gitops.get_object_key(obj)
         if kind != "ConfigMap" or name == f"{NAME}-config":
-            manifest = gitops.to_manifest(obj)
+            manifest = gitops.strip_server_fields(obj)
             manifest["metadata"]["labels"][TRACKING_LABEL] = "mq"
             tracking_id = f"mq:{group}/{kind}:{cluster.namespace}/{name}"
             manifest["metadata"]["annotations"] = {TRACKING_ANNOTATION: tracking_id}
@@ -95,7 +95,7 @@ def test_gitops_ignore_rules_cover_every_field_that_operations_change(
     assert rules.keys() <= in_git
 
     latest = {
-        gitops.get_object_key(obj): gitops.to_manifest(obj)
+        gitops.get_object_key(obj): gitops.strip_server_fields(obj)
         for obj in list_objects(cluster, "statefulset,service,pdb,networkpolicy,configmap")
     }
     problems, changed_kinds, backup_id = set[str](), set[str](), ""
@@ -109,7 +109,10 @@ def test_gitops_ignore_rules_cover_every_field_that_operations_change(
                 backup_id = run.last_result("pc_backup")["id"]
 
             for event in read_new_events():
-                key, manifest = gitops.get_object_key(event["object"]), gitops.to_manifest(event["object"])
+                key, manifest = (
+                    gitops.get_object_key(event["object"]),
+                    gitops.strip_server_fields(event["object"]),
+                )
                 if key not in in_git:
                     if is_prunable(manifest):
                         problems.add(f"{playbook} creates {key}, which Argo CD would prune")
@@ -127,7 +130,7 @@ def test_gitops_ignore_rules_cover_every_field_that_operations_change(
 
 
 def check_min_available_manifest_stays_valid_while_evictions_are_blocked(cluster: Cluster) -> None:
-    manifest = gitops.to_manifest(cluster.get("pdb", NAME))
+    manifest = gitops.strip_server_fields(cluster.get("pdb", NAME))
     manifest["spec"] = {"minAvailable": 2, "selector": manifest["spec"]["selector"]}
     apply = ("apply", "--server-side", "--force-conflicts", "--field-manager=kustomize-controller", "-f", "-")
     kubectl("delete", "pdb", NAME, "-n", cluster.namespace)
@@ -151,7 +154,7 @@ def test_unowned_monitoring_network_policy_is_never_left_as_the_only_network_pol
     settings: Object = {"pc_replicas": 1, "pc_profile": "v0_4", "pc_image": OLD}
     cluster.play_successfully("deploy", **settings)
     cluster.play_successfully("monitoring", pc_monitoring_dest=str(tmp_path))
-    policy = gitops.to_manifest(cluster.get("networkpolicy", f"{NAME}-monitoring"))
+    policy = gitops.strip_server_fields(cluster.get("networkpolicy", f"{NAME}-monitoring"))
     del policy["metadata"]["ownerReferences"]
     kubectl("delete", "-f", "-", text=json.dumps(policy))
 
@@ -191,7 +194,7 @@ def restore_like_velero(cluster: Cluster) -> None:
     kubectl("delete", *namespace, kinds, "--all")
 
     for obj in saved:
-        manifest = gitops.to_manifest(obj)
+        manifest = gitops.strip_server_fields(obj)
         kind, metadata = obj["kind"], manifest["metadata"]
         metadata.pop("ownerReferences", None)
         metadata.setdefault("labels", {})["velero.io/restore-name"] = "nightly-1"
@@ -224,7 +227,7 @@ def test_the_velero_procedure_ends_with_a_healthy_cluster_and_its_data(cluster: 
 
     restore_like_velero(cluster)
     wait_until(
-        lambda: reason_codes_with_members(probe_health(cluster.namespace)),
+        lambda: get_reason_codes_with_members(probe_health(cluster.namespace)),
         lambda reasons: reasons == {("claim_unknown", ordinal) for ordinal in cluster.ordinals},
         180,
     )
@@ -246,6 +249,6 @@ def test_recover_repairs_the_dns_names_that_velero_omits(cluster):
     members = deploy_generation(cluster, "v0_4")
     members.write_key("before", "kept")
     restore_like_velero(members)
-    wait_until(lambda: "claim_unknown" in reason_codes(members.probe_health()), seconds=120)
+    wait_until(lambda: "claim_unknown" in get_reason_codes(members.probe_health()), seconds=120)
     assert "DNS names are repaired" in members.play_successfully("recover", pc_confirm=NAME).output
     assert members.wait_until_healthy() and members.list_values(2, "before") == ["kept"]

@@ -38,24 +38,26 @@ def test_injected_sidecars_block_neither_backup_nor_upgrade_and_do_not_hide_a_mi
 
 
 @pytest.mark.long
-def test_quotas_foreign_objects_and_a_limit_range_block_no_operation(cluster: Cluster, space: str) -> None:
-    check_deploy_ignores_quotas_for_other_pods(cluster, space)
-    kubectl("delete", "resourcequota", "no-best-effort", "no-gold", "-n", space)
+def test_quotas_foreign_objects_and_a_limit_range_block_no_operation(
+    cluster: Cluster, namespace_name: str
+) -> None:
+    check_deploy_ignores_quotas_for_other_pods(cluster, namespace_name)
+    kubectl("delete", "resourcequota", "no-best-effort", "no-gold", "-n", namespace_name)
 
     check_health_ignores_a_volume_reader_and_a_partial_service(cluster)
-    kubectl("delete", "pod/others", "service/others", "-n", space)
+    kubectl("delete", "pod/others", "service/others", "-n", namespace_name)
 
     check_helper_pods_fit_the_members_limit_range(cluster)
 
 
-def check_deploy_ignores_quotas_for_other_pods(cluster: Cluster, space: str) -> None:
+def check_deploy_ignores_quotas_for_other_pods(cluster: Cluster, namespace_name: str) -> None:
     gold = {"scopeName": "PriorityClass", "operator": "In", "values": ["gold"]}
     scopes: dict[str, Object] = {
         "no-best-effort": {"scopes": ["BestEffort"]},
         "no-gold": {"scopeSelector": {"matchExpressions": [gold]}},
     }
     for name, scope in scopes.items():
-        meta = {"name": name, "namespace": space}
+        meta = {"name": name, "namespace": namespace_name}
         spec = {"hard": {"pods": "0"}, **scope}
         apply({"apiVersion": "v1", "kind": "ResourceQuota", "metadata": meta, "spec": spec})
     wait_until(

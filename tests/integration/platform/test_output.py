@@ -22,8 +22,8 @@ def read_summary(screen: str) -> str:
 
 
 @pytest.mark.core
-def test_a_failure_is_shown_once_with_its_code_and_a_command_that_works(running: Cluster) -> None:
-    run = running.play("restart", quick=False, pc_ordinal=9)
+def test_a_failure_is_shown_once_with_its_code_and_a_command_that_works(running_cluster: Cluster) -> None:
+    run = running_cluster.play("restart", quick=False, pc_ordinal=9)
     failure, summary = run.failure(), read_summary(run.output)
     assert run.exit_code == 2 and failure["reason"] == "ordinal_unknown" and failure["hint"] in failure["msg"]
     assert run.output.count(failure["msg"].removesuffix(failure["hint"]).strip()) == 1, run.output
@@ -32,7 +32,7 @@ def test_a_failure_is_shown_once_with_its_code_and_a_command_that_works(running:
 
     command = next(line for line in summary.splitlines() if f"{COLLECTION}.status" in line)
     status = playbook_runs.run(shlex.split(command), {})
-    assert status.returncode == 0 and f"{running.namespace}/{NAME}" in read_summary(status.stdout)
+    assert status.returncode == 0 and f"{running_cluster.namespace}/{NAME}" in read_summary(status.stdout)
 
 
 def test_successful_playbooks_end_with_a_summary_and_skip_no_task(cluster: Cluster, tmp_path) -> None:
@@ -114,8 +114,12 @@ def test_failure_keeps_ansibles_own_output_when_the_summary_may_not_be_printed(
     assert "The summary has the details" not in run.stdout
 
 
-def test_no_wave_starts_after_a_failure_if_an_outer_import_sets_the_hosts(running, tmp_path):
-    namespaces = {"bad": f"{running.namespace}-none", "good": running.namespace, "later": running.namespace}
+def test_no_wave_starts_after_a_failure_if_an_outer_import_sets_the_hosts(running_cluster, tmp_path):
+    namespaces = {
+        "bad": f"{running_cluster.namespace}-none",
+        "good": running_cluster.namespace,
+        "later": running_cluster.namespace,
+    }
     hosts = {host: {"pc_namespace": namespace} for host, namespace in namespaces.items()}
     variables = {"pc_hosts": "all", "pc_serial": 2, "pc_stable_seconds": 1, "pc_receipt_dest": str(tmp_path)}
     files = {

@@ -24,7 +24,7 @@ from tests.integration.support.playbooks.backup_runs import (
     create_repository,
     list_backup_leftovers,
 )
-from tests.integration.support.playbooks.call_health import probe_health, reason_codes
+from tests.integration.support.playbooks.call_health import get_reason_codes, probe_health
 from tests.integration.support.playbooks.expand_runs import run_expand
 from tests.integration.support.playbooks.restore_runs import (
     list_restore_leftovers,
@@ -92,7 +92,7 @@ def check_free_space_without_node_statistics(cluster: Cluster, kubeconfig: str) 
     assert health["healthy"], health["reasons"]
     assert [c["code"] for c in health["concerns"]].count("space_unread") == 3
     health = probe_health(cluster.namespace, kubeconfig=kubeconfig, min_free_percent=10)
-    assert reason_codes(health) == {"free_space_unknown"} and all(
+    assert get_reason_codes(health) == {"free_space_unknown"} and all(
         "nodes/proxy" in r["message"] for r in health["reasons"]
     )
     assert probe_health(cluster.namespace, kubeconfig=kubeconfig, **NO_SPACE_CHECK)["healthy"]
@@ -116,7 +116,7 @@ def check_health_without_permission(cluster: Cluster, kubeconfig: str, permissio
     # Watching only shortens a wait, and ConfigMaps are only read for a warning.
     if permission.verb == "watch" or permission.resource == "configmaps":
         return
-    assert not health["healthy"] and "forbidden" in reason_codes(health), (permission, health)
+    assert not health["healthy"] and "forbidden" in get_reason_codes(health), (permission, health)
     messages = health.get("msg", "") + " ".join(
         r["message"] for r in health["reasons"] if r["code"] == "forbidden"
     )

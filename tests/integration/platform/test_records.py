@@ -21,15 +21,15 @@ from tests.integration.support.cluster import NAME, Object, kubectl
 
 
 def test_event_appears_in_kubectl_describe_and_a_missing_event_permission_is_only_a_warning(
-    stateful_set: Object, space: str
+    stateful_set: Object, namespace_name: str
 ) -> None:
     assert (
         receipts_and_events.emit_event(Kube({}), stateful_set, "Warning", "write_lost", "a write is gone")
         is None
     )
-    assert "WriteLost" in kubectl("describe", "statefulset", NAME, "-n", space)
-    kubectl("create", "serviceaccount", "nobody", "-n", space)
-    token = kubectl("create", "token", "nobody", "-n", space).strip()
+    assert "WriteLost" in kubectl("describe", "statefulset", NAME, "-n", namespace_name)
+    kubectl("create", "serviceaccount", "nobody", "-n", namespace_name)
+    token = kubectl("create", "token", "nobody", "-n", namespace_name).strip()
     config = json.loads(kubectl("config", "view", "--raw", "-o", "json"))
     unprivileged_kube = Kube(
         {
@@ -44,10 +44,11 @@ def test_event_appears_in_kubectl_describe_and_a_missing_event_permission_is_onl
 
 
 @pytest.mark.core
-def test_receipts_configmap_keeps_the_newest_ten_after_concurrent_writes(space: str) -> None:
+def test_receipts_configmap_keeps_the_newest_ten_after_concurrent_writes(namespace_name: str) -> None:
     kube = Kube({})
     receipts = [
-        Receipt("upgrade", NAME, space, 1_800_000_000.0 + offset, None, "done") for offset in range(12)
+        Receipt("upgrade", NAME, namespace_name, 1_800_000_000.0 + offset, None, "done")
+        for offset in range(12)
     ]
     for receipt in receipts[:8]:
         store_receipt_in_configmap(kube, receipt)
@@ -57,7 +58,7 @@ def test_receipts_configmap_keeps_the_newest_ten_after_concurrent_writes(space: 
         store_receipt_in_configmap(kube, replace(receipts[11], state="held"))
         == "20270115T080011.000Z-upgrade.json"
     )
-    stored = list_stored_receipts(kube, space, NAME)
+    stored = list_stored_receipts(kube, namespace_name, NAME)
     assert (
         len(stored) == 10
         and stored[0]["state"] == "held"

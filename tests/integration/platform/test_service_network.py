@@ -20,17 +20,17 @@ def test_pod_reaches_itself_through_a_service_and_a_service_without_endpoints_re
 
 
 @pytest.mark.usefixtures("long_dns_cache")
-def test_long_dns_cache_keeps_addresses_and_negative_answers(space: str) -> None:
+def test_long_dns_cache_keeps_addresses_and_negative_answers(namespace_name: str) -> None:
     def resolve(service: str) -> str | None:
-        return dns.resolve(f"{service}.{space}.svc.cluster.local")
+        return dns.resolve(f"{service}.{namespace_name}.svc.cluster.local")
 
-    kubectl("create", "service", "clusterip", "old", "--tcp=80", "-n", space)
+    kubectl("create", "service", "clusterip", "old", "--tcp=80", "-n", namespace_name)
     with lock_testbed():  # another test's switch would empty the cache
         wait_until(lambda: resolve("old"))
         assert resolve("new") is None
         start = time.monotonic()
-        kubectl("delete", "service", "old", "-n", space)
-        kubectl("create", "service", "clusterip", "new", "--tcp=80", "-n", space)
+        kubectl("delete", "service", "old", "-n", namespace_name)
+        kubectl("create", "service", "clusterip", "new", "--tcp=80", "-n", namespace_name)
 
         # Ask twice, because a lost response also gives None.
         wait_until(lambda: resolve("new") or not (resolve("old") or resolve("old")), pause=1)

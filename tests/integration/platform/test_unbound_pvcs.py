@@ -37,7 +37,7 @@ def wait_for_provisioning_to_start(cluster: Cluster, name: str) -> Object:
     return pvc
 
 
-@pytest.mark.usefixtures("space")
+@pytest.mark.usefixtures("namespace_name")
 def test_only_a_plain_deletion_leaves_the_disk_of_an_unbound_pvc_behind(cluster: Cluster) -> None:
     deletions: dict[str, t.Callable[[Kube, Object], None]] = {
         "temporary": pvc_deletion.delete_pvc_and_its_volume,
@@ -51,7 +51,7 @@ def test_only_a_plain_deletion_leaves_the_disk_of_an_unbound_pvc_behind(cluster:
         wait_until(lambda: list(list_volumes_of_namespace(cluster).values()) == ["plain"], seconds=90)
 
 
-@pytest.mark.usefixtures("space")
+@pytest.mark.usefixtures("namespace_name")
 @pytest.mark.parametrize(
     "binding_mode, parameters",
     [("WaitForFirstConsumer", {}), ("Immediate", {"unknown": "parameter"})],

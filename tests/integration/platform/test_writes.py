@@ -12,12 +12,14 @@ from tests.integration.support.cluster import Object, kubectl
 
 
 @pytest.mark.core
-def test_server_side_apply_conflicts_with_another_managers_patch_but_not_with_our_own(space: str) -> None:
+def test_server_side_apply_conflicts_with_another_managers_patch_but_not_with_our_own(
+    namespace_name: str,
+) -> None:
     kube = Kube({})
     configmap: Object = {
         "apiVersion": "v1",
         "kind": "ConfigMap",
-        "metadata": {"name": "x", "namespace": space},
+        "metadata": {"name": "x", "namespace": namespace_name},
         "data": {"a": "1", "b": "1"},
     }
     kube.create(configmap)
@@ -25,14 +27,17 @@ def test_server_side_apply_conflicts_with_another_managers_patch_but_not_with_ou
         kube.create(configmap)
     old_version = kube.apply(configmap)["metadata"]["resourceVersion"]
     assert kube.merge_patch(
-        "ConfigMap", space, "x", {"metadata": {"resourceVersion": old_version}, "data": {"a": "2"}}
+        "ConfigMap", namespace_name, "x", {"metadata": {"resourceVersion": old_version}, "data": {"a": "2"}}
     )["data"] == {"a": "2", "b": "1"}
     with pytest.raises(Conflict):
         kube.merge_patch(
-            "ConfigMap", space, "x", {"metadata": {"resourceVersion": old_version}, "data": {"a": "3"}}
+            "ConfigMap",
+            namespace_name,
+            "x",
+            {"metadata": {"resourceVersion": old_version}, "data": {"a": "3"}},
         )
     assert kube.apply({**configmap, "data": {"a": "4", "b": "1"}})["data"]["a"] == "4"
-    kubectl("patch", "configmap", "x", "-n", space, "--type=merge", "-p", '{"data":{"b":"9"}}')
-    kube.merge_patch("ConfigMap", space, "x", {"data": {"a": "5"}})
+    kubectl("patch", "configmap", "x", "-n", namespace_name, "--type=merge", "-p", '{"data":{"b":"9"}}')
+    kube.merge_patch("ConfigMap", namespace_name, "x", {"data": {"a": "5"}})
     with pytest.raises(FieldConflict, match=r"\.data\.b"):
         kube.apply({**configmap, "data": {"a": "6", "b": "1"}})

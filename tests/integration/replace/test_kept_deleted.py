@@ -17,7 +17,7 @@ from tests.integration.support.members.elections import make_leader
 from tests.integration.support.members.faults import suspend_until_log_is_purged
 from tests.integration.support.members.raw_grpc import V0_1_KV_SERVICE, MemberConnection, delete_key, get_key
 from tests.integration.support.playbooks.backup_runs import UNFROZEN_SNAPSHOTS
-from tests.integration.support.playbooks.call_health import probe_health, reason_codes_with_members
+from tests.integration.support.playbooks.call_health import get_reason_codes_with_members, probe_health
 from tests.integration.support.playbooks.health_cases import find_roles, poll_until_healthy, read_member_ip
 from tests.integration.support.playbooks.replace_runs import run_replace
 
@@ -61,11 +61,13 @@ def test_deleted_records_on_the_leader_are_reported_as_surplus_and_a_volume_copy
         for number in range(VALUE_COUNT):
             delete_key(leader_ip, f"gone/{number}", service=V0_1_KV_SERVICE)
         write_values(leader_ip, "new")
-    wait_until(read_health, lambda result: ("content_surplus", follower) in reason_codes_with_members(result))
+    wait_until(
+        read_health, lambda result: ("content_surplus", follower) in get_reason_codes_with_members(result)
+    )
 
     make_leader(cluster, follower)
     health = wait_until(
-        read_health, lambda result: reason_codes_with_members(result) == {("content_surplus", follower)}
+        read_health, lambda result: get_reason_codes_with_members(result) == {("content_surplus", follower)}
     )
     assert [m["content"]["missing"] for m in health["members"]] == [0, 0, 0], (
         "deleted records must not count as missing"

@@ -16,7 +16,7 @@ from tests.integration.support.members import faults
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.members.raw_grpc import set_voters
-from tests.integration.support.playbooks.call_health import probe_health, reason_codes
+from tests.integration.support.playbooks.call_health import get_reason_codes, probe_health
 from tests.integration.support.playbooks.replace_runs import (
     find_member_pvc,
     read_replace_phase,
@@ -102,7 +102,7 @@ def test_replace_member_replaces_a_destroyed_volume_without_lost_writes_and_resu
             "the pod is deleted",
         )
         print(f"killed: {killed_run.kill()}")
-        assert "replacement_unfinished" in reason_codes(probe_health(cluster.namespace)), (
+        assert "replacement_unfinished" in get_reason_codes(probe_health(cluster.namespace)), (
             "upgrades must be blocked"
         )
         assert list_unready_members(cluster) == [f"{NAME}-1"]

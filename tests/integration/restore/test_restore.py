@@ -18,8 +18,8 @@ from tests.integration.support.playbooks.backup_runs import (
     create_backup,
     read_verified_manifest,
 )
-from tests.integration.support.playbooks.call_health import probe_health, reason_codes
-from tests.integration.support.playbooks.health_cases import accepts_writes
+from tests.integration.support.playbooks.call_health import get_reason_codes, probe_health
+from tests.integration.support.playbooks.health_cases import try_to_write
 from tests.integration.support.playbooks.restore_runs import (
     KEPT_ANNOTATION,
     assert_writes_match_log,
@@ -181,7 +181,7 @@ def check_rollback_of_a_killed_restore_keeps_the_newest_data(cluster: Cluster, b
         if v["spec"]["claimRef"]["namespace"] == cluster.namespace
         and KEPT_ANNOTATION in v["metadata"].get("annotations", {})
     ]
-    assert accepts_writes(cluster, "after")
+    assert try_to_write(cluster, "after")
 
 
 def check_restore_ends_an_unfinished_replacement(cluster: Cluster, backup_id: str) -> None:
@@ -191,13 +191,13 @@ def check_restore_ends_an_unfinished_replacement(cluster: Cluster, backup_id: st
         lambda: replace_runs.read_replace_phase(cluster) == "held", "the replacement is in the phase held"
     )
     run.kill()
-    assert "replacement_unfinished" in reason_codes(probe_health(cluster.namespace))
+    assert "replacement_unfinished" in get_reason_codes(probe_health(cluster.namespace))
     restore_run = run_restore(cluster, backup_id)
     assert restore_run.exit_code == 0, restore_run.output
     wait_healthy(cluster)
     assert (
         replace_runs.read_replace_phase(cluster) == ""
-        and reason_codes(probe_health(cluster.namespace)) == set()
+        and get_reason_codes(probe_health(cluster.namespace)) == set()
     )
 
 

@@ -10,7 +10,7 @@ from tests.integration.support.cluster import kubectl
 
 
 @pytest.fixture
-def scratch(cluster):
+def drill_namespace(cluster):
     """Yield the name of an empty namespace for the drill."""
     name = f"{cluster.namespace}-drill"
     kubectl("create", "namespace", name)

@@ -30,9 +30,15 @@ def read_objects(cluster):
 
 
 @pytest.mark.core
-def test_schedule_playbook_creates_its_objects_idempotently_and_removes_them(cluster, stateful_set, scratch):
+def test_schedule_playbook_creates_its_objects_idempotently_and_removes_them(
+    cluster, stateful_set, drill_namespace
+):
     def play(*flags, **variables):
-        settings = {"pc_schedules": ALL_SCHEDULES, "pc_schedule_image": IMAGE, "pc_drill_namespace": scratch}
+        settings = {
+            "pc_schedules": ALL_SCHEDULES,
+            "pc_schedule_image": IMAGE,
+            "pc_drill_namespace": drill_namespace,
+        }
         return cluster.play("schedule", *flags, **settings | variables)
 
     assert play(pc_schedules={**ALL_SCHEDULES, "backup": "61 * * * *"}).failure()["reason"] == "bad_input"
@@ -115,17 +121,21 @@ def test_schedule_rejects_bad_input_and_a_user_cronjob_and_shows_a_diff_in_check
     check_dry_run_shows_the_differences_and_an_unused_repository(cluster)
 
 
-def test_schedule_needs_exactly_the_documented_roles(cluster, operator, scratch):
+def test_schedule_needs_exactly_the_documented_roles(cluster, operator, drill_namespace):
     account = operator("observe", "backup", "schedule")
     assert cluster.play("deploy").exit_code == 0
-    options = {"schedules": ALL_SCHEDULES, "image": IMAGE, "variables": {"pc_drill_namespace": scratch}}
+    options = {
+        "schedules": ALL_SCHEDULES,
+        "image": IMAGE,
+        "variables": {"pc_drill_namespace": drill_namespace},
+    }
     options["kubeconfig"] = account.kubeconfig
-    account.grant_in_namespace(scratch, "schedule")
+    account.grant_in_namespace(drill_namespace, "schedule")
     result = cluster.run_module("pc_schedule", **options)
     assert (result["reason"], "attempting to grant" in result["msg"]) == ("forbidden", True), result
     assert not read_objects(cluster)
 
-    account.grant_in_namespace(scratch, "drill")
+    account.grant_in_namespace(drill_namespace, "drill")
     result = cluster.run_module("pc_schedule", **options)
     assert result["changed"] and not result.get("failed"), result
     assert cluster.run_module("pc_schedule", **{**options, "schedules": STATUS_SCHEDULE})["deleted"]

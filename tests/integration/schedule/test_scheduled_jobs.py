@@ -77,14 +77,20 @@ def wait_for_warning(cluster, text):
 
 
 @pytest.mark.long
-def test_scheduled_jobs_create_a_backup_run_a_restore_test_and_publish_metrics(cluster, scratch):
+def test_scheduled_jobs_create_a_backup_run_a_restore_test_and_publish_metrics(cluster, drill_namespace):
     image = load_schedule_images()
     assert cluster.play("deploy").exit_code == 0
     kubectl("label", "namespace", cluster.namespace, "pod-security.kubernetes.io/enforce=restricted")
     text = "{{ 6 * 7 }} $(HOME) $$ `id` '"
     annotations = {"note": {"__ansible_unsafe": text}}
     create_schedules(
-        cluster, image, "backup", "drill", "status", pc_drill_namespace=scratch, pc_annotations=annotations
+        cluster,
+        image,
+        "backup",
+        "drill",
+        "status",
+        pc_drill_namespace=drill_namespace,
+        pc_annotations=annotations,
     )
 
     wait_for_success(cluster, start_job(cluster, "backup"))
@@ -128,12 +134,14 @@ def check_backup_needs_no_permission_to_delete_snapshots(cluster, image, s3):
 
 
 @pytest.mark.long
-def test_scheduled_jobs_back_up_to_a_restic_repository_from_every_source(cluster, scratch):
+def test_scheduled_jobs_back_up_to_a_restic_repository_from_every_source(cluster, drill_namespace):
     """restic needs the repository's Secret, in the backup and in the restore test."""
     image = load_schedule_images()
     deploy_cluster(cluster)
     s3 = S3(cluster)
-    create_schedules(cluster, image, "backup", "drill", pc_drill_namespace=scratch, **s3.backup_variables)
+    create_schedules(
+        cluster, image, "backup", "drill", pc_drill_namespace=drill_namespace, **s3.backup_variables
+    )
     log = wait_for_success(cluster, start_job(cluster, "backup"))
     log += wait_for_success(cluster, start_job(cluster, "drill"))
     assert "passed the restore test" in log
@@ -144,14 +152,14 @@ def test_scheduled_jobs_back_up_to_a_restic_repository_from_every_source(cluster
 
 @pytest.mark.long
 def test_scheduled_jobs_work_in_a_service_mesh_and_under_the_admission_policy(
-    cluster, scratch, operator, tmp_path
+    cluster, drill_namespace, operator, tmp_path
 ):
-    operator().apply_admission_policy(cluster.namespace, scratch)
+    operator().apply_admission_policy(cluster.namespace, drill_namespace)
     deploy_cluster(cluster, pc_replicas=1)
     expired = cluster.play_successfully("backup", pc_backup_verify=False).last_result("pc_backup")["id"]
     cluster.play_successfully("monitoring", pc_monitoring_dest=str(tmp_path))
     create_schedules(
-        cluster, load_schedule_images(), "backup", "drill", pc_drill_namespace=scratch, pc_keep_last=1
+        cluster, load_schedule_images(), "backup", "drill", pc_drill_namespace=drill_namespace, pc_keep_last=1
     )
     volume = cluster.get("pvc")["items"][0]["spec"]["volumeName"]
     move = ("patch", "pv", volume, "--dry-run=server", "-p", '{"spec": {"claimRef": {"namespace": "other"}}}')
@@ -215,22 +223,22 @@ def test_status_reports_why_a_scheduled_job_failed(cluster, stateful_set):
 
 
 @pytest.mark.long
-def test_scheduled_jobs_back_up_and_restore_test_a_v0_4_cluster_without_a_broker(cluster, scratch):
+def test_scheduled_jobs_back_up_and_restore_test_a_v0_4_cluster_without_a_broker(cluster, drill_namespace):
     """The restore test of a v0_4 member needs the administrator Secret."""
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
     deploy_cluster(cluster, pc_profile="v0_4", pc_image="ghcr.io/robustmq/robustmq:v0.4.11")
-    create_schedules(cluster, load_schedule_images(), "backup", "drill", pc_drill_namespace=scratch)
+    create_schedules(cluster, load_schedule_images(), "backup", "drill", pc_drill_namespace=drill_namespace)
     log = wait_for_success(cluster, start_job(cluster, "backup"))
     log += wait_for_success(cluster, start_job(cluster, "drill"))
     assert "passed the restore test" in log and read_secret(cluster)["password"] not in log
 
 
 @pytest.mark.long
-def test_scheduled_jobs_probe_mqtt_and_include_the_broker_in_the_backup(cluster, scratch):
+def test_scheduled_jobs_probe_mqtt_and_include_the_broker_in_the_backup(cluster, drill_namespace):
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
     deploy_cluster(cluster, pc_image="ghcr.io/robustmq/robustmq:v0.4.11")
     cluster.play_successfully("broker")
-    variables = {"pc_status_probe": True, "pc_drill_namespace": scratch}
+    variables = {"pc_status_probe": True, "pc_drill_namespace": drill_namespace}
     create_schedules(cluster, load_schedule_images(), "backup", "drill", "status", **variables)
     assert can_read_secret(cluster, "status", "broker-tls"), "the check compares the served certificate"
     assert not can_read_secret(cluster, "status", f"{NAME}-mqtt")

@@ -271,7 +271,7 @@ def wait_healthy(cluster: Cluster) -> Object:
     return health
 
 
-def ready_since(pod: Object) -> datetime:
+def get_ready_time(pod: Object) -> datetime:
     """Return the time at which a Ready pod became Ready."""
     (timestamp,) = [
         condition["lastTransitionTime"]

@@ -60,7 +60,7 @@ def get_object_key(obj: Object) -> ObjectKey:
     return obj["apiVersion"].rpartition("/")[0], obj["kind"], obj["metadata"]["name"]
 
 
-def to_manifest(obj: Object) -> Object:
+def strip_server_fields(obj: Object) -> Object:
     """Return the object without its status and without the metadata that the API server sets."""
     metadata = {key: value for key, value in obj["metadata"].items() if key not in SERVER_METADATA}
     return {**{key: value for key, value in obj.items() if key != "status"}, "metadata": metadata}

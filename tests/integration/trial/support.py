@@ -18,7 +18,7 @@ MEMBER_SCRIPTS = {"log-hold", "engine-role", "member-ready", "member-alive"}
 BROKER_SCRIPTS = {"volume-guard", "message-retention", "load-subscriptions", "broker-alive"}
 
 
-def name_faulty_image(fault: str) -> str:
+def format_faulty_image_name(fault: str) -> str:
     return f"ghcr.io/robustmq/robustmq:v0.4.13-{fault}"
 
 
@@ -29,7 +29,7 @@ def tag_in_mirror(members: RealCluster, image: str) -> str:
     return name
 
 
-def name_by_digest(image: str) -> str:
+def tag_by_digest(image: str) -> str:
     """Give the image a name that has a digest and no tag, and return that name."""
     name = f"{image.rpartition(':')[0]}@{images.parse_image_digests(images.run_ctr('images', 'ls'))[image]}"
     images.run_ctr("images", "tag", "--force", image, name)

@@ -21,9 +21,9 @@ from .support import (
     MEMBER_SCRIPTS,
     TRIAL_LINE,
     assert_upgrade_refused,
+    format_faulty_image_name,
     list_scripts,
     list_trial_objects,
-    name_faulty_image,
     tag_in_mirror,
 )
 
@@ -31,7 +31,7 @@ from .support import (
 @pytest.mark.core
 @pytest.mark.gate
 def test_an_image_that_misreads_stored_messages_is_refused_and_not_tried_again(members):
-    broker, image = deploy_with_messages(members), name_faulty_image("misreads")
+    broker, image = deploy_with_messages(members), format_faulty_image_name("misreads")
     with expect_sessions_to_survive(broker):
         output = assert_upgrade_refused(members, image, "storage_format_moved")
     assert "3 of 3 queued messages were lost" in output and TRIAL_LINE.format(image) in output
@@ -43,7 +43,7 @@ def test_an_image_that_misreads_stored_messages_is_refused_and_not_tried_again(m
 @pytest.mark.long
 def test_an_image_that_breaks_the_log_hold_is_refused_until_the_log_hold_is_disabled(members):
     members.play_successfully("deploy")
-    image = name_faulty_image("no-hold")
+    image = format_faulty_image_name("no-hold")
     assert "pc_log_hold" in assert_upgrade_refused(
         members, image, "log_not_held", pc_allow_unknown_version=True
     )
@@ -55,7 +55,7 @@ def test_an_image_that_breaks_the_log_hold_is_refused_until_the_log_hold_is_disa
 @pytest.mark.long
 def test_an_irreversible_image_upgrade_needs_a_backup_and_only_its_canary_can_be_rolled_back(members):
     members.play_successfully("deploy")
-    image = name_faulty_image("one-way")
+    image = format_faulty_image_name("one-way")
     assert "Only a restore" in assert_upgrade_refused(members, image, "backup_too_old")
     create_backup(members)
     members.play_successfully("upgrade", pc_image=image, pc_canary=True)
@@ -68,9 +68,11 @@ def test_an_irreversible_image_upgrade_needs_a_backup_and_only_its_canary_can_be
 def test_upgrade_refuses_an_image_that_is_missing_exits_hangs_or_has_no_bash(members):
     members.play_successfully("deploy")
     assert_upgrade_refused(members, "127.0.0.1:1/robustmq:v0.4.13", "image_unavailable")
-    assert "exited with code 1" in assert_upgrade_refused(members, name_faulty_image("exits"), "pod_crashing")
-    assert_upgrade_refused(members, name_faulty_image("hangs"), "pod_crashing")
-    output = assert_upgrade_refused(members, name_faulty_image("distroless"), "log_not_held")
+    assert "exited with code 1" in assert_upgrade_refused(
+        members, format_faulty_image_name("exits"), "pod_crashing"
+    )
+    assert_upgrade_refused(members, format_faulty_image_name("hangs"), "pod_crashing")
+    output = assert_upgrade_refused(members, format_faulty_image_name("distroless"), "log_not_held")
     assert all(word in output for word in ("lacks Bash", "pc_messages_on_broker", "pc_probes"))
 
 
@@ -99,7 +101,7 @@ def test_image_trial_runs_again_after_the_tag_moves_or_the_trial_annotation_is_e
     assert list_scripts(members) == MEMBER_SCRIPTS
     assert members.play_successfully("deploy", pc_image=image).changed == 0
 
-    tag_in_mirror(members, name_faulty_image("misreads"))
+    tag_in_mirror(members, format_faulty_image_name("misreads"))
     assert_upgrade_refused(members, image, "storage_format_moved", pc_env={"CHANGED": "1"})
     annotations = members.get("statefulset", NAME)["metadata"]["annotations"]
     (key,) = (key for key, text in annotations.items() if "were lost" in text)

@@ -77,25 +77,27 @@ def expect_write_gap(writer: WriteProbe, longer_than_ms: int) -> t.Iterator[None
 
 
 @pytest.mark.core
-def test_write_probe_measures_the_gap_when_the_leader_is_killed_or_suspended(running: Cluster) -> None:
-    with run_write_probe(running) as writer:
+def test_write_probe_measures_the_gap_when_the_leader_is_killed_or_suspended(
+    running_cluster: Cluster,
+) -> None:
+    with run_write_probe(running_cluster) as writer:
         wait_for_steady_writes(writer)
         with expect_write_gap(writer, longer_than_ms=100):
-            kill_member(running, read_leader(running))
+            kill_member(running_cluster, read_leader(running_cluster))
         wait_for_steady_writes(writer)
-        wait_healthy(running)
+        wait_healthy(running_cluster)
         with contextlib.ExitStack() as stack, expect_write_gap(writer, longer_than_ms=500):
-            stack.enter_context(suspend_members(running, read_leader(running)))
+            stack.enter_context(suspend_members(running_cluster, read_leader(running_cluster)))
         wait_for_steady_writes(writer)
 
 
-def test_write_probe_reports_a_lost_write_with_its_number_and_key(running: Cluster) -> None:
+def test_write_probe_reports_a_lost_write_with_its_number_and_key(running_cluster: Cluster) -> None:
     writer = WriteProbe(
-        Kube({}, 3), running.namespace, CONTRACT, [f"{NAME}-{o}" for o in range(3)], "test"
+        Kube({}, 3), running_cluster.namespace, CONTRACT, [f"{NAME}-{o}" for o in range(3)], "test"
     ).start()
     wait_until(lambda: writer.acknowledged_write_count > 5, seconds=20)
     writer.stop()
-    host = running.get("pod", f"{NAME}-{read_leader(running)}")["status"]["podIP"]
+    host = running_cluster.get("pod", f"{NAME}-{read_leader(running_cluster)}")["status"]["podIP"]
     raw_grpc.put_key(host, "placement-center-canary/test/0", "2")
     (lost,) = writer.verify_acknowledged_writes()
     assert (
@@ -106,9 +108,9 @@ def test_write_probe_reports_a_lost_write_with_its_number_and_key(running: Clust
 
 
 def test_write_probe_counts_no_gap_when_the_api_server_fails_or_the_probe_is_suspended(
-    running: Cluster,
+    running_cluster: Cluster,
 ) -> None:
-    with faulty_api_proxy() as api, run_write_probe(running, kube=Kube(api[0], 3)) as writer:
+    with faulty_api_proxy() as api, run_write_probe(running_cluster, kube=Kube(api[0], 3)) as writer:
         proxy_faults = api[1]
         proxy_faults.failure_rate = 1.0
         time.sleep(8)

@@ -88,9 +88,9 @@ def test_a_killed_restart_blocks_evictions_and_restarts_each_member_once(cluster
     check_only_one_of_two_evictions_succeeds(cluster)
 
 
-def test_drain_refuses_the_last_node_and_does_not_cordon_the_node(running: Cluster) -> None:
-    before = read_pod_uids(running)
-    node = running.get("pod", f"{NAME}-0")["spec"]["nodeName"]
+def test_drain_refuses_the_last_node_and_does_not_cordon_the_node(running_cluster: Cluster) -> None:
+    before = read_pod_uids(running_cluster)
+    node = running_cluster.get("pod", f"{NAME}-0")["spec"]["nodeName"]
     for variables, code in (
         ({"pc_node": node, "pc_cordon": True}, "nowhere_to_go"),
         ({"pc_node": node}, "node_open"),
@@ -98,9 +98,11 @@ def test_drain_refuses_the_last_node_and_does_not_cordon_the_node(running: Clust
         ({}, "bad_input"),
     ):
         for flags in ((), ("--check",)):
-            failure = running.play("drain", *flags, quick=False, **STEP_TIMEOUTS, **variables).failure()
+            failure = running_cluster.play(
+                "drain", *flags, quick=False, **STEP_TIMEOUTS, **variables
+            ).failure()
             assert failure["reason"] == code, failure
-    assert read_pod_uids(running) == before and read_max_unavailable(running) == 1
+    assert read_pod_uids(running_cluster) == before and read_max_unavailable(running_cluster) == 1
     assert "unschedulable" not in json.loads(kubectl("get", "node", node, "-o", "json"))["spec"]
 
 

@@ -19,9 +19,9 @@ from tests.integration.support.members.raw_grpc import (
 )
 from tests.integration.support.playbooks.call_health import probe_health
 from tests.integration.support.playbooks.health_cases import (
-    accepts_writes,
     poll_until_healthy,
     read_member_ip,
+    try_to_write,
 )
 from tests.integration.support.playbooks.upgrade_runs import PlaybookProcess
 
@@ -122,7 +122,7 @@ class RealCluster(Cluster):
     def write_key(self, key: str, value: str = "x", seconds: float = 60) -> None:
         """Write a key, and retry until a member acknowledges it."""
         wait_until(
-            lambda: accepts_writes(self, key, value), seconds=seconds, message=f"no member acknowledged {key}"
+            lambda: try_to_write(self, key, value), seconds=seconds, message=f"no member acknowledged {key}"
         )
 
     def list_member_pods(self) -> list[Object]:

@@ -8,7 +8,7 @@ import typing as t
 
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
-from tests.integration.support.playbooks.call_health import reason_codes
+from tests.integration.support.playbooks.call_health import get_reason_codes
 
 from .flood import WriteFlood
 from .members import STEP_TIMEOUTS, RealCluster
@@ -92,7 +92,7 @@ def repair_incomplete_members(cluster: RealCluster) -> None:
     """
     wait_until(
         cluster.probe_health,
-        lambda health: health["healthy"] or reason_codes(health) == {"content_missing"},
+        lambda health: health["healthy"] or get_reason_codes(health) == {"content_missing"},
         150,
     )
     for ordinal in {

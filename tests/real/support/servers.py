@@ -23,7 +23,7 @@ class Server:
     profile: str
     image: str
     next: str  # the image of the next release, or else the same image under another tag
-    program: str = ""  # the path of the server binary; empty if only an image is available
+    binary: str = ""  # the path of the server binary; empty if only an image is available
 
     @property
     def tag(self) -> str:

@@ -7,12 +7,12 @@ from __future__ import annotations
 import pytest
 
 from .failures import find_failures
-from .test_surroundings import ROOT, play
+from .test_surroundings import ROOT, run_without_cluster
 
 
 @pytest.mark.parametrize("path", ["deploy.yml", "playbooks/status.yml"])
 def test_playbook_in_a_plain_clone_runs_until_its_first_module(tmp_path, path):
-    run = play(
+    run = run_without_cluster(
         tmp_path, "-e", "pc_keep_last=1", playbook=str(ROOT / path), ANSIBLE_COLLECTIONS_PATH=str(tmp_path)
     )
     assert [failure["reason"] for failure in find_failures(run.stdout)] == ["unreachable"], run.stderr

@@ -30,7 +30,7 @@ ansible_python_interpreter=/no/python3
 """
 
 
-def play(
+def run_without_cluster(
     folder: pathlib.Path, *arguments: str, playbook: str = "robustmq.placement_center.pause", **env: str
 ) -> subprocess.CompletedProcess[str]:
     """Run a playbook without a cluster. The default is the playbook that needs the fewest variables."""
@@ -50,7 +50,7 @@ NO_HOST_CASES: list[tuple[str, list[str]]] = [
 
 @pytest.mark.parametrize("arguments", [n[1] for n in NO_HOST_CASES], ids=[n[0] for n in NO_HOST_CASES])
 def test_playbook_fails_if_no_host_matches(tmp_path: pathlib.Path, arguments: list[str]) -> None:
-    process = play(tmp_path, "-i", "hosts.ini", *arguments)
+    process = run_without_cluster(tmp_path, "-i", "hosts.ini", *arguments)
     assert process.returncode != 0 and mentions(
         process.stderr, "robustmq.placement_center.targets", "pc_hosts"
     )
@@ -66,10 +66,10 @@ TAG_CASES: list[tuple[list[str], str]] = [
 def test_playbook_fails_if_tags_skip_all_its_tasks_unless_the_playbook_is_imported(
     tmp_path: pathlib.Path, arguments: list[str], playbook: str
 ) -> None:
-    process = play(tmp_path, *arguments, playbook=playbook)
+    process = run_without_cluster(tmp_path, *arguments, playbook=playbook)
     assert process.returncode != 0 and mentions(process.stderr, "robustmq.placement_center.targets", "--tags")
     (tmp_path / "site.yml").write_text("- import_playbook: robustmq.placement_center.pause\n")
-    process = play(tmp_path, *arguments, playbook="site.yml")
+    process = run_without_cluster(tmp_path, *arguments, playbook="site.yml")
     assert process.returncode == 0, process.stdout + process.stderr
 
 
@@ -89,7 +89,7 @@ def test_playbook_reports_a_variable_that_ansible_does_not_read(
     inventory.mkdir()
     (inventory / "hosts.ini").write_text("localhost\n")
     arguments = ["-i", str(inventory / "hosts.ini"), *(["-i", name] if name.endswith(".ini") else [])]
-    process = play(tmp_path, *arguments)
+    process = run_without_cluster(tmp_path, *arguments)
     (failure,) = find_failures(process.stdout)
     assert (
         process.returncode == 2
@@ -110,7 +110,7 @@ INVALID_VALUES = [
 def test_playbook_rejects_a_value_of_the_wrong_type_or_choice_with_bad_input(
     tmp_path: pathlib.Path, arguments: str, message_part: str
 ) -> None:
-    process = play(tmp_path, "-e", arguments, playbook="robustmq.placement_center.deploy")
+    process = run_without_cluster(tmp_path, "-e", arguments, playbook="robustmq.placement_center.deploy")
     (failure,) = find_failures(process.stdout)
     assert process.returncode == 2 and failure["reason"] == "bad_input" and message_part in failure["msg"]
 
@@ -129,7 +129,7 @@ def test_playbook_keeps_its_kube_context_if_the_kubeconfig_changes_during_the_ru
     - debug: {{var: pc_shared_connection}}
 """
     )
-    process = play(tmp_path, playbook="site.yml")
+    process = run_without_cluster(tmp_path, playbook="site.yml")
     assert process.returncode == 0 and '"context": "one"' in process.stdout, process.stdout + process.stderr
 
 
@@ -147,7 +147,7 @@ KUBECONFIG_SOURCES: list[tuple[str, list[str], dict[str, str]]] = [
 def test_modules_run_without_become_and_resolve_the_kubeconfig_in_the_working_directory(
     tmp_path: pathlib.Path, arguments: list[str], env: dict[str, str]
 ) -> None:
-    process = play(tmp_path, *arguments, ANSIBLE_BECOME_EXE="/no/sudo", **env)
+    process = run_without_cluster(tmp_path, *arguments, ANSIBLE_BECOME_EXE="/no/sudo", **env)
     output = " ".join((process.stdout + process.stderr).split())
     (failure,) = find_failures(process.stdout)
     assert failure["reason"] == "unreachable" and mentions(failure["msg"], tmp_path / "none"), output
@@ -164,7 +164,7 @@ def test_vault_encrypted_kubeconfig_is_read_and_its_token_is_not_printed(tmp_pat
     (tmp_path / "password").write_text("marlin77")
     vault = VaultLib([("default", VaultSecret(b"marlin77"))])
     (tmp_path / "kc").write_bytes(vault.encrypt(json.dumps(config)))
-    process = play(tmp_path, "-e", "pc_kubeconfig=kc", ANSIBLE_VAULT_PASSWORD_FILE="password")
+    process = run_without_cluster(tmp_path, "-e", "pc_kubeconfig=kc", ANSIBLE_VAULT_PASSWORD_FILE="password")
     output = process.stdout + process.stderr
     assert "http://127.0.0.1:9" in output and "swordfish" not in output, output
 

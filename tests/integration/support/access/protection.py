@@ -9,7 +9,7 @@ import subprocess
 from tests.integration.support.cluster import Cluster
 
 
-def may_delete(cluster: Cluster, *target_args: str) -> bool:
+def can_delete(cluster: Cluster, *target_args: str) -> bool:
     """Return whether the administrator may delete the object."""
     command = ["kubectl", "delete", *target_args, "-n", cluster.namespace]
     process = subprocess.run(

@@ -10,7 +10,7 @@ from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
 from tests.integration.support.members.raw_grpc import put_key, read_v0_1_metrics
-from tests.integration.support.playbooks.call_health import probe_health, reason_codes
+from tests.integration.support.playbooks.call_health import get_reason_codes, probe_health
 from tests.integration.support.playbooks.health_cases import (
     ELECTION_CODES,
     poll_until_healthy,
@@ -43,7 +43,7 @@ def make_leader(cluster: Cluster, winner: int) -> None:
     for _attempt in range(ATTEMPTS):  # a member that reconnects can force another election
         wait_until(
             lambda: probe_health(cluster.namespace, profile=cluster.profile, **HEALTH_OPTIONS),
-            lambda health: not reason_codes(health) & ELECTION_CODES,
+            lambda health: not get_reason_codes(health) & ELECTION_CODES,
             150,
         )
         if (leader := wait_for_leader(*cluster.ordinals)) == winner:

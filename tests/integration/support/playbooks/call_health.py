@@ -55,13 +55,13 @@ def run_health_check(ctx: ModuleContext) -> Object:
     return {**health, "seconds": time.monotonic() - start}
 
 
-def reason_codes(health: Object) -> set[str]:
+def get_reason_codes(health: Object) -> set[str]:
     """Return the reason codes in a health result, including the code of a module failure."""
     return {reason["code"] for reason in health["reasons"]} | (
         {health["reason"]} if health.get("failed") else set()
     )
 
 
-def reason_codes_with_members(health: Object) -> set[tuple[str, int | None]]:
+def get_reason_codes_with_members(health: Object) -> set[tuple[str, int | None]]:
     """Return the reason code and member ordinal of each reason in a health result."""
     return {(reason["code"], reason["member"]) for reason in health["reasons"]}

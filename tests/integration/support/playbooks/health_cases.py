@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from tests.integration.support import eventually
 from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Object
 from tests.integration.support.members.raw_grpc import put_key
-from tests.integration.support.playbooks.call_health import probe_health, reason_codes_with_members
+from tests.integration.support.playbooks.call_health import get_reason_codes_with_members, probe_health
 from tests.integration.support.playbooks.upgrade_runs import wait_for_condition
 
 Finding = tuple[str, int | None]
@@ -77,7 +77,7 @@ def find_roles(health: Object) -> Roles:
     )
 
 
-def accepts_writes(cluster: Cluster, key: str, value: str = "x") -> bool:
+def try_to_write(cluster: Cluster, key: str, value: str = "x") -> bool:
     """Try a write on each member in turn, and return whether any member acknowledged it."""
     for ordinal in cluster.ordinals:
         with contextlib.suppress(OSError):
@@ -98,7 +98,7 @@ def run_health_case(cluster: Cluster, case: HealthCase) -> str:
         options = {"min_free_percent": 0, "profile": cluster.profile, **(case.options or {})}
         while True:
             health = probe_health(cluster.namespace, **options)
-            reported = reason_codes_with_members(health)
+            reported = get_reason_codes_with_members(health)
             if expected <= reported and {code for code, member in reported - expected} <= case.allowed_codes:
                 break
             if time.monotonic() - start > case.detection_seconds:
@@ -119,8 +119,8 @@ def run_health_case(cluster: Cluster, case: HealthCase) -> str:
         if mismatch := _check_restart_and_write_flags(cluster, case, roles, health):
             return f"{case.name}: {mismatch}"
         recheck = probe_health(cluster.namespace, **options)
-        if recheck["healthy"] or not expected <= reason_codes_with_members(recheck):
-            return f"{case.name}: the second health check differs: {reason_codes_with_members(recheck)}"
+        if recheck["healthy"] or not expected <= get_reason_codes_with_members(recheck):
+            return f"{case.name}: the second health check differs: {get_reason_codes_with_members(recheck)}"
     return ""
 
 
@@ -135,7 +135,7 @@ def _check_restart_and_write_flags(cluster: Cluster, case: HealthCase, roles: Ro
         return ""
     if health["writes_possible"] is not case.writes_possible:
         return f"reports writes_possible={health['writes_possible']}"
-    is_acknowledged = accepts_writes(cluster, "row")
+    is_acknowledged = try_to_write(cluster, "row")
     return (
         ""
         if is_acknowledged is case.writes_possible
@@ -161,4 +161,4 @@ def read_member_ips(cluster: Cluster) -> list[str]:
 
 def write_key(cluster: Cluster, key: str, value: str) -> None:
     """Write a key, and retry until the current leader acknowledges it."""
-    wait_for_condition(lambda: accepts_writes(cluster, key, value), "a member acknowledges a write")
+    wait_for_condition(lambda: try_to_write(cluster, key, value), "a member acknowledges a write")

@@ -15,14 +15,14 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 from cryptography.x509.oid import NameOID
 
 
-class Signed(t.NamedTuple):
+class CertificateAndKey(t.NamedTuple):
     """A self-signed certificate and its private key, in PEM format."""
 
     cert: bytes
     key: bytes
 
 
-def certificate(end: datetime, address: str = "127.0.0.1") -> Signed:
+def create_certificate(end: datetime, address: str = "127.0.0.1") -> CertificateAndKey:
     """Return a certificate for an IP address that is valid for the ten days before ``end``."""
     key = ec.generate_private_key(ec.SECP256R1())
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "it")])
@@ -38,12 +38,12 @@ def certificate(end: datetime, address: str = "127.0.0.1") -> Signed:
         x509.SubjectAlternativeName([x509.IPAddress(ipaddress.ip_address(address))]), critical=False
     )
     signed = builder.sign(key, hashes.SHA256())
-    return Signed(
+    return CertificateAndKey(
         signed.public_bytes(Encoding.PEM),
         key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()),
     )
 
 
-def in_days(days: float) -> datetime:
+def get_time_in_days(days: float) -> datetime:
     """Return the time ``days`` from now, truncated to seconds like the timestamps in a certificate."""
     return (datetime.now(UTC) + timedelta(days=days)).replace(microsecond=0)

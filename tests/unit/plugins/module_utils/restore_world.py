@@ -39,7 +39,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
 
 PVC_SETTINGS = {"size": "1Gi", "class": "ssd", "mode": "ReadWriteOnce", "labels": {}}
 # The journal of a new restore of the three-member cluster ns/pc.
-WANTED = RestoreJournal(
+NEW_JOURNAL = RestoreJournal(
     "20261125-070501-4f3a", "new", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, None, PVC_SETTINGS
 )
 MISSING_SERVICE = "Service/pc"
@@ -294,7 +294,7 @@ class World:
 
     def do_saveoriginalstate(self, _action: model.SaveOriginalState) -> None:
         self.journal = self.build_initial_journal(
-            self.journal if self.journal and not self.journal.ended else WANTED
+            self.journal if self.journal and not self.journal.ended else NEW_JOURNAL
         )
 
     def do_retainvolume(self, action: model.RetainVolume) -> None:

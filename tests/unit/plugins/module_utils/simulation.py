@@ -36,7 +36,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.m
     RaftGroupView,
 )
 
-from .cluster.test_evaluation import SILENT, claim, observation
+from .cluster.test_evaluation import PORT_CLOSED, build_bound_pvc, build_cluster_observation
 
 MEMBER_COUNT = 3
 MAJORITY = 2
@@ -382,7 +382,7 @@ class World:
     # What the collection observes
 
     def observe(self) -> Observation:
-        base = observation(self._observe_member(ordinal) for ordinal in self.id_by_ordinal)
+        base = build_cluster_observation(self._observe_member(ordinal) for ordinal in self.id_by_ordinal)
         lost_node = (
             Node("node", False)
             if any(pod and self.now < pod.node_lost_until for pod in self.pods.values())
@@ -416,7 +416,14 @@ class World:
         pod, member_id = self.pods[ordinal], self.id_by_ordinal[ordinal]
         if pod is None:
             return Member(
-                ordinal, member_id, None, claim(ordinal), ProbeResult(None), ProbeResult(None), None, SILENT
+                ordinal,
+                member_id,
+                None,
+                build_bound_pvc(ordinal),
+                ProbeResult(None),
+                ProbeResult(None),
+                None,
+                PORT_CLOSED,
             )
         is_running = self.is_running(ordinal)
         is_broken = self.is_broken(pod)
@@ -450,11 +457,11 @@ class World:
             ordinal,
             member_id,
             observed_pod,
-            claim(ordinal),
+            build_bound_pvc(ordinal),
             ProbeResult(None),
             ProbeResult(None),
             raft,
-            ProbeResult(None) if raft else SILENT,
+            ProbeResult(None) if raft else PORT_CLOSED,
         )
 
     def _build_raft_view(self, group: RaftGroup, member_id: int) -> RaftGroupView:

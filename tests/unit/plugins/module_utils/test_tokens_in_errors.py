@@ -17,15 +17,20 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.logi
 
 from tests.unit.module_arguments import patch_module_args
 
-from .k8s.test_login_anew import by_file, by_kubeconfig, by_program, kubeconfig
-from .k8s.test_transport import answering, ask, fails, read
+from .k8s.test_login_anew import (
+    build_exec_plugin_user,
+    build_inline_token_user,
+    build_token_file_user,
+    write_kubeconfig,
+)
+from .k8s.test_transport import proxy_get, read, respond_with_error, serve_responses
 
 TOKEN = "trout0123456789"  # matches none of the patterns by which the redactor recognises a secret
 Work = t.Callable[[ModuleContext], t.Any]
 
 
 def echo_in_status(request: BaseHTTPRequestHandler) -> None:
-    fails(400, f"no idea what {request.headers['Authorization'].split()[1]} is")(request)
+    respond_with_error(400, f"no idea what {request.headers['Authorization'].split()[1]} is")(request)
 
 
 def echo_instead_of_http(request: BaseHTTPRequestHandler) -> None:
@@ -55,7 +60,7 @@ def run_failing_module(capsys: pytest.CaptureFixture[str], work: Work, **options
     return result
 
 
-@pytest.mark.parametrize("user", [by_file, by_kubeconfig, by_program])
+@pytest.mark.parametrize("user", [build_token_file_user, build_inline_token_user, build_exec_plugin_user])
 def test_an_unexpected_exception_has_a_reason_code_and_a_traceback_but_no_token(
     capsys: pytest.CaptureFixture[str],
     monkeypatch: pytest.MonkeyPatch,
@@ -69,8 +74,8 @@ def test_an_unexpected_exception_has_a_reason_code_and_a_traceback_but_no_token(
         lambda self, **result: fail_json(self, **result, shown=result["exception"]),
     )
     (tmp_path / "token").write_text(f"{TOKEN}\n")
-    with answering(echo_in_status) as server:
-        result = run_failing_module(capsys, crash, **kubeconfig(tmp_path, server.host, user(tmp_path)))
+    with serve_responses(echo_in_status) as server:
+        result = run_failing_module(capsys, crash, **write_kubeconfig(tmp_path, server.host, user(tmp_path)))
     assert result["reason"] == "internal" and "ValueError" in result["msg"]
     assert "KeyError" in result["shown"]
 
@@ -79,17 +84,17 @@ def test_an_unexpected_exception_has_a_reason_code_and_a_traceback_but_no_token(
 def test_a_token_that_cannot_be_sent_is_rejected_without_its_value(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, token: str
 ) -> None:
-    with answering(echo_in_status) as server:
+    with serve_responses(echo_in_status) as server:
         monkeypatch.setenv("K8S_AUTH_API_KEY", token)
         result = run_failing_module(capsys, lambda ctx: read(ctx.kube), host=server.host)
     assert result["reason"] == "bad_input" and "K8S_AUTH_API_KEY" in result["msg"]
 
 
 @pytest.mark.parametrize("handler", [echo_in_status, echo_instead_of_http])
-@pytest.mark.parametrize("send_request", [read, ask])
+@pytest.mark.parametrize("send_request", [read, proxy_get])
 def test_a_token_echoed_by_a_gateway_is_redacted_from_the_transport_error(
     handler: t.Callable[[BaseHTTPRequestHandler], None], send_request: t.Callable[[t.Any], object]
 ) -> None:
-    with answering(handler) as server, pytest.raises(PcError) as caught:
+    with serve_responses(handler) as server, pytest.raises(PcError) as caught:
         send_request(type(server)({"host": server.host, "api_key": TOKEN}))
     assert "trout" not in caught.value.full_message and "redacted" in caught.value.full_message

@@ -9,7 +9,7 @@ import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
 
 from tests.unit.plugins.failures import find_failures
-from tests.unit.plugins.test_surroundings import play
+from tests.unit.plugins.test_surroundings import run_without_cluster
 
 SITES = "europe pc_namespace=mq pc_context=prod\nasia pc_namespace=mq pc_context=asia\n"
 # The inventory, the playbook with its arguments, and the outcome.
@@ -47,21 +47,27 @@ def classify(run):
 def test_an_ambiguous_target_stops_a_writing_run_and_warns_others(tmp_path, inventory, command, outcome):
     (tmp_path / "sites.ini").write_text(inventory)
     playbook, *arguments = command.split()
-    run = play(tmp_path, "-i", "sites.ini", *arguments, playbook=f"robustmq.placement_center.{playbook}")
+    run = run_without_cluster(
+        tmp_path, "-i", "sites.ini", *arguments, playbook=f"robustmq.placement_center.{playbook}"
+    )
     assert classify(run) == outcome
 
 
 @pytest.mark.parametrize("arguments, is_ambiguous", [((), True), (("-e", "pc_namespace=mq"), False)])
 def test_the_summary_repeats_the_warning_about_an_ambiguous_target(tmp_path, arguments, is_ambiguous):
     (tmp_path / "sites.ini").write_text(SITES)
-    run = play(tmp_path, "-i", "sites.ini", *arguments, playbook="robustmq.placement_center.status")
+    run = run_without_cluster(
+        tmp_path, "-i", "sites.ini", *arguments, playbook="robustmq.placement_center.status"
+    )
     assert ("pc_hosts=europe" in run.stdout.rpartition("Summary of")[2]) == is_ambiguous
 
 
 @pytest.mark.parametrize("arguments, is_ambiguous", [((), True), (("-e", "pc_namespace=mq"), False)])
 def test_fleet_offers_no_command_for_an_ambiguous_target(tmp_path, arguments, is_ambiguous):
     (tmp_path / "sites.ini").write_text(SITES)
-    run = play(tmp_path, "-i", "sites.ini", *arguments, playbook="robustmq.placement_center.fleet")
+    run = run_without_cluster(
+        tmp_path, "-i", "sites.ini", *arguments, playbook="robustmq.placement_center.fleet"
+    )
     summary = run.stdout.rpartition("Summary of")[2]
     assert ("ansible-playbook" not in summary) == is_ambiguous and summary.count("pc_hosts=europe") == 1
 
@@ -73,7 +79,7 @@ def test_a_fact_of_an_earlier_play_names_the_cluster(tmp_path):
         {"import_playbook": "robustmq.placement_center.pause"},
     ]
     (tmp_path / "site.yml").write_text(yaml.safe_dump(plays))
-    assert classify(play(tmp_path, "-i", "sites.ini", playbook="site.yml")) == "warned"
+    assert classify(run_without_cluster(tmp_path, "-i", "sites.ini", playbook="site.yml")) == "warned"
 
 
 def test_host_vars_files_count_and_need_no_vault_password(tmp_path):
@@ -84,4 +90,4 @@ def test_host_vars_files_count_and_need_no_vault_password(tmp_path):
     (tmp_path / "host_vars/europe.yml").write_text(
         "pc_kubeconfig: !vault |\n  " + secret.replace("\n", "\n  ")
     )
-    assert classify(play(tmp_path, "-i", "sites.ini")) == "refused"
+    assert classify(run_without_cluster(tmp_path, "-i", "sites.ini")) == "refused"

@@ -24,7 +24,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.s
 
 from tests.messages import mentions
 
-from ..cluster.test_evaluation import three
+from ..cluster.test_evaluation import build_three_members
 
 PVC = "PersistentVolumeClaim"
 
@@ -66,7 +66,7 @@ def test_backup_records_an_omission_when_a_managed_brokers_volume_cannot_be_copi
 
     kube = SimpleNamespace(get=get, list_objects=lambda *_args, **_options: SimpleNamespace(items=[]))
     run = SimpleNamespace(kube=kube, store=SimpleNamespace(namespace="ns", name="placement-center"))
-    copy, omission = broker_volume.plan_broker_copy(run, three().members[0])
+    copy, omission = broker_volume.plan_broker_copy(run, build_three_members().members[0])
     assert copy is None
     assert mentions(omission, expected_text) if expected_text else not omission
 

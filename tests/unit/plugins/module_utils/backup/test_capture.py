@@ -19,15 +19,17 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.s
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.volume import VolumeCopy
 from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
 
-from ..cluster.test_evaluation import three
-from .test_steps import run
+from ..cluster.test_evaluation import build_three_members
+from .test_steps import build_backup_run
 
 
 def test_backup_progress_lines_are_prefixed_with_the_member_or_broker_of_their_volume(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    progress, members = Progress(str(tmp_path / "lines")), three().members
-    backup = replace(run(0, raft_monitor=None, record_checker=MissingRecordChecker(None)), log=progress.log)
+    progress, members = Progress(str(tmp_path / "lines")), build_three_members().members
+    backup = replace(
+        build_backup_run(0, raft_monitor=None, record_checker=MissingRecordChecker(None)), log=progress.log
+    )
     volumes = {0: VolumeCopy(backup, members[0], "snapshot", None)}
     volumes |= {n: capture._plan_secondary_volume_copy(backup, members[n], True, {}) for n in (1, 2)}
     broker = BrokerVolumeCopy(replace(backup), members[0], "snapshot", None, False, pvc=None, settings=None)

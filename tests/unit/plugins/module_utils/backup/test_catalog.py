@@ -18,7 +18,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 Object = dict[str, t.Any]
-KEY, OTHER = (b"sixteen bytes...",), (b"another sixteen.",)
+KEY, OTHER_KEY = (b"sixteen bytes...",), (b"another sixteen.",)
 ID, CREATED = "20261125-070501-4f3a", "2026-11-25T07:05:01Z"
 NOW = parse_timestamp("2026-11-25T08:05:01Z").timestamp()
 HOUR, DAY = 3600, 86400
@@ -38,32 +38,32 @@ MANIFEST: Object = {
 }
 
 
-def stored(
+def build_stored_backup(
     change: Object | None = None, where: str = "cluster", backup: str = ID, **fields: t.Any
 ) -> StoredBackup:
     manifest = {**MANIFEST, "id": backup, **(change or {})}
     return StoredBackup(backup, where, manifest, manifests.sign_manifest(manifest, KEY[0]), **fields)
 
 
-def altered() -> StoredBackup:
-    original = stored()
+def build_altered_backup() -> StoredBackup:
+    original = build_stored_backup()
     return StoredBackup(original.id, "cluster", {**original.manifest, "level": 3}, original.signature)
 
 
 TRUNCATED = StoredBackup(ID, "storage", {"schema": 1, "id": ID}, Signature("", ""))  # fields were removed
 UNREADABLE = StoredBackup(ID, "cluster", {}, Signature("", ""), problem_code="manifest_damaged")
 VALIDITY_CASES: list[tuple[str, StoredBackup, bytes | None, str]] = [
-    ("valid", stored(), KEY, ""),
-    ("level 1 is valid", stored({"level": 1}), KEY, ""),
-    ("not verified", stored({"level": 0}), KEY, "backup_unverified"),
-    ("unfinished", stored(is_finished=False), KEY, "backup_unfinished"),
+    ("valid", build_stored_backup(), KEY, ""),
+    ("level 1 is valid", build_stored_backup({"level": 1}), KEY, ""),
+    ("not verified", build_stored_backup({"level": 0}), KEY, "backup_unverified"),
+    ("unfinished", build_stored_backup(is_finished=False), KEY, "backup_unfinished"),
     ("unreadable manifest", UNREADABLE, KEY, "manifest_damaged"),
-    ("altered manifest", altered(), KEY, "manifest_damaged"),
+    ("altered manifest", build_altered_backup(), KEY, "manifest_damaged"),
     ("truncated manifest", TRUNCATED, KEY, "manifest_damaged"),
-    ("signed with another key", stored(), OTHER, "signature_bad"),
-    ("no signing key", stored(), None, "signature_unknown"),
-    ("snapshot deleted", stored(is_data_lost=True), KEY, "snapshot_gone"),
-    ("a newer schema", stored({"schema": 5}), KEY, "manifest_unknown_schema"),
+    ("signed with another key", build_stored_backup(), OTHER_KEY, "signature_bad"),
+    ("no signing key", build_stored_backup(), None, "signature_unknown"),
+    ("snapshot deleted", build_stored_backup(is_data_lost=True), KEY, "snapshot_gone"),
+    ("a newer schema", build_stored_backup({"schema": 5}), KEY, "manifest_unknown_schema"),
 ]
 
 
@@ -88,7 +88,7 @@ def test_catalog_row_reports_the_fields_of_the_manifest() -> None:
         "age_seconds": HOUR,
         "key": manifests.compute_key_id(KEY[0]),
     }
-    assert catalog.build_backup_row(stored(), KEY, NOW) == {
+    assert catalog.build_backup_row(build_stored_backup(), KEY, NOW) == {
         **expected,
         "grade": "B",
         "method": "snapshot",
@@ -101,26 +101,26 @@ def test_catalog_row_reports_the_fields_of_the_manifest() -> None:
 
 @pytest.mark.parametrize(
     "backup",
-    [UNREADABLE, altered(), TRUNCATED, stored({"schema": 5, "created": 7})],
+    [UNREADABLE, build_altered_backup(), TRUNCATED, build_stored_backup({"schema": 5, "created": 7})],
     ids=["unreadable", "altered", "truncated", "newer schema"],
 )
 def test_catalog_row_reports_no_fields_of_a_damaged_or_unknown_manifest(backup: StoredBackup) -> None:
     row = catalog.build_backup_row(backup, KEY, NOW)
     assert (row["level"], row["created"], row["bytes"], row["fence"]) == (0, "", 0, {})
-    assert row.keys() == catalog.build_backup_row(stored(), KEY, NOW).keys()
+    assert row.keys() == catalog.build_backup_row(build_stored_backup(), KEY, NOW).keys()
 
 
 def test_only_a_validly_signed_restore_test_record_raises_a_backup_to_level_3() -> None:
     record = manifests.sign_restore_test_record(ID, "2026-11-25T07:30:00Z", KEY[0])
-    row = catalog.build_backup_row(stored(restore_test_record=record), KEY, NOW)
+    row = catalog.build_backup_row(build_stored_backup(restore_test_record=record), KEY, NOW)
     assert (row["level"], row["proven"]) == (3, "2026-11-25T07:30:00Z")
     for invalid_record in (
-        manifests.sign_restore_test_record(ID, CREATED, OTHER[0]),
+        manifests.sign_restore_test_record(ID, CREATED, OTHER_KEY[0]),
         manifests.sign_restore_test_record("20261125-070501-0000", CREATED, KEY[0]),
         CREATED,
         "{}",
     ):
-        row = catalog.build_backup_row(stored(restore_test_record=invalid_record), KEY, NOW)
+        row = catalog.build_backup_row(build_stored_backup(restore_test_record=invalid_record), KEY, NOW)
         assert (row["level"], row["proven"], row["counts"]) == (2, "", True)
 
 
@@ -129,8 +129,8 @@ def test_only_a_validly_signed_restore_test_record_raises_a_backup_to_level_3() 
 
 def test_merged_backup_list_has_each_backup_once_and_prefers_the_first_list() -> None:
     older, newer = "20261124-070501-4f3a", "20261126-070501-4f3a"
-    first = [stored(), stored(backup=older)]
-    second = [stored(where="repository"), stored(where="repository", backup=newer)]
+    first = [build_stored_backup(), build_stored_backup(backup=older)]
+    second = [build_stored_backup(where="repository"), build_stored_backup(where="repository", backup=newer)]
     merged = catalog.merge_backup_lists(first, second, KEY)
     assert [(b.id, b.found_in) for b in merged] == [
         (newer, "repository"),
@@ -140,11 +140,11 @@ def test_merged_backup_list_has_each_backup_once_and_prefers_the_first_list() ->
 
 
 def test_merged_backup_list_prefers_the_entry_with_an_intact_manifest() -> None:
-    in_storage = stored(where="storage")
-    for damaged in (altered(), UNREADABLE, TRUNCATED):
+    in_storage = build_stored_backup(where="storage")
+    for damaged in (build_altered_backup(), UNREADABLE, TRUNCATED):
         assert catalog.merge_backup_lists([damaged], [in_storage], KEY) == [in_storage]
         assert catalog.merge_backup_lists([in_storage], [damaged], KEY) == [in_storage]
-    assert catalog.merge_backup_lists([altered()], [TRUNCATED], KEY) == [altered()]
+    assert catalog.merge_backup_lists([build_altered_backup()], [TRUNCATED], KEY) == [build_altered_backup()]
 
 
 # Whether the backups are recent enough for an update
@@ -180,8 +180,8 @@ def test_freshness_check_fails_when_the_backup_or_restore_test_is_missing_or_too
 
 @given(st.lists(st.tuples(st.integers(0, 100 * HOUR), st.booleans())), st.integers(1, 99))
 def test_freshness_check_passes_exactly_when_a_valid_backup_is_recent(
-    known: list[tuple[int, bool]], hours: int
+    backups: list[tuple[int, bool]], hours: int
 ) -> None:
-    backup_rows = [row for age, counts in known for row in build_rows(age, counts=counts)]
-    has_recent_backup = any(counts and age < hours * HOUR for age, counts in known)
+    backup_rows = [row for age, counts in backups for row in build_rows(age, counts=counts)]
+    has_recent_backup = any(counts and age < hours * HOUR for age, counts in backups)
     assert bool(catalog.check_backup_freshness(backup_rows, hours, 0, NOW)) != has_recent_backup

@@ -118,9 +118,9 @@ POLICIES = st.builds(RetentionPolicy, st.integers(0, 5), st.integers(0, 5), st.i
 
 @given(BACKUPS, POLICIES)
 def test_retention_never_expires_the_newest_verified_backup(
-    backups: list[RetentionCandidate], rules: RetentionPolicy
+    backups: list[RetentionCandidate], policy: RetentionPolicy
 ) -> None:
-    expired = select_expired_backup_ids(backups, rules)
+    expired = select_expired_backup_ids(backups, policy)
     verified_backups = [b for b in backups if b.is_verified]
     if verified_backups:
         newest = max(b.created_at for b in verified_backups)
@@ -129,40 +129,40 @@ def test_retention_never_expires_the_newest_verified_backup(
 
 
 @given(BACKUPS, POLICIES)
-def test_retention_is_idempotent(backups: list[RetentionCandidate], rules: RetentionPolicy) -> None:
-    expired = select_expired_backup_ids(backups, rules)
-    assert select_expired_backup_ids([b for b in backups if b.id not in expired], rules) == []
+def test_retention_is_idempotent(backups: list[RetentionCandidate], policy: RetentionPolicy) -> None:
+    expired = select_expired_backup_ids(backups, policy)
+    assert select_expired_backup_ids([b for b in backups if b.id not in expired], policy) == []
 
 
 @given(BACKUPS, POLICIES)
 def test_retention_expires_a_backup_only_if_a_newer_verified_backup_is_kept(
-    backups: list[RetentionCandidate], rules: RetentionPolicy
+    backups: list[RetentionCandidate], policy: RetentionPolicy
 ) -> None:
-    expired = select_expired_backup_ids(backups, rules)
+    expired = select_expired_backup_ids(backups, policy)
     kept = [b for b in backups if b.id not in expired and b.is_verified]
     assert all(any(s.created_at > b.created_at for s in kept) for b in backups if b.id in expired)
 
 
 @given(BACKUPS, POLICIES)
 def test_unverified_backups_do_not_affect_which_verified_backups_expire(
-    backups: list[RetentionCandidate], rules: RetentionPolicy
+    backups: list[RetentionCandidate], policy: RetentionPolicy
 ) -> None:
     verified_backups = [b for b in backups if b.is_verified]
-    assert select_expired_backup_ids(verified_backups, rules) == [
-        i for i in select_expired_backup_ids(backups, rules) if i in {b.id for b in verified_backups}
+    assert select_expired_backup_ids(verified_backups, policy) == [
+        i for i in select_expired_backup_ids(backups, policy) if i in {b.id for b in verified_backups}
     ]
 
 
 @given(BACKUPS, POLICIES)
 def test_retention_keeps_no_more_verified_backups_than_the_policy_allows(
-    backups: list[RetentionCandidate], rules: RetentionPolicy
+    backups: list[RetentionCandidate], policy: RetentionPolicy
 ) -> None:
-    kept = [b for b in backups if b.is_verified and b.id not in select_expired_backup_ids(backups, rules)]
+    kept = [b for b in backups if b.is_verified and b.id not in select_expired_backup_ids(backups, policy)]
     newest = max((b.created_at for b in kept), default="")
     assert (
-        not rules.is_enabled
+        not policy.is_enabled
         or len([b for b in kept if b.created_at < newest])
-        <= max(rules.keep_last, 1) + rules.keep_daily + rules.keep_weekly
+        <= max(policy.keep_last, 1) + policy.keep_daily + policy.keep_weekly
     )
 
 

@@ -24,7 +24,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.wait imp
 from tests.messages import mentions
 
 from ..cluster.test_evaluation import LIMITS
-from ..cluster.test_pace import at
+from ..cluster.test_pace import build_observation_at
 from .test_witness import BACKUP_OPTIONS
 
 
@@ -48,7 +48,7 @@ class BusyClusterObserver:
             self.last_log_index + self.rate,
             self.observation_count + 1,
         )
-        return at(self.now, self.last_log_index)
+        return build_observation_at(self.now, self.last_log_index)
 
 
 def build_lag_monitor(
@@ -112,6 +112,6 @@ def test_cold_backup_times_out_when_the_write_rate_cannot_be_measured(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monitor, cluster = build_lag_monitor(monkeypatch, "v0_4", 50, timeout_seconds=0.05)
-    monkeypatch.setattr(cluster, "observe", lambda: at(100, 5000))
+    monkeypatch.setattr(cluster, "observe", lambda: build_observation_at(100, 5000))
     with pytest.raises(TimedOut, check=lambda error: mentions(error.hint, "status")):
         monitor.check_write_rate_before_stop(2)

@@ -46,10 +46,10 @@ MANIFESTS = st.dictionaries(st.text(max_size=6), JSON, max_size=5).map(
 
 
 @given(MANIFESTS)
-def test_manifest_signature_verifies_only_with_the_key_that_signed_it(paper: dict[str, t.Any]) -> None:
-    signature = manifests.sign_manifest(paper, KEY)
+def test_manifest_signature_verifies_only_with_the_key_that_signed_it(manifest: dict[str, t.Any]) -> None:
+    signature = manifests.sign_manifest(manifest, KEY)
     assert [
-        manifests.find_signature_problem(paper, signature, key) for key in ((KEY,), (OTHER_KEY,), None)
+        manifests.find_signature_problem(manifest, signature, key) for key in ((KEY,), (OTHER_KEY,), None)
     ] == [
         "",
         "signature_bad",
@@ -78,10 +78,13 @@ def test_any_changed_character_in_a_signed_manifest_is_detected(data: st.DataObj
 
 
 @given(MANIFESTS, MANIFESTS)
-def test_signature_does_not_verify_a_different_manifest(one: dict[str, t.Any], two: dict[str, t.Any]) -> None:
-    assume(manifests.to_canonical_json(one) != manifests.to_canonical_json(two))
+def test_signature_does_not_verify_a_different_manifest(
+    first: dict[str, t.Any], second: dict[str, t.Any]
+) -> None:
+    assume(manifests.to_canonical_json(first) != manifests.to_canonical_json(second))
     assert (
-        manifests.find_signature_problem(two, manifests.sign_manifest(one, KEY), (KEY,)) == "manifest_damaged"
+        manifests.find_signature_problem(second, manifests.sign_manifest(first, KEY), (KEY,))
+        == "manifest_damaged"
     )
 
 
@@ -144,12 +147,15 @@ def test_arbitrary_text_is_not_a_valid_restore_test_record(text: str) -> None:
 
 
 @given(MANIFESTS)
-def test_manifest_survives_a_serialization_and_compression_round_trip(paper: dict[str, t.Any]) -> None:
-    signature = manifests.sign_manifest(paper, KEY)
-    assert manifests.parse_manifest(manifests.serialize_manifest(paper, signature)) == (paper, signature)
+def test_manifest_survives_a_serialization_and_compression_round_trip(manifest: dict[str, t.Any]) -> None:
+    signature = manifests.sign_manifest(manifest, KEY)
+    assert manifests.parse_manifest(manifests.serialize_manifest(manifest, signature)) == (
+        manifest,
+        signature,
+    )
     assert manifests.decompress_annotation(
-        manifests.compress_for_annotation(manifests.serialize_manifest(paper, signature))
-    ) == manifests.serialize_manifest(paper, signature)
+        manifests.compress_for_annotation(manifests.serialize_manifest(manifest, signature))
+    ) == manifests.serialize_manifest(manifest, signature)
 
 
 @pytest.mark.parametrize(
@@ -279,10 +285,10 @@ def test_a_missing_an_extra_and_a_changed_file_are_reported_differently() -> Non
 
 @given(FILES, FILES)
 def test_tree_hashes_are_equal_exactly_when_no_file_differs(
-    one: list[HashedFile], two: list[HashedFile]
+    first: list[HashedFile], second: list[HashedFile]
 ) -> None:
-    assert (manifests.compute_tree_hash(one) == manifests.compute_tree_hash(two)) == (
-        manifests.list_file_differences({"files": manifests.build_manifest_file_entries(one)}, two) == []
+    assert (manifests.compute_tree_hash(first) == manifests.compute_tree_hash(second)) == (
+        manifests.list_file_differences({"files": manifests.build_manifest_file_entries(first)}, second) == []
     )
 
 
@@ -317,9 +323,11 @@ def test_backup_object_name_is_a_valid_dns_label(name: str, backup: str, part: s
 
 @given(NAMES, st.lists(st.tuples(IDS, st.sampled_from(PARTS)), unique=True, max_size=6))
 def test_backup_object_names_are_unique_per_backup_id_and_suffix(
-    name: str, things: list[tuple[str, str]]
+    name: str, id_and_suffix_pairs: list[tuple[str, str]]
 ) -> None:
-    assert len({manifests.build_object_name(name, *thing) for thing in things}) == len(things)
+    assert len({manifests.build_object_name(name, *thing) for thing in id_and_suffix_pairs}) == len(
+        id_and_suffix_pairs
+    )
 
 
 def test_backup_labels_all_use_the_collections_key_prefix() -> None:

@@ -33,9 +33,20 @@ from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-from ..cluster.test_evaluation import LIMITS, member, observation, three, view
+from ..cluster.test_evaluation import (
+    LIMITS,
+    build_cluster_observation,
+    build_observed_member,
+    build_raft_group_view,
+    build_three_members,
+)
 from ..contract import CONTRACT_SET
-from ..volumes.test_findings import FORBIDDEN, OWNER, claim, facts
+from ..volumes.test_findings import (
+    FORBIDDEN,
+    STORAGE_STATEFULSET,
+    build_member_pvc,
+    build_storage_observation,
+)
 
 Object = dict[str, t.Any]
 BUCKET = "s3:https://s3.example.com/b"
@@ -144,7 +155,7 @@ def test_invalid_backup_options_are_rejected_with_the_option_name_and_no_passwor
 
 def build_cluster_state(**changed: t.Any) -> Observation:
     """Return an observation of members with the ordinals 0, 1, 2 and the raft IDs 1, 2, 3."""
-    state = three(**changed)
+    state = build_three_members(**changed)
 
     def shift_ordinal(m: Member) -> Member:
         return replace(
@@ -165,46 +176,84 @@ def list_failure_codes(
 ) -> list[str]:
     state = build_cluster_state(**changed)
     errors = plan.list_failed_preconditions(
-        state, evaluation.evaluate_health(state, LIMITS), storage or facts(), LIMITS, options
+        state,
+        evaluation.evaluate_health(state, LIMITS),
+        storage or build_storage_observation(),
+        LIMITS,
+        options,
     )
     assert all(r.hint for r in errors), errors
     return [r.reason for r in errors]
 
 
-DELETE_WHEN_SCALED = facts(sts=replace(OWNER, deletes_pvcs_when=("scaled in",)))
-DELETE_WHEN_DELETED = facts(sts=replace(OWNER, deletes_pvcs_when=("deleted",)))
-NO_SNAPSHOT_CLASS = facts(snapshot_drivers=frozenset({"other"}))
+DELETE_WHEN_SCALED = build_storage_observation(
+    sts=replace(STORAGE_STATEFULSET, deletes_pvcs_when=("scaled in",))
+)
+DELETE_WHEN_DELETED = build_storage_observation(
+    sts=replace(STORAGE_STATEFULSET, deletes_pvcs_when=("deleted",))
+)
+NO_SNAPSHOT_CLASS = build_storage_observation(snapshot_drivers=frozenset({"other"}))
 PRECONDITION_CASES: list[tuple[str, plan.BackupOptions, StorageObservation, Object, list[str]]] = [
-    ("a healthy cluster", SNAPSHOT_OPTIONS, facts(), {}, []),
-    ("a healthy cluster, cold", COLD_OPTIONS, facts(), {}, []),
-    ("no leader", SNAPSHOT_OPTIONS, facts(), {"m1": None}, ["no_leader"]),
-    ("no member responds", SNAPSHOT_OPTIONS, facts(), {"m1": None, "m2": None, "m3": None}, ["no_leader"]),
-    ("two leaders", SNAPSHOT_OPTIONS, facts(), {"m2": {"leader": 2, "quorum_ack_ms": 3}}, ["split_brain"]),
-    ("no member qualifies", SNAPSHOT_OPTIONS, facts(), {"m1": {"applied": None}}, ["no_voter_fit"]),
+    ("a healthy cluster", SNAPSHOT_OPTIONS, build_storage_observation(), {}, []),
+    ("a healthy cluster, cold", COLD_OPTIONS, build_storage_observation(), {}, []),
+    ("no leader", SNAPSHOT_OPTIONS, build_storage_observation(), {"m1": None}, ["no_leader"]),
+    (
+        "no member responds",
+        SNAPSHOT_OPTIONS,
+        build_storage_observation(),
+        {"m1": None, "m2": None, "m3": None},
+        ["no_leader"],
+    ),
+    (
+        "two leaders",
+        SNAPSHOT_OPTIONS,
+        build_storage_observation(),
+        {"m2": {"leader": 2, "quorum_ack_ms": 3}},
+        ["split_brain"],
+    ),
+    (
+        "no member qualifies",
+        SNAPSHOT_OPTIONS,
+        build_storage_observation(),
+        {"m1": {"applied": None}},
+        ["no_voter_fit"],
+    ),
     (
         "the requested member lags",
         build_options(ordinal=2),
-        facts(),
+        build_storage_observation(),
         {"m3": {"applied": 0}, "m1": {"last_log": 400}, "m2": {"applied": 400}},
         ["voter_not_fit"],
     ),
-    ("one member is down", SNAPSHOT_OPTIONS, facts(), {"m2": None}, []),
-    ("one member is down, cold", COLD_OPTIONS, facts(), {"m2": None}, ["not_safe_to_stop"]),
+    ("one member is down", SNAPSHOT_OPTIONS, build_storage_observation(), {"m2": None}, []),
+    (
+        "one member is down, cold",
+        COLD_OPTIONS,
+        build_storage_observation(),
+        {"m2": None},
+        ["not_safe_to_stop"],
+    ),
     (
         "another member, cold",
         build_options(**RESTIC, source="cold", ordinal=1),
-        facts(),
+        build_storage_observation(),
         {},
         ["voter_not_fit"],
     ),
     (
         "the last member is requested, cold",
         build_options(**RESTIC, source="cold", ordinal=2),
-        facts(),
+        build_storage_observation(),
         {},
         [],
     ),
-    ("the last member lags, cold", COLD_OPTIONS, facts(), {"m3": {"state": "Learner"}}, ["voter_not_fit"]),
+    (
+        "the last member lags, cold",
+        COLD_OPTIONS,
+        build_storage_observation(),
+        {"m3": {"state": "Learner"}},
+        ["voter_not_fit"],
+    ),
     ("PVCs are deleted on scale-in", SNAPSHOT_OPTIONS, DELETE_WHEN_SCALED, {}, []),
     ("PVCs are deleted on scale-in, cold", COLD_OPTIONS, DELETE_WHEN_SCALED, {}, ["retention_delete"]),
     ("PVCs are deleted with the StatefulSet, cold", COLD_OPTIONS, DELETE_WHEN_DELETED, {}, []),
@@ -217,32 +266,42 @@ PRECONDITION_CASES: list[tuple[str, plan.BackupOptions, StorageObservation, Obje
         ["no_snapshot_class"],
     ),
     ("no VolumeSnapshotClass, cold", COLD_OPTIONS, NO_SNAPSHOT_CLASS, {}, []),
-    ("no VolumeSnapshot API", SNAPSHOT_OPTIONS, facts(snapshot_drivers=None), {}, ["no_snapshot_class"]),
+    (
+        "no VolumeSnapshot API",
+        SNAPSHOT_OPTIONS,
+        build_storage_observation(snapshot_drivers=None),
+        {},
+        ["no_snapshot_class"],
+    ),
     (
         "listing VolumeSnapshotClasses is forbidden",
         SNAPSHOT_OPTIONS,
-        facts(snapshot_drivers=FORBIDDEN),
+        build_storage_observation(snapshot_drivers=FORBIDDEN),
         {},
         ["no_snapshot_class"],
     ),
     (
         "the volume's driver is unknown",
         SNAPSHOT_OPTIONS,
-        facts(volumes={}, storage_classes={}),
+        build_storage_observation(volumes={}, storage_classes={}),
         {},
         ["no_snapshot_class"],
     ),
     (
         "the source PVC is being resized",
         SNAPSHOT_OPTIONS,
-        facts(claim(2, requested_size="2Gi", resize_status="NodeResizePending")),
+        build_storage_observation(
+            build_member_pvc(2, requested_size="2Gi", resize_status="NodeResizePending")
+        ),
         {},
         ["resize_pending"],
     ),
     (
         "another PVC is being resized",
         SNAPSHOT_OPTIONS,
-        facts(claim(1, requested_size="2Gi", resize_status="NodeResizePending")),
+        build_storage_observation(
+            build_member_pvc(1, requested_size="2Gi", resize_status="NodeResizePending")
+        ),
         {},
         [],
     ),
@@ -250,13 +309,15 @@ PRECONDITION_CASES: list[tuple[str, plan.BackupOptions, StorageObservation, Obje
         "the resize failed and there is no VolumeSnapshotClass",
         SNAPSHOT_OPTIONS,
         replace(
-            facts(claim(2, requested_size="2Gi", conditions={"ControllerResizeError": "full"})),
+            build_storage_observation(
+                build_member_pvc(2, requested_size="2Gi", conditions={"ControllerResizeError": "full"})
+            ),
             snapshot_drivers=frozenset(),
         ),
         {},
         ["resize_failed", "no_snapshot_class"],
     ),
-    ("the PVC is missing", SNAPSHOT_OPTIONS, facts(pvcs={}), {}, ["claim_missing"]),
+    ("the PVC is missing", SNAPSHOT_OPTIONS, build_storage_observation(pvcs={}), {}, ["claim_missing"]),
 ]
 
 
@@ -275,13 +336,19 @@ def test_backup_is_refused_while_members_are_not_on_the_update_revision() -> Non
     state = build_cluster_state()
     state = replace(state, sts=replace(state.sts, update_revision="newer") if state.sts else None)
     errors = plan.list_failed_preconditions(
-        state, evaluation.evaluate_health(state, LIMITS), facts(), LIMITS, SNAPSHOT_OPTIONS
+        state,
+        evaluation.evaluate_health(state, LIMITS),
+        build_storage_observation(),
+        LIMITS,
+        SNAPSHOT_OPTIONS,
     )
     assert [r.reason for r in errors] == ["revisions_differ"] and "0, 1, 2" in str(errors[0])
 
 
 def test_cold_backup_stops_the_highest_ordinal_even_if_that_member_is_the_leader() -> None:
-    state = observation(member(i, {"g": view(i, 3)}) for i in (1, 2, 3))
+    state = build_cluster_observation(
+        build_observed_member(i, {"g": build_raft_group_view(i, 3)}) for i in (1, 2, 3)
+    )
     source = plan.choose_source_member(state, evaluation.evaluate_health(state, LIMITS), LIMITS, COLD_OPTIONS)
     assert isinstance(source, Member) and source.ordinal == 3
 
@@ -453,7 +520,7 @@ def test_exporting_an_object_is_idempotent(meta: Object) -> None:
 
 
 def test_manifest_source_entry_has_the_settings_needed_to_recreate_the_pvc() -> None:
-    pvc = replace(claim(2), modes=frozenset({"ReadWriteOnce", "Filesystem"}))
+    pvc = replace(build_member_pvc(2), modes=frozenset({"ReadWriteOnce", "Filesystem"}))
     source = build_cluster_state().members[2]
     description = plan.describe_source_pvc(source, pvc, "ebs", "snap-1")
     expected = {
@@ -480,10 +547,12 @@ def test_manifest_source_entry_has_the_settings_needed_to_recreate_the_pvc() -> 
 
 def test_find_member_pvc_returns_the_members_own_pvc_or_none() -> None:
     state = build_cluster_state()
-    assert [c.ordinal for m in state.members if (c := plan.find_member_pvc(facts(), m))] == [0, 1, 2]
-    assert plan.find_member_pvc(facts(), replace(state.members[0], pvc=None)) is None
+    assert [
+        c.ordinal for m in state.members if (c := plan.find_member_pvc(build_storage_observation(), m))
+    ] == [0, 1, 2]
+    assert plan.find_member_pvc(build_storage_observation(), replace(state.members[0], pvc=None)) is None
     assert plan.find_member_pvc(
-        facts(
+        build_storage_observation(
             volumes={"pv": PersistentVolumeView("Bound", "Retain", "ebs", "x")},
             storage_classes={"ssd": StorageClassView("ebs", True, True)},
         ),

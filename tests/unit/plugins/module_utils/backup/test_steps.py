@@ -21,11 +21,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
-from ..cluster.test_evaluation import three
+from ..cluster.test_evaluation import build_three_members
 from .test_witness import BACKUP_OPTIONS
 
 
-def run(disk_sync_seconds: int, **parts: t.Any) -> BackupRun:
+def build_backup_run(disk_sync_seconds: int, **parts: t.Any) -> BackupRun:
     """Return a BackupRun that has only the given collaborators, and stubs or None for the others."""
     unused = dict.fromkeys(("kube", "runner", "snapshots", "scaler", "kv_client"))
     collaborators: dict[str, t.Any] = {
@@ -75,8 +75,8 @@ def test_backup_syncs_the_disk_or_waits_before_taking_the_snapshot(
     )
     runner = SimpleNamespace(run_in_background=run_in_background, log=print, waiter=waiter)
     snapshots = SimpleNamespace(create_and_wait_until_taken=lambda name, *_pvc: events.append(name))
-    backup = run(disk_sync_seconds=75, runner=runner, snapshots=snapshots, raft_monitor=None)
-    VolumeCopy(backup, three().members[2], "snapshot", None).capture(attempt=1)
+    backup = build_backup_run(disk_sync_seconds=75, runner=runner, snapshots=snapshots, raft_monitor=None)
+    VolumeCopy(backup, build_three_members().members[2], "snapshot", None).capture(attempt=1)
     snapshot_name = BackupRef("ns", "pc", "b").object_name("s1")
     assert events == (
         ["syncs", snapshot_name, "no longer"] if can_run_jobs else [pytest.approx(75, abs=5), snapshot_name]

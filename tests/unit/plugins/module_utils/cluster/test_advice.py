@@ -20,8 +20,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 
 from tests.messages import mentions
 
-from ..membership.looks import look, silent
-from .test_evaluation import LIMITS, pod
+from ..membership.looks import build_silent_member, build_step_state
+from .test_evaluation import LIMITS, build_running_pod
 
 
 def get_adapted_reasons(state: StepState) -> dict[tuple[str, int | None], Reason]:
@@ -32,9 +32,13 @@ def get_adapted_reasons(state: StepState) -> dict[tuple[str, int | None], Reason
 
 
 def test_hints_on_a_fenced_cluster_advise_the_fence_playbook_instead_of_more_capacity() -> None:
-    fenced = replace(silent(2), pod=replace(pod(2, ready=False), problem_code="pod_unschedulable"))
-    state = look(
-        instead=[fenced, replace(silent(3), pod=None)], noted={names.FENCED_ANNOTATION: '{"ordinal": 2}'}
+    fenced = replace(
+        build_silent_member(2),
+        pod=replace(build_running_pod(2, ready=False), problem_code="pod_unschedulable"),
+    )
+    state = build_step_state(
+        member_overrides=[fenced, replace(build_silent_member(3), pod=None)],
+        sts_annotations={names.FENCED_ANNOTATION: '{"ordinal": 2}'},
     )
     reasons = get_adapted_reasons(state)
     assert mentions(reasons["pod_unschedulable", 2].hint, "pc_fence=false", "pc_ordinal=2")
@@ -45,16 +49,18 @@ def test_hints_on_a_fenced_cluster_advise_the_fence_playbook_instead_of_more_cap
 
 def test_members_that_run_during_hibernation_are_reported_as_started_by_another_tool() -> None:
     asleep = {names.HIBERNATION_ANNOTATION: "{}"}
-    assert mentions(get_adapted_reasons(look(noted=asleep))["asleep", None].message, 3, "GitOps")
-    assert get_adapted_reasons(look(0, noted=asleep))["asleep", None].hint == ""
+    assert mentions(
+        get_adapted_reasons(build_step_state(sts_annotations=asleep))["asleep", None].message, 3, "GitOps"
+    )
+    assert get_adapted_reasons(build_step_state(0, sts_annotations=asleep))["asleep", None].hint == ""
 
 
 def test_hint_advises_removing_the_pvc_record_only_if_most_volumes_are_unknown() -> None:
     def find_hint(*ordinals: int) -> str:
         earlier = {f"data-pc-{ordinal}": pvc_findings.PvcBinding("a", "b") for ordinal in ordinals}
-        return get_adapted_reasons(look(noted=pvc_findings.build_pvc_bindings_annotation({}, earlier)))[
-            "claim_unknown", 1
-        ].hint
+        return get_adapted_reasons(
+            build_step_state(sts_annotations=pvc_findings.build_pvc_bindings_annotation({}, earlier))
+        )["claim_unknown", 1].hint
 
     assert find_hint(1) == ""
     assert f"kubectl annotate statefulset pc -n mq {names.PVC_RECORD_ANNOTATION}-" in find_hint(1, 2)
@@ -62,7 +68,7 @@ def test_hint_advises_removing_the_pvc_record_only_if_most_volumes_are_unknown()
 
 def test_a_member_on_a_new_volume_is_offered_its_earlier_volume_before_a_replacement() -> None:
     earlier = {"data-pc-1": pvc_findings.PvcBinding("a", "b")}
-    state = look(noted=pvc_findings.build_pvc_bindings_annotation({}, earlier))
+    state = build_step_state(sts_annotations=pvc_findings.build_pvc_bindings_annotation({}, earlier))
     missing = [Reason("content_missing", "", ordinal) for ordinal in (1, 2)]
     health = replace(state.health, reasons=(*missing, *state.health.reasons))
     on_new_volume, on_own_volume, *_rest = advice.adapt_hints_to_cluster(

@@ -29,9 +29,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 
 from tests.messages import are_distinct, mentions
 
-from .test_evaluation import member, observation, recorded
+from .test_evaluation import build_cluster_observation, build_observed_member, load_recorded_observation
 
-SAME = {1: RecordComparison(100), 2: RecordComparison(100), 3: RecordComparison(100)}
+EQUAL_RECORDS = {1: RecordComparison(100), 2: RecordComparison(100), 3: RecordComparison(100)}
 LOG_WINDOW_ENTRIES = 1000
 
 
@@ -55,15 +55,16 @@ def build_purged_log_view(i: int, **overrides: t.Any) -> RaftGroupView:
     return dataclasses.replace(healthy, **overrides)
 
 
-def three(
+def build_compared_members(
     snapshot_contents: str, comparisons: t.Mapping[int, RecordComparison] | None, **third: t.Any
 ) -> Observation:
     """Return an observation of three members. ``third`` overrides fields of the last member's raft view."""
     members = [
-        member(i, {"metadata_0": build_purged_log_view(i, **(third if i == 3 else {}))}) for i in (1, 2, 3)
+        build_observed_member(i, {"metadata_0": build_purged_log_view(i, **(third if i == 3 else {}))})
+        for i in (1, 2, 3)
     ]
     return dataclasses.replace(
-        observation(members),
+        build_cluster_observation(members),
         snapshot_behavior=RaftSnapshotBehavior(snapshot_contents, LOG_WINDOW_ENTRIES),
         content_comparisons=comparisons,
     )
@@ -72,11 +73,11 @@ def three(
 # Case id, snapshot contents, comparisons, overrides for member 3,
 # reason codes if verified content is required, reason codes if it is not (as in status).
 HEALTH_CASES = [
-    ("all members have the same records", SNAPSHOT_EMPTY, SAME, {}, {}, {}),
+    ("all members have the same records", SNAPSHOT_EMPTY, EQUAL_RECORDS, {}, {}, {}),
     (
         "a member is missing records",
         SNAPSHOT_EMPTY,
-        {**SAME, 3: RecordComparison(100, 7)},
+        {**EQUAL_RECORDS, 3: RecordComparison(100, 7)},
         {},
         {"content_missing": 3},
         {"content_missing": 3},
@@ -84,7 +85,7 @@ HEALTH_CASES = [
     (
         "the leader is missing records that all followers have",
         SNAPSHOT_EMPTY,
-        {**SAME, 1: RecordComparison(107, 7)},
+        {**EQUAL_RECORDS, 1: RecordComparison(107, 7)},
         {},
         {"content_missing": 1},
         {"content_missing": 1},
@@ -92,7 +93,7 @@ HEALTH_CASES = [
     (
         "a member has deleted records",
         SNAPSHOT_KEEPS_DELETED,
-        {**SAME, 2: RecordComparison(100, 0, 9)},
+        {**EQUAL_RECORDS, 2: RecordComparison(100, 0, 9)},
         {},
         {"content_surplus": 2},
         {"content_surplus": 2},
@@ -100,7 +101,7 @@ HEALTH_CASES = [
     (
         "a member has an old version of a record",
         SNAPSHOT_EMPTY,
-        {**SAME, 3: RecordComparison(100, stale=1)},
+        {**EQUAL_RECORDS, 3: RecordComparison(100, stale=1)},
         {},
         {"content_stale": 3},
         {"content_stale": 3},
@@ -108,7 +109,7 @@ HEALTH_CASES = [
     (
         "a member cannot list its records",
         SNAPSHOT_EMPTY,
-        {**SAME, 3: RecordComparison(error="HTTP 500")},
+        {**EQUAL_RECORDS, 3: RecordComparison(error="HTTP 500")},
         {},
         {"content_unknown": 3},
         {},
@@ -116,7 +117,7 @@ HEALTH_CASES = [
     (
         "a member installed an empty snapshot, but has all listable records",
         SNAPSHOT_EMPTY,
-        SAME,
+        EQUAL_RECORDS,
         {"purged": 4900},
         {"filled_by_snapshot": 3},
         {},
@@ -124,7 +125,7 @@ HEALTH_CASES = [
     (
         "a member installed a snapshot that keeps deleted records",
         SNAPSHOT_KEEPS_DELETED,
-        SAME,
+        EQUAL_RECORDS,
         {"purged": 4900},
         {},
         {},
@@ -145,7 +146,7 @@ def test_record_differences_fail_health_and_unverified_records_only_if_verificat
     strict_codes: dict[str, int],
     status_codes: dict[str, int],
 ) -> None:
-    state = three(snapshot_contents, comparisons, **third)
+    state = build_compared_members(snapshot_contents, comparisons, **third)
     strict_health = evaluation.evaluate_health(state, HealthLimits())
     assert {r.code: r.member for r in strict_health.reasons} == strict_codes and strict_health.healthy == (
         not strict_codes
@@ -157,7 +158,7 @@ def test_record_differences_fail_health_and_unverified_records_only_if_verificat
 
 def test_only_the_member_with_missing_records_is_safe_to_restart() -> None:
     health = evaluation.evaluate_health(
-        three(SNAPSHOT_EMPTY, {**SAME, 3: RecordComparison(100, 7)}), HealthLimits()
+        build_compared_members(SNAPSHOT_EMPTY, {**EQUAL_RECORDS, 3: RecordComparison(100, 7)}), HealthLimits()
     )
     assert [r.ordinal for r in health.restart_safety if r.is_safe] == [3], (
         "without member 1 or 2, only one member with all records is left"
@@ -169,12 +170,20 @@ def list_ordinals(comparable: content.ComparableMembers | None) -> list[int]:
 
 
 COMPARABLE_CASES = [
-    ("all follow one leader", three(SNAPSHOT_EMPTY, None), [1, 2, 3]),
-    ("a member lags by more than the log window", three(SNAPSHOT_EMPTY, None, applied=3999), [1, 2]),
-    ("a member has no leader", three(SNAPSHOT_EMPTY, None, leader=None), [1, 2]),
-    ("two leaders", three(SNAPSHOT_EMPTY, None, state="Leader"), []),
-    ("a new cluster with no purged log", recorded("whole"), []),
-    ("recorded: a member is missing 2123 of 2511 values", recorded("incomplete-follower"), [1, 2, 3]),
+    ("all follow one leader", build_compared_members(SNAPSHOT_EMPTY, None), [1, 2, 3]),
+    (
+        "a member lags by more than the log window",
+        build_compared_members(SNAPSHOT_EMPTY, None, applied=3999),
+        [1, 2],
+    ),
+    ("a member has no leader", build_compared_members(SNAPSHOT_EMPTY, None, leader=None), [1, 2]),
+    ("two leaders", build_compared_members(SNAPSHOT_EMPTY, None, state="Leader"), []),
+    ("a new cluster with no purged log", load_recorded_observation("whole"), []),
+    (
+        "recorded: a member is missing 2123 of 2511 values",
+        load_recorded_observation("incomplete-follower"),
+        [1, 2, 3],
+    ),
 ]
 
 
@@ -192,7 +201,7 @@ def test_only_members_that_closely_follow_a_single_leader_are_compared(
 
 @pytest.mark.parametrize("terminating, expected", [("Leader", 0), ("Follower", 2)])
 def test_followers_are_not_compared_with_a_terminating_leader(terminating: str, expected: int) -> None:
-    members = list(three(SNAPSHOT_EMPTY, None).members)
+    members = list(build_compared_members(SNAPSHOT_EMPTY, None).members)
     index = [m.raft["metadata_0"].state for m in members].index(terminating)
     members[index] = dataclasses.replace(
         members[index], pod=dataclasses.replace(members[index].pod, terminating=True)
@@ -211,7 +220,7 @@ def test_followers_are_not_compared_with_a_terminating_leader(terminating: str, 
 
 def test_cluster_with_no_purged_log_is_compared_when_forced() -> None:
     comparable = content.find_comparable_members(
-        recorded("whole").members, "metadata_0", RaftSnapshotBehavior(), force=True
+        load_recorded_observation("whole").members, "metadata_0", RaftSnapshotBehavior(), force=True
     )
     assert list_ordinals(comparable) == [1, 2, 3]
 
@@ -289,7 +298,9 @@ UNFINISHED_SNAPSHOT_CASES = [
 def test_member_waiting_for_a_snapshot_that_may_never_finish_is_reported(
     snapshot_contents: str, third: dict[str, t.Any], is_reported: bool
 ) -> None:
-    health = evaluation.evaluate_health(three(snapshot_contents, SAME, **third), HealthLimits())
+    health = evaluation.evaluate_health(
+        build_compared_members(snapshot_contents, EQUAL_RECORDS, **third), HealthLimits()
+    )
     reported = [r.member for r in health.reasons if r.code == "snapshot_unfinished"]
     assert reported == ([3] if is_reported else [])
 
@@ -298,7 +309,9 @@ def test_surplus_records_message_differs_for_the_leader_and_a_follower() -> None
     messages = []
     for differing_member in (1, 3):  # the leader is compared with the others, a follower with the leader
         state = dataclasses.replace(
-            three(SNAPSHOT_KEEPS_DELETED, {**SAME, differing_member: RecordComparison(100, 0, 9)}),
+            build_compared_members(
+                SNAPSHOT_KEEPS_DELETED, {**EQUAL_RECORDS, differing_member: RecordComparison(100, 0, 9)}
+            ),
             profile="contract",
         )
         (reason,) = content.find_record_differences(state)
@@ -310,7 +323,9 @@ def test_surplus_records_message_differs_for_the_leader_and_a_follower() -> None
 
 
 def test_comparison_cache_key_changes_with_a_snapshot_install_but_not_with_writes() -> None:
-    before, after = (three(SNAPSHOT_EMPTY, None, purged=purged).members[2] for purged in (3900, 4900))
+    before, after = (
+        build_compared_members(SNAPSHOT_EMPTY, None, purged=purged).members[2] for purged in (3900, 4900)
+    )
     snapshots = RaftSnapshotBehavior(SNAPSHOT_EMPTY, LOG_WINDOW_ENTRIES)
     assert content.build_comparison_cache_key(before, snapshots) != content.build_comparison_cache_key(
         after, snapshots
@@ -364,8 +379,8 @@ SEPARATE_CLUSTER_CASES = [
 def test_separate_clusters_are_founded_apart_if_all_are_empty_and_otherwise_split_brain(
     raft: t.Mapping[int, RaftGroupView], comparisons: t.Mapping[int, RecordComparison] | None, code: str
 ) -> None:
-    members = [member(i, {"metadata_0": raft_view}) for i, raft_view in raft.items()]
-    state = dataclasses.replace(observation(members), content_comparisons=comparisons)
+    members = [build_observed_member(i, {"metadata_0": raft_view}) for i, raft_view in raft.items()]
+    state = dataclasses.replace(build_cluster_observation(members), content_comparisons=comparisons)
     health = evaluation.evaluate_health(state, HealthLimits())
     codes = {r.code for r in health.reasons}
     assert health.reasons[0].code == code and codes & {"founded_apart", "split_brain"} == {code}
@@ -373,7 +388,10 @@ def test_separate_clusters_are_founded_apart_if_all_are_empty_and_otherwise_spli
 
 
 def test_members_count_as_separate_clusters_only_if_several_exist_and_all_answer() -> None:
-    members = [member(i, {"g": raft_view} if i < 3 else None) for i, raft_view in SEPARATE_CLUSTERS.items()]
+    members = [
+        build_observed_member(i, {"g": raft_view} if i < 3 else None)
+        for i, raft_view in SEPARATE_CLUSTERS.items()
+    ]
     assert not content.is_each_member_its_own_cluster(
         members, "g"
     ) and not content.is_each_member_its_own_cluster(members[:1], "g")
@@ -382,8 +400,13 @@ def test_members_count_as_separate_clusters_only_if_several_exist_and_all_answer
 
 UNPURGED_LOG = {"purged": None, "snapshot": None}
 CONTENT_COLUMN_CASES = [
-    ("compared", SAME, {}, ["same"] * 3),
-    ("a member is missing records", {**SAME, 3: RecordComparison(100, 2776)}, {}, ["same", "same", "-2,776"]),
+    ("compared", EQUAL_RECORDS, {}, ["same"] * 3),
+    (
+        "a member is missing records",
+        {**EQUAL_RECORDS, 3: RecordComparison(100, 2776)},
+        {},
+        ["same", "same", "-2,776"],
+    ),
     ("not compared", None, {}, ["?"] * 3),
     ("no comparison needed: no log is purged", None, UNPURGED_LOG, ["same"] * 3),
     ("a member has unapplied entries", None, {**UNPURGED_LOG, "applied": 4000}, ["same", "same", "?"]),
@@ -400,10 +423,11 @@ def test_content_column_of_status_shows_how_each_member_differs(
 ) -> None:
     logs = UNPURGED_LOG if "purged" in third else {}
     members = [
-        member(i, {"metadata_0": build_purged_log_view(i, **(third if i == 3 else logs))}) for i in (1, 2, 3)
+        build_observed_member(i, {"metadata_0": build_purged_log_view(i, **(third if i == 3 else logs))})
+        for i in (1, 2, 3)
     ]
     state = dataclasses.replace(
-        observation(members),
+        build_cluster_observation(members),
         snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, LOG_WINDOW_ENTRIES),
         content_comparisons=comparisons,
     )
@@ -424,7 +448,9 @@ MENTIONS_BY_PREFIXES = {
 
 @pytest.mark.parametrize("prefixes", MENTIONS_BY_PREFIXES)
 def test_missing_records_message_names_the_raft_group_and_key_prefixes(prefixes: str) -> None:
-    state = three(SNAPSHOT_EMPTY, {**SAME, 3: RecordComparison(100, 7, differing_key_prefixes=prefixes)})
+    state = build_compared_members(
+        SNAPSHOT_EMPTY, {**EQUAL_RECORDS, 3: RecordComparison(100, 7, differing_key_prefixes=prefixes)}
+    )
     (reason,) = content.find_record_differences(dataclasses.replace(state, profile="v0_4"))
     assert mentions(reason.message, "pc-3", 7, 100, *MENTIONS_BY_PREFIXES[prefixes])
     assert ("metadata_0" in reason.message) == ("metadata_0" in MENTIONS_BY_PREFIXES[prefixes])
@@ -442,18 +468,20 @@ def add_installs_annotation(state: Observation, annotation: str) -> Observation:
 
 
 def test_a_recorded_snapshot_install_outlasts_the_metrics_and_ends_with_the_pvc() -> None:
-    installed = three(SNAPSHOT_EMPTY, SAME, purged=4900)
+    installed = build_compared_members(SNAPSHOT_EMPTY, EQUAL_RECORDS, purged=4900)
     annotation = content.build_snapshot_installs_annotation(
         add_installs_annotation(installed, '{"replaced": ["data_0"]}')
     )
     assert annotation == '{"pvc-3": ["metadata_0"]}'
     assert content.build_snapshot_installs_annotation(add_installs_annotation(installed, annotation)) is None
 
-    later = add_installs_annotation(three(SNAPSHOT_EMPTY, SAME), annotation)
+    later = add_installs_annotation(build_compared_members(SNAPSHOT_EMPTY, EQUAL_RECORDS), annotation)
     assert [r.code for r in content.find_members_with_unverified_records(later)] == ["filled_by_snapshot"]
     assert [content.has_all_records(m, later) for m in later.members] == [True, True, False]
 
-    repaired = add_installs_annotation(three(SNAPSHOT_EMPTY, SAME), '{"replaced": ["metadata_0"]}')
+    repaired = add_installs_annotation(
+        build_compared_members(SNAPSHOT_EMPTY, EQUAL_RECORDS), '{"replaced": ["metadata_0"]}'
+    )
     assert (
         not list(content.find_members_with_unverified_records(repaired))
         and content.build_snapshot_installs_annotation(repaired) is None
@@ -469,7 +497,7 @@ def test_only_the_install_of_an_empty_snapshot_is_recorded(
 ) -> None:
     assert (
         content.build_snapshot_installs_annotation(
-            add_installs_annotation(three(snapshot_contents, SAME, **third), "")
+            add_installs_annotation(build_compared_members(snapshot_contents, EQUAL_RECORDS, **third), "")
         )
         is None
     )
@@ -479,6 +507,6 @@ def test_only_the_install_of_an_empty_snapshot_is_recorded(
 def test_an_invalid_record_of_snapshot_installs_is_ignored(annotation: str) -> None:
     assert not list(
         content.find_members_with_unverified_records(
-            add_installs_annotation(three(SNAPSHOT_EMPTY, SAME), annotation)
+            add_installs_annotation(build_compared_members(SNAPSHOT_EMPTY, EQUAL_RECORDS), annotation)
         )
     )

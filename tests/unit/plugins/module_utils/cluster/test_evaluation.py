@@ -18,9 +18,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
     content as cluster_content,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    evaluation as cluster_verdict,
+    evaluation,
+    report,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import report
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     DisruptionBudget,
     Health,
@@ -53,12 +53,12 @@ from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-RECORDED = pathlib.Path(__file__).parents[1] / "recorded"
+RECORDINGS_DIR = pathlib.Path(__file__).parents[1] / "recorded"
 LIMITS = HealthLimits()
-OK, SILENT = ProbeResult(True), ProbeResult(False, "port_closed", "connection refused")
+OK, PORT_CLOSED = ProbeResult(True), ProbeResult(False, "port_closed", "connection refused")
 
 
-def pod(ordinal: int, ready: bool = True) -> Pod:
+def build_running_pod(ordinal: int, ready: bool = True) -> Pod:
     return Pod(
         f"pc-{ordinal}",
         f"uid-{ordinal}",
@@ -74,7 +74,7 @@ def pod(ordinal: int, ready: bool = True) -> Pod:
     )
 
 
-def claim(ordinal: int) -> Pvc:
+def build_bound_pvc(ordinal: int) -> Pvc:
     return Pvc(
         name=f"data-pc-{ordinal}",
         ordinal=ordinal,
@@ -83,29 +83,31 @@ def claim(ordinal: int) -> Pvc:
         requested_size="1Gi",
         capacity="1Gi",
         volume=f"pv-{ordinal}",
-        usage=usage(),
+        usage=build_volume_usage(),
     )
 
 
-def usage(free: int = 900, inodes_free: int = 990) -> VolumeUsage:
+def build_volume_usage(free: int = 900, inodes_free: int = 990) -> VolumeUsage:
     """Return the usage of a volume with 1000 bytes and 1000 inodes. The measurement never counts as stale."""
     return VolumeUsage(1000, free, 1000, inodes_free, "2100-01-01T00:00:00Z")
 
 
-def member(ordinal: int, raft: t.Mapping[str, RaftGroupView] | None, ready: bool = True) -> Member:
+def build_observed_member(
+    ordinal: int, raft: t.Mapping[str, RaftGroupView] | None, ready: bool = True
+) -> Member:
     return Member(
         ordinal,
         ordinal,
-        pod(ordinal, ready),
-        claim(ordinal),
+        build_running_pod(ordinal, ready),
+        build_bound_pvc(ordinal),
         ProbeResult(None),
         ProbeResult(None),
         raft,
-        ProbeResult(None) if raft else SILENT,
+        ProbeResult(None) if raft else PORT_CLOSED,
     )
 
 
-def observation(members: t.Iterable[Member]) -> Observation:
+def build_cluster_observation(members: t.Iterable[Member]) -> Observation:
     all_members = tuple(members)
     return Observation(
         timestamp=0.0,
@@ -119,9 +121,9 @@ def observation(members: t.Iterable[Member]) -> Observation:
     )
 
 
-def recorded(name: str) -> Observation:
+def load_recorded_observation(name: str) -> Observation:
     """Load a recorded state. Ordinals equal raft ids, because the recorded processes were numbered from 1."""
-    replies = json.loads((RECORDED / f"v0.4.11-{name}.json").read_text())
+    replies = json.loads((RECORDINGS_DIR / f"v0.4.11-{name}.json").read_text())
 
     def parse_member(i: str) -> Member:
         content = replies[i].get("content")
@@ -130,16 +132,16 @@ def recorded(name: str) -> Observation:
             if isinstance(content, dict)
             else None
         )
-        return member(int(i), raft, ready=raft is not None)
+        return build_observed_member(int(i), raft, ready=raft is not None)
 
-    return observation(parse_member(i) for i in sorted(replies))
+    return build_cluster_observation(parse_member(i) for i in sorted(replies))
 
 
-def codes(health: Health) -> set[str]:
+def get_reason_codes(health: Health) -> set[str]:
     return {r.code for r in health.reasons}
 
 
-WHOLE = [
+HEALTHY_RECORDINGS = [
     "whole",
     "whole-leaders-split",
     "whole-leader-returned-same-term",
@@ -150,19 +152,19 @@ WHOLE = [
 ]
 
 
-@pytest.mark.parametrize("name", WHOLE)
+@pytest.mark.parametrize("name", HEALTHY_RECORDINGS)
 def test_recorded_healthy_cluster_is_healthy_and_each_member_is_safe_to_restart(name: str) -> None:
-    health = cluster_verdict.evaluate_health(recorded(name), LIMITS)
+    health = evaluation.evaluate_health(load_recorded_observation(name), LIMITS)
     assert health.healthy, health.reasons
     assert [r.ordinal for r in health.restart_safety if r.is_safe] == [1, 2, 3]
     assert all(g.writes_possible for g in health.groups)
 
 
 def test_only_the_member_with_a_full_volume_is_safe_to_restart() -> None:
-    state = recorded("whole")
-    full_pvc = dataclasses.replace(claim(1), usage=usage(free=0))
+    state = load_recorded_observation("whole")
+    full_pvc = dataclasses.replace(build_bound_pvc(1), usage=build_volume_usage(free=0))
     members = (dataclasses.replace(state.members[0], pvc=full_pvc), *state.members[1:])
-    health = cluster_verdict.evaluate_health(
+    health = evaluation.evaluate_health(
         dataclasses.replace(state, members=members), HealthLimits(min_free_percent=10)
     )
     assert [r.ordinal for r in health.restart_safety if r.is_safe] == [members[0].ordinal]
@@ -171,26 +173,26 @@ def test_only_the_member_with_a_full_volume_is_safe_to_restart() -> None:
 @pytest.mark.parametrize(
     "usages, expected",
     [
-        ((None, usage()), True),
-        ((None, usage(free=0)), False),
+        ((None, build_volume_usage()), True),
+        ((None, build_volume_usage(free=0)), False),
         ((Reason("forbidden", "no right to nodes/proxy"),) * 2, False),
-        ((usage(), usage()), False),
+        ((build_volume_usage(), build_volume_usage()), False),
     ],
     ids=["a volume is not measured yet", "another volume is full", "access is forbidden", "all are measured"],
 )
 def test_health_waits_for_volume_stats_only_if_pending_measurements_are_the_sole_problem(
     usages: tuple[VolumeUsage | Reason | None, ...], expected: bool
 ) -> None:
-    state = recorded("whole")
-    all_usages = (*usages, usage())
+    state = load_recorded_observation("whole")
+    all_usages = (*usages, build_volume_usage())
     members = tuple(
-        dataclasses.replace(m, pvc=dataclasses.replace(claim(m.ordinal), usage=u))
+        dataclasses.replace(m, pvc=dataclasses.replace(build_bound_pvc(m.ordinal), usage=u))
         for m, u in zip(state.members, all_usages)
     )
     state = dataclasses.replace(state, members=members)
     assert (
-        cluster_verdict.is_only_waiting_for_volume_stats(
-            state, cluster_verdict.evaluate_health(state, HealthLimits(min_free_percent=10))
+        evaluation.is_only_waiting_for_volume_stats(
+            state, evaluation.evaluate_health(state, HealthLimits(min_free_percent=10))
         )
         is expected
     )
@@ -198,7 +200,7 @@ def test_health_waits_for_volume_stats_only_if_pending_measurements_are_the_sole
 
 ALL_GROUPS = {"data_0", "metadata_0", "offset_0"}
 # Recording, required reason codes, groups that accept writes, answering members that are safe to restart.
-BROKEN: list[tuple[str, set[str], set[str], set[int]]] = [
+UNHEALTHY_RECORDINGS: list[tuple[str, set[str], set[str], set[int]]] = [
     ("1-first-alone", {"voter_missing", "port_closed"}, ALL_GROUPS, set()),
     ("two-of-three-joined", {"voter_missing", "port_closed"}, ALL_GROUPS, set()),
     ("two-of-three-quorum", {"port_closed", "join_blocked"}, ALL_GROUPS, set()),
@@ -218,15 +220,17 @@ BROKEN: list[tuple[str, set[str], set[str], set[int]]] = [
 
 
 @pytest.mark.parametrize(
-    "name, expected_codes, writable, safe_to_restart", BROKEN, ids=[c[0] for c in BROKEN]
+    "name, expected_codes, writable, safe_to_restart",
+    UNHEALTHY_RECORDINGS,
+    ids=[c[0] for c in UNHEALTHY_RECORDINGS],
 )
 def test_recorded_unhealthy_cluster_reports_its_reasons_and_the_members_safe_to_restart(
     name: str, expected_codes: set[str], writable: set[str], safe_to_restart: set[int]
 ) -> None:
-    state = recorded(name)
-    health = cluster_verdict.evaluate_health(state, LIMITS)
+    state = load_recorded_observation(name)
+    health = evaluation.evaluate_health(state, LIMITS)
     assert not health.healthy
-    assert expected_codes <= codes(health)
+    assert expected_codes <= get_reason_codes(health)
     assert {g.name for g in health.groups if g.writes_possible} == writable
     answering = {m.ordinal for m in state.members if m.raft}
     assert {r.ordinal for r in health.restart_safety if r.is_safe} & answering == safe_to_restart
@@ -234,7 +238,9 @@ def test_recorded_unhealthy_cluster_reports_its_reasons_and_the_members_safe_to_
 
 def test_a_raft_finding_names_the_members_ordinal_and_raft_id() -> None:
     views = {
-        each.id: each.raft["metadata_0"] for each in recorded("whole-leaders-split").members if each.raft
+        each.id: each.raft["metadata_0"]
+        for each in load_recorded_observation("whole-leaders-split").members
+        if each.raft
     }
     views[1] = dataclasses.replace(views[1], running=False)
     group = evaluate_group_health("metadata_0", views, {1, 2, 3}, LIMITS, {1: 0, 2: 1, 3: 2})
@@ -243,22 +249,22 @@ def test_a_raft_finding_names_the_members_ordinal_and_raft_id() -> None:
 
 
 def test_dead_leader_is_reported_as_no_leader_although_two_members_still_name_it() -> None:
-    health = cluster_verdict.evaluate_health(recorded("leader-dead-3s"), LIMITS)
+    health = evaluation.evaluate_health(load_recorded_observation("leader-dead-3s"), LIMITS)
     assert {r.group for r in health.reasons if r.code == "no_leader"} == {"data_0", "metadata_0", "offset_0"}
     assert all(mentions(r.message, r.group, "raft id 1") for r in health.reasons if r.code == "no_leader")
 
 
 def test_no_leader_is_reported_only_for_the_groups_of_the_stopped_leader() -> None:
-    health = cluster_verdict.evaluate_health(recorded("leader-stopped-3s-leaders-split"), LIMITS)
+    health = evaluation.evaluate_health(load_recorded_observation("leader-stopped-3s-leaders-split"), LIMITS)
     assert {r.group for r in health.reasons if r.code == "no_leader"} == {"metadata_0", "offset_0"}
 
 
 def test_half_joined_member_is_reported_as_not_voter_with_its_raft_group() -> None:
-    health = cluster_verdict.evaluate_health(recorded("half-joined"), LIMITS)
+    health = evaluation.evaluate_health(load_recorded_observation("half-joined"), LIMITS)
     assert {(r.member, r.group) for r in health.reasons if r.code == "not_voter"} == {(2, "metadata_0")}
 
 
-def view(i: int, leader: int | None = 1, **other: t.Any) -> RaftGroupView:
+def build_raft_group_view(i: int, leader: int | None = 1, **other: t.Any) -> RaftGroupView:
     state = "Leader" if leader == i else "Follower"
     voters = (frozenset({1, 2, 3}),)
     fields: dict[str, t.Any] = {
@@ -276,7 +282,7 @@ def view(i: int, leader: int | None = 1, **other: t.Any) -> RaftGroupView:
     return RaftGroupView(**{**fields, **other})
 
 
-def three(**changed: t.Any) -> Observation:
+def build_three_members(**changed: t.Any) -> Observation:
     """Return an observation of three members.
 
     ``m1``, ``m2`` and ``m3`` override fields of that member's raft view. None removes the view.
@@ -284,9 +290,9 @@ def three(**changed: t.Any) -> Observation:
 
     def build_changed_member(i: int) -> Member:
         change = changed.get(f"m{i}", {})
-        return member(i, None if change is None else {"g": view(i, **change)})
+        return build_observed_member(i, None if change is None else {"g": build_raft_group_view(i, **change)})
 
-    return observation(build_changed_member(i) for i in (1, 2, 3))
+    return build_cluster_observation(build_changed_member(i) for i in (1, 2, 3))
 
 
 FINDINGS = [
@@ -334,30 +340,32 @@ FINDINGS = [
 def test_each_raft_fault_is_reported_with_its_reason_code(
     changed: dict[str, t.Any], expected: set[str]
 ) -> None:
-    actual = codes(cluster_verdict.evaluate_health(three(**changed), LIMITS))
+    actual = get_reason_codes(evaluation.evaluate_health(build_three_members(**changed), LIMITS))
     assert actual == expected if not expected else expected <= actual
 
 
 def test_restart_safety_of_a_member_depends_only_on_the_other_members() -> None:
-    health = cluster_verdict.evaluate_health(
-        three(m3={"applied": 0, "last_log": 0}, m1={"last_log": 9000, "applied": 9000}, m2={"applied": 9000}),
+    health = evaluation.evaluate_health(
+        build_three_members(
+            m3={"applied": 0, "last_log": 0}, m1={"last_log": 9000, "applied": 9000}, m2={"applied": 9000}
+        ),
         LIMITS,
     )
     assert [r.ordinal for r in health.restart_safety if r.is_safe] == [3]
 
 
 def test_member_that_reports_not_ready_is_unhealthy_although_its_pod_is_ready() -> None:
-    members = list(three().members)
+    members = list(build_three_members().members)
     members[2] = dataclasses.replace(members[2], ready=ProbeResult(False, "storage_error", "says so itself"))
-    health = cluster_verdict.evaluate_health(observation(members), LIMITS)
-    assert [r.ordinal for r in health.restart_safety if r.is_safe] == [3] and codes(health) == {
+    health = evaluation.evaluate_health(build_cluster_observation(members), LIMITS)
+    assert [r.ordinal for r in health.restart_safety if r.is_safe] == [3] and get_reason_codes(health) == {
         "storage_error"
     }
 
 
 def test_missing_statefulset_is_unhealthy() -> None:
-    health = cluster_verdict.evaluate_health(Observation(0.0, 1, 1, None, ()), LIMITS)
-    assert not health.healthy and codes(health) == {"set_missing"}
+    health = evaluation.evaluate_health(Observation(0.0, 1, 1, None, ()), LIMITS)
+    assert not health.healthy and get_reason_codes(health) == {"set_missing"}
 
 
 def get_warning_messages(health: Health) -> dict[str, str]:
@@ -368,14 +376,15 @@ def get_warning_messages(health: Health) -> dict[str, str]:
 def build_groups_with_leaders(*leaders: int | None) -> Observation:
     """Return an observation of three serving members, with one raft group for each given leader."""
     groups = {f"g{n}": leader for n, leader in enumerate(leaders)}
-    return observation(
-        member(i, {name: view(i, leader) for name, leader in groups.items()}) for i in (1, 2, 3)
+    return build_cluster_observation(
+        build_observed_member(i, {name: build_raft_group_view(i, leader) for name, leader in groups.items()})
+        for i in (1, 2, 3)
     )
 
 
 def drop_raft_status(state: Observation, ordinal: int) -> Observation:
     members = tuple(
-        dataclasses.replace(m, raft=None, raft_error=SILENT) if m.ordinal == ordinal else m
+        dataclasses.replace(m, raft=None, raft_error=PORT_CLOSED) if m.ordinal == ordinal else m
         for m in state.members
     )
     return dataclasses.replace(state, members=members)
@@ -383,18 +392,28 @@ def drop_raft_status(state: Observation, ordinal: int) -> Observation:
 
 # Case id, observation, whether leaders_apart is a warning, whether join_blocked is a reason.
 SPLIT_LEADER_CASES = [
-    ("one member leads all groups", recorded("whole"), False, False),
-    ("recorded: all members serve, two are leaders", recorded("whole-leaders-split"), True, False),
+    ("one member leads all groups", load_recorded_observation("whole"), False, False),
     (
-        "recorded: the leader came back and leads fewer groups",
-        recorded("whole-leader-returned-same-term"),
+        "recorded: all members serve, two are leaders",
+        load_recorded_observation("whole-leaders-split"),
         True,
         False,
     ),
-    ("recorded: leaders stay split after a cold start", recorded("9-cold-restart"), True, False),
-    ("recorded: a member is missing", recorded("two-of-three-quorum"), False, True),
-    ("recorded: a member has left some groups", recorded("half-left"), False, True),
-    ("recorded: no leader at all", recorded("leader-dead-3s"), False, False),
+    (
+        "recorded: the leader came back and leads fewer groups",
+        load_recorded_observation("whole-leader-returned-same-term"),
+        True,
+        False,
+    ),
+    (
+        "recorded: leaders stay split after a cold start",
+        load_recorded_observation("9-cold-restart"),
+        True,
+        False,
+    ),
+    ("recorded: a member is missing", load_recorded_observation("two-of-three-quorum"), False, True),
+    ("recorded: a member has left some groups", load_recorded_observation("half-left"), False, True),
+    ("recorded: no leader at all", load_recorded_observation("leader-dead-3s"), False, False),
     ("three groups, three leaders", build_groups_with_leaders(1, 2, 3), True, False),
     (
         "one group has no leader, the others have different leaders",
@@ -421,15 +440,15 @@ SPLIT_LEADER_CASES = [
 def test_split_leaders_are_a_warning_until_they_block_a_member_from_joining(
     state: Observation, has_warning: bool, has_reason: bool
 ) -> None:
-    health = cluster_verdict.evaluate_health(state, LIMITS)
-    assert ("leaders_apart" in get_warning_messages(health), "join_blocked" in codes(health)) == (
+    health = evaluation.evaluate_health(state, LIMITS)
+    assert ("leaders_apart" in get_warning_messages(health), "join_blocked" in get_reason_codes(health)) == (
         has_warning,
         has_reason,
     )
 
 
 def test_leaders_apart_warning_lists_the_raft_groups_of_each_leader() -> None:
-    health = cluster_verdict.evaluate_health(recorded("whole-leaders-split"), LIMITS)
+    health = evaluation.evaluate_health(load_recorded_observation("whole-leaders-split"), LIMITS)
     assert health.healthy and get_warning_messages(health).keys() == {"leaders_apart"}
     assert re.search(
         r"\b2\D+metadata_0, offset_0\D+3\D+data_0", get_warning_messages(health)["leaders_apart"]
@@ -439,27 +458,29 @@ def test_leaders_apart_warning_lists_the_raft_groups_of_each_leader() -> None:
 PURGED_LOG = {"m1": {"purged": 40}}
 # Case id, what the server's raft snapshots contain, observation, whether a warning is expected.
 SNAPSHOT_WARNING_CASES = [
-    ("complete snapshots", SNAPSHOT_COMPLETE, three(**PURGED_LOG), False),
-    ("empty snapshots", SNAPSHOT_EMPTY, three(**PURGED_LOG), True),
-    ("snapshots that keep deleted records", SNAPSHOT_KEEPS_DELETED, three(**PURGED_LOG), True),
+    ("complete snapshots", SNAPSHOT_COMPLETE, build_three_members(**PURGED_LOG), False),
+    ("empty snapshots", SNAPSHOT_EMPTY, build_three_members(**PURGED_LOG), True),
+    ("snapshots that keep deleted records", SNAPSHOT_KEEPS_DELETED, build_three_members(**PURGED_LOG), True),
     (
         "recorded: a member is missing 2123 of 2511 values",
         SNAPSHOT_EMPTY,
-        recorded("incomplete-follower"),
+        load_recorded_observation("incomplete-follower"),
         True,
     ),
-    ("recorded: a new cluster with no purged log", SNAPSHOT_EMPTY, recorded("whole"), False),
-    ("empty snapshots, no purged log", SNAPSHOT_EMPTY, three(), False),
+    ("recorded: a new cluster with no purged log", SNAPSHOT_EMPTY, load_recorded_observation("whole"), False),
+    ("empty snapshots, no purged log", SNAPSHOT_EMPTY, build_three_members(), False),
     (
         "empty snapshots, a single member",
         SNAPSHOT_EMPTY,
-        observation([member(1, {"g": view(1, purged=40, voters=(frozenset({1}),))})]),
+        build_cluster_observation(
+            [build_observed_member(1, {"g": build_raft_group_view(1, purged=40, voters=(frozenset({1}),))})]
+        ),
         False,
     ),
     (
         "empty snapshots, the member with the purged log does not answer",
         SNAPSHOT_EMPTY,
-        drop_raft_status(three(**PURGED_LOG), 1),
+        drop_raft_status(build_three_members(**PURGED_LOG), 1),
         False,
     ),
 ]
@@ -474,14 +495,14 @@ def test_defective_snapshots_cause_a_warning_only_if_a_member_may_have_installed
     snapshot_contents: str, state: Observation, has_warning: bool
 ) -> None:
     state = dataclasses.replace(state, snapshot_behavior=RaftSnapshotBehavior(snapshot_contents, 1000))
-    health = cluster_verdict.evaluate_health(state, HealthLimits(require_verified_content=False))
+    health = evaluation.evaluate_health(state, HealthLimits(require_verified_content=False))
     text = get_warning_messages(health).get("content_unknown", "")
     assert (
         mentions(text, 1000, *cluster_content.SNAPSHOT_DEFECT_DESCRIPTIONS[snapshot_contents])
         if has_warning
         else not text
     )
-    assert health.healthy == (SILENT not in {m.raft_error for m in state.members})
+    assert health.healthy == (PORT_CLOSED not in {m.raft_error for m in state.members})
 
 
 def test_the_content_warning_comes_last_with_its_hint() -> None:
@@ -495,7 +516,7 @@ def test_the_content_warning_comes_last_with_its_hint() -> None:
         for m in state.members
     )
     state = dataclasses.replace(state, members=members)
-    health = cluster_verdict.evaluate_health(state, LIMITS)
+    health = evaluation.evaluate_health(state, LIMITS)
     assert [r.code for r in health.concerns] == ["budget_missing", "leaders_apart", "content_unknown"]
     warning, hint = (line["text"] for line in report.build_status_screen(state, health)[-2:])
     assert warning.startswith("content_unknown: ") and "pc_content" in hint
@@ -538,15 +559,15 @@ FAULTS: list[dict[str, t.Any]] = [
 def test_adding_raft_faults_never_restores_health_or_allows_more_restarts(
     faults: list[tuple[int, t.Any]],
 ) -> None:
-    members = list(three().members)
+    members = list(build_three_members().members)
     safe_before = 3
     for i, fault in faults:
         raft = members[i - 1].raft
         worse = None if fault is None or raft is None else {"g": dataclasses.replace(raft["g"], **fault)}
         members[i - 1] = dataclasses.replace(
-            members[i - 1], raft=worse, raft_error=SILENT if worse is None else ProbeResult(None)
+            members[i - 1], raft=worse, raft_error=PORT_CLOSED if worse is None else ProbeResult(None)
         )
-        health = cluster_verdict.evaluate_health(observation(members), LIMITS)
+        health = evaluation.evaluate_health(build_cluster_observation(members), LIMITS)
         assert not health.healthy
         safe_now = sum(r.is_safe for r in health.restart_safety)
         assert safe_now <= safe_before

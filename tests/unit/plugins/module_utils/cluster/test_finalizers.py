@@ -21,7 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
     decide_how_to_delete_pvc,
 )
 
-from .test_evaluation import claim as bound
+from .test_evaluation import build_bound_pvc
 
 Object = dict[str, t.Any]
 PVC_PROTECTION = "kubernetes.io/pvc-protection"
@@ -86,7 +86,9 @@ def test_deliberate_pvc_deletion_removes_only_the_collections_finalizers() -> No
 def test_restore_deletes_a_pvc_unless_it_is_already_terminating_without_the_guard(
     terminating: bool, is_guarded: bool, is_deleted: bool
 ) -> None:
-    pvc = replace(bound(0), terminating=terminating, finalizers=(GUARD_FINALIZER,) if is_guarded else ())
+    pvc = replace(
+        build_bound_pvc(0), terminating=terminating, finalizers=(GUARD_FINALIZER,) if is_guarded else ()
+    )
     state = RestoreState(0.0, None, pvcs={"data-pc-0": pvc})
     assert (
         decide_how_to_delete_pvc(state, RestoreRunOptions("r"), "data-pc-0", 0) == DeletePvc("data-pc-0")

@@ -28,7 +28,14 @@ from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-from .test_evaluation import FAULTS, LIMITS, SILENT, codes, three, usage
+from .test_evaluation import (
+    FAULTS,
+    LIMITS,
+    PORT_CLOSED,
+    build_three_members,
+    build_volume_usage,
+    get_reason_codes,
+)
 
 Change = t.Callable[[Observation], Observation]
 CONNECTION_REFUSED = ProbeResult(False, "port_closed", "connection refused")
@@ -113,7 +120,7 @@ def add_partial_service(state: Observation, selects_second: bool) -> Observation
 
 
 def test_service_that_selects_only_some_members_does_not_fail_health() -> None:
-    assert evaluation.evaluate_health(add_partial_service(three(), False), LIMITS).healthy
+    assert evaluation.evaluate_health(add_partial_service(build_three_members(), False), LIMITS).healthy
 
 
 def with_only_service(name: str) -> Change:
@@ -218,8 +225,8 @@ UNHEALTHY_CASES: list[tuple[str, Change, set[str]]] = [
         {"claim_lost", "claim_terminating"},
     ),
     ("space unknown", with_pvc(usage=None), {"free_space_unknown"}),
-    ("few bytes", with_pvc(usage=usage(free=50)), {"volume_full"}),
-    ("few inodes", with_pvc(usage=usage(inodes_free=50)), {"volume_full"}),
+    ("few bytes", with_pvc(usage=build_volume_usage(free=50)), {"volume_full"}),
+    ("few inodes", with_pvc(usage=build_volume_usage(inodes_free=50)), {"volume_full"}),
     ("readiness check fails", with_member(ready=ProbeResult(False, "storage_error", "x")), {"storage_error"}),
     (
         "liveness check fails",
@@ -265,8 +272,8 @@ UNHEALTHY_CASES: list[tuple[str, Change, set[str]]] = [
 def test_each_kubernetes_or_probe_problem_fails_health_with_its_reason_code(
     change: Change, expected: set[str]
 ) -> None:
-    health = evaluation.evaluate_health(change(three()), LIMITS)
-    assert codes(health) == expected and not health.healthy
+    health = evaluation.evaluate_health(change(build_three_members()), LIMITS)
+    assert get_reason_codes(health) == expected and not health.healthy
 
 
 WARNING_CASES: list[tuple[str, Change, str]] = [
@@ -313,19 +320,19 @@ WARNING_CASES: list[tuple[str, Change, str]] = [
 @pytest.mark.parametrize("last_exit", ["exit code 137 (OOMKilled)", "exit code 1 (Error)"])
 def test_only_a_restart_after_an_oom_kill_advises_a_higher_limit(last_exit: str) -> None:
     restart = with_pod(restart_count=1, started_at="1970-01-01T00:00:00Z", last_exit=last_exit)
-    observation = combine(restart, with_observation(timestamp=30.0))(three())
+    observation = combine(restart, with_observation(timestamp=30.0))(build_three_members())
     (warning,) = evaluation.evaluate_health(observation, LIMITS).concerns
     assert ("pc_resources" in warning.format_hint()) == ("OOMKilled" in last_exit)
 
 
 def test_image_tag_resolved_to_a_digest_by_admission_causes_no_warning() -> None:
     change = combine(with_statefulset(update_revision="rev"), with_pod(image="img@sha256:0123456789abcdef"))
-    assert evaluation.evaluate_health(change(three()), LIMITS).concerns == ()
+    assert evaluation.evaluate_health(change(build_three_members()), LIMITS).concerns == ()
 
 
 @pytest.mark.parametrize("change, code", [c[1:] for c in WARNING_CASES], ids=[c[0] for c in WARNING_CASES])
 def test_each_warning_has_its_reason_code_and_does_not_fail_health(change: Change, code: str) -> None:
-    health = evaluation.evaluate_health(change(three()), LIMITS)
+    health = evaluation.evaluate_health(change(build_three_members()), LIMITS)
     assert [w.code for w in health.concerns] == [code] and health.healthy
 
 
@@ -334,7 +341,7 @@ def test_missing_headless_service_is_healthy_if_raft_uses_ip_addresses() -> None
     by_address = with_raft_status(nodes={2: "10.0.0.2:1228"})
     for change in (by_address, combine(with_misrouted_service("hl"), by_address)):
         assert evaluation.evaluate_health(
-            combine(with_statefulset(service_name="hl"), change)(three()), LIMITS
+            combine(with_statefulset(service_name="hl"), change)(build_three_members()), LIMITS
         ).healthy
 
 
@@ -355,7 +362,7 @@ def test_only_a_failed_mount_event_of_the_current_pod_is_quoted_in_the_reason(
         ready=False, container_running=False, message="ContainerCreating", created_at="2026-01-01T00:00:00Z"
     )
     health = evaluation.evaluate_health(
-        combine(waiting_pod, with_observation(events=(event,)))(three()), LIMITS
+        combine(waiting_pod, with_observation(events=(event,)))(build_three_members()), LIMITS
     )
     assert any('"pc-config" not found' in r.message for r in health.reasons) is is_reported
 
@@ -387,7 +394,7 @@ def test_provisioning_failure_is_reported_as_the_pvcs_problem_instead_of_the_pen
         with_pvc(phase="Pending", volume=""),
         with_observation(events=(event,) if message else ()),
     )
-    health = evaluation.evaluate_health(pending_pvc(three()), LIMITS)
+    health = evaluation.evaluate_health(pending_pvc(build_three_members()), LIMITS)
     assert (evaluation.find_persistent_problem_code(health) == "claim_pending") is is_stuck
     is_reported = bool(message) and any(
         message in r.message for r in health.reasons if r.code == "claim_pending"
@@ -401,7 +408,7 @@ def test_container_restart_long_ago_causes_no_warning() -> None:
             combine(
                 with_pod(restart_count=9, started_at="1970-01-01T00:00:00Z"),
                 with_observation(timestamp=9000.0),
-            )(three()),
+            )(build_three_members()),
             LIMITS,
         ).concerns
         == ()
@@ -409,7 +416,7 @@ def test_container_restart_long_ago_causes_no_warning() -> None:
 
 
 def test_unknown_free_space_fails_health_unless_min_free_percent_is_zero() -> None:
-    unmeasured = with_pvc(usage=FORBIDDEN_ERRORS[0])(three())
+    unmeasured = with_pvc(usage=FORBIDDEN_ERRORS[0])(build_three_members())
     (reason,) = evaluation.evaluate_health(unmeasured, LIMITS).reasons
     assert reason.code == "free_space_unknown" and mentions(reason.message, "data-pc-2", "could not get Node")
     assert evaluation.evaluate_health(unmeasured, HealthLimits(min_free_percent=0)).healthy
@@ -418,13 +425,13 @@ def test_unknown_free_space_fails_health_unless_min_free_percent_is_zero() -> No
 UNHEALTHY_CHANGES = (
     [change for name, change, _codes in UNHEALTHY_CASES]
     + [with_raft_status(**fault) for fault in FAULTS]
-    + [with_member(raft=None, raft_error=SILENT)]
+    + [with_member(raft=None, raft_error=PORT_CLOSED)]
 )
 
 
 @given(st.lists(st.sampled_from(UNHEALTHY_CHANGES), min_size=1, max_size=6))
 def test_unhealthy_cluster_stays_unhealthy_when_more_faults_are_added(changes: list[Change]) -> None:
-    state = three()
+    state = build_three_members()
     assert evaluation.evaluate_health(state, LIMITS).healthy
     safe_before = {1, 2, 3}
     for change in changes:
@@ -448,7 +455,7 @@ def test_a_wait_ends_early_only_for_an_unknown_readiness_path(status: int, times
     message = f"Readiness probe failed: HTTP probe failed with statuscode: {status}"
     events = with_observation(events=(Event("Pod/pc-2", "Unhealthy", message, 1, timestamp),))
     unready = with_pod(ready=False, created_at="2026-01-01T00:00:00Z")
-    health = evaluation.evaluate_health(combine(unready, events)(three()), LIMITS)
+    health = evaluation.evaluate_health(combine(unready, events)(build_three_members()), LIMITS)
     assert evaluation.find_persistent_problem_code(health) == code
     assert "pod_not_ready" in {reason.code for reason in health.reasons}
 
@@ -474,4 +481,4 @@ NO_API_ANSWER = with_observation(read_errors=(Reason("unreachable", "Cannot get 
 def test_an_observation_is_inconclusive_only_if_the_api_server_was_silent_and_all_pods_are_ready(
     change: Change, expected: bool
 ) -> None:
-    assert evaluation.is_inconclusive(change(three())) is expected
+    assert evaluation.is_inconclusive(change(build_three_members())) is expected

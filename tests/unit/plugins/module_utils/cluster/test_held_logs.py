@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server i
     profiles,
 )
 
-from .test_pace import EMPTY_SNAPSHOTS, at
+from .test_pace import EMPTY_SNAPSHOTS, build_observation_at
 
 V0_4 = profiles.PROFILES["v0_4"]
 LOG_HOLD_PREFIX = log_hold.build_command_prefix(V0_4.data_dir, V0_4.grpc_port)
@@ -39,7 +39,7 @@ def build_member(member, snapshot, has_hold):
 def test_log_hold_counts_as_working_only_if_every_answering_member_shows_it(
     snapshots, in_pods, in_template, expected_headroom
 ):
-    observation = at(0, 9000)
+    observation = build_observation_at(0, 9000)
     members = [build_member(*pair, in_pods) for pair in zip(observation.members, snapshots, strict=True)]
     assert (
         held_logs.compute_room_by_group(replace(observation.sts, has_log_hold=in_template), members)
@@ -81,12 +81,15 @@ def test_profile_is_detected_from_a_command_wrapped_by_the_log_hold_script():
     "snapshot, has_hold, expected", [(8950, True, True), (8000, True, False), (8950, False, False)]
 )
 def test_log_hold_may_have_failed_only_if_the_member_has_a_recent_snapshot(snapshot, has_hold, expected):
-    assert held_logs.may_have_failed(build_member(at(0, 9000).members[0], snapshot, has_hold)) == expected
+    assert (
+        held_logs.may_have_failed(build_member(build_observation_at(0, 9000).members[0], snapshot, has_hold))
+        == expected
+    )
 
 
 @pytest.mark.parametrize("has_hold", [True, False])
 def test_a_long_held_log_counts_as_about_to_be_purged(has_hold):
-    observation = at(0, 9000)
+    observation = build_observation_at(0, 9000)
     observation = replace(
         observation, sts=replace(observation.sts, has_log_hold=has_hold), snapshot_behavior=EMPTY_SNAPSHOTS
     )
@@ -96,6 +99,6 @@ def test_a_long_held_log_counts_as_about_to_be_purged(has_hold):
 
 @pytest.mark.parametrize("has_hold", [True, False])
 def test_plan_for_an_idle_cluster_mentions_the_log_hold_if_it_is_installed(has_hold):
-    observation = at(0, 10)
+    observation = build_observation_at(0, 10)
     observation = replace(observation, sts=replace(observation.sts, has_log_hold=has_hold))
     assert ("log hold" in " ".join(held_logs.describe_for_plan(observation))) == has_hold

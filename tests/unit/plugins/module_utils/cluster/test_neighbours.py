@@ -22,7 +22,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ..contract import CONTRACT_SET, LABELS
-from ..server.test_metrics import frame
+from ..server.test_metrics import encode_reply
 from .test_evaluation import LIMITS
 
 Object = dict[str, t.Any]
@@ -72,7 +72,7 @@ def build_endpoint_slice(service: str, *pods: str) -> Object:
     return {"metadata": {"labels": {"kubernetes.io/service-name": service}}, "endpoints": endpoints}
 
 
-class Api:
+class FakeNamespaceApi:
     """A fake namespace with three healthy members. Tests add unrelated objects to it."""
 
     def __init__(self) -> None:
@@ -132,14 +132,16 @@ class Api:
             "millis_since_quorum_ack": 4 if is_leader else None,
             "running_state": {"Ok": None},
         }
-        return HttpResponse(200, {}, frame(json.dumps(dict.fromkeys(PROFILE.raft_groups, raft_metrics))))
+        return HttpResponse(
+            200, {}, encode_reply(json.dumps(dict.fromkeys(PROFILE.raft_groups, raft_metrics)))
+        )
 
 
-def look(api: Api) -> Health:
+def observe_health(api: FakeNamespaceApi) -> Health:
     return evaluate_health(Observer(t.cast(t.Any, api), "ns", NAME, PROFILE).observe(), LIMITS)
 
 
-Neighbour = t.Callable[[Api], None]
+Neighbour = t.Callable[[FakeNamespaceApi], None]
 
 
 def add_objects(kind: str, *objects: Object) -> Neighbour:
@@ -150,7 +152,7 @@ def add_objects(kind: str, *objects: Object) -> Neighbour:
 def inject_container(part: str, status: str, **state: t.Any) -> Neighbour:
     """Return a change that injects a container before the server's, as an admission webhook would."""
 
-    def inject(api: Api) -> None:
+    def inject(api: FakeNamespaceApi) -> None:
         for pod in api.members:
             container = {"name": "mesh-proxy", "image": "proxy:1", "volumeMounts": [{"name": "token"}]}
             pod["spec"][part] = [container, *pod["spec"].get(part, [])]
@@ -160,7 +162,7 @@ def inject_container(part: str, status: str, **state: t.Any) -> Neighbour:
     return inject
 
 
-def add_log_volume(api: Api) -> None:
+def add_log_volume(api: FakeNamespaceApi) -> None:
     """Give each member a second PVC for its logs."""
     api.statefulset["spec"]["volumeClaimTemplates"].insert(0, {"metadata": {"name": "logs"}, "spec": {}})
     for pod in api.members:
@@ -225,16 +227,16 @@ NEIGHBOURS: dict[str, Neighbour] = {
 
 @pytest.mark.parametrize("neighbour", NEIGHBOURS.values(), ids=NEIGHBOURS.keys())
 def test_unrelated_object_or_injected_container_does_not_change_health(neighbour: Neighbour) -> None:
-    baseline = look(Api())
+    baseline = observe_health(FakeNamespaceApi())
     assert baseline.healthy and all(member.is_safe for member in baseline.restart_safety), baseline.reasons
-    api = Api()
+    api = FakeNamespaceApi()
     neighbour(api)
-    assert look(api) == baseline
+    assert observe_health(api) == baseline
 
 
 @given(st.lists(st.sampled_from(sorted(NEIGHBOURS)), max_size=5, unique=True))
 def test_several_unrelated_objects_together_do_not_change_health(names: list[str]) -> None:
-    api = Api()
+    api = FakeNamespaceApi()
     for name in names:
         NEIGHBOURS[name](api)
-    assert look(api) == look(Api())
+    assert observe_health(api) == observe_health(FakeNamespaceApi())

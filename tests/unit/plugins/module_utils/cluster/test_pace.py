@@ -25,15 +25,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
     RaftSnapshotBehavior,
 )
 
-from ..replace.test_decide import seen
+from ..replace.test_decide import observe_cluster
 from .test_evaluation import LIMITS
 
 EMPTY_SNAPSHOTS = RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000)
 
 
-def at(second: float, end: int) -> Observation:
+def build_observation_at(second: float, end: int) -> Observation:
     """Return an observation, taken at ``second``, of three members whose last log index is ``end``."""
-    state = seen()
+    state = observe_cluster()
     members = tuple(
         replace(m, raft={name: replace(view, last_log=end) for name, view in (m.raft or {}).items()})
         for m in state.members
@@ -44,7 +44,7 @@ def at(second: float, end: int) -> Observation:
 def measure_samples(*samples: tuple[float, int]) -> WriteRate:
     write_rate = WriteRate()
     for second, end in samples:
-        observed = at(second, end)
+        observed = build_observation_at(second, end)
         write_rate = measure_write_rate(write_rate, observed, evaluation.evaluate_health(observed, LIMITS))
     return write_rate
 

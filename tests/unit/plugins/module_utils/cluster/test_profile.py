@@ -21,7 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 
 from tests.messages import mentions
 
-from ..deploy.test_render import DEFAULTS, cluster
+from ..deploy.test_render import DEFAULTS, build_cluster_spec
 
 Object = dict[str, t.Any]
 OLD_BINARY, NEW_BINARY = "/robustmq/libs/placement-center", "/robustmq/libs/broker-server"
@@ -132,7 +132,7 @@ def test_profile_is_chosen_from_annotation_command_and_option_and_conflicts_are_
 
 @pytest.mark.parametrize("name", sorted(PROFILES))
 def test_profile_of_a_deployed_statefulset_is_detected_with_or_without_its_annotation(name: str) -> None:
-    deployed = render.build_statefulset(cluster(name), DEFAULTS, "c", {})
+    deployed = render.build_statefulset(build_cluster_spec(name), DEFAULTS, "c", {})
     assert deployed["metadata"]["annotations"] == {PROFILE_ANNOTATION: name}
     assert PROFILE_ANNOTATION not in str(deployed["spec"]), "the template would restart the members"
     assert choose_profile(deployed, AUTO_PROFILE).name == name

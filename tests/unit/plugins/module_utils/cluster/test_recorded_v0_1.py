@@ -13,7 +13,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    evaluation as cluster_verdict,
+    evaluation,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
@@ -28,14 +28,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import metrics
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from .test_evaluation import LIMITS, RECORDED, member, observation
+from .test_evaluation import LIMITS, RECORDINGS_DIR, build_cluster_observation, build_observed_member
 
 PROFILE = PROFILES["v0_1"]
 
 
-def recorded(name: str) -> Observation:
+def load_v0_1_observation(name: str) -> Observation:
     """Load a recorded state. Its only raft group has no name. Ordinals start at 1, as raft ids do."""
-    replies = json.loads((RECORDED / f"v0.1.28-{name}.json").read_text())
+    replies = json.loads((RECORDINGS_DIR / f"v0.1.28-{name}.json").read_text())
 
     def parse_member(i: str) -> Member:
         content = replies[i].get("content")
@@ -44,9 +44,9 @@ def recorded(name: str) -> Observation:
             if content
             else None
         )
-        return member(int(i), raft, ready=raft is not None)
+        return build_observed_member(int(i), raft, ready=raft is not None)
 
-    return observation(parse_member(i) for i in sorted(replies))
+    return build_cluster_observation(parse_member(i) for i in sorted(replies))
 
 
 # Recording, required reason codes, whether writes are possible, answering members that are safe to restart.
@@ -73,8 +73,8 @@ STATES: list[tuple[str, set[str], bool, set[int]]] = [
 def test_recorded_v0_1_state_has_the_expected_health_and_members_safe_to_restart(
     name: str, expected_codes: set[str], writable: bool, safe_to_restart: set[int]
 ) -> None:
-    state = recorded(name)
-    health = cluster_verdict.evaluate_health(state, LIMITS)
+    state = load_v0_1_observation(name)
+    health = evaluation.evaluate_health(state, LIMITS)
     codes = {r.code for r in health.reasons}
     assert expected_codes <= codes and health.healthy is not bool(expected_codes), health.reasons
     assert "split_brain" not in codes and "two_of_one_id" not in codes
@@ -85,7 +85,7 @@ def test_recorded_v0_1_state_has_the_expected_health_and_members_safe_to_restart
 
 def test_every_recorded_v0_1_state_has_a_test_case() -> None:
     assert {f"v0.1.28-{row[0]}.json" for row in STATES} == {
-        path.name for path in RECORDED.glob("v0.1.28-*.json")
+        path.name for path in RECORDINGS_DIR.glob("v0.1.28-*.json")
     }
 
 
@@ -100,16 +100,14 @@ JOIN_CASES = [
 def test_new_v0_1_member_has_the_expected_join_state_and_an_address_like_its_peers(
     name: str, join_state: str, address: str
 ) -> None:
-    state = recorded(name)
-    membership = build_raft_membership(
-        state.members[1], state, cluster_verdict.evaluate_health(state, LIMITS)
-    )
+    state = load_v0_1_observation(name)
+    membership = build_raft_membership(state.members[1], state, evaluation.evaluate_health(state, LIMITS))
     assert raft_membership.classify_stalled_join(membership, LIMITS, needs_admission=True) == join_state
     assert raft_membership.find_raft_address(membership, state) == address
 
 
 def test_raft_address_of_a_new_member_is_not_taken_from_its_own_metrics() -> None:
-    state = recorded("empty-outside")
+    state = load_v0_1_observation("empty-outside")
     own_views = t.cast(dict[str, t.Any], state.members[1].raft)
     raft = {
         name: dataclasses.replace(view, nodes={**view.nodes, 2: "elsewhere:1"})
@@ -118,13 +116,11 @@ def test_raft_address_of_a_new_member_is_not_taken_from_its_own_metrics() -> Non
     state = dataclasses.replace(
         state, members=(state.members[0], dataclasses.replace(state.members[1], raft=raft), state.members[2])
     )
-    membership = build_raft_membership(
-        state.members[1], state, cluster_verdict.evaluate_health(state, LIMITS)
-    )
+    membership = build_raft_membership(state.members[1], state, evaluation.evaluate_health(state, LIMITS))
     assert raft_membership.find_raft_address(membership, state) == "pc-2:1228"
 
 
 def test_v0_1_voter_with_an_emptied_volume_is_not_serving() -> None:
-    state = recorded("emptied-voter")
-    health = cluster_verdict.evaluate_health(state, LIMITS)
+    state = load_v0_1_observation("emptied-voter")
+    health = evaluation.evaluate_health(state, LIMITS)
     assert [build_raft_membership(m, state, health).is_serving for m in state.members] == [True, True, False]

@@ -20,11 +20,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 
-from .test_evaluation import pod
+from .test_evaluation import build_running_pod
 
 NOW = "2026-01-01T01:00:00Z"
 UNSCHEDULABLE = replace(
-    pod(2, ready=False), problem_code="pod_unschedulable", message="0/3 nodes are available"
+    build_running_pod(2, ready=False), problem_code="pod_unschedulable", message="0/3 nodes are available"
 )
 
 
@@ -102,7 +102,9 @@ def test_crash_log_is_added_to_the_pod_message_and_read_once_per_restart(
     pod_object = {
         "status": {"initContainerStatuses": [container_status], "containerStatuses": [{"name": "pc"}]}
     }
-    crashing = replace(pod(2, ready=False), problem_code="pod_crashing", message="exit code 101")
+    crashing = replace(
+        build_running_pod(2, ready=False), problem_code="pod_crashing", message="exit code 101"
+    )
     logs, cache = FakeLogApi(text), t.cast(CrashLogCache, {})
     for restarts, expected_reads in ((3, 1), (3, 1), (4, 2)):  # each crash log is read only once
         container_status["restartCount"] = restarts
@@ -116,4 +118,4 @@ def test_crash_log_is_added_to_the_pod_message_and_read_once_per_restart(
 
 
 def test_autoscaler_events_are_not_read_for_a_scheduled_member() -> None:
-    assert add_autoscaler_status(t.cast(Kube, None), "n", pod(2)) == pod(2)
+    assert add_autoscaler_status(t.cast(Kube, None), "n", build_running_pod(2)) == build_running_pod(2)

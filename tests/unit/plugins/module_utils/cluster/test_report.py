@@ -8,15 +8,16 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    evaluation as cluster_verdict,
+    evaluation,
+    names,
+    report,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, report
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.versions import parse_image_tag
 
 from tests.messages import mentions
 
-from .test_evaluation import LIMITS, observation, recorded
+from .test_evaluation import LIMITS, build_cluster_observation, load_recorded_observation
 
 VERSIONS = [
     ("robustmq/placement-center:0.3.0", "0.3.0"),
@@ -33,8 +34,8 @@ def test_version_is_parsed_from_the_image_tag_or_digest(image: str, version: str
 
 
 def test_screen_layout_of_a_healthy_cluster_is_one_sentence_and_a_row_per_member() -> None:
-    state = recorded("whole-leaders-split")
-    health = cluster_verdict.evaluate_health(state, LIMITS)
+    state = load_recorded_observation("whole-leaders-split")
+    health = evaluation.evaluate_health(state, LIMITS)
     assert report.format_health_summary(state, health).startswith(
         "healthy: 3 members, data_0 led by member 3 in term 2"
     )
@@ -49,41 +50,36 @@ def test_screen_layout_of_a_healthy_cluster_is_one_sentence_and_a_row_per_member
 
 @pytest.mark.parametrize("annotations", [{}, {names.PAUSED_ANNOTATION: "true"}])
 def test_the_screen_shows_that_updates_are_paused(annotations: dict[str, str]) -> None:
-    running = recorded("whole-leaders-split")
+    running = load_recorded_observation("whole-leaders-split")
     state = replace(running, sts=replace(running.sts, annotations=annotations))
-    screen = report.build_status_screen(state, cluster_verdict.evaluate_health(state, LIMITS))
+    screen = report.build_status_screen(state, evaluation.evaluate_health(state, LIMITS))
     assert ("pc_paused=false" in str(screen)) == bool(annotations)
 
 
 def test_summary_of_an_unhealthy_cluster_names_the_first_reason_and_counts_the_rest() -> None:
-    state = recorded("leader-dead-3s")
-    text = report.format_health_summary(state, cluster_verdict.evaluate_health(state, LIMITS))
-    reasons = cluster_verdict.evaluate_health(state, LIMITS).reasons
+    state = load_recorded_observation("leader-dead-3s")
+    text = report.format_health_summary(state, evaluation.evaluate_health(state, LIMITS))
+    reasons = evaluation.evaluate_health(state, LIMITS).reasons
     assert (
         mentions(text, "no_leader", reasons[0].message, len(reasons) - 1) and reasons[1].message not in text
     )
 
 
 def test_status_screen_lists_every_reason_and_one_hint_per_reason_code() -> None:
-    state = recorded("leader-dead-3s")
+    state = load_recorded_observation("leader-dead-3s")
     lines = [
-        line["text"]
-        for line in report.build_status_screen(state, cluster_verdict.evaluate_health(state, LIMITS))
+        line["text"] for line in report.build_status_screen(state, evaluation.evaluate_health(state, LIMITS))
     ]
     assert sum(line.startswith("no_leader: ") for line in lines) == 3
     assert sum(line.startswith("    ") and line.endswith(RULES["no_leader"].hint) for line in lines) == 1
 
 
 def test_status_screen_of_a_statefulset_without_members_has_no_rows() -> None:
-    state = observation([])
+    state = build_cluster_observation([])
     assert [
-        line["state"]
-        for line in report.build_status_screen(state, cluster_verdict.evaluate_health(state, LIMITS))
+        line["state"] for line in report.build_status_screen(state, evaluation.evaluate_health(state, LIMITS))
     ][:2] == [
         "bad",
         "note",
     ]
-    assert (
-        report.build_health_result(state, cluster_verdict.evaluate_health(state, LIMITS))["restart_safe"]
-        == []
-    )
+    assert report.build_health_result(state, evaluation.evaluate_health(state, LIMITS))["restart_safe"] == []

@@ -17,8 +17,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     check_members_schedulable,
 )
 
-from .test_evaluation import LIMITS, three
-from .test_neighbours import Api, look
+from .test_evaluation import LIMITS, build_three_members
+from .test_neighbours import FakeNamespaceApi, observe_health
 
 Object = dict[str, t.Any]
 CORDONED = {"unschedulable": True}
@@ -26,16 +26,16 @@ TAINT = {"key": "maintenance", "value": "now", "effect": "NoSchedule"}
 TOLERATION = {"key": "maintenance", "value": "now"}
 
 
-def node(name: str, zone: str = "a", **spec: t.Any) -> Object:
+def build_node_object(name: str, zone: str = "a", **spec: t.Any) -> Object:
     labels = {"kubernetes.io/hostname": name, "zone": zone}
     return {"metadata": {"name": name, "labels": labels}, "spec": spec}
 
 
-def pod(**spec: t.Any) -> Object:
+def build_pod_on_node(**spec: t.Any) -> Object:
     return {"metadata": {"labels": {"app": "pc"}}, "spec": {"nodeName": "one", **spec}}
 
 
-def volume(key: str, *values: str) -> Object:
+def build_pinned_volume(key: str, *values: str) -> Object:
     rule = {"key": key, "operator": "In", "values": list(values)}
     return {"spec": {"nodeAffinity": {"required": {"nodeSelectorTerms": [{"matchExpressions": [rule]}]}}}}
 
@@ -57,12 +57,14 @@ def volume(key: str, *values: str) -> Object:
 def test_cordon_or_taint_blocks_a_pod_unless_tolerated(
     spec: Object, tolerations: list[Object], expected_text: str
 ) -> None:
-    explanation = scheduling.explain_blocking_taint(node("one", **spec), pod(tolerations=tolerations))
+    explanation = scheduling.explain_blocking_taint(
+        build_node_object("one", **spec), build_pod_on_node(tolerations=tolerations)
+    )
     assert bool(explanation) == bool(expected_text) and expected_text in explanation
 
 
-CORDONED_NODE = node("one", **CORDONED)
-SECOND_NODE, OTHER_ZONE_NODE = node("two"), node("far", zone="b")
+CORDONED_NODE = build_node_object("one", **CORDONED)
+SECOND_NODE, OTHER_ZONE_NODE = build_node_object("two"), build_node_object("far", zone="b")
 MEMBER_SELECTOR, OTHER_SELECTOR = {"matchLabels": {"app": "pc"}}, {"matchLabels": {"app": "kafka"}}
 
 
@@ -77,70 +79,90 @@ def build_spread_constraints(key: str, when: str = "DoNotSchedule") -> list[Obje
 
 HOSTNAME_SPREAD = build_spread_constraints("kubernetes.io/hostname")
 RESCHEDULING_CASES: list[tuple[str, Object, Object | None, list[Object], bool]] = [
-    ("the only node", pod(), None, [CORDONED_NODE], True),
-    ("another node", pod(), None, [CORDONED_NODE, SECOND_NODE], False),
-    ("another node that is also cordoned", pod(), None, [CORDONED_NODE, node("two", **CORDONED)], True),
+    ("the only node", build_pod_on_node(), None, [CORDONED_NODE], True),
+    ("another node", build_pod_on_node(), None, [CORDONED_NODE, SECOND_NODE], False),
+    (
+        "another node that is also cordoned",
+        build_pod_on_node(),
+        None,
+        [CORDONED_NODE, build_node_object("two", **CORDONED)],
+        True,
+    ),
     (
         "a node-local volume",
-        pod(),
-        volume("kubernetes.io/hostname", "one"),
+        build_pod_on_node(),
+        build_pinned_volume("kubernetes.io/hostname", "one"),
         [CORDONED_NODE, SECOND_NODE],
         True,
     ),
-    ("a zonal volume", pod(), volume("zone", "a"), [CORDONED_NODE, SECOND_NODE], False),
+    (
+        "a zonal volume",
+        build_pod_on_node(),
+        build_pinned_volume("zone", "a"),
+        [CORDONED_NODE, SECOND_NODE],
+        False,
+    ),
     (
         "a zonal volume, and a node in another zone",
-        pod(),
-        volume("zone", "a"),
+        build_pod_on_node(),
+        build_pinned_volume("zone", "a"),
         [CORDONED_NODE, OTHER_ZONE_NODE],
         True,
     ),
-    ("a node selector", pod(nodeSelector={"zone": "a"}), None, [CORDONED_NODE, OTHER_ZONE_NODE], True),
+    (
+        "a node selector",
+        build_pod_on_node(nodeSelector={"zone": "a"}),
+        None,
+        [CORDONED_NODE, OTHER_ZONE_NODE],
+        True,
+    ),
     (
         "anti-affinity between members",
-        pod(affinity=build_anti_affinity(MEMBER_SELECTOR)),
+        build_pod_on_node(affinity=build_anti_affinity(MEMBER_SELECTOR)),
         None,
         [CORDONED_NODE, SECOND_NODE],
         True,
     ),
     (
         "anti-affinity, and a free node",
-        pod(affinity=build_anti_affinity(MEMBER_SELECTOR)),
+        build_pod_on_node(affinity=build_anti_affinity(MEMBER_SELECTOR)),
         None,
         [CORDONED_NODE, SECOND_NODE, OTHER_ZONE_NODE],
         False,
     ),
     (
         "anti-affinity only to other pods",
-        pod(affinity=build_anti_affinity(OTHER_SELECTOR)),
+        build_pod_on_node(affinity=build_anti_affinity(OTHER_SELECTOR)),
         None,
         [CORDONED_NODE, SECOND_NODE],
         False,
     ),
     (
         "hard spread constraint",
-        pod(topologySpreadConstraints=HOSTNAME_SPREAD),
+        build_pod_on_node(topologySpreadConstraints=HOSTNAME_SPREAD),
         None,
         [CORDONED_NODE, SECOND_NODE],
         True,
     ),
     (
         "soft spread constraint",
-        pod(topologySpreadConstraints=build_spread_constraints("zone", "ScheduleAnyway")),
+        build_pod_on_node(topologySpreadConstraints=build_spread_constraints("zone", "ScheduleAnyway")),
         None,
         [CORDONED_NODE, SECOND_NODE],
         False,
     ),
     (
         "spread over zones",
-        pod(topologySpreadConstraints=build_spread_constraints("zone")),
+        build_pod_on_node(topologySpreadConstraints=build_spread_constraints("zone")),
         None,
         [CORDONED_NODE, SECOND_NODE],
         False,
     ),
     (
         "spread over the nodes that match the selector",
-        pod(topologySpreadConstraints=HOSTNAME_SPREAD, nodeSelector={"kubernetes.io/hostname": "two"}),
+        build_pod_on_node(
+            topologySpreadConstraints=HOSTNAME_SPREAD, nodeSelector={"kubernetes.io/hostname": "two"}
+        ),
         None,
         [CORDONED_NODE, SECOND_NODE, OTHER_ZONE_NODE],
         False,
@@ -162,12 +184,15 @@ def test_member_is_schedulable_only_if_a_node_meets_all_its_constraints(
 def test_spread_constraint_allows_a_second_member_on_a_node_within_the_max_skew() -> None:
     """With two nodes and three members, the cordoned node keeps one member and the other takes a second."""
     assert scheduling.list_schedulable_nodes(
-        pod(topologySpreadConstraints=HOSTNAME_SPREAD), None, [CORDONED_NODE, SECOND_NODE], ["one", "two"]
+        build_pod_on_node(topologySpreadConstraints=HOSTNAME_SPREAD),
+        None,
+        [CORDONED_NODE, SECOND_NODE],
+        ["one", "two"],
     ) == ["two"]
 
 
 def test_unschedulable_member_is_healthy_but_not_safe_to_restart() -> None:
-    state = replace(three(), unschedulable_reasons={2: "node one is cordoned"})
+    state = replace(build_three_members(), unschedulable_reasons={2: "node one is cordoned"})
     health = evaluate_health(state, LIMITS)
     assert health.healthy and [r.ordinal for r in health.restart_safety if not r.is_safe] == [2]
     assert [c.code for c in health.concerns] == ["nowhere_to_go"]
@@ -176,18 +201,18 @@ def test_unschedulable_member_is_healthy_but_not_safe_to_restart() -> None:
     assert error.reason == "nowhere_to_go" and "uncordon" in error.hint
 
 
-class CordonedApi(Api):
+class CordonedApi(FakeNamespaceApi):
     """All members run on the only node, which is cordoned."""
 
     def get(self, kind: str, name: str, _namespace: str = "") -> Object | None:
         obj = super().get(kind, name)
-        return {**obj, **node(name, **CORDONED)} if kind == "Node" and obj else obj
+        return {**obj, **build_node_object(name, **CORDONED)} if kind == "Node" and obj else obj
 
     def iter_pages(self, _kind: str, **_options: t.Any) -> t.Iterator[ObjectList]:
-        yield ObjectList([node("node", **CORDONED)], "1")
+        yield ObjectList([build_node_object("node", **CORDONED)], "1")
 
 
 def test_first_observation_finds_members_on_the_only_cordoned_node_unsafe_to_restart() -> None:
-    health = look(CordonedApi())
+    health = observe_health(CordonedApi())
     assert health.healthy and not any(member.is_safe for member in health.restart_safety)
     assert "cordoned" in health.restart_safety[0].reason

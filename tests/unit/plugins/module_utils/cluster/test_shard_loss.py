@@ -20,10 +20,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.s
 
 from tests.messages import mentions
 
-from ..membership.looks import look, silent, well
+from ..membership.looks import build_healthy_member, build_silent_member, build_step_state
 
 
-def shard(topic: str, *in_sync: int, **overrides: t.Any) -> Shard:
+def build_topic_shard(topic: str, *in_sync: int, **overrides: t.Any) -> Shard:
     """Return a shard that the first of these nodes leads."""
     return Shard(f"{topic}-0", topic, 0, in_sync[0], in_sync, in_sync)._replace(**overrides)
 
@@ -40,7 +40,7 @@ def build_placement(only_shard: Shard, ends: t.Mapping[int, int] | None = None) 
 
 NO_LOSS = MessageLoss()
 ONLY_COPY_LOST = MessageLoss((1,), only_copy_topics=("a",))
-UNREPLICATED_SHARD = shard("a", 1)
+UNREPLICATED_SHARD = build_topic_shard("a", 1)
 REPLACEMENTS: dict[str, tuple[ShardPlacement | None, bool, MessageLoss]] = {
     "only copy": (build_placement(UNREPLICATED_SHARD, {1: 3}), True, ONLY_COPY_LOST),
     "only copy, offsets unknown": (build_placement(UNREPLICATED_SHARD), True, ONLY_COPY_LOST),
@@ -55,17 +55,25 @@ REPLACEMENTS: dict[str, tuple[ShardPlacement | None, bool, MessageLoss]] = {
         True,
         ONLY_COPY_LOST,
     ),
-    "on another node": (build_placement(shard("a", 101)), True, NO_LOSS),
-    "in-sync follower": (build_placement(shard("a", 1, 2), {1: 3, 2: 3}), True, NO_LOSS),
-    "follower on a broker": (build_placement(shard("a", 1, 101), {1: 3}), True, NO_LOSS),
-    "follower out of sync": (build_placement(shard("a", 1, replicas=(1, 2))), True, ONLY_COPY_LOST),
-    "follower in sync by name only": (build_placement(shard("a", 1, 2), {1: 3, 2: 0}), True, ONLY_COPY_LOST),
+    "on another node": (build_placement(build_topic_shard("a", 101)), True, NO_LOSS),
+    "in-sync follower": (build_placement(build_topic_shard("a", 1, 2), {1: 3, 2: 3}), True, NO_LOSS),
+    "follower on a broker": (build_placement(build_topic_shard("a", 1, 101), {1: 3}), True, NO_LOSS),
+    "follower out of sync": (
+        build_placement(build_topic_shard("a", 1, replicas=(1, 2))),
+        True,
+        ONLY_COPY_LOST,
+    ),
+    "follower in sync by name only": (
+        build_placement(build_topic_shard("a", 1, 2), {1: 3, 2: 0}),
+        True,
+        ONLY_COPY_LOST,
+    ),
     "leader returns at once": (
-        build_placement(shard("a", 1, 2)),
+        build_placement(build_topic_shard("a", 1, 2)),
         False,
         MessageLoss((1,), truncated_topics=("a",)),
     ),
-    "follower returns at once": (build_placement(shard("a", 2, 1)), False, NO_LOSS),
+    "follower returns at once": (build_placement(build_topic_shard("a", 2, 1)), False, NO_LOSS),
     "no listing": (None, True, MessageLoss((1,), unknown=True)),
 }
 
@@ -77,22 +85,25 @@ def test_message_loss_on_replacement_is_predicted_from_replicas_and_offsets(case
 
 
 def test_two_lost_members_lose_the_shard_that_they_share() -> None:
-    placement = ShardPlacement([shard("a", 1, 2), shard("b", 1, 3)])
+    placement = ShardPlacement([build_topic_shard("a", 1, 2), build_topic_shard("b", 1, 3)])
     assert shard_loss.predict_message_loss_on_replacement(placement, {1: 0, 2: 1}, True) == MessageLoss(
         (0, 1), ("a",)
     )
 
 
 REMOVALS: dict[str, tuple[ShardPlacement | None, MessageLoss]] = {
-    "only copy, even if empty": (build_placement(shard("a", 5), {5: 0}), MessageLoss((5,), ("a",))),
-    "a copy stays": (build_placement(shard("a", 5, 1)), NO_LOSS),
-    "both copies leave and are moved": (build_placement(shard("a", 5, 4)), NO_LOSS),
+    "only copy, even if empty": (
+        build_placement(build_topic_shard("a", 5), {5: 0}),
+        MessageLoss((5,), ("a",)),
+    ),
+    "a copy stays": (build_placement(build_topic_shard("a", 5, 1)), NO_LOSS),
+    "both copies leave and are moved": (build_placement(build_topic_shard("a", 5, 4)), NO_LOSS),
     "segment files are not moved": (
-        build_placement(shard("a", 5, 4, updates_in_sync_replicas=False)),
+        build_placement(build_topic_shard("a", 5, 4, updates_in_sync_replicas=False)),
         MessageLoss((4, 5), ("a",)),
     ),
     "an only copy prevents the move": (
-        ShardPlacement([shard("a", 5, 4), shard("b", 5)]),
+        ShardPlacement([build_topic_shard("a", 5, 4), build_topic_shard("b", 5)]),
         MessageLoss((4, 5), ("a", "b")),
     ),
     "no listing": (None, MessageLoss((4, 5), unknown=True)),
@@ -108,12 +119,12 @@ def test_message_loss_on_removal_is_predicted_for_shards_with_no_remaining_copy(
 @pytest.mark.parametrize(
     "placement, pending",
     [
-        (build_placement(shard("a", 1, 2)), True),
-        (build_placement(shard("a", 1, 2), {2: 0}), False),
-        (build_placement(shard("a", 1)), False),
-        (build_placement(shard("a", 2, 1)), False),
-        (build_placement(shard("a", 2, 1, replicas=(1, 2))), True),
-        (build_placement(shard("a", 2, replicas=(1, 2))), False),
+        (build_placement(build_topic_shard("a", 1, 2)), True),
+        (build_placement(build_topic_shard("a", 1, 2), {2: 0}), False),
+        (build_placement(build_topic_shard("a", 1)), False),
+        (build_placement(build_topic_shard("a", 2, 1)), False),
+        (build_placement(build_topic_shard("a", 2, 1, replicas=(1, 2))), True),
+        (build_placement(build_topic_shard("a", 2, replicas=(1, 2))), False),
     ],
 )
 def test_shard_needs_a_new_leader_only_if_an_in_sync_replica_can_take_over(
@@ -135,8 +146,11 @@ def test_message_loss_confirmation_covers_only_the_pods_that_it_names(
 
 
 def test_only_members_with_all_raft_records_list_shards() -> None:
-    observation = look(
-        5, leaders="333", instead=[silent(2)], content_comparisons={4: RecordComparison(9, missing=1)}
+    observation = build_step_state(
+        5,
+        leaders="333",
+        member_overrides=[build_silent_member(2)],
+        content_comparisons={4: RecordComparison(9, missing=1)},
     ).observation
     assert [
         m.ordinal for m in shard_loss.rank_members_for_listing_shards(observation, "metadata_0", excluded=[5])
@@ -144,7 +158,9 @@ def test_only_members_with_all_raft_records_list_shards() -> None:
 
 
 def test_member_that_bootstrapped_alone_is_asked_last_for_the_shard_listing() -> None:
-    observation = look(leaders="222", instead=[well(1, voters=1)]).observation
+    observation = build_step_state(
+        leaders="222", member_overrides=[build_healthy_member(1, voters=1)]
+    ).observation
     assert [m.ordinal for m in shard_loss.rank_members_for_listing_shards(observation, "metadata_0")] == [
         2,
         3,
@@ -153,10 +169,17 @@ def test_member_that_bootstrapped_alone_is_asked_last_for_the_shard_listing() ->
 
 
 def test_status_has_one_row_for_each_member_with_unreplicated_topics() -> None:
-    placement = ShardPlacement([shard("a", 1), shard("b", 1), shard("c", 2, 3), shard("d", 101)])
+    placement = ShardPlacement(
+        [
+            build_topic_shard("a", 1),
+            build_topic_shard("b", 1),
+            build_topic_shard("c", 2, 3),
+            build_topic_shard("d", 101),
+        ]
+    )
     rows = [
         shard_loss.build_unreplicated_topics_result(loss)
-        for loss in shard_loss.find_unreplicated_topics(placement, look().observation)
+        for loss in shard_loss.find_unreplicated_topics(placement, build_step_state().observation)
     ]
     assert rows == [{"member": 1, "count": 2, "topics": ["a", "b"]}]
 
@@ -165,7 +188,7 @@ def test_status_has_one_row_for_each_member_with_unreplicated_topics() -> None:
     "topic, end, is_lost", [("$retain-message", 5, True), ("$retain-message", 0, False), ("orders", 5, False)]
 )
 def test_replicas_do_not_protect_a_topic_that_is_read_by_key(topic, end, is_lost):
-    placement = build_placement(shard(topic, 1, 2, 3), dict.fromkeys((1, 2, 3), end))
+    placement = build_placement(build_topic_shard(topic, 1, 2, 3), dict.fromkeys((1, 2, 3), end))
     expected = MessageLoss((1,), (topic,)) if is_lost else MessageLoss()
     assert shard_loss.predict_message_loss_on_replacement(placement, {1: 1}, True) == expected
     assert shard_loss.predict_message_loss_on_removal(placement, {1: 1}) == expected

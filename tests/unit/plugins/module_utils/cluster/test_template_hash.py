@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.stage import StagedTemplate
 
 from ..contract import CONTRACT_SET
-from ..membership.looks import describe, look
+from ..membership.looks import build_step_state, describe
 
 TEMPLATE_1_34 = CONTRACT_SET["spec"]["template"]
 
@@ -76,14 +76,14 @@ def test_changed_template_does_not_match_the_staged_hash(stored):
 
 
 def test_a_cluster_that_hibernated_on_1_33_wakes():
-    stored = hash_like_earlier_release(convert_to_1_33(look().statefulset["spec"]["template"]))
+    stored = hash_like_earlier_release(convert_to_1_33(build_step_state().statefulset["spec"]["template"]))
     record = state_annotations.HibernationRecord(
         1, 2, stored, ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": 5000}] * 3
     )
     assert "foreign_change" not in describe(
         sleep.choose_action_to_wake_cluster(
-            look(
-                noted={
+            build_step_state(
+                sts_annotations={
                     names.HIBERNATION_ANNOTATION: state_annotations.serialize_record_for_annotation(record)
                 }
             ),
@@ -93,7 +93,7 @@ def test_a_cluster_that_hibernated_on_1_33_wakes():
 
 
 def test_scaling_that_began_on_1_33_continues():
-    state = look()
+    state = build_step_state()
     assert peers.is_template_unchanged(
         state, hash_like_earlier_release(convert_to_1_33(state.statefulset["spec"]["template"]))
     )

@@ -22,7 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from hypothesis import given
 from hypothesis import strategies as st
 
-from .test_evaluation import LIMITS, member, observation, view
+from .test_evaluation import LIMITS, build_cluster_observation, build_observed_member, build_raft_group_view
 
 FactRemoval = t.Callable[[Member, str], Member]  # removes a fact from a member; the string names a raft group
 NOT_PROBED = ProbeResult(None)
@@ -40,9 +40,11 @@ def healthy_observations(draw: st.DrawFn) -> Observation:
 
     def build_group_view(i: int, name: str) -> RaftGroupView:
         term, last = log[name]
-        return view(i, leader, term=term, last_log=last, applied=last, voters=voters)
+        return build_raft_group_view(i, leader, term=term, last_log=last, applied=last, voters=voters)
 
-    state = observation(member(i, {name: build_group_view(i, name) for name in groups}) for i in ids)
+    state = build_cluster_observation(
+        build_observed_member(i, {name: build_group_view(i, name) for name in groups}) for i in ids
+    )
     healthy = ProbeResult(True)
     probes = {
         "ready": healthy if profile.ready_path else NOT_PROBED,
@@ -94,12 +96,12 @@ FACT_REMOVALS: list[FactRemoval] = [
 
 @given(healthy_observations(), st.data())
 def test_cluster_is_unhealthy_if_any_fact_about_any_member_is_unknown(
-    seen: Observation, data: st.DataObject
+    observation: Observation, data: st.DataObject
 ) -> None:
-    health = evaluate_health(seen, LIMITS)
+    health = evaluate_health(observation, LIMITS)
     assert health.healthy, health.reasons
 
-    profile = PROFILES[seen.profile]
+    profile = PROFILES[observation.profile]
     probe_removals = [
         without_fields(**{name: NOT_PROBED})
         for name in ("ready", "alive")
@@ -107,16 +109,18 @@ def test_cluster_is_unhealthy_if_any_fact_about_any_member_is_unknown(
     ]
     remove_fact = data.draw(st.sampled_from([*FACT_REMOVALS, *probe_removals]))
     group = data.draw(st.sampled_from(profile.raft_groups))
-    affected_ids = data.draw(st.sets(st.sampled_from([m.id for m in seen.members]), min_size=1))
-    members = tuple(remove_fact(m, group) if m.id in affected_ids else m for m in seen.members)
-    health_after = evaluate_health(dataclasses.replace(seen, members=members), LIMITS)
+    affected_ids = data.draw(st.sets(st.sampled_from([m.id for m in observation.members]), min_size=1))
+    members = tuple(remove_fact(m, group) if m.id in affected_ids else m for m in observation.members)
+    health_after = evaluate_health(dataclasses.replace(observation, members=members), LIMITS)
     assert not health_after.healthy and health_after.reasons
 
 
 @given(healthy_observations(), st.data())
-def test_raft_group_that_no_member_reports_fails_health(seen: Observation, data: st.DataObject) -> None:
-    group = data.draw(st.sampled_from(PROFILES[seen.profile].raft_groups))
-    members = tuple(without_group(m, group) for m in seen.members)
-    reasons = evaluate_health(dataclasses.replace(seen, members=members), LIMITS).reasons
-    has_no_other_group = len(PROFILES[seen.profile].raft_groups) == 1 and not members[0].raft
+def test_raft_group_that_no_member_reports_fails_health(
+    observation: Observation, data: st.DataObject
+) -> None:
+    group = data.draw(st.sampled_from(PROFILES[observation.profile].raft_groups))
+    members = tuple(without_group(m, group) for m in observation.members)
+    reasons = evaluate_health(dataclasses.replace(observation, members=members), LIMITS).reasons
+    has_no_other_group = len(PROFILES[observation.profile].raft_groups) == 1 and not members[0].raft
     assert any(r.code == "no_answer" if has_no_other_group else r.group == group for r in reasons)

@@ -35,7 +35,7 @@ ROLES = pathlib.Path(__file__).parents[5] / "docs/permissions"
 DRIVER = {"csi": {"driver": "ebs"}, "persistentVolumeReclaimPolicy": "Delete"}
 
 
-class Recorded:
+class RecordingKube:
     """A fake API server whose controllers act immediately. It records the permissions that are used."""
 
     def __init__(self, *objects: Object) -> None:
@@ -112,15 +112,15 @@ def read_granted_permissions(file: str, *roles: str) -> set[Permission]:
     return {(verb, resource) for rule in rules for resource in rule["resources"] for verb in rule["verbs"]}
 
 
-def copying() -> tuple[Recorded, VolumeCopier, ReplaceState]:
+def build_volume_copier() -> tuple[RecordingKube, VolumeCopier, ReplaceState]:
     """Return a fake API server with a cluster, a VolumeCopier for that cluster, and the cluster's state."""
-    observation = build_world().look()
+    observation = build_world().observe()
     state = ReplaceState(observation, evaluation.evaluate_health(observation, LIMITS), None)
     volumes = [m.pvc.volume for m in observation.members if m.pvc]
     template = {"metadata": {}, "spec": {"containers": [{"name": "placement-center", "image": "pc:1"}]}}
     pvc_templates = [{"metadata": {"name": "data"}, "spec": {"resources": {"requests": {"storage": "1Gi"}}}}]
     meta = {"name": "pc", "namespace": "n", "uid": "s", "resourceVersion": "1"}
-    kube = Recorded(
+    kube = RecordingKube(
         {
             "kind": "StatefulSet",
             "metadata": meta,
@@ -142,7 +142,7 @@ def copying() -> tuple[Recorded, VolumeCopier, ReplaceState]:
 
 
 def test_volume_clone_uses_exactly_the_permissions_that_its_roles_grant() -> None:
-    kube, copier, state = copying()
+    kube, copier, state = build_volume_copier()
     members = state.observation.members
     record = names.ReplacementRecord(1, "c", (), PHASE_HELD, by_copy=True)
 
@@ -167,14 +167,21 @@ def test_volume_clone_uses_exactly_the_permissions_that_its_roles_grant() -> Non
     )
 
 
-AWAY = [{"type": "Ready", "status": "Unknown"}]
+UNREACHABLE_NODE_CONDITIONS = [{"type": "Ready", "status": "Unknown"}]
 # the node of the member that would be stopped, and the expected reason codes
 NODES: list[tuple[str, Object, list[str]]] = [
     ("the node is Ready", {"status": {"conditions": [{"type": "Ready", "status": "True"}]}, "spec": {}}, []),
-    ("the node is unreachable", {"status": {"conditions": AWAY}, "spec": {}}, ["node_not_ready"]),
+    (
+        "the node is unreachable",
+        {"status": {"conditions": UNREACHABLE_NODE_CONDITIONS}, "spec": {}},
+        ["node_not_ready"],
+    ),
     (
         "the node has the out-of-service taint",
-        {"status": {"conditions": AWAY}, "spec": {"taints": [{"key": OUT_OF_SERVICE_TAINT}]}},
+        {
+            "status": {"conditions": UNREACHABLE_NODE_CONDITIONS},
+            "spec": {"taints": [{"key": OUT_OF_SERVICE_TAINT}]},
+        },
         [],
     ),
 ]
@@ -184,7 +191,7 @@ NODES: list[tuple[str, Object, list[str]]] = [
 def test_volume_clone_refuses_to_stop_a_member_on_an_unreachable_node_unless_out_of_service(
     node: Object, reasons: list[str]
 ) -> None:
-    kube, copier, state = copying()
+    kube, copier, state = build_volume_copier()
     member = state.observation.members[1]
     assert member.pod is not None
     kube.live["Node", member.pod.node] = node

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    evaluation as cluster_verdict,
+    evaluation,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Health,
@@ -31,23 +31,36 @@ from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-from ..cluster.test_evaluation import BROKEN, LIMITS, WHOLE, claim, member, observation, recorded, three, view
+from ..cluster.test_evaluation import (
+    HEALTHY_RECORDINGS,
+    LIMITS,
+    UNHEALTHY_RECORDINGS,
+    build_bound_pvc,
+    build_cluster_observation,
+    build_observed_member,
+    build_raft_group_view,
+    build_three_members,
+    load_recorded_observation,
+)
 
 Views = dict[str, dict[str, t.Any]]
 VOTERS = (frozenset({1, 2, 3}),)
 
 
-def look(**changed: t.Any) -> tuple[Observation, Health]:
-    state = three(**changed)
-    return state, cluster_verdict.evaluate_health(state, LIMITS)
+def observe_cluster(**changed: t.Any) -> tuple[Observation, Health]:
+    state = build_three_members(**changed)
+    return state, evaluation.evaluate_health(state, LIMITS)
 
 
 def observe_groups(*leaders: int) -> tuple[Observation, Health]:
     """Return the observation and health of three members with one raft group for each given leader."""
-    state = observation(
-        member(i, {f"g{n}": view(i, leader) for n, leader in enumerate(leaders)}) for i in (1, 2, 3)
+    state = build_cluster_observation(
+        build_observed_member(
+            i, {f"g{n}": build_raft_group_view(i, leader) for n, leader in enumerate(leaders)}
+        )
+        for i in (1, 2, 3)
     )
-    return state, cluster_verdict.evaluate_health(state, LIMITS)
+    return state, evaluation.evaluate_health(state, LIMITS)
 
 
 def get_ordinal_or_code(choice: Member | Reason) -> int | str:
@@ -57,9 +70,12 @@ def get_ordinal_or_code(choice: Member | Reason) -> int | str:
 # Cluster problems that block a backup
 
 
-@pytest.mark.parametrize("name", WHOLE)
+@pytest.mark.parametrize("name", HEALTHY_RECORDINGS)
 def test_healthy_cluster_has_no_backup_blockers(name: str) -> None:
-    assert commit_index.list_backup_blockers(cluster_verdict.evaluate_health(recorded(name), LIMITS)) == ()
+    assert (
+        commit_index.list_backup_blockers(evaluation.evaluate_health(load_recorded_observation(name), LIMITS))
+        == ()
+    )
 
 
 BLOCKERS = {
@@ -76,20 +92,22 @@ BLOCKERS = {
 }
 
 
-@pytest.mark.parametrize("name", [c[0] for c in BROKEN])
+@pytest.mark.parametrize("name", [c[0] for c in UNHEALTHY_RECORDINGS])
 def test_unhealthy_cluster_blocks_a_backup_only_for_leader_or_membership_problems(name: str) -> None:
     codes = {
         r.code
-        for r in commit_index.list_backup_blockers(cluster_verdict.evaluate_health(recorded(name), LIMITS))
+        for r in commit_index.list_backup_blockers(
+            evaluation.evaluate_health(load_recorded_observation(name), LIMITS)
+        )
     }
     blocking_codes = {code for code, rule in RULES.items() if rule.blocks_backup}
     assert BLOCKERS[name] <= codes <= blocking_codes and bool(codes) == bool(BLOCKERS[name]), codes
 
 
 def test_backup_is_blocked_with_no_leader_when_no_member_responds() -> None:
-    assert [r.code for r in commit_index.list_backup_blockers(look(m1=None, m2=None, m3=None)[1])] == [
-        "no_leader"
-    ]
+    assert [
+        r.code for r in commit_index.list_backup_blockers(observe_cluster(m1=None, m2=None, m3=None)[1])
+    ] == ["no_leader"]
 
 
 # Choosing the member to copy
@@ -122,9 +140,11 @@ def test_member_that_may_be_missing_records_is_not_chosen_as_the_copy_source(
     comparisons: dict[int, RecordComparison], expected: int | str, expected_if_requested: list[int | str]
 ) -> None:
     state = replace(
-        three(), snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), content_comparisons=comparisons
+        build_three_members(),
+        snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000),
+        content_comparisons=comparisons,
     )
-    health = cluster_verdict.evaluate_health(state, LIMITS)
+    health = evaluation.evaluate_health(state, LIMITS)
     assert get_ordinal_or_code(commit_index.choose_voter_to_copy(state, health, LIMITS)) == expected
     assert [
         get_ordinal_or_code(commit_index.choose_voter_to_copy(state, health, LIMITS, ordinal))
@@ -157,7 +177,7 @@ CHOICE_CASES: list[tuple[str, dict[str, t.Any], int | str]] = [
 def test_copy_source_is_the_highest_caught_up_follower_or_else_the_leader(
     changed: dict[str, t.Any], expected: int | str
 ) -> None:
-    state, health = look(**changed)
+    state, health = observe_cluster(**changed)
     assert get_ordinal_or_code(commit_index.choose_voter_to_copy(state, health, LIMITS)) == expected
 
 
@@ -168,13 +188,13 @@ def test_copy_source_is_the_highest_caught_up_follower_or_else_the_leader(
 def test_member_with_a_terminating_pvc_is_not_chosen_as_the_copy_source(
     terminating_ordinals: set[int], expected: int | str, expected_if_requested: int | str
 ) -> None:
-    healthy = three()
+    healthy = build_three_members()
     members = []
     for m in healthy.members:
         pvc = m.pvc and replace(m.pvc, terminating=m.ordinal in terminating_ordinals)
         members.append(replace(m, pvc=pvc))
     state = replace(healthy, members=tuple(members))
-    health = cluster_verdict.evaluate_health(state, LIMITS)
+    health = evaluation.evaluate_health(state, LIMITS)
     assert get_ordinal_or_code(commit_index.choose_voter_to_copy(state, health, LIMITS)) == expected
     assert get_ordinal_or_code(commit_index.choose_voter_to_copy(state, health, LIMITS, 3)) == "voter_not_fit"
     assert (
@@ -184,7 +204,7 @@ def test_member_with_a_terminating_pvc_is_not_chosen_as_the_copy_source(
 
 
 def test_requested_member_is_the_copy_source_only_if_the_member_qualifies() -> None:
-    state, health = look(m3={"state": "Learner"})
+    state, health = observe_cluster(m3={"state": "Learner"})
     assert [
         get_ordinal_or_code(commit_index.choose_voter_to_copy(state, health, LIMITS, ordinal))
         for ordinal in (1, 2, 3, 7)
@@ -208,7 +228,7 @@ def test_member_that_leads_the_fewest_raft_groups_is_preferred_as_the_copy_sourc
 
 UNCOPYABLE_CASES: list[tuple[str, dict[str, t.Any]]] = [
     ("no PVC", {"pvc": None}),
-    ("an unbound PVC", {"pvc": replace(claim(3), phase="Pending")}),
+    ("an unbound PVC", {"pvc": replace(build_bound_pvc(3), phase="Pending")}),
     ("no pod", {"pod": None}),
 ]
 
@@ -217,18 +237,18 @@ UNCOPYABLE_CASES: list[tuple[str, dict[str, t.Any]]] = [
 def test_member_without_a_pod_or_a_bound_pvc_is_not_chosen_as_the_copy_source(
     changed: dict[str, t.Any],
 ) -> None:
-    state = three()
+    state = build_three_members()
     state = replace(state, members=(*state.members[:2], replace(state.members[2], **changed)))
     assert (
         get_ordinal_or_code(
-            commit_index.choose_voter_to_copy(state, cluster_verdict.evaluate_health(state, LIMITS), LIMITS)
+            commit_index.choose_voter_to_copy(state, evaluation.evaluate_health(state, LIMITS), LIMITS)
         )
         == 2
     )
 
 
 def test_member_with_a_terminating_pod_is_not_chosen_as_the_copy_source() -> None:
-    state = three()
+    state = build_three_members()
     last_member = state.members[2]
     assert last_member.pod
     state = replace(
@@ -237,7 +257,7 @@ def test_member_with_a_terminating_pod_is_not_chosen_as_the_copy_source() -> Non
     )
     assert (
         get_ordinal_or_code(
-            commit_index.choose_voter_to_copy(state, cluster_verdict.evaluate_health(state, LIMITS), LIMITS)
+            commit_index.choose_voter_to_copy(state, evaluation.evaluate_health(state, LIMITS), LIMITS)
         )
         == 2
     )
@@ -263,14 +283,14 @@ ANY_CLUSTER_VIEWS = st.fixed_dictionaries({name: st.one_of(st.none(), VIEWS) for
 
 @given(ANY_CLUSTER_VIEWS, st.sampled_from([None, 1, 2, 3]))
 def test_learner_or_lagging_voter_is_never_chosen_as_the_copy_source(
-    changed: dict[str, t.Any], wanted: int | None
+    changed: dict[str, t.Any], requested_ordinal: int | None
 ) -> None:
-    state, health = look(**changed)
-    choice = commit_index.choose_voter_to_copy(state, health, LIMITS, wanted)
+    state, health = observe_cluster(**changed)
+    choice = commit_index.choose_voter_to_copy(state, health, LIMITS, requested_ordinal)
     if isinstance(choice, Reason):
         return
-    assert wanted in (None, choice.ordinal)
-    leader_view = cluster_verdict.get_leader_status_by_group(state, health)["g"]
+    assert requested_ordinal in (None, choice.ordinal)
+    leader_view = evaluation.get_leader_status_by_group(state, health)["g"]
     chosen_view = (choice.raft or {})["g"]
     assert (
         chosen_view.state in ("Leader", "Follower")
@@ -288,7 +308,7 @@ def test_learner_or_lagging_voter_is_never_chosen_as_the_copy_source(
         for m in state.members
         if isinstance(commit_index.choose_voter_to_copy(state, health, LIMITS, m.ordinal), Member)
     ]
-    if wanted is None and any(m.id != leader_view.id for m in eligible):
+    if requested_ordinal is None and any(m.id != leader_view.id for m in eligible):
         assert choice.id != leader_view.id and choice.ordinal == max(
             m.ordinal for m in eligible if m.id != leader_view.id
         )
@@ -299,7 +319,7 @@ def test_learner_or_lagging_voter_is_never_chosen_as_the_copy_source(
 
 def test_commit_index_of_each_raft_group_is_the_leaders_applied_index() -> None:
     assert commit_index.read_commit_indexes(
-        *look(m1={"applied": 90, "last_log": 95}, m2={"applied": 80})
+        *observe_cluster(m1={"applied": 90, "last_log": 95}, m2={"applied": 80})
     ) == {"g": 90}
     assert commit_index.read_commit_indexes(*observe_groups(1, 2)) == {"g0": 100, "g1": 100}
 
@@ -308,12 +328,12 @@ def test_commit_index_of_each_raft_group_is_the_leaders_applied_index() -> None:
 def test_member_is_lagging_until_it_has_applied_the_commit_index(
     applied: int | None, lagging_groups: list[str]
 ) -> None:
-    state, _health = look(m2={"applied": applied})
+    state, _health = observe_cluster(m2={"applied": applied})
     assert [r.group for r in commit_index.list_lagging_groups(state.members[1], {"g": 100})] == lagging_groups
 
 
 def test_unresponsive_member_is_lagging_in_every_raft_group() -> None:
-    state, _health = look(m2=None)
+    state, _health = observe_cluster(m2=None)
     assert [
         (r.code, r.group) for r in commit_index.list_lagging_groups(state.members[1], {"g": 0, "h": 0})
     ] == [
@@ -366,24 +386,24 @@ RAFT_CHANGE_CASES: list[tuple[str, Views, tuple[object, ...]]] = [
 def test_change_of_leader_term_or_voters_invalidates_a_volume_copy(
     changed: Views, mentioned: tuple[object, ...]
 ) -> None:
-    reasons = commit_index.list_raft_changes_during_copy(look(), look(**changed))
+    reasons = commit_index.list_raft_changes_during_copy(observe_cluster(), observe_cluster(**changed))
     assert [reason.code for reason in reasons[:1]] == (["bracket_broken"] if mentioned else [])
     assert not mentioned or mentions(reasons[0].message, *mentioned)
 
 
 @given(ANY_CLUSTER_VIEWS, ANY_CLUSTER_VIEWS)
 def test_volume_copy_is_valid_only_if_leader_term_and_voters_are_the_same_before_and_after(
-    one: Views, two: Views
+    views_before: Views, views_after: Views
 ) -> None:
-    before, after = look(**one), look(**two)
+    before, after = observe_cluster(**views_before), observe_cluster(**views_after)
 
     def summarize(views: t.Mapping[str, RaftGroupView]) -> dict[str, t.Any]:
         return {name: (v.id, v.term, v.voters) for name, v in views.items()}
 
     if not commit_index.list_raft_changes_during_copy(before, after):
         a, b = (
-            summarize(cluster_verdict.get_leader_status_by_group(*before)),
-            summarize(cluster_verdict.get_leader_status_by_group(*after)),
+            summarize(evaluation.get_leader_status_by_group(*before)),
+            summarize(evaluation.get_leader_status_by_group(*after)),
         )
         assert all(b.get(name) == summary for name, summary in a.items())
         assert not commit_index.list_backup_blockers(after[1])
@@ -398,7 +418,7 @@ def test_leader_change_during_a_copy_is_reported_for_the_affected_raft_group() -
 
 
 def test_raft_group_description_has_leader_indexes_and_members_and_is_json_serializable() -> None:
-    description = commit_index.describe_raft_groups(*look(m2={"applied": 90}, m3=None))
+    description = commit_index.describe_raft_groups(*observe_cluster(m2={"applied": 90}, m3=None))
     assert json.loads(json.dumps(description)) == description
     group = description["g"]
     assert (group["leader"], group["term"], group["committed"], group["last_log"], group["voters"]) == (
@@ -419,7 +439,7 @@ def test_raft_group_description_has_leader_indexes_and_members_and_is_json_seria
 def test_live_copy_is_inconsistent_when_the_server_discards_its_raft_log_on_opening(
     purged: int | None, expected_groups: list[str]
 ) -> None:
-    opened = {"g": replace(view(1, 1), snapshot=2000, purged=purged)}
+    opened = {"g": replace(build_raft_group_view(1, 1), snapshot=2000, purged=purged)}
     assert [
         reason.group
         for reason in commit_index.find_logs_older_than_records(

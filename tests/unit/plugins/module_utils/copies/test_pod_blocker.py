@@ -14,15 +14,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 
 from tests.messages import mentions
 
-from .test_clone_rights import Recorded, copying
+from .test_clone_rights import RecordingKube, build_volume_copier
 
 
-def build_blocker() -> tuple[Recorded, pod_blocker.PodSchedulingBlocker]:
+def build_blocker() -> tuple[RecordingKube, pod_blocker.PodSchedulingBlocker]:
     """Return a fake API server and a blocker that blocks member 2 while member 1 is replaced.
 
     The fake API server has no scheduler, so no pod gets a node.
     """
-    kube, copier, _state = copying()
+    kube, copier, _state = build_volume_copier()
     kube.live["StatefulSet", "pc"]["status"] = {"observedGeneration": 1, "updateRevision": "r"}
     spec = {"containers": [{"name": "hold", "image": "pc:1"}]}
     kube.create(

@@ -19,7 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     find_data_pvc_template,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import (
-    commit_index as backup_fence,
+    commit_index,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.verification import (
     build_verification_pod,
@@ -33,9 +33,9 @@ from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-from ..cluster.test_evaluation import view
+from ..cluster.test_evaluation import build_raft_group_view
 from ..contract import CONTRACT_SET
-from .test_commit_index import look
+from .test_commit_index import observe_cluster
 
 Object = dict[str, t.Any]
 LABELS = manifests.build_backup_labels("placement-center", "20261125-070501-4f3a")
@@ -79,7 +79,7 @@ def test_verification_pod_cannot_resolve_member_hostnames() -> None:
     assert not {"hostAliases", "hostNetwork", "subdomain"} & spec.keys()
 
 
-def with_others() -> Object:
+def build_statefulset_with_sidecars() -> Object:
     """Return a custom StatefulSet whose pods have other containers and volumes in addition to the server."""
     sts = build_statefulset(
         initContainers=[
@@ -101,7 +101,7 @@ def with_others() -> Object:
 
 
 def test_verification_pod_runs_the_server_without_sidecars() -> None:
-    spec = build_pod(with_others())["spec"]
+    spec = build_pod(build_statefulset_with_sidecars())["spec"]
     assert [each["name"] for each in spec["containers"]] == ["placement-center"]
     assert [each["name"] for each in spec["initContainers"]] == ["render"]
     assert spec["containers"][0]["ports"] == [{"containerPort": 1228}]
@@ -170,8 +170,8 @@ def test_data_pvc_template_is_the_template_named_data_or_the_only_template(
 
 # The raft state in the opened copy
 
-GROUPS = backup_fence.describe_raft_groups(*look())
-ISOLATED_VIEW = view(3, leader=None, state="Candidate", term=6, applied=95)
+GROUPS = commit_index.describe_raft_groups(*observe_cluster())
+ISOLATED_VIEW = build_raft_group_view(3, leader=None, state="Candidate", term=6, applied=95)
 RAFT_STATE_CASES: list[tuple[str, RaftGroupView | None, tuple[object, ...]]] = [
     ("all committed entries", ISOLATED_VIEW, ()),
     ("additional entries", replace(ISOLATED_VIEW, last_log=140), ()),
@@ -192,7 +192,7 @@ RAFT_STATE_CASES: list[tuple[str, RaftGroupView | None, tuple[object, ...]]] = [
 def test_opened_copy_must_have_the_commit_index_term_and_voters_of_the_backup(
     raft_view: RaftGroupView | None, mentioned: tuple[object, ...]
 ) -> None:
-    problems = backup_fence.find_raft_problems_in_copy(
+    problems = commit_index.find_raft_problems_in_copy(
         {"g": raft_view} if raft_view else {}, {"g": 100}, GROUPS
     )
     assert [(r.code, r.group) for r in problems] == ([("copy_short", "g")] if mentioned else [])
@@ -201,16 +201,16 @@ def test_opened_copy_must_have_the_commit_index_term_and_voters_of_the_backup(
 
 @given(st.integers(0, 200), st.integers(0, 9), st.integers(0, 200))
 def test_opened_copy_has_a_problem_exactly_when_its_log_is_short_or_its_term_is_older(
-    last_log: int, term: int, fence: int
+    last_log: int, term: int, commit_index_at_start: int
 ) -> None:
-    problems = backup_fence.find_raft_problems_in_copy(
-        {"g": replace(ISOLATED_VIEW, last_log=last_log, term=term)}, {"g": fence}, GROUPS
+    problems = commit_index.find_raft_problems_in_copy(
+        {"g": replace(ISOLATED_VIEW, last_log=last_log, term=term)}, {"g": commit_index_at_start}, GROUPS
     )
-    assert bool(problems) == (last_log < fence or term < 5)
+    assert bool(problems) == (last_log < commit_index_at_start or term < 5)
 
 
 def test_raft_state_summary_of_a_copy_is_json_serializable() -> None:
-    summary = backup_fence.summarize_raft_state_of_copy({"g": ISOLATED_VIEW})
+    summary = commit_index.summarize_raft_state_of_copy({"g": ISOLATED_VIEW})
     assert (
         summary == {"g": {"last_log": 100, "applied": 95, "applied_term": None, "voters": [[1, 2, 3]]}}
         and json.loads(json.dumps(summary)) == summary

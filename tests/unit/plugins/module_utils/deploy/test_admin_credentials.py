@@ -37,7 +37,7 @@ from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-from .test_render import DEFAULTS, cluster
+from .test_render import DEFAULTS, build_cluster_spec
 
 JWT = "an0therSecretOfTheTokens-0123456789"
 VALID_CREDENTIALS = {"username": "ops", "password": "correct horse", "jwt_secret": JWT}
@@ -45,7 +45,7 @@ V0_4 = PROFILES["v0_4"]
 TEXTS = st.text(st.characters(codec="utf-8", exclude_categories=("Cs",)), min_size=1, max_size=40).filter(
     lambda text: not re.search(r"[\x00-\x1f\x7f]", text) and text != "admin"
 )
-CONFIG = deploy_config.render_config_files(cluster("v0_4"), {}, "", None)
+CONFIG = deploy_config.render_config_files(build_cluster_spec("v0_4"), {}, "", None)
 
 
 def build_secret(name: str = "placement-center-admin", **values: str | bytes) -> dict[str, t.Any]:
@@ -101,7 +101,9 @@ def test_server_reads_any_valid_admin_credentials_unchanged(
     text = apply_env_overrides(
         CONFIG["server.toml"],
         {
-            **resolve_env_vars(admin_credentials.build_immutable_secret_copy(cluster("v0_4"), credentials)),
+            **resolve_env_vars(
+                admin_credentials.build_immutable_secret_copy(build_cluster_spec("v0_4"), credentials)
+            ),
             "ROBUST_MQ_SERVER_BROKER_ID": "3",
         },
     )
@@ -145,7 +147,9 @@ def test_admin_password_with_quotes_symbols_or_non_ascii_reaches_the_server_unch
         tomllib.loads(
             apply_env_overrides(
                 CONFIG["server.toml"],
-                resolve_env_vars(admin_credentials.build_immutable_secret_copy(cluster("v0_4"), credentials)),
+                resolve_env_vars(
+                    admin_credentials.build_immutable_secret_copy(build_cluster_spec("v0_4"), credentials)
+                ),
             )
         )["admin"]["password"]
         == text
@@ -216,13 +220,13 @@ def test_invalid_admin_secret_is_refused_with_the_key_name_but_not_the_value(
 def test_secret_copy_name_depends_on_the_jwt_secret_so_it_does_not_reveal_the_password(password: str) -> None:
     first, second = (admin_credentials.Credentials("ops", password, JWT + suffix) for suffix in ("", "."))
     names = [
-        admin_credentials.build_immutable_secret_name(cluster("v0_4"), credentials)
+        admin_credentials.build_immutable_secret_name(build_cluster_spec("v0_4"), credentials)
         for credentials in (first, second)
     ]
     assert names[0] != names[1] and all(
         cluster_names.is_admin_secret_copy(name, "placement-center") for name in names
     )
-    assert admin_credentials.build_immutable_secret_name(cluster("v0_4"), first) == names[0]
+    assert admin_credentials.build_immutable_secret_name(build_cluster_spec("v0_4"), first) == names[0]
     assert repr(first) == "Credentials(username='ops')"
 
 
@@ -244,7 +248,7 @@ def build_params(**statefulset: t.Any) -> dict[str, t.Any]:
 
 def test_new_cluster_gets_an_immutable_secret_copy_that_the_pod_template_references() -> None:
     objects = apply.build_desired_objects(
-        cluster("v0_4"), build_params(), build_facts(build_secret(**VALID_CREDENTIALS))
+        build_cluster_spec("v0_4"), build_params(), build_facts(build_secret(**VALID_CREDENTIALS))
     )
     (copy,) = (o for o in objects if o["kind"] == "Secret")
     assert copy["immutable"] is True and cluster_names.is_admin_secret_copy(
@@ -262,7 +266,7 @@ def test_new_cluster_gets_an_immutable_secret_copy_that_the_pod_template_referen
 def test_changing_the_admin_password_changes_the_pod_template() -> None:
     statefulsets = [
         apply.build_desired_objects(
-            cluster("v0_4"),
+            build_cluster_spec("v0_4"),
             build_params(),
             build_facts(build_secret(**{**VALID_CREDENTIALS, "password": password})),
         )[-1]
@@ -273,7 +277,7 @@ def test_changing_the_admin_password_changes_the_pod_template() -> None:
 
 def test_cluster_with_a_first_generation_config_gets_a_warning_instead_of_an_admin_secret() -> None:
     old_config = deploy_config.render_config_files(
-        cluster("v0_4"), {}, "", None, deploy_config.FIRST_GENERATION
+        build_cluster_spec("v0_4"), {}, "", None, deploy_config.FIRST_GENERATION
     )
     existing_facts = plan.DeployFacts(
         None,
@@ -282,16 +286,18 @@ def test_cluster_with_a_first_generation_config_gets_a_warning_instead_of_an_adm
         {"data": old_config},
         admin_secret=admin_credentials.AdminSecret(build_secret(**VALID_CREDENTIALS)),
     )
-    objects = apply.build_desired_objects(cluster("v0_4"), build_params(), existing_facts)
+    objects = apply.build_desired_objects(build_cluster_spec("v0_4"), build_params(), existing_facts)
     assert not [
         o for o in objects if o["kind"] == "Secret"
     ] and not admin_credentials.get_referenced_secret_name(V0_4, objects[-1]["spec"]["template"])
     assert mentions(
-        apply.list_default_credentials_warnings(cluster("v0_4"), build_params(), existing_facts)[0],
+        apply.list_default_credentials_warnings(build_cluster_spec("v0_4"), build_params(), existing_facts)[
+            0
+        ],
         "pc_admin_secret",
     )
     assert not apply.list_default_credentials_warnings(
-        cluster("v0_4"), build_params(), build_facts(build_secret(**VALID_CREDENTIALS))
+        build_cluster_spec("v0_4"), build_params(), build_facts(build_secret(**VALID_CREDENTIALS))
     )
 
 
@@ -304,7 +310,7 @@ def test_older_cluster_gets_the_admin_secret_with_the_next_requested_config_chan
     change: dict[str, t.Any],
 ) -> None:
     old_config = deploy_config.render_config_files(
-        cluster("v0_4"), {}, "", None, deploy_config.FIRST_GENERATION
+        build_cluster_spec("v0_4"), {}, "", None, deploy_config.FIRST_GENERATION
     )
     existing_facts = plan.DeployFacts(
         None,
@@ -315,19 +321,19 @@ def test_older_cluster_gets_the_admin_secret_with_the_next_requested_config_chan
     )
     options = build_params()
     options["config"] |= change
-    objects = apply.build_desired_objects(cluster("v0_4"), options, existing_facts)
+    objects = apply.build_desired_objects(build_cluster_spec("v0_4"), options, existing_facts)
     assert admin_credentials.get_referenced_secret_name(V0_4, objects[-1]["spec"]["template"])
 
 
 @pytest.mark.parametrize("profile", ["contract", "v0_1"])
 def test_profiles_without_an_administrator_need_no_admin_secret_and_reject_the_option(profile: str) -> None:
-    data = deploy_config.render_config_files(cluster(profile), {}, "", None)
-    assert not admin_credentials.build_required_secrets(cluster(profile), None, data)
-    assert render.build_statefulset(cluster(profile), DEFAULTS, "c", data) == render.build_statefulset(
-        cluster(profile), DEFAULTS, "c", data, admin_secret_name=""
-    )
+    data = deploy_config.render_config_files(build_cluster_spec(profile), {}, "", None)
+    assert not admin_credentials.build_required_secrets(build_cluster_spec(profile), None, data)
+    assert render.build_statefulset(
+        build_cluster_spec(profile), DEFAULTS, "c", data
+    ) == render.build_statefulset(build_cluster_spec(profile), DEFAULTS, "c", data, admin_secret_name="")
     with pytest.raises(BadInput) as caught:
-        admin_credentials.validate_secret_name(cluster(profile), "mine")
+        admin_credentials.validate_secret_name(build_cluster_spec(profile), "mine")
     assert caught.value.reason == "admin_unknown"
 
 
@@ -337,14 +343,16 @@ def test_profiles_without_an_administrator_need_no_admin_secret_and_reject_the_o
 )
 def test_invalid_or_reserved_admin_secret_name_is_rejected(name: str, reason: str) -> None:
     with pytest.raises(BadInput) as caught:
-        admin_credentials.validate_secret_name(cluster("v0_4"), name)
+        admin_credentials.validate_secret_name(build_cluster_spec("v0_4"), name)
     assert caught.value.reason == reason
 
 
 @pytest.mark.parametrize("key", ["username", "password", "jwt_secret"])
 def test_admin_credentials_in_config_values_or_env_vars_are_rejected(key: str) -> None:
     for validate in (
-        lambda: deploy_config.render_config_files(cluster("v0_4"), {"admin": {key: "hunter22"}}, "", None),
+        lambda: deploy_config.render_config_files(
+            build_cluster_spec("v0_4"), {"admin": {key: "hunter22"}}, "", None
+        ),
         lambda: admin_credentials.reject_credentials_in_env(
             V0_4, {f"ROBUST_MQ_SERVER_ADMIN_{key.upper()}": "hunter22"}
         ),
@@ -352,7 +360,7 @@ def test_admin_credentials_in_config_values_or_env_vars_are_rejected(key: str) -
         with pytest.raises(BadInput) as caught:
             validate()
         assert caught.value.reason == "admin_secret_in_config" and "hunter22" not in caught.value.full_message
-    deploy_config.render_config_files(cluster("v0_4"), {"admin": {"token_ttl_hours": 1}}, "", None)
+    deploy_config.render_config_files(build_cluster_spec("v0_4"), {"admin": {"token_ttl_hours": 1}}, "", None)
 
 
 MANAGED_ENV_VARS = [
@@ -368,9 +376,9 @@ MANAGED_ENV_VARS = [
 @pytest.mark.parametrize("profile, name", MANAGED_ENV_VARS)
 def test_env_var_that_overrides_a_managed_setting_is_rejected(profile: str, name: str) -> None:
     with pytest.raises(BadInput) as caught:
-        deploy_config.validate_user_env(cluster(profile).profile, [name])
+        deploy_config.validate_user_env(build_cluster_spec(profile).profile, [name])
     assert caught.value.reason == "config_owned"
-    deploy_config.validate_user_env(cluster(profile).profile, ["TZ", "RUST_BACKTRACE"])
+    deploy_config.validate_user_env(build_cluster_spec(profile).profile, ["TZ", "RUST_BACKTRACE"])
 
 
 @pytest.mark.parametrize(
@@ -380,7 +388,7 @@ def test_config_value_that_gives_all_members_the_same_id_is_rejected(
     profile: str, overrides: dict[str, t.Any]
 ) -> None:
     with pytest.raises(BadInput) as caught:
-        deploy_config.render_config_files(cluster(profile), overrides, "", None)
+        deploy_config.render_config_files(build_cluster_spec(profile), overrides, "", None)
     assert caught.value.reason == "config_owned"
 
 
@@ -425,7 +433,7 @@ def test_broker_role_with_the_published_default_mqtt_password_is_refused(
     values: dict[str, t.Any], is_refused: bool
 ) -> None:
     try:
-        deploy_config.render_config_files(cluster("v0_4"), values, "", None)
+        deploy_config.render_config_files(build_cluster_spec("v0_4"), values, "", None)
         reason = ""
     except PcError as exc:
         reason = exc.reason
@@ -434,7 +442,7 @@ def test_broker_role_with_the_published_default_mqtt_password_is_refused(
 
 def test_diff_of_a_secret_shows_keys_but_no_values() -> None:
     copy = admin_credentials.build_immutable_secret_copy(
-        cluster("v0_4"), admin_credentials.parse_credentials(build_secret(**VALID_CREDENTIALS))
+        build_cluster_spec("v0_4"), admin_credentials.parse_credentials(build_secret(**VALID_CREDENTIALS))
     )
     copy["metadata"]["annotations"] = {
         "kubectl.kubernetes.io/last-applied-configuration": json.dumps(copy["data"])
@@ -450,15 +458,19 @@ def test_check_mode_hides_the_name_hash_of_a_newly_generated_secret() -> None:
         admin_credentials.AdminSecret(build_secret(**VALID_CREDENTIALS), is_new) for is_new in (True, False)
     )
     name = admin_credentials.build_immutable_secret_name(
-        cluster("v0_4"), admin_credentials.parse_credentials(build_secret(**VALID_CREDENTIALS))
+        build_cluster_spec("v0_4"), admin_credentials.parse_credentials(build_secret(**VALID_CREDENTIALS))
     )
     assert (
-        admin_credentials.make_secret_hash_redactor(cluster("v0_4"), new_secret, True)(f"Secret {name}")
+        admin_credentials.make_secret_hash_redactor(build_cluster_spec("v0_4"), new_secret, True)(
+            f"Secret {name}"
+        )
         == "Secret placement-center-admin-<hash>"
     )
     assert (
-        admin_credentials.make_secret_hash_redactor(cluster("v0_4"), new_secret, False)(name)
-        == admin_credentials.make_secret_hash_redactor(cluster("v0_4"), existing_secret, True)(name)
+        admin_credentials.make_secret_hash_redactor(build_cluster_spec("v0_4"), new_secret, False)(name)
+        == admin_credentials.make_secret_hash_redactor(build_cluster_spec("v0_4"), existing_secret, True)(
+            name
+        )
         == name
     )
 
@@ -485,10 +497,10 @@ class FakeKube:
 
 
 OLD_COPY = admin_credentials.build_immutable_secret_copy(
-    cluster("v0_4"), admin_credentials.parse_credentials(build_secret(**VALID_CREDENTIALS))
+    build_cluster_spec("v0_4"), admin_credentials.parse_credentials(build_secret(**VALID_CREDENTIALS))
 )
 STATEFULSET = apply.build_desired_objects(
-    cluster("v0_4"), build_params(), build_facts(build_secret(**VALID_CREDENTIALS))
+    build_cluster_spec("v0_4"), build_params(), build_facts(build_secret(**VALID_CREDENTIALS))
 )[-1]
 MANIFEST = {"objects": [STATEFULSET]}
 CHANGED_SECRET = build_secret(**{**VALID_CREDENTIALS, "password": "another one"})
@@ -517,7 +529,7 @@ def test_restore_recreates_missing_admin_secrets_or_refuses_when_it_cannot(
     try:
         manifest = admin_secret.add_missing_secrets_to_backup_manifest(
             t.cast(t.Any, FakeKube(*secrets)),
-            cluster("v0_4"),
+            build_cluster_spec("v0_4"),
             MANIFEST,
             STATEFULSET if statefulset_exists else None,
             "",
@@ -548,7 +560,9 @@ def test_restore_recreates_missing_admin_secrets_or_refuses_when_it_cannot(
 def test_deleted_admin_secret_is_recovered_from_the_copy_that_members_use(
     objects: tuple[dict[str, t.Any], ...], is_recovered: bool
 ) -> None:
-    result = admin_secret.read_or_generate_secret(t.cast(t.Any, FakeKube(*objects)), cluster("v0_4"), "")
+    result = admin_secret.read_or_generate_secret(
+        t.cast(t.Any, FakeKube(*objects)), build_cluster_spec("v0_4"), ""
+    )
     assert result is not None and result.needs_creation and result.is_recovered is is_recovered
     assert (
         admin_credentials.parse_credentials(result.secret)
@@ -560,16 +574,20 @@ def test_deleted_admin_secret_is_recovered_from_the_copy_that_members_use(
 def test_restore_fails_when_it_may_not_check_whether_the_admin_secret_exists() -> None:
     kube = t.cast(t.Any, FakeKube(OLD_COPY, is_forbidden=True))
     with pytest.raises(Forbidden):
-        admin_secret.add_missing_secrets_to_backup_manifest(kube, cluster("v0_4"), MANIFEST, STATEFULSET, "")
+        admin_secret.add_missing_secrets_to_backup_manifest(
+            kube, build_cluster_spec("v0_4"), MANIFEST, STATEFULSET, ""
+        )
     assert (
-        admin_secret.add_missing_secrets_to_backup_manifest(kube, cluster("contract"), MANIFEST, None, "")
+        admin_secret.add_missing_secrets_to_backup_manifest(
+            kube, build_cluster_spec("contract"), MANIFEST, None, ""
+        )
         is MANIFEST
     )
 
 
 def test_restore_drill_gets_random_credentials_under_the_referenced_secret_name() -> None:
     (first,), (second,) = (
-        admin_secret.build_restore_test_secrets(cluster("v0_4"), STATEFULSET) for _run in range(2)
+        admin_secret.build_restore_test_secrets(build_cluster_spec("v0_4"), STATEFULSET) for _run in range(2)
     )
     assert first["metadata"]["name"] == second["metadata"]["name"] == OLD_COPY["metadata"]["name"]
     assert (
@@ -577,6 +595,8 @@ def test_restore_drill_gets_random_credentials_under_the_referenced_secret_name(
         and first["data"].keys() == OLD_COPY["data"].keys()
     )
     statefulset_without_secret = apply.build_desired_objects(
-        cluster("contract"), build_params(), build_facts(None)
+        build_cluster_spec("contract"), build_params(), build_facts(None)
     )[-1]
-    assert not admin_secret.build_restore_test_secrets(cluster("contract"), statefulset_without_secret)
+    assert not admin_secret.build_restore_test_secrets(
+        build_cluster_spec("contract"), statefulset_without_secret
+    )

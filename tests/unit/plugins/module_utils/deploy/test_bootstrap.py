@@ -28,16 +28,21 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.s
 )
 
 from ..cluster import test_recorded_v0_1 as v0_1
-from ..cluster.test_evaluation import LIMITS, member, observation, recorded
-from .test_render import DEFAULTS, cluster
+from ..cluster.test_evaluation import (
+    LIMITS,
+    build_cluster_observation,
+    build_observed_member,
+    load_recorded_observation,
+)
+from .test_render import DEFAULTS, build_cluster_spec
 
-FIRST_MEMBER = recorded("1-first-alone").members[0]
-TWO_MEMBERS = recorded("two-of-three-joined").members[:2]
-ALL_MEMBERS = recorded("whole").members
+FIRST_MEMBER = load_recorded_observation("1-first-alone").members[0]
+TWO_MEMBERS = load_recorded_observation("two-of-three-joined").members[:2]
+ALL_MEMBERS = load_recorded_observation("whole").members
 
 
 def decide(*members: Member, target: int = 3) -> bootstrap.Action:
-    state: Observation = observation(members)
+    state: Observation = build_cluster_observation(members)
     return bootstrap.decide_next_action(state, evaluation.evaluate_health(state, LIMITS), target)
 
 
@@ -63,15 +68,17 @@ NO_DATA: t.Any = {"state": "Learner", "voters": (), "leader": None, "applied": N
 @pytest.mark.parametrize(
     "members",
     [
-        [member(1, None)],
+        [build_observed_member(1, None)],
         [with_raft_fields(FIRST_MEMBER, **NO_DATA)],
         [with_raft_fields(FIRST_MEMBER, ["data_0"], **NO_DATA)],
-        [member(1, FIRST_MEMBER.raft, ready=False)],
-        [FIRST_MEMBER, member(2, None)],
-        [member(1, None, ready=False), TWO_MEMBERS[1]],
+        [build_observed_member(1, FIRST_MEMBER.raft, ready=False)],
+        [FIRST_MEMBER, build_observed_member(2, None)],
+        [build_observed_member(1, None, ready=False), TWO_MEMBERS[1]],
         [
             FIRST_MEMBER,
-            with_raft_fields(member(2, FIRST_MEMBER.raft), id=2, leader=2, voters=(frozenset({2}),)),
+            with_raft_fields(
+                build_observed_member(2, FIRST_MEMBER.raft), id=2, leader=2, voters=(frozenset({2}),)
+            ),
         ],
     ],
     ids=[
@@ -89,14 +96,16 @@ def test_bootstrap_waits_until_the_started_members_form_one_healthy_cluster(memb
 
 
 def test_a_member_without_data_stops_while_no_earlier_member_answers() -> None:
-    assert decide(member(1, None), member(2, None)) == Scale(1)
-    assert decide(member(1, None), with_raft_fields(TWO_MEMBERS[1], **NO_DATA)) == Scale(1)
-    assert isinstance(decide(member(1, None), TWO_MEMBERS[1], member(3, None)), Wait)
+    assert decide(build_observed_member(1, None), build_observed_member(2, None)) == Scale(1)
+    assert decide(build_observed_member(1, None), with_raft_fields(TWO_MEMBERS[1], **NO_DATA)) == Scale(1)
+    assert isinstance(
+        decide(build_observed_member(1, None), TWO_MEMBERS[1], build_observed_member(3, None)), Wait
+    )
 
 
 def test_voters_that_cannot_elect_without_the_next_member_do_not_wait_for_a_leader() -> None:
-    assert decide(v0_1.recorded("one-alone").members[0]) == Scale(2)
-    assert decide(*v0_1.recorded("whole").members[:2]) == Scale(3)
+    assert decide(v0_1.load_v0_1_observation("one-alone").members[0]) == Scale(2)
+    assert decide(*v0_1.load_v0_1_observation("whole").members[:2]) == Scale(3)
     assert decide(with_raft_fields(ALL_MEMBERS[0], state="Candidate", leader=None)) == Scale(2)
 
 
@@ -117,7 +126,7 @@ def test_bootstrap_is_blocked_when_the_next_member_could_not_join() -> None:
 
 def test_a_join_that_was_interrupted_before_the_member_had_data_is_blocked() -> None:
     joining = with_raft_fields(FIRST_MEMBER, ["metadata_0"], voters=(frozenset({1}), frozenset({1, 2})))
-    starting = member(2, None, ready=False)
+    starting = build_observed_member(2, None, ready=False)
     crashing = dataclasses.replace(
         starting, pod=dataclasses.replace(starting.pod, problem_code="pod_crashing")
     )
@@ -130,16 +139,16 @@ def test_a_join_that_was_interrupted_before_the_member_had_data_is_blocked() -> 
 @pytest.mark.parametrize(("seconds_running", "is_blocked"), [(None, True), (2, True), (60, False)])
 def test_a_join_stays_blocked_between_two_back_offs(seconds_running: int | None, is_blocked: bool) -> None:
     joining = with_raft_fields(FIRST_MEMBER, ["metadata_0"], voters=(frozenset({1}), frozenset({1, 2})))
-    newest = member(2, None, ready=False)
+    newest = build_observed_member(2, None, ready=False)
     pod = dataclasses.replace(newest.pod, restart_count=4, container_running=False, started_at="")
     if seconds_running is not None:
-        start = time.gmtime(observation([joining]).timestamp - seconds_running)
+        start = time.gmtime(build_cluster_observation([joining]).timestamp - seconds_running)
         pod = dataclasses.replace(pod, container_running=True, started_at=time.strftime("%FT%TZ", start))
     assert decide(joining, dataclasses.replace(newest, pod=pod)).blocked == is_blocked
 
 
 def test_bootstrap_statefulset_starts_with_one_replica_and_ends_as_the_final_statefulset() -> None:
-    final = render.build_statefulset(cluster("v0_4"), DEFAULTS, "c", {})
+    final = render.build_statefulset(build_cluster_spec("v0_4"), DEFAULTS, "c", {})
     first = bootstrap.build_bootstrapping_statefulset(final, None)
     assert (first["spec"]["replicas"], get_bootstrap_replica_count(first)) == (1, 3)
     assert (
@@ -153,7 +162,7 @@ def test_bootstrap_statefulset_starts_with_one_replica_and_ends_as_the_final_sta
 
 
 def test_split_brain_guard_is_the_last_peer_and_removing_it_restores_the_config() -> None:
-    spec = cluster("v0_4")
+    spec = build_cluster_spec("v0_4")
     files = config.render_config_files(spec, {}, "", None)
     guarded = bootstrap.set_split_brain_guard(spec.profile, files, True)
     assert max(config.parse_peer_addresses(spec.profile, {"data": guarded}).items()) == (

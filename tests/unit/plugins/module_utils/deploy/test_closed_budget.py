@@ -19,10 +19,10 @@ FACTS = DeployFacts({}, None, None, None)
 
 
 def test_blocked_pdb_is_unchanged_for_deploy_and_unblocked_by_the_next_lease_holder() -> None:
-    kube = t.cast(t.Any, test_disruption_budget.Cluster({"maxUnavailable": 1}))
+    kube = t.cast(t.Any, test_disruption_budget.FakeKube({"maxUnavailable": 1}))
     disruption_budget.block_evictions(kube, "ns", "pc")
     changes = apply.dry_run_objects(kube, CLUSTER, [render.build_pdb(CLUSTER)], FACTS, force=False)
-    assert [change.action for change in changes] == ["unchanged"] and kube.closed
+    assert [change.action for change in changes] == ["unchanged"] and kube.is_blocked
 
-    test_disruption_budget.run(kube, closes=False)
-    assert kube.allows == {"maxUnavailable": 1} and not kube.closed
+    test_disruption_budget.run_operation(kube, blocks_evictions=False)
+    assert kube.limit == {"maxUnavailable": 1} and not kube.is_blocked

@@ -33,7 +33,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
     DATA_ANNOTATION_KEY,
 )
 
-from .test_render import DEFAULTS, cluster
+from .test_render import DEFAULTS, build_cluster_spec
 
 PUBLISHED_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
 DIGEST = "@sha256:" + "a" * 64
@@ -86,10 +86,10 @@ def test_a_configuration_alone_is_checked_against_the_release_of_its_image() -> 
     values = {"mqtt_runtime": {"protocol": {"receive_max": 100}}}
     options = {"values": values, "log_level": "", "admin_secret": ""}
     params = {"storage": None, "statefulset": None, "config": {**options, "image": PUBLISHED_IMAGE}}
-    render.validate_options(cluster("v0_4"), params)
+    render.validate_options(build_cluster_spec("v0_4"), params)
     older = {**options, "image": "ghcr.io/robustmq/robustmq:v0.4.9"}
     with pytest.raises(BadInput) as caught:
-        render.validate_options(cluster("v0_4"), {**params, "config": older})
+        render.validate_options(build_cluster_spec("v0_4"), {**params, "config": older})
     assert caught.value.reason == "config_other_version"
 
 
@@ -105,7 +105,9 @@ def test_a_configuration_alone_is_checked_against_the_release_of_its_image() -> 
 def test_a_statefulset_keeps_its_profile_unless_the_image_is_of_another_server(
     profile: str, current_image: str, requested_image: str, expected: str
 ) -> None:
-    live = render.build_statefulset(cluster(profile), {**DEFAULTS, "image": current_image}, "c", {})
+    live = render.build_statefulset(
+        build_cluster_spec(profile), {**DEFAULTS, "image": current_image}, "c", {}
+    )
     assert member_startup.choose_desired_profile(live, AUTO_PROFILE, requested_image).name == expected
 
 
@@ -180,7 +182,7 @@ def test_a_missing_driver_names_the_usable_classes_with_the_default_first() -> N
 
 
 def test_broker_connection_info_lists_addresses_ids_client_labels_and_ports() -> None:
-    spec = cluster("v0_4")
+    spec = build_cluster_spec("v0_4")
     files = config.render_config_files(
         spec, {"cluster_name": "mq", "storage_runtime": {"tcp_port": 2000}}, "", None
     )

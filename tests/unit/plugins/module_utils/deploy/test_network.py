@@ -20,7 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore 
 
 from tests.messages import mentions
 
-from .test_render import cluster
+from .test_render import build_cluster_spec
 
 PEERS = {"podSelector": {"matchLabels": {"app": "robustmq", "component": "placement-center"}}}
 CLIENT = {"podSelector": {"matchLabels": {"app": "broker"}}}
@@ -35,7 +35,7 @@ def build_peers_by_port(
 ) -> dict[int, list[t.Any]]:
     engine_ports = [1779] if profile == "v0_4" else []
     policy = network.build_network_policy(
-        cluster(profile), clients, http_clients, api_cidrs, engine_ports=engine_ports
+        build_cluster_spec(profile), clients, http_clients, api_cidrs, engine_ports=engine_ports
     )
     assert (
         policy["spec"]["policyTypes"] == ["Ingress"] and policy["spec"]["podSelector"] == PEERS["podSelector"]
@@ -65,7 +65,7 @@ def test_each_port_admits_its_own_clients_and_the_api_server_reaches_grpc_and_ht
 
 
 def test_only_the_engine_rule_of_our_own_policy_is_changed() -> None:
-    spec = cluster("v0_4")
+    spec = build_cluster_spec("v0_4")
 
     def build_live_policy(manager: str, *ports: int) -> t.Any:
         built = network.build_network_policy(spec, [CLIENT], [SCRAPER], ["10.0.0.1/32"], engine_ports=ports)
@@ -89,7 +89,7 @@ def test_policy_without_clients_admits_only_members_and_closes_the_http_port() -
 @pytest.mark.parametrize("client", [CLIENT, CIDR_CLIENT], ids=["by label", "by address"])
 def test_policy_admits_only_members_and_the_api_server_during_a_restore(client: t.Any) -> None:
     policy = network.build_network_policy(
-        cluster("v0_4"), [client], [SCRAPER, client], ["10.0.0.1/32"], engine_ports=[1779]
+        build_cluster_spec("v0_4"), [client], [SCRAPER, client], ["10.0.0.1/32"], engine_ports=[1779]
     )
     restricted_rules = client_access.build_patch_to_block_clients(policy, "b", ["10.0.0.1/32"])["spec"][
         "ingress"
@@ -103,7 +103,7 @@ def test_policy_admits_only_members_and_the_api_server_during_a_restore(client: 
 
 
 def test_cidrs_stay_open_and_are_reported_when_the_api_server_address_is_unknown() -> None:
-    policy = network.build_network_policy(cluster("contract"), [CIDR_CLIENT], [], ["10.0.0.1/32"])
+    policy = network.build_network_policy(build_cluster_spec("contract"), [CIDR_CLIENT], [], ["10.0.0.1/32"])
     del policy["metadata"]["annotations"]  # an earlier release did not record the API server's CIDRs
     restricted_rules = client_access.build_patch_to_block_clients(policy, "b")["spec"]["ingress"]
     assert [rule["from"] for rule in restricted_rules] == [
@@ -125,7 +125,7 @@ def test_blocking_clients_in_a_custom_policy_still_admits_members_and_the_api_se
 
 
 def test_blocking_clients_also_admits_a_new_api_server_address() -> None:
-    policy = network.build_network_policy(cluster("contract"), [], [], ["10.0.0.1/32"])
+    policy = network.build_network_policy(build_cluster_spec("contract"), [], [], ["10.0.0.1/32"])
     restricted_rules = client_access.build_patch_to_block_clients(
         policy, "b", ["10.0.0.1/32", "10.0.0.2/32"]
     )["spec"]["ingress"]
@@ -165,7 +165,9 @@ def test_a_restore_names_the_monitoring_policy_only_if_it_admits_more_than_prome
 def test_blocking_clients_keeps_configured_api_server_cidrs_and_removes_client_cidrs() -> None:
     """For example, the address of a tunnel is not among the API server's endpoints."""
     servers = ["10.0.0.1/32", "10.9.0.0/16"]
-    policy = network.build_network_policy(cluster("contract"), [CIDR_CLIENT], [CIDR_CLIENT], servers)
+    policy = network.build_network_policy(
+        build_cluster_spec("contract"), [CIDR_CLIENT], [CIDR_CLIENT], servers
+    )
     restricted_rules = client_access.build_patch_to_block_clients(policy, "b", ["10.0.0.1/32"])["spec"][
         "ingress"
     ]
@@ -195,11 +197,13 @@ OWN_POLICY = {**DENY_EGRESS, "metadata": {"name": "placement-center"}}
 def test_egress_is_restricted_only_when_another_egress_policy_selects_the_members(
     policies: list[t.Any], expected: bool
 ) -> None:
-    assert network.is_egress_restricted(policies, cluster("contract")) is expected
+    assert network.is_egress_restricted(policies, build_cluster_spec("contract")) is expected
 
 
 def test_members_with_restricted_egress_can_reach_peers_clients_and_dns() -> None:
-    spec = network.build_network_policy(cluster("contract"), [CLIENT], [], [], egress_restricted=True)["spec"]
+    spec = network.build_network_policy(
+        build_cluster_spec("contract"), [CLIENT], [], [], egress_restricted=True
+    )["spec"]
     to_peers, to_dns = spec["egress"]
     assert spec["policyTypes"] == ["Ingress", "Egress"] and to_peers == {"to": [PEERS, CLIENT]}
     assert {"port": 53, "protocol": "UDP"} in to_dns["ports"] and "to" not in to_dns

@@ -28,18 +28,18 @@ settings.apply_default_image(DEFAULTS)
 STORAGE = {name: spec.get("default") for name, spec in settings.STORAGE_SPEC.items()}
 
 
-def cluster(profile: str = "contract") -> settings.ClusterSpec:
+def build_cluster_spec(profile: str = "contract") -> settings.ClusterSpec:
     return settings.ClusterSpec("robustmq", "placement-center", 3, "cluster.local", PROFILES[profile])
 
 
 def test_default_statefulset_equals_the_contract_plus_the_listed_additions() -> None:
-    statefulset = render.build_statefulset(cluster(), DEFAULTS, "placement-center-config", {})
+    statefulset = render.build_statefulset(build_cluster_spec(), DEFAULTS, "placement-center-config", {})
     assert statefulset == overlay(CONTRACT_SET, ADDED)
 
 
 def test_first_generation_statefulset_has_no_startup_probe() -> None:
     statefulset = render.build_statefulset(
-        cluster(), DEFAULTS, "placement-center-config", {}, deploy_config.FIRST_GENERATION
+        build_cluster_spec(), DEFAULTS, "placement-center-config", {}, deploy_config.FIRST_GENERATION
     )
     first: t.Any = copy.deepcopy(ADDED)
     del first["spec"]["template"]["spec"]["containers"][0]["startupProbe"]
@@ -57,7 +57,7 @@ def test_members_run_as_the_configured_user_and_non_root_unless_the_uid_is_zero(
 ) -> None:
     """The kubelet does not start a container as root if ``runAsNonRoot`` is true."""
     statefulset = render.build_statefulset(
-        cluster(), {**DEFAULTS, "user": user}, "placement-center-config", {}
+        build_cluster_spec(), {**DEFAULTS, "user": user}, "placement-center-config", {}
     )
     security = statefulset["spec"]["template"]["spec"]["securityContext"]
     assert (security["runAsUser"], security["runAsNonRoot"]) == (1000 if user is None else user, is_non_root)
@@ -91,7 +91,7 @@ def test_options_that_are_probably_unintended_get_a_warning(
         "config": {"values": {}, "log_level": "", **config},
         "statefulset": {**DEFAULTS, **statefulset_options},
     }
-    warnings = "; ".join(render.list_option_warnings(cluster(profile), params))
+    warnings = "; ".join(render.list_option_warnings(build_cluster_spec(profile), params))
     assert expected in warnings and bool(expected) == bool(warnings)
 
 
@@ -107,7 +107,7 @@ READ_ONLY_ROOT_CASES = [
 def test_root_filesystem_is_read_only_when_the_config_writes_only_to_the_volume(
     profile: str, overrides: dict[str, t.Any], is_read_only: bool
 ) -> None:
-    data = deploy_config.render_config_files(cluster(profile), overrides, "", None)
+    data = deploy_config.render_config_files(build_cluster_spec(profile), overrides, "", None)
     context = render.build_container_security_context(
         PROFILES[profile], data, deploy_config.LATEST_GENERATION
     )
@@ -119,33 +119,33 @@ def test_root_filesystem_is_read_only_when_the_config_writes_only_to_the_volume(
 
 @pytest.mark.parametrize("profile", ["v0_1", "v0_4"])
 def test_robustmq_gets_its_id_from_the_pods_index(profile: str) -> None:
-    statefulset = render.build_statefulset(cluster(profile), DEFAULTS, "c", {})
+    statefulset = render.build_statefulset(build_cluster_spec(profile), DEFAULTS, "c", {})
     env = statefulset["spec"]["template"]["spec"]["containers"][0]["env"]
     assert statefulset["spec"]["ordinals"] == {"start": 1}
     assert env[0]["valueFrom"]["fieldRef"]["fieldPath"] == "metadata.labels['apps.kubernetes.io/pod-index']"
 
 
 def test_versioned_config_map_is_immutable_and_named_after_its_content() -> None:
-    plain, versioned_copy = render.build_config_maps(cluster(), {"f": "a = 1\n"}, True)
+    plain, versioned_copy = render.build_config_maps(build_cluster_spec(), {"f": "a = 1\n"}, True)
     assert (
         plain["data"] == versioned_copy["data"]
         and versioned_copy["immutable"] is True
         and "immutable" not in plain
     )
     assert versioned_copy["metadata"]["name"] == render.build_versioned_config_map_name(
-        cluster(), plain["data"]
+        build_cluster_spec(), plain["data"]
     )
     assert (
-        render.build_config_maps(cluster(), {"f": "a = 2\n"}, True)[1]["metadata"]["name"]
+        render.build_config_maps(build_cluster_spec(), {"f": "a = 2\n"}, True)[1]["metadata"]["name"]
         != versioned_copy["metadata"]["name"]
     )
-    assert [m["metadata"]["name"] for m in render.build_config_maps(cluster(), {"f": "a = 1\n"}, False)] == [
-        "placement-center-config"
-    ]
+    assert [
+        m["metadata"]["name"] for m in render.build_config_maps(build_cluster_spec(), {"f": "a = 1\n"}, False)
+    ] == ["placement-center-config"]
 
 
 def test_only_the_headless_service_publishes_members_that_are_not_ready() -> None:
-    headless, client = network.build_services(cluster())
+    headless, client = network.build_services(build_cluster_spec())
     assert headless["spec"]["clusterIP"] == "None" and headless["spec"]["publishNotReadyAddresses"] is True
     assert client["spec"].get("publishNotReadyAddresses") is None
 
@@ -173,9 +173,9 @@ SHUTDOWN_CASES = [
 def test_grace_period_and_pre_stop_hook_come_from_the_profile_or_the_options(
     profile: str, overrides: dict[str, t.Any], grace_seconds: int, handler: dict[str, t.Any] | None
 ) -> None:
-    spec = render.build_statefulset(cluster(profile), {**DEFAULTS, **overrides}, "c", {})["spec"]["template"][
-        "spec"
-    ]
+    spec = render.build_statefulset(build_cluster_spec(profile), {**DEFAULTS, **overrides}, "c", {})["spec"][
+        "template"
+    ]["spec"]
     assert spec["terminationGracePeriodSeconds"] == grace_seconds
     assert spec["containers"][0].get("lifecycle") == (None if handler is None else {"preStop": handler})
 
@@ -186,7 +186,7 @@ STRING_MAP_OPTIONS = [("env", "A"), ("annotations", "a"), ("node_selector", "a")
 @pytest.mark.parametrize("option, key", STRING_MAP_OPTIONS)
 def test_boolean_option_values_are_rendered_as_lowercase_strings(option: str, key: str) -> None:
     options = {**DEFAULTS, option: {key: True}}
-    template = render.build_statefulset(cluster(), options, "c", {})["spec"]["template"]
+    template = render.build_statefulset(build_cluster_spec(), options, "c", {})["spec"]["template"]
     places = {
         "env": template["spec"]["containers"][0].get("env"),
         "annotations": template["metadata"].get("annotations"),
@@ -197,7 +197,9 @@ def test_boolean_option_values_are_rendered_as_lowercase_strings(option: str, ke
 
 def test_first_generation_statefulset_keeps_capitalized_booleans_in_env_vars() -> None:
     options = {**DEFAULTS, "env": {"A": True}}
-    statefulset = render.build_statefulset(cluster(), options, "c", {}, deploy_config.FIRST_GENERATION)
+    statefulset = render.build_statefulset(
+        build_cluster_spec(), options, "c", {}, deploy_config.FIRST_GENERATION
+    )
     assert statefulset["spec"]["template"]["spec"]["containers"][0]["env"] == [{"name": "A", "value": "True"}]
 
 
@@ -208,7 +210,9 @@ def test_v0_1_server_gets_16_worker_threads_unless_the_user_overrides_the_count(
     overrides: dict[str, t.Any], threads: str
 ) -> None:
     """Without these threads, RobustMQ v0.1.28 hangs in a container with one CPU."""
-    statefulset = render.build_statefulset(cluster("v0_1"), {**DEFAULTS, "env": overrides}, "c", {})
+    statefulset = render.build_statefulset(
+        build_cluster_spec("v0_1"), {**DEFAULTS, "env": overrides}, "c", {}
+    )
     env = [
         (each["name"], each.get("value"))
         for each in statefulset["spec"]["template"]["spec"]["containers"][0]["env"]
@@ -222,7 +226,7 @@ def test_v0_1_server_gets_16_worker_threads_unless_the_user_overrides_the_count(
 
 def test_backup_exports_the_deployed_objects_unchanged() -> None:
     """Otherwise a deployment after a restore would change the objects."""
-    spec, data = cluster(), {"a": "b"}
+    spec, data = build_cluster_spec(), {"a": "b"}
     objects = [
         render.build_statefulset(spec, DEFAULTS, "c", data),
         *render.build_config_maps(spec, data, versioned=True),

@@ -53,7 +53,14 @@ from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-from ..volumes.test_findings import DATA, NOW, OWNER, claim, facts, without
+from ..volumes.test_findings import (
+    DATA_TEMPLATE,
+    NOW,
+    STORAGE_STATEFULSET,
+    build_member_pvc,
+    build_storage_observation,
+    build_storage_without,
+)
 
 GIB = 1 << 30
 OPTIONS = ExpandOptions("2Gi", stable_seconds=3, step_timeout=60, stuck_timeout=5)
@@ -61,11 +68,11 @@ STATEFULSET = StatefulSetView("pc", "set", 3, 0, True, 0, "r1", "r1", "image")
 OBSERVATION = Observation(0.0, 1, 1, STATEFULSET, ())
 HEALTHY = Health(True, (), (), ())
 STABLE_HISTORY = ExpandHistory(observed_at=0.0, healthy_seconds=10.0)
-RESIZED_STATEFULSET = replace(OWNER, pvc_templates=(replace(DATA, size="2Gi"),))
+RESIZED_STATEFULSET = replace(STORAGE_STATEFULSET, pvc_templates=(replace(DATA_TEMPLATE, size="2Gi"),))
 
 
 def build_resized_pvc(ordinal: int, **other: t.Any) -> Pvc:
-    return claim(ordinal, requested_size="2Gi", capacity="2Gi", **other)
+    return build_member_pvc(ordinal, requested_size="2Gi", capacity="2Gi", **other)
 
 
 def with_measured_size(storage: StorageObservation, *ordinals: int) -> StorageObservation:
@@ -97,14 +104,16 @@ def get_reason_code(action: Action) -> str:
 
 
 ALL_RESIZED = with_measured_size(
-    facts(build_resized_pvc(0), build_resized_pvc(1), build_resized_pvc(2)), 0, 1, 2
+    build_storage_observation(build_resized_pvc(0), build_resized_pvc(1), build_resized_pvc(2)), 0, 1, 2
 )
-FIRST_RESIZED = with_measured_size(facts(build_resized_pvc(2)), 2)
-RESIZE_PENDING = facts(claim(2, requested_size="2Gi", resize_status="NodeResizePending"))
-RESIZE_FAILED = facts(
-    claim(2, requested_size="2Gi", conditions={"ControllerResizeError": "the pool is full"})
+FIRST_RESIZED = with_measured_size(build_storage_observation(build_resized_pvc(2)), 2)
+RESIZE_PENDING = build_storage_observation(
+    build_member_pvc(2, requested_size="2Gi", resize_status="NodeResizePending")
 )
-PVC_WITH_WARNING = claim(
+RESIZE_FAILED = build_storage_observation(
+    build_member_pvc(2, requested_size="2Gi", conditions={"ControllerResizeError": "the pool is full"})
+)
+PVC_WITH_WARNING = build_member_pvc(
     2,
     requested_size="2Gi",
     resize_status="ControllerResizeInProgress",
@@ -117,17 +126,17 @@ PVC_WITH_WARNING = claim(
     "storage, expected",
     [
         (ALL_RESIZED, True),
-        (without("pvcs", "data-pc-1"), False),
+        (build_storage_without("pvcs", "data-pc-1"), False),
         (
-            facts(
+            build_storage_observation(
                 build_resized_pvc(0),
                 build_resized_pvc(1),
                 build_resized_pvc(2),
-                sts=replace(OWNER, ordinals=range(0)),
+                sts=replace(STORAGE_STATEFULSET, ordinals=range(0)),
             ),
             False,
         ),
-        (facts(sts=None), False),
+        (build_storage_observation(sts=None), False),
     ],
 )
 def test_has_pvc_for_every_member_is_false_without_a_pvc_members_or_statefulset(
@@ -137,8 +146,8 @@ def test_has_pvc_for_every_member_is_false_without_a_pvc_members_or_statefulset(
 
 
 DECISION_CASES: list[tuple[str, ExpandState, type, str]] = [
-    ("no StatefulSet", build_expand_state(facts(sts=None)), Hold, "set_missing"),
-    ("the first resize is requested", build_expand_state(facts()), RequestResize, ""),
+    ("no StatefulSet", build_expand_state(build_storage_observation(sts=None)), Hold, "set_missing"),
+    ("the first resize is requested", build_expand_state(build_storage_observation()), RequestResize, ""),
     ("the next resize is requested after the first", build_expand_state(FIRST_RESIZED), RequestResize, ""),
     ("waits for a pending resize", build_expand_state(RESIZE_PENDING), Wait, "resize_pending"),
     (
@@ -149,20 +158,20 @@ DECISION_CASES: list[tuple[str, ExpandState, type, str]] = [
     ),
     (
         "waits for the file system to grow",
-        build_expand_state(facts(build_resized_pvc(2))),
+        build_expand_state(build_storage_observation(build_resized_pvc(2))),
         Wait,
         "resize_pending",
     ),
     (
         "trusts the PVC status if statistics are forbidden",
-        build_expand_state(facts(build_resized_pvc(2, usage=Reason("forbidden", "no")))),
+        build_expand_state(build_storage_observation(build_resized_pvc(2, usage=Reason("forbidden", "no")))),
         RequestResize,
         "",
     ),
     (
         "trusts the PVC status if the driver reports no statistics",
         build_expand_state(
-            facts(
+            build_storage_observation(
                 build_resized_pvc(
                     2, usage=None, mounts=(PvcMount("pc-2", "node", 2, "2020-01-01T00:00:00Z"),)
                 )
@@ -173,7 +182,9 @@ DECISION_CASES: list[tuple[str, ExpandState, type, str]] = [
     ),
     (
         "a node that does not answer is waited for",
-        build_expand_state(facts(build_resized_pvc(2, usage=Reason("unreachable", "no")))),
+        build_expand_state(
+            build_storage_observation(build_resized_pvc(2, usage=Reason("unreachable", "no")))
+        ),
         Wait,
         "unreachable",
     ),
@@ -186,14 +197,16 @@ DECISION_CASES: list[tuple[str, ExpandState, type, str]] = [
     ),
     (
         "a warning alone is a failure too",
-        build_expand_state(facts(PVC_WITH_WARNING), replace(STABLE_HISTORY, failing_seconds=5)),
+        build_expand_state(
+            build_storage_observation(PVC_WITH_WARNING), replace(STABLE_HISTORY, failing_seconds=5)
+        ),
         Hold,
         "resize_failed",
     ),
     (
         "a warning is ignored after the driver succeeded",
         build_expand_state(
-            facts(replace(PVC_WITH_WARNING, resize_status="NodeResizePending")),
+            build_storage_observation(replace(PVC_WITH_WARNING, resize_status="NodeResizePending")),
             replace(STABLE_HISTORY, failing_seconds=5),
         ),
         Wait,
@@ -202,7 +215,7 @@ DECISION_CASES: list[tuple[str, ExpandState, type, str]] = [
     (
         "an old warning is ignored",
         build_expand_state(
-            facts(replace(PVC_WITH_WARNING, event_timestamp=NOW - 100)),
+            build_storage_observation(replace(PVC_WITH_WARNING, event_timestamp=NOW - 100)),
             replace(STABLE_HISTORY, failing_seconds=5),
         ),
         Wait,
@@ -265,10 +278,12 @@ def test_expansion_chooses_the_expected_action_for_each_state(
 
 def test_expansion_resizes_a_full_volume_first_and_otherwise_the_highest_ordinal() -> None:
     assert (
-        get_requested_ordinal(decide(build_expand_state(facts()), OPTIONS)) == 2
+        get_requested_ordinal(decide(build_expand_state(build_storage_observation()), OPTIONS)) == 2
         and get_requested_ordinal(decide(build_expand_state(FIRST_RESIZED), OPTIONS)) == 1
     )
-    full_volume = facts(claim(0, usage=VolumeUsage(GIB, 0, 1000, 900, "2026-01-01T00:00:00Z")))
+    full_volume = build_storage_observation(
+        build_member_pvc(0, usage=VolumeUsage(GIB, 0, 1000, 900, "2026-01-01T00:00:00Z"))
+    )
     disk_full_health = build_unhealthy(
         Reason("storage_error", "no space left on device", 0), Reason("pod_not_ready", "p", 0)
     )
@@ -290,7 +305,8 @@ def test_expansion_trusts_the_pvc_status_if_measuring_the_filesystem_is_off() ->
     assert (
         get_requested_ordinal(
             decide(
-                build_expand_state(facts(build_resized_pvc(2))), replace(OPTIONS, measure_filesystem=False)
+                build_expand_state(build_storage_observation(build_resized_pvc(2))),
+                replace(OPTIONS, measure_filesystem=False),
             )
         )
         == 1
@@ -298,9 +314,14 @@ def test_expansion_trusts_the_pvc_status_if_measuring_the_filesystem_is_off() ->
 
 
 REJECTED_CASES: list[tuple[str, ExpandState, str, str]] = [
-    ("no StatefulSet", build_expand_state(facts(sts=None)), "2Gi", "set_missing"),
-    ("smaller than the template", build_expand_state(facts()), "512Mi", "claim_shrink"),
-    ("smaller than a PVC", build_expand_state(facts(build_resized_pvc(1))), "1536Mi", "claim_shrink"),
+    ("no StatefulSet", build_expand_state(build_storage_observation(sts=None)), "2Gi", "set_missing"),
+    ("smaller than the template", build_expand_state(build_storage_observation()), "512Mi", "claim_shrink"),
+    (
+        "smaller than a PVC",
+        build_expand_state(build_storage_observation(build_resized_pvc(1))),
+        "1536Mi",
+        "claim_shrink",
+    ),
     (
         "back to the capacity of a PVC whose resize failed",
         build_expand_state(RESIZE_FAILED),
@@ -309,37 +330,48 @@ REJECTED_CASES: list[tuple[str, ExpandState, str, str]] = [
     ),
     (
         "a StorageClass without expansion",
-        build_expand_state(facts(storage_classes={"ssd": StorageClassView("ebs", False, True)})),
+        build_expand_state(
+            build_storage_observation(storage_classes={"ssd": StorageClassView("ebs", False, True)})
+        ),
         "2Gi",
         "not_expandable",
     ),
     (
         "a missing StorageClass",
-        build_expand_state(facts(storage_classes={"ssd": None})),
+        build_expand_state(build_storage_observation(storage_classes={"ssd": None})),
         "2Gi",
         "class_missing",
     ),
     (
         "a forbidden StorageClass",
-        build_expand_state(facts(storage_classes={"ssd": Reason("forbidden", "no")})),
+        build_expand_state(build_storage_observation(storage_classes={"ssd": Reason("forbidden", "no")})),
         "2Gi",
         "forbidden",
     ),
     (
         "a missing PVC",
-        build_expand_state(replace(facts(), pvcs={c.name: c for c in (claim(0), claim(1))})),
+        build_expand_state(
+            replace(
+                build_storage_observation(),
+                pvcs={c.name: c for c in (build_member_pvc(0), build_member_pvc(1))},
+            )
+        ),
         "2Gi",
         "claim_missing",
     ),
     (
         "an unhealthy cluster",
-        build_expand_state(facts(), health=build_unhealthy(Reason("lagging", "behind", 1))),
+        build_expand_state(
+            build_storage_observation(), health=build_unhealthy(Reason("lagging", "behind", 1))
+        ),
         "2Gi",
         "lagging",
     ),
     (
         "PVCs are deleted with the StatefulSet",
-        build_expand_state(facts(sts=replace(OWNER, deletes_pvcs_when=("deleted",)))),
+        build_expand_state(
+            build_storage_observation(sts=replace(STORAGE_STATEFULSET, deletes_pvcs_when=("deleted",)))
+        ),
         "2Gi",
         "retention_delete",
     ),
@@ -360,7 +392,10 @@ def test_impossible_expansion_fails_a_precondition_with_its_reason_code(
 
 
 def test_possible_expansion_passes_the_preconditions_even_after_a_failed_or_pending_resize() -> None:
-    assert check_preconditions(build_expand_state(facts()), OPTIONS, [build_quota("6Gi")]) == []
+    assert (
+        check_preconditions(build_expand_state(build_storage_observation()), OPTIONS, [build_quota("6Gi")])
+        == []
+    )
     assert (
         check_preconditions(build_expand_state(RESIZE_FAILED), replace(OPTIONS, size="1536Mi"), []) == []
     ), "a failed resize may be retried with a smaller size"
@@ -377,7 +412,7 @@ def test_possible_expansion_passes_the_preconditions_even_after_a_failed_or_pend
 @pytest.mark.parametrize("resource", ["requests.storage", "ssd.storageclass.storage.k8s.io/requests.storage"])
 def test_expansion_that_exceeds_a_quota_is_rejected_with_the_amounts(resource: str) -> None:
     (error,) = check_preconditions(
-        build_expand_state(facts()), OPTIONS, [build_quota("5Gi", resource=resource)]
+        build_expand_state(build_storage_observation()), OPTIONS, [build_quota("5Gi", resource=resource)]
     )
     assert error.reason == "quota_exceeded" and mentions(error, "q", resource, "5Gi")
     assert str(error).count("3Gi") == 2, "3Gi are used, and 3Gi more are needed"
@@ -385,7 +420,7 @@ def test_expansion_that_exceeds_a_quota_is_rejected_with_the_amounts(resource: s
 
 def test_expansion_reports_all_failed_preconditions_together() -> None:
     state = build_expand_state(
-        facts(storage_classes={"ssd": StorageClassView("ebs", False, True)}),
+        build_storage_observation(storage_classes={"ssd": StorageClassView("ebs", False, True)}),
         health=build_unhealthy(Reason("lagging", "behind", 1)),
     )
     assert {r.reason for r in check_preconditions(state, OPTIONS, [build_quota("3Gi")])} == {
@@ -405,13 +440,13 @@ def test_resize_plan_lists_the_remaining_pvcs_in_resize_order() -> None:
 
 
 def test_expansion_prints_a_progress_line_only_when_a_pvc_changes() -> None:
-    state = build_expand_state(facts())
+    state = build_expand_state(build_storage_observation())
     reported, lines = build_progress_lines({}, state, OPTIONS, decide(state, OPTIONS), {})
     (line,) = lines
     assert line.startswith("data-pc-2  1Gi -> 2Gi  ") and line.endswith(", 00:00")
     for after, expected_text in (
         (RESIZE_PENDING, RESIZE_STEPS["NodeResizePending"]),
-        (facts(build_resized_pvc(2)), "1.00Gi"),
+        (build_storage_observation(build_resized_pvc(2)), "1.00Gi"),
         (FIRST_RESIZED, "2.00Gi"),
     ):
         state = build_expand_state(replace(after, observed_at=state.storage.observed_at + 61))
@@ -439,7 +474,7 @@ def test_expansion_resizes_one_pvc_at_a_time_and_the_template_last_for_any_event
     steps: list[tuple[str, int]],
 ) -> None:
     """Requested PVCs grow, fail and are measured in any order, while the cluster's health comes and goes."""
-    storage, history, health, has_written = facts(), ExpandHistory(), HEALTHY, False
+    storage, history, health, has_written = build_storage_observation(), ExpandHistory(), HEALTHY, False
     for event, ordinal in steps:
         storage = replace(_apply_event(event, ordinal, storage), observed_at=storage.observed_at + 2)
         health = {"sick": build_unhealthy(Reason("no_leader", "none")), "well": HEALTHY}.get(event, health)
@@ -490,7 +525,13 @@ HEALTH_PROBLEMS = ("no_leader", "lagging", "pod_missing")
 @pytest.mark.parametrize("scenario", ["never_grows", "shrunk_again", "restless", "template_undone"])
 def test_expansion_without_progress_stops_after_a_limited_number_of_writes(scenario: str) -> None:
     """Writes are reverted, the driver's status alternates, or the cluster is healthy only intermittently."""
-    storage, history, has_written, writes, action = facts(), ExpandHistory(), False, 0, t.cast(Action, Done())
+    storage, history, has_written, writes, action = (
+        build_storage_observation(),
+        ExpandHistory(),
+        False,
+        0,
+        t.cast(Action, Done()),
+    )
     if scenario == "template_undone":
         storage = ALL_RESIZED
     for turn in range(400):

@@ -14,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s impo
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import lookups
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import client_access
 
-from ..deploy.test_render import cluster
+from ..deploy.test_render import build_cluster_spec
 
 Object = dict[str, t.Any]
 ENDPOINT = "192.0.2.1/32"
@@ -46,7 +46,7 @@ def discover(nodes: list[Object] | None, *api_groups: str, policy: Object | None
 
 def build_policy(*sources: t.Any, is_configured: bool = False) -> Object:
     return network.build_network_policy(
-        cluster("v0_4"),
+        build_cluster_spec("v0_4"),
         [CLIENT_PEER],
         [],
         sources,
@@ -117,7 +117,7 @@ def test_a_peer_stays_admitted_while_clients_are_blocked_and_is_not_taken_for_a_
     assert peers.find_api_server_policy_peers(policy, ()) == peers.build_api_server_policy_peers(sources)
     raft_rule = client_access.build_patch_to_block_clients(policy, "b")["spec"]["ingress"][0]
     assert sources[-1] in raft_rule["from"] and CLIENT_PEER not in raft_rule["from"]
-    assert broker_access._find_allowed_client_pod_labels(policy, cluster("v0_4").profile) is None
+    assert broker_access._find_allowed_client_pod_labels(policy, build_cluster_spec("v0_4").profile) is None
 
 
 @pytest.mark.parametrize(

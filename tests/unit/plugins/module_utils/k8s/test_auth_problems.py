@@ -25,8 +25,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.logi
 
 from tests.messages import are_distinct, mentions
 
-from ..certificates import Signed, certificate, in_days
-from .test_transport import answering, fails, read
+from ..certificates import CertificateAndKey, create_certificate, get_time_in_days
+from .test_transport import read, respond_with_error, serve_responses
 
 Map = dict[str, t.Any]
 SECRET = "s3cret-trout"
@@ -245,7 +245,7 @@ def test_every_fault_of_a_kubeconfig_has_its_own_message(tmp_path: pathlib.Path)
     "fields, hint_facts", [s[1:] for s in SILENT_FAULTS], ids=[s[0] for s in SILENT_FAULTS]
 )
 def test_hint_for_a_401_names_the_missing_user_or_credential_plugin(fields: Map, hint_facts: str) -> None:
-    with answering(fails(401, "Unauthorized")) as kube:
+    with serve_responses(respond_with_error(401, "Unauthorized")) as kube:
         config = {
             **copy.deepcopy(VALID_KUBECONFIG),
             **fields,
@@ -327,7 +327,7 @@ def test_refused_connection_and_unresolvable_host_each_get_a_hint(monkeypatch: p
 
 
 @contextlib.contextmanager
-def serve_tls(signed: Signed, folder: pathlib.Path) -> t.Iterator[tuple[str, str]]:
+def serve_tls(signed: CertificateAndKey, folder: pathlib.Path) -> t.Iterator[tuple[str, str]]:
     """Run a server that only completes the TLS handshake. Yield its URL and its certificate's path as CA."""
     (folder / "it").write_bytes(signed.cert + signed.key)
     (folder / "ca").write_bytes(signed.cert)
@@ -353,7 +353,7 @@ def serve_tls(signed: Signed, folder: pathlib.Path) -> t.Iterator[tuple[str, str
 
 
 def test_expired_server_certificate_gets_its_own_hint(tmp_path: pathlib.Path) -> None:
-    with serve_tls(certificate(in_days(-1)), tmp_path) as (host, ca):
+    with serve_tls(create_certificate(get_time_in_days(-1)), tmp_path) as (host, ca):
         assert (
             connect_expecting_error({"host": host, "api_key": "k", "ca_cert": ca}).hint
             == rest.HINT_BY_CONNECTION_ERROR["certificate has expired"]
@@ -361,30 +361,30 @@ def test_expired_server_certificate_gets_its_own_hint(tmp_path: pathlib.Path) ->
 
 
 def test_server_certificate_with_the_wrong_ca_or_name_gets_a_matching_hint(tmp_path: pathlib.Path) -> None:
-    with serve_tls(certificate(in_days(1)), tmp_path) as (host, _ca):
+    with serve_tls(create_certificate(get_time_in_days(1)), tmp_path) as (host, _ca):
         other = tmp_path / "other"
-        other.write_bytes(certificate(in_days(1)).cert)
+        other.write_bytes(create_certificate(get_time_in_days(1)).cert)
         assert mentions(
             connect_expecting_error({"host": host, "api_key": "k", "ca_cert": str(other)}).hint,
             "K8S_AUTH_CA_CERT",
         )
-    with serve_tls(certificate(in_days(1), "127.0.0.2"), tmp_path) as (host, ca):
+    with serve_tls(create_certificate(get_time_in_days(1), "127.0.0.2"), tmp_path) as (host, ca):
         assert (
             "tls-server-name" in connect_expecting_error({"host": host, "api_key": "k", "ca_cert": ca}).hint
         )
 
 
 def test_https_to_a_plain_http_server_gets_its_own_hint() -> None:
-    with answering(fails(401, "Unauthorized")) as kube:
+    with serve_responses(respond_with_error(401, "Unauthorized")) as kube:
         error = connect_expecting_error({"host": kube.host.replace("http:", "https:"), "api_key": "k"})
         assert error.hint == rest.HINT_BY_CONNECTION_ERROR["wrong version number"]
 
 
 def test_hint_for_an_expired_client_certificate_has_the_expiry_time(tmp_path: pathlib.Path) -> None:
-    expiry = in_days(-3)
-    for name, text in zip(("cert", "key"), certificate(expiry)):
+    expiry = get_time_in_days(-3)
+    for name, text in zip(("cert", "key"), create_certificate(expiry)):
         (tmp_path / name).write_bytes(text)
-    with answering(fails(401, "Unauthorized")) as kube, pytest.raises(PcError) as caught:
+    with serve_responses(respond_with_error(401, "Unauthorized")) as kube, pytest.raises(PcError) as caught:
         read(
             client.Kube(
                 {
@@ -401,12 +401,12 @@ def test_hint_for_an_expired_client_certificate_has_the_expiry_time(tmp_path: pa
 
 
 def test_hint_for_an_expired_token_has_the_expiry_time_but_not_the_token() -> None:
-    expiry = in_days(-1)
+    expiry = get_time_in_days(-1)
     token = ".".join(
         base64.urlsafe_b64encode(json.dumps(part).encode()).decode().rstrip("=")
         for part in ({"alg": "x"}, {"exp": expiry.timestamp()}, {})
     )
-    with answering(fails(401, "Unauthorized")) as kube:
+    with serve_responses(respond_with_error(401, "Unauthorized")) as kube:
         error = connect_expecting_error({"host": kube.host, "api_key": token})
     assert mentions(error.hint, "token", f"{expiry:%Y-%m-%d}", f"{expiry:%H:%M} UTC", "api_key")
     assert token not in error.full_message

@@ -12,7 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.logi
 
 from tests.messages import mentions
 
-from ..certificates import certificate, in_days
+from ..certificates import create_certificate, get_time_in_days
 
 
 @pytest.mark.parametrize(
@@ -23,7 +23,9 @@ from ..certificates import certificate, in_days
 def test_expiry_is_read_from_the_first_certificate_of_a_bundle(expiry: datetime) -> None:
     assert (
         credential_expiry.read_certificate_expiry(
-            b"a bundle's words\n" + certificate(expiry).cert + certificate(in_days(1)).cert
+            b"a bundle's words\n"
+            + create_certificate(expiry).cert
+            + create_certificate(get_time_in_days(1)).cert
         )
         == expiry
     )
@@ -31,7 +33,7 @@ def test_expiry_is_read_from_the_first_certificate_of_a_bundle(expiry: datetime)
 
 def test_certificate_is_reported_with_its_expiry_time_only_after_it_expires() -> None:
     expiry = datetime(2026, 1, 3, 4, tzinfo=UTC)
-    pem = certificate(expiry).cert
+    pem = create_certificate(expiry).cert
     assert mentions(
         credential_expiry.describe_expired_credentials(pem, "", expiry.timestamp() + 1),
         "certificate",

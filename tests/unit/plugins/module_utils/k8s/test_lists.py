@@ -20,7 +20,15 @@ from hypothesis import strategies as st
 
 from tests.recording_servers import Authority, RecordingApiServer
 
-from .test_transport import Answer, answering, ask, fails, read, says, stream
+from .test_transport import (
+    Answer,
+    proxy_get,
+    read,
+    respond_with_error,
+    respond_with_json,
+    serve_responses,
+    stream,
+)
 
 
 @pytest.fixture
@@ -62,12 +70,14 @@ def test_list_pages_shrink_until_they_fit_the_response_size_limit(
         kube.list_objects("Pod", "n")
 
 
-FIRST_PAGE = says(200, metadata={"continue": "next"}, items=[{"metadata": {"name": "a"}}])
+FIRST_PAGE = respond_with_json(200, metadata={"continue": "next"}, items=[{"metadata": {"name": "a"}}])
 
 
-@pytest.mark.parametrize("second_page", [fails(410, "too old"), fails(500, "etcd"), FIRST_PAGE])
+@pytest.mark.parametrize(
+    "second_page", [respond_with_error(410, "too old"), respond_with_error(500, "etcd"), FIRST_PAGE]
+)
 def test_a_list_that_cannot_be_finished_is_never_returned_in_part(second_page: Answer) -> None:
-    with answering(FIRST_PAGE, *[second_page] * rest.MAX_ATTEMPTS) as kube, pytest.raises(Unreachable):
+    with serve_responses(FIRST_PAGE, *[second_page] * rest.MAX_ATTEMPTS) as kube, pytest.raises(Unreachable):
         kube.list_objects("Pod", "n")
 
 
@@ -87,7 +97,7 @@ def respond_with_bytes(status: int, body: bytes, headers: dict[str, str]) -> Ans
 )
 def test_a_damaged_compressed_response_is_an_error(body: bytes) -> None:
     with (
-        answering(respond_with_bytes(200, body, {"Content-Encoding": "gzip"})) as kube,
+        serve_responses(respond_with_bytes(200, body, {"Content-Encoding": "gzip"})) as kube,
         pytest.raises(Unreachable),
     ):
         kube.list_objects("Pod", "n")
@@ -98,13 +108,13 @@ SHUTTING_DOWN = respond_with_bytes(
 )
 
 
-@pytest.mark.parametrize("act", [read, ask, stream])
+@pytest.mark.parametrize("act", [read, proxy_get, stream])
 def test_plain_text_throttling_is_retried_and_never_taken_for_a_members_reply(
     act: t.Callable[[client.Kube], object],
 ) -> None:
-    with answering(SHUTTING_DOWN, says(200, good=True)) as kube:
+    with serve_responses(SHUTTING_DOWN, respond_with_json(200, good=True)) as kube:
         assert act(kube) == {"good": True}
-    with answering(SHUTTING_DOWN) as kube, pytest.raises(Unreachable, match="shutting down") as caught:
+    with serve_responses(SHUTTING_DOWN) as kube, pytest.raises(Unreachable, match="shutting down") as caught:
         act(kube)
     assert "pc_request_timeout" in caught.value.hint
 

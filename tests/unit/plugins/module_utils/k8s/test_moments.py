@@ -16,11 +16,32 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import transport
 
-from .test_login_anew import LOGIN, NO, Server, by_file, by_program, kubeconfig
-from .test_transport import DEADLINE, GOOD, Answer, answering, ask, fails, hangs, read, write
+from .test_login_anew import (
+    PLUGIN_SCRIPT,
+    UNAUTHORIZED,
+    TokenChecker,
+    build_exec_plugin_user,
+    build_token_file_user,
+    write_kubeconfig,
+)
+from .test_transport import (
+    DEADLINE,
+    OK,
+    Answer,
+    hang,
+    proxy_get,
+    read,
+    respond_with_error,
+    serve_responses,
+    write,
+)
 
-FORBIDDEN = fails(403, 'configmaps "x" is forbidden: User "u" cannot patch resource "configmaps"')
-FORBIDDEN_ANONYMOUS = fails(403, 'version is forbidden: User "system:anonymous" cannot get path "/version"')
+FORBIDDEN = respond_with_error(
+    403, 'configmaps "x" is forbidden: User "u" cannot patch resource "configmaps"'
+)
+FORBIDDEN_ANONYMOUS = respond_with_error(
+    403, 'version is forbidden: User "system:anonymous" cannot get path "/version"'
+)
 
 
 @pytest.fixture(autouse=True)
@@ -34,22 +55,22 @@ def short_retry_time(monkeypatch):
     monkeypatch.setattr(transport, "ACCESS_DENIED_RETRY_SECONDS", 0.6)
 
 
-@pytest.mark.parametrize("denial", [NO, FORBIDDEN], ids=["unauthorized", "forbidden"])
-@pytest.mark.parametrize("act", [read, ask, write])
+@pytest.mark.parametrize("denial", [UNAUTHORIZED, FORBIDDEN], ids=["unauthorized", "forbidden"])
+@pytest.mark.parametrize("act", [read, proxy_get, write])
 def test_denied_request_is_retried_when_the_same_request_was_allowed_before(
     denial: Answer, act: t.Callable[[Kube], object]
 ) -> None:
-    with answering(GOOD, denial, denial, denial, GOOD) as kube:
+    with serve_responses(OK, denial, denial, denial, OK) as kube:
         assert act(kube) == act(kube) == {"good": True}
         assert kube.request_count == 5
 
 
-@pytest.mark.parametrize("denial, reason", [(NO, "unauthorized"), (FORBIDDEN, "forbidden")])
+@pytest.mark.parametrize("denial, reason", [(UNAUTHORIZED, "unauthorized"), (FORBIDDEN, "forbidden")])
 @pytest.mark.usefixtures("short_retry_time")
 def test_persistent_denial_is_retried_briefly_and_later_requests_fail_immediately(
     denial: Answer, reason: str
 ) -> None:
-    with answering(GOOD, *[denial] * 500, deadline=60) as kube:
+    with serve_responses(OK, *[denial] * 500, deadline=60) as kube:
         read(kube)
         # The first denial is retried for a limited time, the second at most once with new credentials.
         for max_requests in (
@@ -67,7 +88,7 @@ def test_a_last_retry_that_times_out_does_not_hide_a_denied_read(monkeypatch, ac
     """The write may have been applied, so it must not be reported as denied."""
     monkeypatch.setattr(transport, "ACCESS_DENIED_RETRY_SECONDS", DEADLINE)
     monkeypatch.setattr(transport, "SHORT_ATTEMPT_SECONDS", DEADLINE)
-    with answering(GOOD, FORBIDDEN, hangs) as kube:
+    with serve_responses(OK, FORBIDDEN, hang) as kube:
         act(kube)
         with pytest.raises(PcError) as caught:
             act(kube)
@@ -77,7 +98,7 @@ def test_a_last_retry_that_times_out_does_not_hide_a_denied_read(monkeypatch, ac
 def test_no_write_is_repeated_beyond_its_deadline(monkeypatch: pytest.MonkeyPatch) -> None:
     """Another run may have the Lease by then."""
     monkeypatch.setattr(transport, "ACCESS_DENIED_RETRY_SECONDS", 60.0)
-    with answering(GOOD, *[FORBIDDEN] * 500) as kube:
+    with serve_responses(OK, *[FORBIDDEN] * 500) as kube:
         write(kube)
         with pytest.raises(PcError):
             write(kube)
@@ -85,7 +106,7 @@ def test_no_write_is_repeated_beyond_its_deadline(monkeypatch: pytest.MonkeyPatc
 
 
 def test_denied_request_that_was_never_allowed_is_not_retried() -> None:
-    with answering(GOOD, FORBIDDEN) as kube:
+    with serve_responses(OK, FORBIDDEN) as kube:
         read(kube)
         with pytest.raises(PcError):
             write(kube)
@@ -107,12 +128,12 @@ def test_credential_plugin_that_fails_once_during_reauthentication_is_run_again(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(transport, "REAUTHENTICATION_INTERVAL_SECONDS", 0.1)
-    server = Server("one")
+    server = TokenChecker("one")
     (tmp_path / "token").write_text("one")
-    user = by_program(tmp_path)
-    (tmp_path / "login.py").write_text(FAIL_ONCE_SCRIPT + LOGIN)
-    with answering(server) as connection:
-        kube = Kube(kubeconfig(tmp_path, connection.host, user))
+    user = build_exec_plugin_user(tmp_path)
+    (tmp_path / "login.py").write_text(FAIL_ONCE_SCRIPT + PLUGIN_SCRIPT)
+    with serve_responses(server) as connection:
+        kube = Kube(write_kubeconfig(tmp_path, connection.host, user))
         assert read(kube) == {"good": True}
         server.token = "two"
         (tmp_path / "token").write_text("two")
@@ -122,28 +143,28 @@ def test_credential_plugin_that_fails_once_during_reauthentication_is_run_again(
 
 def test_credential_plugin_that_fails_on_the_first_request_is_run_again(tmp_path: pathlib.Path) -> None:
     (tmp_path / "token").write_text("one")
-    user = by_program(tmp_path)
-    (tmp_path / "login.py").write_text(FAIL_ONCE_SCRIPT + LOGIN)
+    user = build_exec_plugin_user(tmp_path)
+    (tmp_path / "login.py").write_text(FAIL_ONCE_SCRIPT + PLUGIN_SCRIPT)
     (tmp_path / "ended").touch()
-    with answering(FORBIDDEN_ANONYMOUS, GOOD) as connection:
-        assert read(Kube(kubeconfig(tmp_path, connection.host, user))) == {"good": True}
+    with serve_responses(FORBIDDEN_ANONYMOUS, OK) as connection:
+        assert read(Kube(write_kubeconfig(tmp_path, connection.host, user))) == {"good": True}
 
 
 def test_hint_for_an_anonymous_request_has_the_error_of_the_credential_plugin(tmp_path: pathlib.Path) -> None:
-    user = by_program(tmp_path)
+    user = build_exec_plugin_user(tmp_path)
     (tmp_path / "login.py").write_text('import sys; sys.exit("Error: run log-me-in first")')
-    with answering(FORBIDDEN_ANONYMOUS) as connection:
-        kube = Kube(kubeconfig(tmp_path, connection.host, user))
+    with serve_responses(FORBIDDEN_ANONYMOUS) as connection:
+        kube = Kube(write_kubeconfig(tmp_path, connection.host, user))
         with pytest.raises(PcError) as caught:
             read(kube)
     assert "run log-me-in first" in caught.value.hint
 
 
 def test_empty_token_file_does_not_replace_the_current_token(tmp_path: pathlib.Path) -> None:
-    server = Server("one")
+    server = TokenChecker("one")
     (tmp_path / "token").write_text("one")
-    with answering(server) as connection:
-        kube = Kube(kubeconfig(tmp_path, connection.host, by_file(tmp_path)))
+    with serve_responses(server) as connection:
+        kube = Kube(write_kubeconfig(tmp_path, connection.host, build_token_file_user(tmp_path)))
         server.token = "two"
         (tmp_path / "token").write_text("")
         with pytest.raises(PcError) as caught:
@@ -169,8 +190,8 @@ def respond_with_text(
 
 
 def test_load_balancer_error_page_is_retried_and_not_taken_for_a_member_response() -> None:
-    with answering(respond_with_text(502), respond_with_text(503), GOOD) as kube:
-        assert ask(kube) == {"good": True}
+    with serve_responses(respond_with_text(502), respond_with_text(503), OK) as kube:
+        assert proxy_get(kube) == {"good": True}
 
 
 GATEWAY_CASES = [
@@ -183,7 +204,7 @@ GATEWAY_CASES = [
 
 @pytest.mark.parametrize("answer, reason", GATEWAY_CASES)
 def test_gateway_error_page_is_reported_with_the_host_and_its_text(answer: Answer, reason: str) -> None:
-    with answering(answer) as kube, pytest.raises(PcError) as caught:
+    with serve_responses(answer) as kube, pytest.raises(PcError) as caught:
         read(kube)
     assert caught.value.reason == reason and f"{kube.host}: Bad gateway" in str(caught.value)
 
@@ -196,14 +217,14 @@ def throttle(request: BaseHTTPRequestHandler, seconds: int = 1) -> None:
 
 
 def test_throttled_request_is_retried_after_the_retry_after_delay() -> None:
-    with answering(throttle, GOOD, deadline=60) as kube:
+    with serve_responses(throttle, OK, deadline=60) as kube:
         started_at = time.monotonic()
         assert read(kube) == {"good": True}
         assert time.monotonic() - started_at >= 0.9 and kube.request_count == 2
 
 
 def test_repeated_throttling_is_retried_within_the_request_timeout() -> None:
-    with answering(*[lambda request: throttle(request, seconds=4)] * 3, GOOD, deadline=8) as kube:
+    with serve_responses(*[lambda request: throttle(request, seconds=4)] * 3, OK, deadline=8) as kube:
         assert read(kube) == {"good": True}
 
 
@@ -220,7 +241,7 @@ WATCH_CASES = [
 
 @pytest.mark.parametrize("answer, waits", [c[1:] for c in WATCH_CASES], ids=[c[0] for c in WATCH_CASES])
 def test_watch_that_ends_without_a_change_waits_for_the_full_timeout(answer: Answer, waits: bool) -> None:
-    with answering(answer) as kube:
+    with serve_responses(answer) as kube:
         timeout_seconds = 0.3 if waits else 60.0  # a loaded machine must not look like a wait
         started_at = time.monotonic()
         kube.wait_for_change("Pod", "n", "1", timeout_seconds)

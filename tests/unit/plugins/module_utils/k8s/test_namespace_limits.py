@@ -64,9 +64,9 @@ def test_resources_are_unchanged_without_a_container_limit_range() -> None:
 
 @given(*[st.integers(1, 4000)] * 3, st.integers(1, 9), *[st.integers(1, 4000)] * 2)
 def test_fitted_resources_satisfy_any_satisfiable_limit_range(
-    one: int, two: int, default: int, ratio: int, request: int, limit: int
+    first: int, second: int, default: int, ratio: int, request: int, limit: int
 ) -> None:
-    minimum, maximum = sorted((one, two))
+    minimum, maximum = sorted((first, second))
     item = {
         "min": f"{minimum}m",
         "max": f"{maximum}m",

@@ -26,7 +26,7 @@ DEADLINE = 2.0
 HANG = threading.Event()  # never set
 
 
-def says(status: int, **body: t.Any) -> Answer:
+def respond_with_json(status: int, **body: t.Any) -> Answer:
     data = json.dumps(body).encode()
 
     def answer(request: BaseHTTPRequestHandler) -> None:
@@ -38,21 +38,21 @@ def says(status: int, **body: t.Any) -> Answer:
     return answer
 
 
-def fails(status: int, message: str) -> Answer:
-    return says(status, kind="Status", apiVersion="v1", message=message)
+def respond_with_error(status: int, message: str) -> Answer:
+    return respond_with_json(status, kind="Status", apiVersion="v1", message=message)
 
 
-def cuts(request: BaseHTTPRequestHandler) -> None:
+def disconnect(request: BaseHTTPRequestHandler) -> None:
     request.close_connection = True
 
 
-def hangs(request: BaseHTTPRequestHandler) -> None:
+def hang(request: BaseHTTPRequestHandler) -> None:
     HANG.wait(DEADLINE + 2)
 
 
 def respond_slowly(request: BaseHTTPRequestHandler) -> None:
     HANG.wait(1)
-    GOOD(request)
+    OK(request)
 
 
 def drip_body(request: BaseHTTPRequestHandler) -> None:
@@ -72,16 +72,18 @@ def stall_after_headers(request: BaseHTTPRequestHandler) -> None:
     HANG.wait(DEADLINE + 2)
 
 
-GOOD, THROTTLED, SERVER_ERROR = (
-    says(200, good=True),
-    fails(429, "too many"),
-    fails(500, "etcdserver: timed out"),
+OK, THROTTLED, SERVER_ERROR = (
+    respond_with_json(200, good=True),
+    respond_with_error(429, "too many"),
+    respond_with_error(500, "etcdserver: timed out"),
 )
-REFUSED = fails(503, "error trying to reach service: dial tcp 10.0.0.1:1: connect: connection refused")
+REFUSED = respond_with_error(
+    503, "error trying to reach service: dial tcp 10.0.0.1:1: connect: connection refused"
+)
 
 
 @contextlib.contextmanager
-def answering(*answers: Answer, deadline: float = DEADLINE) -> t.Iterator[Kube]:
+def serve_responses(*answers: Answer, deadline: float = DEADLINE) -> t.Iterator[Kube]:
     """Yield a client for a local server that cycles through the given responses."""
     responses = itertools.cycle(answers)
 
@@ -114,7 +116,7 @@ def read(kube: Kube) -> object:
     return kube.read_server_version()
 
 
-def ask(kube: Kube) -> object:
+def proxy_get(kube: Kube) -> object:
     return json.loads(kube.proxy("n", "p", 1, "/x").body)
 
 
@@ -124,7 +126,9 @@ def stream(kube: Kube) -> object:
     return json.loads(b"".join(pieces))
 
 
-IDLE_CONNECTION_CLOSED = fails(503, "error trying to reach service: http: server closed idle connection")
+IDLE_CONNECTION_CLOSED = respond_with_error(
+    503, "error trying to reach service: http: server closed idle connection"
+)
 
 
 def write(kube: Kube) -> object:
@@ -133,44 +137,56 @@ def write(kube: Kube) -> object:
 
 # Case, request, the server's responses, expected number of requests, expected error text (empty: success).
 CASES: list[tuple[str, t.Callable[[Kube], object], list[Answer], int, str]] = [
-    ("successful read", read, [GOOD], 1, ""),
+    ("successful read", read, [OK], 1, ""),
     ("slow response", read, [respond_slowly], 1, ""),
     (
         "read is retried after failures",
         read,
-        [THROTTLED, cuts, SERVER_ERROR, THROTTLED, cuts, cuts, GOOD],
+        [THROTTLED, disconnect, SERVER_ERROR, THROTTLED, disconnect, disconnect, OK],
         7,
         "",
     ),
     (
         "proxy request is retried after failures",
-        ask,
-        [THROTTLED, cuts, SERVER_ERROR, fails(504, "timeout"), GOOD],
+        proxy_get,
+        [THROTTLED, disconnect, SERVER_ERROR, respond_with_error(504, "timeout"), OK],
         5,
         "",
     ),
     ("read retries are limited", read, [SERVER_ERROR], 10, "etcdserver"),
-    ("throttled write is retried", write, [THROTTLED, THROTTLED, GOOD], 3, ""),
+    ("throttled write is retried", write, [THROTTLED, THROTTLED, OK], 3, ""),
     ("write is not retried after a server error", write, [SERVER_ERROR], 1, "etcdserver"),
-    ("write is not retried after a disconnect", write, [cuts], 1, "http://127.0.0.1"),
-    ("closed port is retried once", ask, [REFUSED], 2, "refused"),
+    ("write is not retried after a disconnect", write, [disconnect], 1, "http://127.0.0.1"),
+    ("closed port is retried once", proxy_get, [REFUSED], 2, "refused"),
     (
         "stream is retried on a new connection",
         stream,
-        [IDLE_CONNECTION_CLOSED, IDLE_CONNECTION_CLOSED, GOOD],
+        [IDLE_CONNECTION_CLOSED, IDLE_CONNECTION_CLOSED, OK],
         3,
         "",
     ),
     ("stream retries are limited", stream, [IDLE_CONNECTION_CLOSED], 4, "idle connection"),
-    ("missing pod is not retried", ask, [fails(404, "pods not found")], 1, "not found"),
-    ("error response of a member is returned", ask, [says(503, good=True)], 1, ""),
-    ("an expired token ends a read at once", read, [fails(401, "Unauthorized")], 1, "Unauthorized"),
-    ("an expired token ends a proxy request at once", ask, [fails(401, "Unauthorized")], 1, "Unauthorized"),
-    ("read hangs", read, [hangs], 1, "timed out"),
-    ("proxy request hangs", ask, [hangs], 1, "timed out"),
-    ("read hangs after a failure", read, [SERVER_ERROR, hangs], 2, "timed out"),
-    ("response stalls after the headers", ask, [stall_after_headers], 1, "timed out"),
-    ("body arrives too slowly", ask, [drip_body], 1, "p:1/x"),
+    ("missing pod is not retried", proxy_get, [respond_with_error(404, "pods not found")], 1, "not found"),
+    ("error response of a member is returned", proxy_get, [respond_with_json(503, good=True)], 1, ""),
+    (
+        "an expired token ends a read at once",
+        read,
+        [respond_with_error(401, "Unauthorized")],
+        1,
+        "Unauthorized",
+    ),
+    (
+        "an expired token ends a proxy request at once",
+        proxy_get,
+        [respond_with_error(401, "Unauthorized")],
+        1,
+        "Unauthorized",
+    ),
+    ("read hangs", read, [hang], 1, "timed out"),
+    ("proxy request hangs", proxy_get, [hang], 1, "timed out"),
+    ("read hangs after a failure", read, [SERVER_ERROR, hang], 2, "timed out"),
+    ("response stalls after the headers", proxy_get, [stall_after_headers], 1, "timed out"),
+    ("body arrives too slowly", proxy_get, [drip_body], 1, "p:1/x"),
 ]
 
 
@@ -180,7 +196,7 @@ CASES: list[tuple[str, t.Callable[[Kube], object], list[Answer], int, str]] = [
 def test_requests_are_retried_only_when_safe_and_end_within_the_deadline(
     act: t.Callable[[Kube], object], answers: list[Answer], request_count: int, failure: str
 ) -> None:
-    with answering(*answers) as kube:
+    with serve_responses(*answers) as kube:
         started = time.monotonic()
         if failure:
             with pytest.raises(PcError, match=failure) as caught:
@@ -206,7 +222,7 @@ def test_unrequested_gzip_response_of_a_member_is_not_decompressed() -> None:
         request.end_headers()
         request.wfile.write(compressed)
 
-    with answering(send_gzip_bomb) as kube:
+    with serve_responses(send_gzip_bomb) as kube:
         tracemalloc.start()
         try:
             assert kube.proxy("n", "p", 1, "/x", max_bytes=MAX_BYTES).body == compressed
@@ -217,8 +233,11 @@ def test_unrequested_gzip_response_of_a_member_is_not_decompressed() -> None:
 
 
 def test_rejected_token_is_reported_as_unauthorized_with_a_hint() -> None:
-    for act in (read, ask, write):
-        with answering(fails(401, "Unauthorized")) as kube, pytest.raises(PcError) as caught:
+    for act in (read, proxy_get, write):
+        with (
+            serve_responses(respond_with_error(401, "Unauthorized")) as kube,
+            pytest.raises(PcError) as caught,
+        ):
             act(kube)
         assert (
             caught.value.reason == "unauthorized" and rest.CREDENTIALS_REJECTED_MESSAGE in caught.value.hint
@@ -232,12 +251,12 @@ def test_hanging_members_do_not_hold_up_the_others() -> None:
     def hang_until_released(request: BaseHTTPRequestHandler) -> None:
         arrived.release()
         released.wait()
-        GOOD(request)
+        OK(request)
 
-    answers = [*[hang_until_released] * 21, *[GOOD] * 20]
-    with answering(*answers, deadline=60) as kube, ThreadPoolExecutor(len(answers)) as pool:
+    answers = [*[hang_until_released] * 21, *[OK] * 20]
+    with serve_responses(*answers, deadline=60) as kube, ThreadPoolExecutor(len(answers)) as pool:
         try:
-            hung = [pool.submit(ask, kube) for _request in range(21)]
+            hung = [pool.submit(proxy_get, kube) for _request in range(21)]
             assert all(arrived.acquire(timeout=60) for _request in hung)
             others = [pool.submit(read, kube) for _request in range(20)]
             assert [other.result() for other in others] == [{"good": True}] * 20
@@ -249,26 +268,26 @@ def test_hanging_members_do_not_hold_up_the_others() -> None:
 def test_a_last_attempt_that_runs_out_of_time_does_not_hide_the_earlier_failure():
     def disconnect_late(request):
         time.sleep(DEADLINE - 0.9)
-        cuts(request)
+        disconnect(request)
 
-    with answering(disconnect_late, hangs) as kube, pytest.raises(Unreachable) as caught:
+    with serve_responses(disconnect_late, hang) as kube, pytest.raises(Unreachable) as caught:
         read(kube)
     assert "timed out" not in str(caught.value)
 
 
 def test_every_one_of_many_hanging_requests_times_out() -> None:
-    with answering(hangs) as kube, ThreadPoolExecutor(21) as pool:
-        futures = [pool.submit(ask, kube) for _request in range(21)]
+    with serve_responses(hang) as kube, ThreadPoolExecutor(21) as pool:
+        futures = [pool.submit(proxy_get, kube) for _request in range(21)]
         for error in (future.exception() for future in futures):
             assert isinstance(error, Unreachable) and "timed out" in str(error)
 
 
 DOMAINS = [
-    ([says(200, kubeletconfig={"clusterDomain": "Corp.internal."})], "corp.internal"),
-    ([says(200, kubeletconfig={})], ""),
-    ([says(200, kubeletconfig="x")], ""),
-    ([fails(403, 'User "u" cannot get resource "nodes/proxy"')], ""),
-    ([cuts], ""),
+    ([respond_with_json(200, kubeletconfig={"clusterDomain": "Corp.internal."})], "corp.internal"),
+    ([respond_with_json(200, kubeletconfig={})], ""),
+    ([respond_with_json(200, kubeletconfig="x")], ""),
+    ([respond_with_error(403, 'User "u" cannot get resource "nodes/proxy"')], ""),
+    ([disconnect], ""),
 ]
 
 
@@ -276,7 +295,7 @@ DOMAINS = [
 def test_cluster_domain_is_read_from_the_kubelet_config_or_is_empty(
     answers: list[Answer], domain: str
 ) -> None:
-    with answering(*answers) as kube:
+    with serve_responses(*answers) as kube:
         assert read_cluster_domain(kube, [{"metadata": {"name": "node"}}]) == domain
         assert read_cluster_domain(kube, []) == ""
 

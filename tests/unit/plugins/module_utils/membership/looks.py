@@ -35,42 +35,48 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import RaftGroupView
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from ..cluster.test_evaluation import member, observation, recorded
+from ..cluster.test_evaluation import (
+    build_cluster_observation,
+    build_observed_member,
+    load_recorded_observation,
+)
 
 PROFILE = PROFILES["v0_4"]
 SIZE = {"storage": "20Gi"}
-HEALTHY_RAFT_VIEW = t.cast(dict[str, RaftGroupView], recorded("whole").members[0].raft)["metadata_0"]
+HEALTHY_RAFT_VIEW = t.cast(dict[str, RaftGroupView], load_recorded_observation("whole").members[0].raft)[
+    "metadata_0"
+]
 
 
-def addresses(count: int) -> dict[int, str]:
+def build_raft_addresses(count: int) -> dict[int, str]:
     """Return the raft addresses of ``count`` members, by raft ID."""
     return {raft_id: f"pc-{raft_id}.headless:1228" for raft_id in range(1, count + 1)}
 
 
-def view(
+def build_group_view(
     ordinal: int, leader: int = 1, voters: int = 3, end: int = 5000, **overrides: t.Any
 ) -> RaftGroupView:
     """Return a member's view of one raft group. ``end`` is its last log index and its applied index."""
     state = "Leader" if ordinal == leader else "Follower" if ordinal <= voters else "Learner"
-    peers = addresses(voters)
+    peers = build_raft_addresses(voters)
     base_view = replace(
         HEALTHY_RAFT_VIEW, id=ordinal, state=state, leader=leader, voters=(frozenset(peers),), nodes=peers
     )
     return replace(replace(base_view, last_log=end, applied=end, quorum_ack_ms=1), **overrides)
 
 
-def well(ordinal: int, leaders: str = "111", **view_overrides: t.Any) -> Member:
+def build_healthy_member(ordinal: int, leaders: str = "111", **view_overrides: t.Any) -> Member:
     """Return a healthy member. ``leaders`` has one digit for each raft group: the ID of its leader."""
-    return member(
+    return build_observed_member(
         ordinal,
         {
-            name: view(ordinal, int(leader), **view_overrides)
+            name: build_group_view(ordinal, int(leader), **view_overrides)
             for name, leader in zip(PROFILE.raft_groups, leaders, strict=True)
         },
     )
 
 
-def thing(kind: str, name: str, uid: str = "", **fields: t.Any) -> Object:
+def build_owned_object(kind: str, name: str, uid: str = "", **fields: t.Any) -> Object:
     """Return a minimal Kubernetes object that the StatefulSet owns."""
     metadata = {
         "name": name,
@@ -82,19 +88,19 @@ def thing(kind: str, name: str, uid: str = "", **fields: t.Any) -> Object:
     return {"kind": kind, "metadata": metadata, **fields}
 
 
-def objects(ordinal: int) -> list[Object]:
+def build_member_objects(ordinal: int) -> list[Object]:
     """Return a member's pod, PVC and PersistentVolume."""
     claim_ref = {"namespace": "mq", "name": f"data-pc-{ordinal}", "uid": f"claim-{ordinal}"}
     return [
-        thing("Pod", f"pc-{ordinal}", f"uid-{ordinal}", spec={"nodeName": "node"}),
-        thing(
+        build_owned_object("Pod", f"pc-{ordinal}", f"uid-{ordinal}", spec={"nodeName": "node"}),
+        build_owned_object(
             PVC_KIND,
             f"data-pc-{ordinal}",
             f"claim-{ordinal}",
             spec={"volumeName": f"pv-{ordinal}"},
             status={"phase": "Bound"},
         ),
-        thing(
+        build_owned_object(
             PV_KIND,
             f"pv-{ordinal}",
             spec={"claimRef": claim_ref, "persistentVolumeReclaimPolicy": "Retain", "capacity": SIZE},
@@ -102,16 +108,16 @@ def objects(ordinal: int) -> list[Object]:
     ]
 
 
-def look(
+def build_step_state(
     count: int = 3,
     *,
     leaders: str = "111",
     voters: int = 0,
-    instead: t.Iterable[Member] = (),
-    noted: t.Mapping[str, str] | None = None,
-    gone: t.Container[str] = (),
-    more: t.Iterable[Object] = (),
-    waited: float = 0.0,
+    member_overrides: t.Iterable[Member] = (),
+    sts_annotations: t.Mapping[str, str] | None = None,
+    missing_objects: t.Container[str] = (),
+    extra_objects: t.Iterable[Object] = (),
+    stalled_seconds: float = 0.0,
     rate: float = 0.0,
     **observation_overrides: t.Any,
 ) -> StepState:
@@ -127,11 +133,14 @@ def look(
     :param rate: the write rate, in raft entries per second.
     """
     healthy_members = {
-        ordinal: well(ordinal, leaders, voters=voters or count) for ordinal in range(1, count + 1)
+        ordinal: build_healthy_member(ordinal, leaders, voters=voters or count)
+        for ordinal in range(1, count + 1)
     }
-    observed = observation((healthy_members | {override.ordinal: override for override in instead}).values())
+    observed = build_cluster_observation(
+        (healthy_members | {override.ordinal: override for override in member_overrides}).values()
+    )
     assert observed.sts
-    sts = replace(observed.sts, annotations=noted or {}, config_map="pc-config-0")
+    sts = replace(observed.sts, annotations=sts_annotations or {}, config_map="pc-config-0")
     observed = replace(
         observed,
         sts=sts,
@@ -143,16 +152,18 @@ def look(
         evaluate_health(observed, HealthLimits()), ("scale_unfinished", "asleep", "member_fenced")
     )
 
-    config = {PROFILE.config_file: toml.render(PROFILE.build_base_config("pc", addresses(count or 3)))}
+    config = {
+        PROFILE.config_file: toml.render(PROFILE.build_base_config("pc", build_raft_addresses(count or 3)))
+    }
     all_objects = [
-        thing("ConfigMap", sts.config_map, data=config),
-        *(obj for ordinal in healthy_members for obj in objects(ordinal)),
-        *more,
+        build_owned_object("ConfigMap", sts.config_map, data=config),
+        *(obj for ordinal in healthy_members for obj in build_member_objects(ordinal)),
+        *extra_objects,
     ]
     objects_by_key = {
         (obj["kind"], obj["metadata"]["name"]): obj
         for obj in all_objects
-        if obj["metadata"]["name"] not in gone
+        if obj["metadata"]["name"] not in missing_objects
     }
     template = {"spec": {"containers": [{"name": names.MEMBER_CONTAINER}]}}
     pvc_template = {"metadata": {"name": "data"}, "spec": {"resources": {"requests": SIZE}}}
@@ -161,14 +172,14 @@ def look(
 
     unhealthy_ordinals = {reason.member for reason in health.reasons}
     stability = Stability(
-        stall=StallTracker(stalled_seconds=waited),
+        stall=StallTracker(stalled_seconds=stalled_seconds),
         healthy_seconds_by_ordinal=dict.fromkeys(healthy_members.keys() - unhealthy_ordinals, 9.0),
         write_rate=WriteRate(entries_per_second=(rate,)),
     )
     return StepState(
         observed,
         health,
-        thing("StatefulSet", "pc", "u", spec=spec),
+        build_owned_object("StatefulSet", "pc", "u", spec=spec),
         objects_by_key,
         StepOptions(stable_seconds=5),
         stability,
@@ -207,6 +218,6 @@ def _flatten(key: str, value: t.Any) -> t.Iterator[str]:
         yield f"{key}={value}"
 
 
-def silent(ordinal: int) -> Member:
+def build_silent_member(ordinal: int) -> Member:
     """Return a member that is not Ready and does not report its raft state."""
-    return member(ordinal, None, ready=False)
+    return build_observed_member(ordinal, None, ready=False)

@@ -25,21 +25,27 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.s
     build_unregister_node_request,
 )
 
-from ..cluster.test_shard_loss import shard
-from .looks import look
-from .test_scale import LEAVES, marked
+from ..cluster.test_shard_loss import build_topic_shard
+from .looks import build_step_state
+from .test_scale import LEAVING_ANNOTATION, build_retired_member_objects
 
 CALLED = (UnregisterStorageNode("", 1, build_unregister_node_request(5), 5, stopped=False),)
-CATCHING_UP = shard("a", 5, replicas=(5, 2))
+CATCHING_UP = build_topic_shard("a", 5, replicas=(5, 2))
 # The shard (None: no listing), whether confirmed, whether already called, seconds waited, the next action.
 CASES: dict[str, tuple[Shard | None, bool, bool, float, type]] = {
-    "no shard on the member": (shard("a", 1, 2), False, False, 0, ChangeVoters),
-    "a replicated shard is moved": (shard("a", 5, 1), False, False, 0, UnregisterStorageNode),
-    "the move is awaited": (shard("a", 5, 1), False, True, 0, Wait),
-    "the call is repeated": (shard("a", 5, 1), False, True, 31, UnregisterStorageNode),
-    "a member that is down stays listed": (shard("a", 1, replicas=(1, 5)), False, True, 0, ChangeVoters),
-    "an only copy stops the run": (shard("a", 5), False, False, 0, Hold),
-    "a confirmed only copy is left in place": (shard("a", 5), True, False, 0, ChangeVoters),
+    "no shard on the member": (build_topic_shard("a", 1, 2), False, False, 0, ChangeVoters),
+    "a replicated shard is moved": (build_topic_shard("a", 5, 1), False, False, 0, UnregisterStorageNode),
+    "the move is awaited": (build_topic_shard("a", 5, 1), False, True, 0, Wait),
+    "the call is repeated": (build_topic_shard("a", 5, 1), False, True, 31, UnregisterStorageNode),
+    "a member that is down stays listed": (
+        build_topic_shard("a", 1, replicas=(1, 5)),
+        False,
+        True,
+        0,
+        ChangeVoters,
+    ),
+    "an only copy stops the run": (build_topic_shard("a", 5), False, False, 0, Hold),
+    "a confirmed only copy is left in place": (build_topic_shard("a", 5), True, False, 0, ChangeVoters),
     "a new replica is awaited": (CATCHING_UP, False, False, 400, Wait),
     "a new replica is awaited even if confirmed": (CATCHING_UP, True, False, 0, Wait),
     "a confirmed run does not wait for ever": (CATCHING_UP, True, False, 400, ChangeVoters),
@@ -53,7 +59,8 @@ def test_member_leaves_raft_only_after_its_shards_have_moved_or_their_loss_is_co
     listed_shard, confirmed, called, stalled_seconds, expected = CASES[case]
     state = ShardState(ShardPlacement([listed_shard]) if listed_shard else None, frozenset([5] * confirmed))
     observed = replace(
-        look(5, noted=LEAVES, waited=stalled_seconds), completed_writes=CALLED if called else ()
+        build_step_state(5, sts_annotations=LEAVING_ANNOTATION, stalled_seconds=stalled_seconds),
+        completed_writes=CALLED if called else (),
     )
     action = scale.decide_next_scaling_action(observed, joins.ScaleOptions(3), state)
     assert action.__class__ is expected
@@ -64,7 +71,15 @@ def test_member_leaves_raft_only_after_its_shards_have_moved_or_their_loss_is_co
 def decide_after_stop(
     completed_writes: tuple[UnregisterStorageNode, ...], *shards: Shard, confirmed: bool = False
 ) -> Action:
-    stopped = replace(look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), completed_writes=completed_writes)
+    stopped = replace(
+        build_step_state(
+            4,
+            sts_annotations=LEAVING_ANNOTATION,
+            extra_objects=build_retired_member_objects(5),
+            missing_objects=["pc-5"],
+        ),
+        completed_writes=completed_writes,
+    )
     return scale.decide_next_scaling_action(
         stopped, joins.ScaleOptions(3), ShardState(ShardPlacement(shards), frozenset([5] * confirmed))
     )
@@ -80,5 +95,5 @@ def test_a_stopped_member_is_unregistered_once(completed_writes: tuple[Unregiste
 
 
 def test_a_stopped_member_with_an_only_copy_is_unregistered_only_if_the_loss_was_confirmed() -> None:
-    assert not isinstance(decide_after_stop(CALLED, shard("a", 5)), UnregisterStorageNode)
-    assert isinstance(decide_after_stop((), shard("a", 5), confirmed=True), UnregisterStorageNode)
+    assert not isinstance(decide_after_stop(CALLED, build_topic_shard("a", 5)), UnregisterStorageNode)
+    assert isinstance(decide_after_stop((), build_topic_shard("a", 5), confirmed=True), UnregisterStorageNode)

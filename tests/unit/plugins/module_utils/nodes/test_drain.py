@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.dr
 
 from tests.messages import mentions
 
-from ..cluster.test_scheduling import CORDONED, node, pod, volume
+from ..cluster.test_scheduling import CORDONED, build_node_object, build_pinned_volume, build_pod_on_node
 
 Object = dict[str, t.Any]
 ANTI_AFFINITY = {
@@ -30,23 +30,23 @@ ANTI_AFFINITY = {
 }
 
 
-def around(
+def build_drain_layout(
     cordoned: str = "", volumes: dict[int, Object] | None = None, names: str = "abcd", **spec: t.Any
 ) -> NodeLayout:
     """Return a layout of the named nodes, with members 0 to 2 on the first three."""
-    nodes = {name: node(name, **(CORDONED if name in cordoned else {})) for name in names}
-    pods = {ordinal: pod(nodeName=name, **spec) for ordinal, name in enumerate("abc")}
+    nodes = {name: build_node_object(name, **(CORDONED if name in cordoned else {})) for name in names}
+    pods = {ordinal: build_pod_on_node(nodeName=name, **spec) for ordinal, name in enumerate("abc")}
     return NodeLayout(nodes, pods, volumes or {})
 
 
-LOCAL_VOLUMES = {1: volume("kubernetes.io/hostname", "b")}
+LOCAL_VOLUMES = {1: build_pinned_volume("kubernetes.io/hostname", "b")}
 TOLERATE_ALL = [{"operator": "Exists"}]
 CASES: list[tuple[str, NodeLayout, str, bool, dict[int, str], list[str]]] = [
-    ("one node", around(), "b", True, {1: "acd"}, []),
-    ("anti-affinity between members", around(affinity=ANTI_AFFINITY), "b", True, {1: "d"}, []),
+    ("one node", build_drain_layout(), "b", True, {1: "acd"}, []),
+    ("anti-affinity between members", build_drain_layout(affinity=ANTI_AFFINITY), "b", True, {1: "d"}, []),
     (
         "two members, one free node",
-        around(affinity=ANTI_AFFINITY),
+        build_drain_layout(affinity=ANTI_AFFINITY),
         "ab",
         True,
         {0: "d", 1: ""},
@@ -54,31 +54,33 @@ CASES: list[tuple[str, NodeLayout, str, bool, dict[int, str], list[str]]] = [
     ),
     (
         "the member with the fewest options chooses first",
-        around(
-            names="abcde", volumes={1: volume("kubernetes.io/hostname", "b", "d")}, affinity=ANTI_AFFINITY
+        build_drain_layout(
+            names="abcde",
+            volumes={1: build_pinned_volume("kubernetes.io/hostname", "b", "d")},
+            affinity=ANTI_AFFINITY,
         ),
         "ab",
         True,
         {0: "e", 1: "d"},
         [],
     ),
-    ("no member moves to a node that is also drained", around(), "bd", True, {1: "ac"}, []),
-    ("two nodes", around(), "ab", True, {0: "cd", 1: "cd"}, []),
-    ("a node that is already cordoned", around("b"), "b", False, {1: "acd"}, []),
-    ("a node that is not cordoned", around(), "b", False, {1: "acd"}, ["node_open"]),
+    ("no member moves to a node that is also drained", build_drain_layout(), "bd", True, {1: "ac"}, []),
+    ("two nodes", build_drain_layout(), "ab", True, {0: "cd", 1: "cd"}, []),
+    ("a node that is already cordoned", build_drain_layout("b"), "b", False, {1: "acd"}, []),
+    ("a node that is not cordoned", build_drain_layout(), "b", False, {1: "acd"}, ["node_open"]),
     (
         "members that tolerate the cordon",
-        around(tolerations=TOLERATE_ALL),
+        build_drain_layout(tolerations=TOLERATE_ALL),
         "b",
         True,
         {1: "abcd"},
         ["node_open"],
     ),
-    ("a node without a member", around(), "d", True, {}, []),
-    ("a node that does not exist", around(), "x", True, {}, ["node_missing"]),
-    ("a node-local volume", around(volumes=LOCAL_VOLUMES), "b", True, {1: ""}, ["nowhere_to_go"]),
-    ("the last schedulable node", around("acd"), "b", True, {1: ""}, ["nowhere_to_go"]),
-    ("all nodes", around(), "abcd", True, {0: "", 1: "", 2: ""}, ["nowhere_to_go"] * 3),
+    ("a node without a member", build_drain_layout(), "d", True, {}, []),
+    ("a node that does not exist", build_drain_layout(), "x", True, {}, ["node_missing"]),
+    ("a node-local volume", build_drain_layout(volumes=LOCAL_VOLUMES), "b", True, {1: ""}, ["nowhere_to_go"]),
+    ("the last schedulable node", build_drain_layout("acd"), "b", True, {1: ""}, ["nowhere_to_go"]),
+    ("all nodes", build_drain_layout(), "abcd", True, {0: "", 1: "", 2: ""}, ["nowhere_to_go"] * 3),
 ]
 
 
@@ -94,7 +96,7 @@ def test_drain_plans_each_members_destinations_and_checks_its_preconditions(
 
 
 def test_drain_of_a_deleted_node_reports_only_node_missing() -> None:
-    layout = around()
+    layout = build_drain_layout()
     without_node = layout._replace(nodes={name: each for name, each in layout.nodes.items() if name != "b"})
     assert [
         error.reason
@@ -107,9 +109,9 @@ def test_drain_of_a_deleted_node_reports_only_node_missing() -> None:
 @pytest.mark.parametrize(
     "layout, code, facts",
     [
-        (around(volumes=LOCAL_VOLUMES), "nowhere_to_go", ("kubectl cordon b", "pc_discard=pc-1")),
-        (around("acd", volumes=LOCAL_VOLUMES), "nowhere_to_go", ("kubectl uncordon",)),
-        (around(tolerations=TOLERATE_ALL), "node_open", ("toleration",)),
+        (build_drain_layout(volumes=LOCAL_VOLUMES), "nowhere_to_go", ("kubectl cordon b", "pc_discard=pc-1")),
+        (build_drain_layout("acd", volumes=LOCAL_VOLUMES), "nowhere_to_go", ("kubectl uncordon",)),
+        (build_drain_layout(tolerations=TOLERATE_ALL), "node_open", ("toleration",)),
     ],
     ids=["a node-local volume", "no schedulable node", "the pod tolerates the cordon"],
 )
@@ -121,7 +123,7 @@ def test_drain_precondition_hint_fits_the_reason_that_the_member_cannot_move(
 
 
 def test_only_an_existing_uncordoned_node_is_schedulable() -> None:
-    assert [name for name in "abx" if is_node_schedulable(around("b"), name)] == ["a"]
+    assert [name for name in "abx" if is_node_schedulable(build_drain_layout("b"), name)] == ["a"]
 
 
 def test_move_plan_lists_at_most_three_destination_nodes() -> None:

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import network_policies
 
-from ..cluster.test_scheduling import pod
+from ..cluster.test_scheduling import build_pod_on_node
 
 
 @pytest.mark.parametrize(
@@ -23,7 +23,7 @@ from ..cluster.test_scheduling import pod
 def test_network_policies_count_as_enforced_only_if_a_capable_plugin_runs_in_kube_system(
     name: str, pods: int, args: list[str], enforced: bool
 ) -> None:
-    spec = {"template": pod(containers=[{"args": args}])}
+    spec = {"template": build_pod_on_node(containers=[{"args": args}])}
     daemonset = {
         "metadata": {"name": name, "namespace": "kube-system"},
         "spec": spec,

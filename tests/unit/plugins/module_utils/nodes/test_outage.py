@@ -20,19 +20,19 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.dr
 
 from tests.messages import mentions
 
-from ..cluster.test_evaluation import recorded
-from ..cluster.test_scheduling import pod
-from ..cluster.test_shard_loss import shard
-from .test_spread import nodes, wanted
+from ..cluster.test_evaluation import load_recorded_observation
+from ..cluster.test_scheduling import build_pod_on_node
+from ..cluster.test_shard_loss import build_topic_shard
+from .test_spread import build_spread_statefulset, build_zoned_nodes
 
 
-def around(zones: str, members: str) -> NodeLayout:
+def build_zone_layout(zones: str, members: str) -> NodeLayout:
     """Return a layout with one node for each letter in ``zones``.
 
     :param members: each member's node number, as one digit per member. Ordinals start at 1.
     """
-    pods = {ordinal: pod(nodeName=f"n{n}") for ordinal, n in enumerate(members, 1)}
-    return NodeLayout({each["metadata"]["name"]: each for each in nodes(zones)}, pods, {})
+    pods = {ordinal: build_pod_on_node(nodeName=f"n{n}") for ordinal, n in enumerate(members, 1)}
+    return NodeLayout({each["metadata"]["name"]: each for each in build_zoned_nodes(zones)}, pods, {})
 
 
 @pytest.mark.parametrize(
@@ -51,7 +51,9 @@ def around(zones: str, members: str) -> NodeLayout:
 def test_placement_warning_names_the_shared_node_or_zone_and_the_effect_of_losing_it(
     zones: str, members: str, expected: list[tuple]
 ) -> None:
-    warnings = outage.find_placement_warnings(around(zones, members), wanted(len(members)))
+    warnings = outage.find_placement_warnings(
+        build_zone_layout(zones, members), build_spread_statefulset(len(members))
+    )
     for warning, (code, *facts) in zip(warnings, expected, strict=True):
         assert warning.code == code and mentions(warning.message, *facts)
         if len(facts) == 1 and code == "voters_together":  # writes stop, so no remaining members are counted
@@ -74,9 +76,9 @@ GROUPS = ("data_0", "metadata_0", "offset_0")
 def test_outage_impact_depends_on_the_leaders_and_on_the_healthy_members(
     recording: str, place: str, stopped: tuple[str, ...], elections: tuple[str, ...]
 ) -> None:
-    state = recorded(recording)
+    state = load_recorded_observation(recording)
     impact = outage.simulate_outage(
-        place, around("abbc", "012"), state, evaluate_health(state, HealthLimits())
+        place, build_zone_layout("abbc", "012"), state, evaluate_health(state, HealthLimits())
     )
     assert (impact.stopped, impact.elections) == (stopped, elections)
     line = outage.format_outage_impact("pc", impact, 30_000)[0]
@@ -85,15 +87,20 @@ def test_outage_impact_depends_on_the_leaders_and_on_the_healthy_members(
 
 @pytest.mark.parametrize("place, topics", [("n0", ("first",)), ("n1", ()), ("b", ("pair",)), ("n3", ())])
 def test_outage_impact_names_the_topics_that_lose_all_replicas(place: str, topics: tuple[str, ...]) -> None:
-    state, placement = recorded("whole"), ShardPlacement([shard("first", 1), shard("pair", 2, 3)])
+    state, placement = (
+        load_recorded_observation("whole"),
+        ShardPlacement([build_topic_shard("first", 1), build_topic_shard("pair", 2, 3)]),
+    )
     impact = outage.simulate_outage(
-        place, around("abbc", "012"), state, evaluate_health(state, HealthLimits()), placement
+        place, build_zone_layout("abbc", "012"), state, evaluate_health(state, HealthLimits()), placement
     )
     assert impact.topics == topics
     assert all(topic in outage.format_outage_impact("pc", impact, 30_000)[-1] for topic in topics)
 
 
 def test_outage_simulation_rejects_an_unknown_node_or_zone() -> None:
-    state = recorded("whole")
+    state = load_recorded_observation("whole")
     with pytest.raises(Refused, check=lambda error: error.reason == "node_missing" and mentions(error, "x")):
-        outage.simulate_outage("x", around("abc", "012"), state, evaluate_health(state, HealthLimits()))
+        outage.simulate_outage(
+            "x", build_zone_layout("abc", "012"), state, evaluate_health(state, HealthLimits())
+        )

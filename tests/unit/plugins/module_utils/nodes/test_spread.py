@@ -20,12 +20,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.sp
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ..cluster.test_scheduling import Object, pod, volume
+from ..cluster.test_scheduling import Object, build_pinned_volume, build_pod_on_node
 
 LABELS = {"app": "pc"}
 
 
-def nodes(zones: str) -> list[Object]:
+def build_zoned_nodes(zones: str) -> list[Object]:
     """Return nodes n0, n1 and so on, one for each letter.
 
     The letter is the node's zone. A dash means no zone, and a capital letter means that the node is cordoned.
@@ -43,8 +43,8 @@ def nodes(zones: str) -> list[Object]:
     ]
 
 
-def wanted(replicas: int = 3) -> Object:
-    template = pod(
+def build_spread_statefulset(replicas: int = 3) -> Object:
+    template = build_pod_on_node(
         topologySpreadConstraints=[spread.build_spread_constraint(HOSTNAME_LABEL, SCHEDULE_ANYWAY, LABELS)]
     )
     return {"spec": {"replicas": replicas, "selector": {"matchLabels": LABELS}, "template": template}}
@@ -68,7 +68,9 @@ STRICTNESS_BY_ZONES = {
 
 @pytest.mark.parametrize("zones", STRICTNESS_BY_ZONES)
 def test_spread_constraint_is_hard_only_with_more_nodes_or_zones_than_members(zones: str) -> None:
-    rules = spread.build_initial_spread_constraints(wanted(), nodes(zones), is_placement_unrestricted=True)
+    rules = spread.build_initial_spread_constraints(
+        build_spread_statefulset(), build_zoned_nodes(zones), is_placement_unrestricted=True
+    )
     assert list_strictness(rules) == STRICTNESS_BY_ZONES[zones]
     assert (
         spread.apply_spread_option(
@@ -77,14 +79,20 @@ def test_spread_constraint_is_hard_only_with_more_nodes_or_zones_than_members(zo
         == rules
     )
     assert DO_NOT_SCHEDULE not in list_strictness(
-        spread.build_initial_spread_constraints(wanted(), nodes(zones), is_placement_unrestricted=False)
+        spread.build_initial_spread_constraints(
+            build_spread_statefulset(), build_zoned_nodes(zones), is_placement_unrestricted=False
+        )
     )
 
 
 @pytest.mark.parametrize("zones", STRICTNESS_BY_ZONES)
 def test_relaxed_spread_constraint_has_no_min_domains_which_kubernetes_would_reject(zones: str) -> None:
-    rules = spread.build_initial_spread_constraints(wanted(), nodes(zones), is_placement_unrestricted=True)
-    soft = spread.build_initial_spread_constraints(wanted(), nodes(zones), is_placement_unrestricted=False)
+    rules = spread.build_initial_spread_constraints(
+        build_spread_statefulset(), build_zoned_nodes(zones), is_placement_unrestricted=True
+    )
+    soft = spread.build_initial_spread_constraints(
+        build_spread_statefulset(), build_zoned_nodes(zones), is_placement_unrestricted=False
+    )
     assert (
         spread.apply_spread_option(rules, SCHEDULE_ANYWAY)
         == spread.relax_spread_constraints({spread.SPREAD_CONSTRAINTS_KEY: rules})[
@@ -97,7 +105,9 @@ def test_relaxed_spread_constraint_has_no_min_domains_which_kubernetes_would_rej
 @given(st.text("abcd", min_size=1, max_size=9))
 def test_new_volumes_are_spread_over_as_many_zones_and_nodes_as_possible(zones: str) -> None:
     taken: dict[str, set[str]] = {ZONE_LABEL: set(), HOSTNAME_LABEL: set()}
-    for affinity in spread.assign_preferred_nodes(pod(), nodes(zones), range(3)).values():
+    for affinity in spread.assign_preferred_nodes(
+        build_pod_on_node(), build_zoned_nodes(zones), range(3)
+    ).values():
         for term in affinity["nodeAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"]:
             (expression,) = term["preference"]["matchExpressions"]
             taken[expression["key"]].update(expression["values"])
@@ -109,8 +119,12 @@ def test_new_volumes_are_spread_over_as_many_zones_and_nodes_as_possible(zones: 
 
 def test_no_volume_is_placed_outside_the_members_required_node_affinity() -> None:
     pool = {
-        scheduling.REQUIRED_AFFINITY_FIELD: volume(HOSTNAME_LABEL, "n2")["spec"]["nodeAffinity"]["required"]
+        scheduling.REQUIRED_AFFINITY_FIELD: build_pinned_volume(HOSTNAME_LABEL, "n2")["spec"]["nodeAffinity"][
+            "required"
+        ]
     }
-    affinities = spread.assign_preferred_nodes(pod(affinity={"nodeAffinity": pool}), nodes("abc"), range(3))
+    affinities = spread.assign_preferred_nodes(
+        build_pod_on_node(affinity={"nodeAffinity": pool}), build_zoned_nodes("abc"), range(3)
+    )
     assert list(affinities) == [0]
     assert pool.items() <= affinities[0]["nodeAffinity"].items() and "n0" not in str(affinities)

@@ -11,21 +11,24 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import drain
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import dead_node
 
-from ..cluster.test_scheduling import Object, node, pod, volume
+from ..cluster.test_scheduling import Object, build_node_object, build_pinned_volume, build_pod_on_node
 from ..replace import test_dead_node
 
 
 @pytest.mark.parametrize(
     "persistent_volume, location",
     [
-        (volume("topology.kubernetes.io/zone", "eu-1a"), "in zone eu-1a"),
-        (volume("topology.ebs.csi.aws.com/zone", "eu-1a"), "in zone eu-1a"),
-        (volume("topology.gke.io/zone", "b", "a"), "in zone a or b"),
-        (volume("csi.hetzner.cloud/location", "fsn1"), "with the label csi.hetzner.cloud/location=fsn1"),
-        (volume("topology.disk.csi.azure.com/zone", ""), ""),
-        (volume("kubernetes.io/hostname", "a"), ""),
-        (volume("topology.topolvm.io/node", "a"), ""),
-        ({"spec": {**volume("zone", "a")["spec"], "local": {"path": "/mnt"}}}, ""),
+        (build_pinned_volume("topology.kubernetes.io/zone", "eu-1a"), "in zone eu-1a"),
+        (build_pinned_volume("topology.ebs.csi.aws.com/zone", "eu-1a"), "in zone eu-1a"),
+        (build_pinned_volume("topology.gke.io/zone", "b", "a"), "in zone a or b"),
+        (
+            build_pinned_volume("csi.hetzner.cloud/location", "fsn1"),
+            "with the label csi.hetzner.cloud/location=fsn1",
+        ),
+        (build_pinned_volume("topology.disk.csi.azure.com/zone", ""), ""),
+        (build_pinned_volume("kubernetes.io/hostname", "a"), ""),
+        (build_pinned_volume("topology.topolvm.io/node", "a"), ""),
+        ({"spec": {**build_pinned_volume("zone", "a")["spec"], "local": {"path": "/mnt"}}}, ""),
         ({"spec": {}}, ""),
         (None, ""),
     ],
@@ -38,8 +41,10 @@ def test_the_location_of_a_volume_comes_from_its_node_affinity(
 
 @pytest.mark.parametrize("others", [{}, {"unschedulable": True}], ids=["other zones", "all cordoned"])
 def test_drain_hint_for_a_zonal_volume_asks_for_a_node_in_that_zone(others: Object) -> None:
-    nodes = {"a": node("a", "west", **others), "b": node("b", "east")}
-    layout = drain.NodeLayout(nodes, {1: pod(nodeName="b")}, {1: volume("zone", "east")})
+    nodes = {"a": build_node_object("a", "west", **others), "b": build_node_object("b", "east")}
+    layout = drain.NodeLayout(
+        nodes, {1: build_pod_on_node(nodeName="b")}, {1: build_pinned_volume("zone", "east")}
+    )
     moves = drain.plan_member_moves(layout, "b")
 
     (refusal,) = drain.check_drain_preconditions("pc", layout, "b", True, moves)
@@ -52,21 +57,22 @@ def test_drain_hint_for_a_zonal_volume_asks_for_a_node_in_that_zone(others: Obje
 
 def build_dead_node_state(*zones: str) -> dead_node.DeadNodeState:
     """Return a state in which the dead node is in zone c, and the volume can be mounted in these zones."""
-    state = test_dead_node.look()
+    state = test_dead_node.build_state()
     return replace(
-        state, topology=state.topology._replace(volumes={3: volume(scheduling.ZONE_LABEL, *zones)})
+        state,
+        topology=state.topology._replace(volumes={3: build_pinned_volume(scheduling.ZONE_LABEL, *zones)}),
     )
 
 
 def test_a_member_of_a_dead_node_needs_a_schedulable_node_in_its_zone() -> None:
     state = build_dead_node_state("b", "c")
     state.topology.nodes["n1"]["spec"]["unschedulable"] = True
-    reason = dead_node.check_preconditions(state, test_dead_node.GOAL)
+    reason = dead_node.check_preconditions(state, test_dead_node.OPTIONS)
     assert reason and reason.code == "nowhere_to_go"
     assert "Add a node in zone b or c" in reason.message and "pc_discard" not in reason.message
 
 
 def test_plan_for_the_last_node_of_a_zone_explains_how_to_keep_the_volume() -> None:
-    (warning,) = dead_node.explain_how_to_keep_volume(build_dead_node_state("c"), test_dead_node.GOAL)
+    (warning,) = dead_node.explain_how_to_keep_volume(build_dead_node_state("c"), test_dead_node.OPTIONS)
     assert "in zone c" in warning
-    assert not dead_node.explain_how_to_keep_volume(build_dead_node_state("b", "c"), test_dead_node.GOAL)
+    assert not dead_node.explain_how_to_keep_volume(build_dead_node_state("b", "c"), test_dead_node.OPTIONS)

@@ -27,9 +27,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from ..cluster.test_evaluation import LIMITS, three
+from ..cluster.test_evaluation import LIMITS, build_three_members
 
-HEALTHY = three()
+HEALTHY = build_three_members()
 SCALED_DOWN = replace(HEALTHY, sts=replace(HEALTHY.sts, replicas=2), members=HEALTHY.members[:2])
 MEMBER_STARTING = replace(
     HEALTHY, members=(*HEALTHY.members[:2], replace(HEALTHY.members[2], pod=None, raft=None))
@@ -51,7 +51,7 @@ def apply_merge_patch(old: t.Any, patch: t.Any) -> t.Any:
     return result
 
 
-class Cluster:
+class FakeKube:
     """Stores a Lease and a PodDisruptionBudget, and also acts as the cluster observer."""
 
     def __init__(self, limit: Object | None = None, writable: bool = True) -> None:
@@ -87,11 +87,11 @@ class Cluster:
             raise Forbidden("may not patch poddisruptionbudgets")
         self.objects[kind] = apply_merge_patch(self.objects[kind], patch)
         if kind == disruption_budget.PDB_KIND:
-            self.patched_limits.append(self.allows)
+            self.patched_limits.append(self.limit)
         return self.objects[kind]
 
     @property
-    def allows(self) -> Object:
+    def limit(self) -> Object:
         return {
             key: value
             for key, value in self.objects[disruption_budget.PDB_KIND]["spec"].items()
@@ -99,12 +99,12 @@ class Cluster:
         }
 
     @property
-    def closed(self) -> bool:
+    def is_blocked(self) -> bool:
         (pdb,) = parse_matching_pdbs([self.objects[disruption_budget.PDB_KIND]], LABELS)
         return pdb.evictions_blocked
 
 
-def build_context(cluster: Cluster, lines: list[str]) -> t.Any:
+def build_context(cluster: FakeKube, lines: list[str]) -> t.Any:
     return SimpleNamespace(
         kube=cluster,
         namespace="ns",
@@ -116,40 +116,42 @@ def build_context(cluster: Cluster, lines: list[str]) -> t.Any:
     )
 
 
-def run(cluster: Cluster, closes: bool = True) -> list[str]:
+def run_operation(cluster: FakeKube, blocks_evictions: bool = True) -> list[str]:
     """Run an operation that takes the Lease, and return its progress lines."""
     lines: list[str] = []
     ctx = build_context(cluster, lines)
-    with RunContext(ctx, "restart", blocks_evictions=closes) as lease:
+    with RunContext(ctx, "restart", blocks_evictions=blocks_evictions) as lease:
         lease.take_lease()
         if disruption_budget.PDB_KIND in cluster.objects and cluster.writable:
-            assert cluster.closed is closes
+            assert cluster.is_blocked is blocks_evictions
     return lines
 
 
 @pytest.mark.parametrize("limit", [{"maxUnavailable": 1}, {"maxUnavailable": "34%"}, {"minAvailable": 2}])
 def test_pdb_blocks_evictions_during_an_operation_and_is_restored_afterwards(limit: Object) -> None:
-    cluster = Cluster(limit)
-    assert run(cluster) == [] and cluster.allows == limit and not cluster.closed
+    cluster = FakeKube(limit)
+    assert run_operation(cluster) == [] and cluster.limit == limit and not cluster.is_blocked
 
 
 @pytest.mark.parametrize("closes", [True, False])
 def test_pdb_left_blocked_is_restored_by_the_next_operation(closes: bool) -> None:
-    cluster = Cluster({"minAvailable": 2})
+    cluster = FakeKube({"minAvailable": 2})
     disruption_budget.block_evictions(t.cast(t.Any, cluster), "ns", "pc")
-    assert cluster.closed and cluster.allows == {"minAvailable": "100%"}
-    run(cluster, closes)
-    assert not cluster.closed and cluster.allows == {"minAvailable": 2}
+    assert cluster.is_blocked and cluster.limit == {"minAvailable": "100%"}
+    run_operation(cluster, closes)
+    assert not cluster.is_blocked and cluster.limit == {"minAvailable": 2}
     assert cluster.patched_limits == [{"minAvailable": "100%"}, {"minAvailable": 2}], "the block had a gap"
 
 
-@pytest.mark.parametrize("closes", [True, False])
-def test_min_available_is_restored_after_an_earlier_release_switched_the_field(closes: bool) -> None:
-    cluster = Cluster({"maxUnavailable": 0})
+@pytest.mark.parametrize("blocks_evictions", [True, False])
+def test_min_available_is_restored_after_an_earlier_release_switched_the_field(
+    blocks_evictions: bool,
+) -> None:
+    cluster = FakeKube({"maxUnavailable": 0})
     annotations = {EVICTIONS_BLOCKED_ANNOTATION: '{"minAvailable": 2}'}
     cluster.objects[disruption_budget.PDB_KIND]["metadata"]["annotations"] = annotations
-    run(cluster, closes)
-    assert not cluster.closed and cluster.allows == {"minAvailable": 2}
+    run_operation(cluster, blocks_evictions)
+    assert not cluster.is_blocked and cluster.limit == {"minAvailable": 2}
 
 
 @pytest.mark.parametrize(
@@ -157,21 +159,21 @@ def test_min_available_is_restored_after_an_earlier_release_switched_the_field(c
     ["no table", "[]", "{}", '{"minAvailable": [2]}', '{"minAvailable": 2, "maxUnavailable": 1}'],
 )
 def test_pdb_with_a_damaged_annotation_is_reset_to_max_unavailable_one(annotation: str) -> None:
-    cluster = Cluster({"maxUnavailable": 0})
+    cluster = FakeKube({"maxUnavailable": 0})
     cluster.objects[disruption_budget.PDB_KIND]["metadata"]["annotations"] = {
         EVICTIONS_BLOCKED_ANNOTATION: annotation
     }
-    run(cluster, closes=False)
-    assert cluster.allows == {"maxUnavailable": 1}
+    run_operation(cluster, blocks_evictions=False)
+    assert cluster.limit == {"maxUnavailable": 1}
 
 
 def test_pdb_edited_during_the_operation_keeps_the_edited_limit() -> None:
-    cluster = Cluster({"maxUnavailable": 1})
+    cluster = FakeKube({"maxUnavailable": 1})
     with disruption_budget.block_evictions_temporarily(t.cast(t.Any, cluster), "ns", "pc", print):
         spec = {"maxUnavailable": None, "minAvailable": 2}
         cluster.merge_patch(disruption_budget.PDB_KIND, "ns", "pc", {"spec": spec})
-        assert not cluster.closed
-    assert cluster.allows == {"minAvailable": 2}
+        assert not cluster.is_blocked
+    assert cluster.limit == {"minAvailable": 2}
     assert (
         EVICTIONS_BLOCKED_ANNOTATION
         not in cluster.objects[disruption_budget.PDB_KIND]["metadata"]["annotations"]
@@ -179,26 +181,28 @@ def test_pdb_edited_during_the_operation_keeps_the_edited_limit() -> None:
 
 
 def test_run_that_lost_the_lease_leaves_the_pdb_blocked() -> None:
-    cluster = Cluster({"maxUnavailable": 1})
+    cluster = FakeKube({"maxUnavailable": 1})
     with disruption_budget.block_evictions_temporarily(
         t.cast(t.Any, cluster), "ns", "pc", print, has_lease=lambda: False
     ):
         pass
-    assert cluster.closed
+    assert cluster.is_blocked
 
 
 def test_failure_to_unblock_the_pdb_is_logged() -> None:
-    cluster, lines = Cluster({"maxUnavailable": 1}), list[str]()
+    cluster, lines = FakeKube({"maxUnavailable": 1}), list[str]()
     with disruption_budget.block_evictions_temporarily(t.cast(t.Any, cluster), "ns", "pc", lines.append):
         cluster.writable = False
     assert len(lines) == 1 and "may not patch poddisruptionbudgets" in lines[0]
-    assert lines != run(Cluster({"maxUnavailable": 1}, writable=False)), "must differ from a failure to block"
+    assert lines != run_operation(FakeKube({"maxUnavailable": 1}, writable=False)), (
+        "must differ from a failure to block"
+    )
 
 
 def test_failure_to_block_the_pdb_is_logged_and_does_not_stop_the_operation() -> None:
-    (line,) = run(Cluster({"maxUnavailable": 1}, writable=False))
+    (line,) = run_operation(FakeKube({"maxUnavailable": 1}, writable=False))
     assert "may not patch poddisruptionbudgets" in line
-    assert run(Cluster()) == [], "without a PodDisruptionBudget there is nothing to block"
+    assert run_operation(FakeKube()) == [], "without a PodDisruptionBudget there is nothing to block"
 
 
 def test_an_account_that_may_not_read_the_pdb_is_not_told_that_evictions_stay_blocked() -> None:
@@ -213,8 +217,8 @@ def test_an_account_that_may_not_read_the_pdb_is_not_told_that_evictions_stay_bl
     assert len(lines) == 1
 
 
-def build_blocked_cluster(*observations: t.Any) -> Cluster:
-    cluster = Cluster({"maxUnavailable": 1})
+def build_blocked_cluster(*observations: t.Any) -> FakeKube:
+    cluster = FakeKube({"maxUnavailable": 1})
     disruption_budget.block_evictions(t.cast(t.Any, cluster), "ns", "pc")
     cluster.observations = list(observations)
     return cluster
@@ -231,7 +235,7 @@ def test_an_inherited_block_stays_until_the_cluster_is_healthy(
     with run_context.run_with_lease(
         build_context(cluster, lines), "restart", blocks_evictions=blocks_evictions
     ):
-        assert cluster.closed
+        assert cluster.is_blocked
         if becomes_healthy:
             cluster.observations = [HEALTHY]
     assert cluster.patched_limits == [{"maxUnavailable": 0}] + [{"maxUnavailable": 1}] * becomes_healthy
@@ -239,10 +243,10 @@ def test_an_inherited_block_stays_until_the_cluster_is_healthy(
 
 
 def test_a_run_lifts_its_own_block_without_a_health_check():
-    cluster = Cluster({"maxUnavailable": 1})
+    cluster = FakeKube({"maxUnavailable": 1})
     cluster.observations = [AssertionError("the cluster was observed")]
-    run(cluster)
-    assert not cluster.closed
+    run_operation(cluster)
+    assert not cluster.is_blocked
 
 
 @pytest.mark.parametrize("replicas, stays_blocked", [(0, False), (3, True)])
@@ -250,12 +254,14 @@ def test_a_hibernated_cluster_needs_no_block_but_a_waking_cluster_does(replicas,
     sts = replace(HEALTHY.sts, replicas=replicas, annotations={HIBERNATION_ANNOTATION: "{}"})
     cluster = build_blocked_cluster(replace(HEALTHY, sts=sts, members=HEALTHY.members[:replicas]))
     assert run_context.lift_block_of_killed_run(build_context(cluster, []), "deploy", 0) is not stays_blocked
-    assert cluster.closed is stays_blocked
+    assert cluster.is_blocked is stays_blocked
 
 
 def test_the_block_is_lifted_when_the_member_returns_and_a_second_run_takes_no_lease():
     cluster = build_blocked_cluster(MEMBER_STARTING, MEMBER_STARTING, HEALTHY)
-    assert run_context.lift_block_of_killed_run(build_context(cluster, []), "deploy") and not cluster.closed
+    assert (
+        run_context.lift_block_of_killed_run(build_context(cluster, []), "deploy") and not cluster.is_blocked
+    )
     del cluster.objects["Lease"]
     assert run_context.lift_block_of_killed_run(build_context(cluster, []), "deploy")
     assert "Lease" not in cluster.objects
@@ -263,4 +269,4 @@ def test_the_block_is_lifted_when_the_member_returns_and_a_second_run_takes_no_l
 
 def test_a_run_without_the_lease_lifts_no_block():
     cluster = build_blocked_cluster(HEALTHY)
-    assert not RunContext(build_context(cluster, []), "restart").lift_inherited_block() and cluster.closed
+    assert not RunContext(build_context(cluster, []), "restart").lift_inherited_block() and cluster.is_blocked

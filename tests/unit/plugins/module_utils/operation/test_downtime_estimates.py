@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import downtime_estimates
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from ..cluster.test_evaluation import pod
+from ..cluster.test_evaluation import build_running_pod
 
 INITIAL_ESTIMATE_MS = 2200
 
@@ -134,7 +134,10 @@ FIRST_UPDATE_CASES: list[tuple[str, str, list[int | None], int, float]] = [
 def test_first_downtime_forecast_uses_the_setup_time_of_the_existing_pods(
     profile: str, setup_seconds: list[int | None], expected: int, tolerance: float
 ) -> None:
-    pods = [replace(pod(n), sandbox_setup_seconds=seconds) for n, seconds in enumerate(setup_seconds)]
+    pods = [
+        replace(build_running_pod(n), sandbox_setup_seconds=seconds)
+        for n, seconds in enumerate(setup_seconds)
+    ]
     assert (
         abs(
             downtime_estimates.estimate_restart_downtime_ms(
@@ -160,7 +163,7 @@ def test_slow_member_startup_raises_the_downtime_estimate_and_outliers_do_not(
     seconds: list[int | None], expected: int
 ) -> None:
     pods = [
-        replace(pod(n), sandbox_setup_seconds=1, seconds_to_ready=ready_seconds)
+        replace(build_running_pod(n), sandbox_setup_seconds=1, seconds_to_ready=ready_seconds)
         for n, ready_seconds in enumerate(seconds)
     ]
     assert (

@@ -20,7 +20,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.
 
 from tests.messages import mentions
 
-from ..membership.looks import describe, look, silent, thing, well
+from ..membership.looks import (
+    build_healthy_member,
+    build_owned_object,
+    build_silent_member,
+    build_step_state,
+    describe,
+)
 
 ORDINALS = range(1, 4)
 RECORD = pvc_findings.build_pvc_bindings_annotation(
@@ -29,18 +35,20 @@ RECORD = pvc_findings.build_pvc_bindings_annotation(
 
 
 def build_down_state(**overrides: t.Any) -> StepState:
-    return look(instead=map(silent, ORDINALS), noted=RECORD, **overrides)
+    return build_step_state(
+        member_overrides=map(build_silent_member, ORDINALS), sts_annotations=RECORD, **overrides
+    )
 
 
 def build_recreated_pvcs(*ordinals: int) -> list[Object]:
     return [
-        thing(PVC_KIND, f"data-pc-{i}", spec={"volumeName": "new"}, status={"phase": "Bound"})
+        build_owned_object(PVC_KIND, f"data-pc-{i}", spec={"volumeName": "new"}, status={"phase": "Bound"})
         for i in ordinals
     ]
 
 
 def build_terminating_pvcs(ordinal):
-    pvc = look().find_pvc(ordinal)
+    pvc = build_step_state().find_pvc(ordinal)
     return [{**pvc, "metadata": {**pvc["metadata"], "deletionTimestamp": "2026-11-20T12:00:00Z"}}]
 
 
@@ -63,7 +71,8 @@ CASES: dict[str, tuple[StepState, list[int], list[int], list[int], str]] = {
     ),
     "the lost member is blocked before another can start": (
         build_down_state(
-            gone=["data-pc-1", "pv-1"], more=[thing(PVC_KIND, "data-pc-2", spec={"volumeName": "pv-2"})]
+            gone=["data-pc-1", "pv-1"],
+            more=[build_owned_object(PVC_KIND, "data-pc-2", spec={"volumeName": "pv-2"})],
         ),
         [],
         [1],
@@ -92,31 +101,41 @@ CASES: dict[str, tuple[StepState, list[int], list[int], list[int], str]] = {
         "Patch StatefulSet replicas=0",
     ),
     "two members are declared lost": (build_down_state(), [1, 2], [1, 2], [], "Done"),
-    "two responding members are declared lost": (look(noted=RECORD), [1, 2], [], [], "Done"),
+    "two responding members are declared lost": (
+        build_step_state(sts_annotations=RECORD),
+        [1, 2],
+        [],
+        [],
+        "Done",
+    ),
     "all members are declared lost": (build_down_state(), [1, 2, 3], [1, 2, 3], [], "Hold no_survivor"),
     "most PVCs are new but the cluster serves": (
-        look(noted=RECORD, more=build_recreated_pvcs(2, 3)),
+        build_step_state(sts_annotations=RECORD, extra_objects=build_recreated_pvcs(2, 3)),
         [],
         [2, 3],
         [],
         "Hold quorum_lives",
     ),
     "the quorum depends on the member with a new PVC": (
-        look(noted=RECORD, more=build_recreated_pvcs(2), instead=[silent(3)]),
+        build_step_state(
+            sts_annotations=RECORD,
+            extra_objects=build_recreated_pvcs(2),
+            member_overrides=[build_silent_member(3)],
+        ),
         [],
         [2],
         [],
         "Hold would_break_quorum",
     ),
     "one member formed its own raft cluster": (
-        look(leaders="222", instead=[well(1, voters=1)]),
+        build_step_state(leaders="222", member_overrides=[build_healthy_member(1, voters=1)]),
         [],
         [1],
         [],
         f"Patch {BLOCKED_PVC}",
     ),
     "a PVC is not recorded and its member is down": (
-        look(instead=[silent(1)], gone=["pc-1"]),
+        build_step_state(member_overrides=[build_silent_member(1)], missing_objects=["pc-1"]),
         [],
         [],
         [],
@@ -143,7 +162,7 @@ def test_recovery_identifies_lost_members_and_released_volumes_and_chooses_its_f
 
 
 def test_recovery_stops_when_the_requested_replica_count_differs_from_the_cluster() -> None:
-    state = look(noted=RECORD)
+    state = build_step_state(sts_annotations=RECORD)
     action = decide_next_recovery_action(
         state, diagnosis.assess_volume_loss(state, diagnosis.find_member_ordinals(state, 5), []), []
     )
@@ -158,12 +177,14 @@ def test_recovery_plan_that_only_rebinds_volumes_also_reports_the_loss_that_foll
 
 def test_recovery_that_was_killed_after_rebinding_the_last_pvc_is_resumed():
     def assess_after_rebinding(*instead):
-        pvcs = [member.pvc for member in look().observation.members]
+        pvcs = [member.pvc for member in build_step_state().observation.members]
         bindings = {pvc.name: pvc_findings.PvcBinding("deleted", pvc.volume) for pvc in pvcs}
-        state = look(instead=instead, noted=pvc_findings.build_pvc_bindings_annotation({}, bindings))
+        state = build_step_state(
+            member_overrides=instead, sts_annotations=pvc_findings.build_pvc_bindings_annotation({}, bindings)
+        )
         return state, diagnosis.assess_volume_loss(state, ORDINALS, [])
 
-    starting, healthy = assess_after_rebinding(silent(3)), assess_after_rebinding()
+    starting, healthy = assess_after_rebinding(build_silent_member(3)), assess_after_rebinding()
     assert mentions(diagnosis.format_plan_lines(*starting)[-1], "data-pc-3")
     assert "Wait" in describe(decide_next_recovery_action(*starting, []))
     assert mentions(diagnosis.format_plan_lines(*healthy)[-1], "data-pc-3")

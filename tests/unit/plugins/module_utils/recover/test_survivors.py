@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ..membership.looks import PROFILE, addresses, view
+from ..membership.looks import PROFILE, build_group_view, build_raft_addresses
 
 GROUP = PROFILE.kv_raft_group
 BACKUP = {
@@ -29,7 +29,7 @@ BACKUP = {
 def build_survivor(
     ordinal: int, applied: int, last: int = 0, records: int = 50, **view_fields: t.Any
 ) -> SurvivingMember:
-    raft_view = view(ordinal, applied=applied, last_log=last or applied, **view_fields)
+    raft_view = build_group_view(ordinal, applied=applied, last_log=last or applied, **view_fields)
     return SurvivingMember(ordinal, {GROUP: raft_view}, {"k": [records, "sum"]})
 
 
@@ -68,7 +68,7 @@ def test_chosen_survivor_has_the_highest_last_log_index_of_all_survivors(logs: l
 
 
 def test_survivor_with_other_voters_or_addresses_is_reported_as_a_membership_mismatch() -> None:
-    expected_addresses = {str(i): address for i, address in addresses(3).items()}
+    expected_addresses = {str(i): address for i, address in build_raft_addresses(3).items()}
     assert not survivors.describe_raft_membership_mismatch(build_survivor(1, 9), expected_addresses)
     assert survivors.describe_raft_membership_mismatch(build_survivor(1, 9, voters=1), expected_addresses)
     assert survivors.describe_raft_membership_mismatch(

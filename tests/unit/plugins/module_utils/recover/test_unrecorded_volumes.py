@@ -18,19 +18,21 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.recover 
     unrecorded_volumes,
 )
 
-from ..membership.looks import look, silent, thing
+from ..membership.looks import build_owned_object, build_silent_member, build_step_state
 
 ORDINALS = range(1, 4)
 RECORD = pvc_findings.build_pvc_bindings_annotation(
     {}, {f"data-pc-{i}": pvc_findings.PvcBinding(f"claim-{i}", f"pv-{i}") for i in ORDINALS}
 )
 OLD_VOLUMES = ["pv-1", "pv-2", "pv-3"]
-DOWN = [silent(ordinal) for ordinal in ORDINALS]
+DOWN = [build_silent_member(ordinal) for ordinal in ORDINALS]
 
 
 def build_new_pvcs(*ordinals: int, phase: str = "Bound", **spec: t.Any) -> list[Object]:
     return [
-        thing(PVC_KIND, f"data-pc-{ordinal}", spec={"volumeName": "new", **spec}, status={"phase": phase})
+        build_owned_object(
+            PVC_KIND, f"data-pc-{ordinal}", spec={"volumeName": "new", **spec}, status={"phase": phase}
+        )
         for ordinal in ordinals
     ]
 
@@ -38,18 +40,53 @@ def build_new_pvcs(*ordinals: int, phase: str = "Bound", **spec: t.Any) -> list[
 RESTORED, RECREATED = build_new_pvcs(*ORDINALS, dataSource={"name": "snapshot"}), build_new_pvcs(*ORDINALS)
 # state, the ordinals in pc_lost, and whether the user is asked to vouch for the volumes
 CASES: dict[str, tuple[StepState, list[int], bool]] = {
-    "restored and serving": (look(noted=RECORD, more=RESTORED, gone=OLD_VOLUMES), [], True),
-    "restored, and the old volumes exist": (look(noted=RECORD, more=RESTORED), [], True),
-    "restored and not started": (look(noted=RECORD, more=RESTORED, gone=OLD_VOLUMES, instead=DOWN), [], True),
-    "restored and declared lost": (look(noted=RECORD, more=RESTORED, instead=DOWN), [1, 2, 3], False),
-    "of unknown origin and serving": (look(noted=RECORD, more=RECREATED, gone=OLD_VOLUMES), [], True),
-    "recreated empty, and the old volumes exist": (look(noted=RECORD, more=RECREATED), [], False),
-    "recreated empty and down": (
-        look(noted=RECORD, more=RECREATED, gone=OLD_VOLUMES, instead=DOWN),
+    "restored and serving": (
+        build_step_state(sts_annotations=RECORD, extra_objects=RESTORED, missing_objects=OLD_VOLUMES),
+        [],
+        True,
+    ),
+    "restored, and the old volumes exist": (
+        build_step_state(sts_annotations=RECORD, extra_objects=RESTORED),
+        [],
+        True,
+    ),
+    "restored and not started": (
+        build_step_state(
+            sts_annotations=RECORD, extra_objects=RESTORED, missing_objects=OLD_VOLUMES, member_overrides=DOWN
+        ),
+        [],
+        True,
+    ),
+    "restored and declared lost": (
+        build_step_state(sts_annotations=RECORD, extra_objects=RESTORED, member_overrides=DOWN),
+        [1, 2, 3],
+        False,
+    ),
+    "of unknown origin and serving": (
+        build_step_state(sts_annotations=RECORD, extra_objects=RECREATED, missing_objects=OLD_VOLUMES),
+        [],
+        True,
+    ),
+    "recreated empty, and the old volumes exist": (
+        build_step_state(sts_annotations=RECORD, extra_objects=RECREATED),
         [],
         False,
     ),
-    "a majority is recorded": (look(noted=RECORD, more=RESTORED[:1]), [], False),
+    "recreated empty and down": (
+        build_step_state(
+            sts_annotations=RECORD,
+            extra_objects=RECREATED,
+            missing_objects=OLD_VOLUMES,
+            member_overrides=DOWN,
+        ),
+        [],
+        False,
+    ),
+    "a majority is recorded": (
+        build_step_state(sts_annotations=RECORD, extra_objects=RESTORED[:1]),
+        [],
+        False,
+    ),
 }
 
 
@@ -64,7 +101,11 @@ def test_recovery_asks_the_user_to_confirm_unrecorded_volumes_that_may_be_intact
 
 
 def test_a_cluster_that_serves_without_usable_pvcs_is_not_advised_a_restore() -> None:
-    state = look(noted=RECORD, more=build_new_pvcs(*ORDINALS, phase="Lost"), gone=OLD_VOLUMES)
+    state = build_step_state(
+        sts_annotations=RECORD,
+        extra_objects=build_new_pvcs(*ORDINALS, phase="Lost"),
+        missing_objects=OLD_VOLUMES,
+    )
     (reason,) = [
         reason
         for reason in diagnosis.check_preconditions(state, diagnosis.assess_volume_loss(state, ORDINALS, []))

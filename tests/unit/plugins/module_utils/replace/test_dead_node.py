@@ -25,14 +25,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import dead_node
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 
-from ..cluster.test_evaluation import recorded
-from ..cluster.test_scheduling import Object, pod, volume
-from ..nodes.test_outage import around
+from ..cluster.test_evaluation import load_recorded_observation
+from ..cluster.test_scheduling import Object, build_pinned_volume, build_pod_on_node
+from ..nodes.test_outage import build_zone_layout
 
-GOAL = dead_node.DeadNodeOptions(3, "n2", stable_seconds=5)
+OPTIONS = dead_node.DeadNodeOptions(3, "n2", stable_seconds=5)
 
 
-def look(
+def build_state(
     ready: str = "Unknown",
     tainted: bool = False,
     probe_error: str = "no_answer",
@@ -47,14 +47,14 @@ def look(
 
     :param probe_error: why the member does not answer; empty if the member answers.
     """
-    layout = around("abc", "012")._replace(
-        volumes={3: volume(HOSTNAME_LABEL, "n2") if local else {"spec": {}}}
+    layout = build_zone_layout("abc", "012")._replace(
+        volumes={3: build_pinned_volume(HOSTNAME_LABEL, "n2") if local else {"spec": {}}}
     )
     node = layout.nodes["n2"]
     node["status"]["conditions"][0]["status"] = ready
     node["spec"]["taints"] = [{"key": OUT_OF_SERVICE_TAINT, "effect": "NoExecute"}] if tainted else []
 
-    observed = recorded("whole")
+    observed = load_recorded_observation("whole")
     *others, m = observed.members
     assert m.pod
     m = replace(m, pod=replace(m.pod, node=member_node, terminating=terminating, problem_code=problem_code))
@@ -66,7 +66,12 @@ def look(
         healthy_seconds_by_ordinal={} if healthy_seconds is None else {3: healthy_seconds},
     )
     return dead_node.DeadNodeState(
-        observed, evaluate_health(observed, HealthLimits()), layout, pod(), stability, silent_seconds
+        observed,
+        evaluate_health(observed, HealthLimits()),
+        layout,
+        build_pod_on_node(),
+        stability,
+        silent_seconds,
     )
 
 
@@ -96,19 +101,19 @@ CASES: dict[str, tuple[Object, t.Any]] = {
 
 @pytest.mark.parametrize("overrides, expected", CASES.values(), ids=CASES)
 def test_dead_node_evacuation_chooses_the_expected_next_action(overrides: Object, expected: t.Any) -> None:
-    action = dead_node.decide_next_evacuation_action(look(**overrides), GOAL)
+    action = dead_node.decide_next_evacuation_action(build_state(**overrides), OPTIONS)
     assert expected in ((action.reasons[0].code,) if isinstance(action, Hold) else (action, type(action)))
 
 
 def test_cordoned_nodes_fail_the_evacuation_checks_instead_of_discarding_the_volume() -> None:
-    state = look()
+    state = build_state()
     for node in state.topology.nodes.values():
         node["spec"]["unschedulable"] = True
-    assert dead_node.can_keep_volume(state, GOAL) and dead_node.check_preconditions(state, GOAL)
+    assert dead_node.can_keep_volume(state, OPTIONS) and dead_node.check_preconditions(state, OPTIONS)
 
 
 def test_evacuation_continues_if_the_node_is_deleted_but_does_not_start_without_the_node() -> None:
-    state, options = look(**MOVED, healthy_seconds=5), replace(GOAL, node="deleted")
+    state, options = build_state(**MOVED, healthy_seconds=5), replace(OPTIONS, node="deleted")
     assert dead_node.decide_next_evacuation_action(state, options) == dead_node.Done(
         kept_volume=True
     ) and dead_node.check_preconditions(state, options)

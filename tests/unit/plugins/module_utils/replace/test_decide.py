@@ -87,21 +87,30 @@ from ansible_collections.robustmq.placement_center.plugins.modules import pc_rep
 
 from tests.messages import are_distinct, mentions
 
-from ..cluster.test_evaluation import LIMITS, SILENT, observation
-from ..cluster.test_evaluation import claim as bound
-from ..cluster.test_evaluation import pod as running
+from ..cluster.test_evaluation import (
+    LIMITS,
+    PORT_CLOSED,
+    build_bound_pvc,
+    build_cluster_observation,
+    build_running_pod,
+)
 
 OK = ProbeResult(True)
-ALL_VOTERS, TWO = frozenset({1, 2, 3}), frozenset({1, 3})
-LIVE = {"spec": {"volumeClaimTemplates": [{"metadata": {"name": "data"}}]}}
-GOAL = ReplaceOptions(1, stable_seconds=3, step_timeout=60, stuck_timeout=5, health_limits=LIMITS)
-OLD = replace(bound(1), uid="old", resource_version="7", finalizers=("kubernetes.io/pvc-protection",))
-PVC_WITH_FINALIZER = replace(OLD, finalizers=(*OLD.finalizers, REPLACING_FINALIZER))
-GOING = replace(PVC_WITH_FINALIZER, terminating=True)
-GUARDED = replace(OLD, finalizers=(*OLD.finalizers, GUARD_FINALIZER), terminating=True)
-NEW = replace(OLD, uid="new", volume="pv-new")
+ALL_VOTERS, OTHER_VOTERS = frozenset({1, 2, 3}), frozenset({1, 3})
+STATEFULSET = {"spec": {"volumeClaimTemplates": [{"metadata": {"name": "data"}}]}}
+REPLACE_OPTIONS = ReplaceOptions(1, stable_seconds=3, step_timeout=60, stuck_timeout=5, health_limits=LIMITS)
+OLD_PVC = replace(
+    build_bound_pvc(1), uid="old", resource_version="7", finalizers=("kubernetes.io/pvc-protection",)
+)
+PVC_WITH_FINALIZER = replace(OLD_PVC, finalizers=(*OLD_PVC.finalizers, REPLACING_FINALIZER))
+TERMINATING_PVC = replace(PVC_WITH_FINALIZER, terminating=True)
+GUARDED_PVC = replace(OLD_PVC, finalizers=(*OLD_PVC.finalizers, GUARD_FINALIZER), terminating=True)
+NEW_PVC = replace(OLD_PVC, uid="new", volume="pv-new")
 CRASHING_POD = replace(
-    running(1, ready=False), problem_code="pod_crashing", message="CrashLoopBackOff", container_running=False
+    build_running_pod(1, ready=False),
+    problem_code="pod_crashing",
+    message="CrashLoopBackOff",
+    container_running=False,
 )
 RETAIN_PV, DELETE_PV = (
     PersistentVolumeView("Bound", "Retain", "ebs", "old", resource_version="3"),
@@ -129,25 +138,27 @@ def build_view(
     return replace(default, **overrides)
 
 
-def member(
+def build_member(
     ordinal: int, raft: dict[str, RaftGroupView] | None, pod: Pod | None = None, pvc: Pvc | None = None
 ) -> Member:
-    answer = OK if raft else SILENT
-    return Member(ordinal, ordinal + 1, pod, pvc, answer, answer, raft, ProbeResult(None) if raft else SILENT)
+    answer = OK if raft else PORT_CLOSED
+    return Member(
+        ordinal, ordinal + 1, pod, pvc, answer, answer, raft, ProbeResult(None) if raft else PORT_CLOSED
+    )
 
 
-def seen(
+def observe_cluster(
     raft: dict[str, RaftGroupView] | None = None,
     pod: Pod | None = CRASHING_POD,
-    pvc: Pvc | None = OLD,
+    pvc: Pvc | None = OLD_PVC,
     record: ReplacementRecord | None = None,
     voters: frozenset[int] = ALL_VOTERS,
     leaders: tuple[int, ...] = (1,),
 ) -> Observation:
     """Return an observation in which members 0 and 2 serve, and the arguments describe member 1."""
     views = {i: {f"g{n}": build_view(i, leader, voters) for n, leader in enumerate(leaders)} for i in (1, 3)}
-    others = [member(o, views[o + 1], running(o), bound(o)) for o in (0, 2)]
-    observed = observation([others[0], member(1, raft, pod, pvc), others[1]])
+    others = [build_member(o, views[o + 1], build_running_pod(o), build_bound_pvc(o)) for o in (0, 2)]
+    observed = build_cluster_observation([others[0], build_member(1, raft, pod, pvc), others[1]])
     sts_annotations = (
         build_replacement_annotation_patch("", record)["metadata"]["annotations"] if record else {}
     )
@@ -156,13 +167,13 @@ def seen(
     )
 
 
-def look(
+def build_state(
     observed: Observation | None = None,
     volume: PersistentVolumeView | Reason | None = RETAIN_PV,
     history: RunHistory | None = None,
     **overrides: t.Any,
 ) -> ReplaceState:
-    observed = observed or seen()
+    observed = observed or observe_cluster()
     history = history or RunHistory(model.Stability(observed_at=0.0, healthy_seconds=10.0))
     return ReplaceState(
         observed,
@@ -173,227 +184,319 @@ def look(
     )
 
 
-def waited(seconds: float, **overrides: t.Any) -> RunHistory:
+def build_stalled_history(seconds: float, **overrides: t.Any) -> RunHistory:
     return RunHistory(
         model.Stability(observed_at=0.0, stall=StallTracker(stalled_seconds=seconds), healthy_seconds=10.0),
         **overrides,
     )
 
 
-def note(phase: str, pvc_uid: str = "old") -> ReplacementRecord:
+def build_record(phase: str, pvc_uid: str = "old") -> ReplacementRecord:
     return ReplacementRecord(1, pvc_uid, ("pv-1",), phase, node=CRASHING_POD.node)
 
 
-def code(action: Action) -> str:
+def get_reason_code(action: Action) -> str:
     return action.reasons[0].code if isinstance(action, (Wait, Hold)) else ""
 
 
 def split_leaders(observed: Observation) -> Observation:
-    return replace(observed, members=seen(leaders=(1, 3)).members)
+    return replace(observed, members=observe_cluster(leaders=(1, 3)).members)
 
 
-SERVES = {"g0": build_view(2)}
+SERVING_RAFT = {"g0": build_view(2)}
 EMPTY_RAFT = {
     "g0": build_view(2, voters=frozenset(), nodes={}, applied=None, last_log=None, leader=1, state="Learner")
 }
-STOPPED = {"pod": None, "pvc": GOING}
-JOINED = {"pod": running(1), "pvc": NEW, "record": note(PHASE_RELEASED)}
+STOPPED = {"pod": None, "pvc": TERMINATING_PVC}
+JOINED = {"pod": build_running_pod(1), "pvc": NEW_PVC, "record": build_record(PHASE_RELEASED)}
 HALF_JOINED_RAFT: dict[str, RaftGroupView] = {"g0": build_view(2), "g1": EMPTY_RAFT["g0"]}
 
 
 def observe_half_joined() -> Observation:
     """Return an observation in which member 1 is a voter of the first group and unknown to the second."""
-    observed = seen(HALF_JOINED_RAFT, leaders=(1, 1), **JOINED)
+    observed = observe_cluster(HALF_JOINED_RAFT, leaders=(1, 1), **JOINED)
     for m in observed.members:
         if m.ordinal != 1 and m.raft:
-            t.cast(dict[str, RaftGroupView], m.raft)["g1"] = build_view(m.id, 1, TWO)
+            t.cast(dict[str, RaftGroupView], m.raft)["g1"] = build_view(m.id, 1, OTHER_VOTERS)
     return observed
 
 
 ACTION_CASES: list[tuple[str, ReplaceState, type, str]] = [
-    ("no StatefulSet", look(replace(seen(), sts=None)), Hold, "set_missing"),
-    ("no such member", look(replace(seen(), members=seen().members[:1])), Hold, "ordinal_unknown"),
-    ("a lost volume starts the replacement", look(), SaveReplacementRecord, ""),
-    ("a member that serves is left alone", look(seen(SERVES, running(1))), Hold, "nothing_to_replace"),
+    ("no StatefulSet", build_state(replace(observe_cluster(), sts=None)), Hold, "set_missing"),
+    (
+        "no such member",
+        build_state(replace(observe_cluster(), members=observe_cluster().members[:1])),
+        Hold,
+        "ordinal_unknown",
+    ),
+    ("a lost volume starts the replacement", build_state(), SaveReplacementRecord, ""),
+    (
+        "a member that serves is left alone",
+        build_state(observe_cluster(SERVING_RAFT, build_running_pod(1))),
+        Hold,
+        "nothing_to_replace",
+    ),
     (
         "a member with a missing image is left alone",
-        look(seen(pod=replace(CRASHING_POD, problem_code="pod_image"))),
+        build_state(observe_cluster(pod=replace(CRASHING_POD, problem_code="pod_image"))),
         Hold,
         "pod_image",
     ),
-    ("leaders on different members block the start", look(seen(leaders=(1, 3))), Hold, "join_blocked"),
+    (
+        "leaders on different members block the start",
+        build_state(observe_cluster(leaders=(1, 3))),
+        Hold,
+        "join_blocked",
+    ),
     (
         "the member leads one of two groups",
-        look(seen({"g0": build_view(2, 2), "g1": build_view(2)}, running(1), leaders=(2, 1))),
+        build_state(
+            observe_cluster(
+                {"g0": build_view(2, 2), "g1": build_view(2)}, build_running_pod(1), leaders=(2, 1)
+            )
+        ),
         Hold,
         "member_leads",
     ),
     (
         "a member that is unschedulable with its volume gets a new volume",
-        look(
-            replace(seen(), unschedulable_reasons={1: "node n has the taint node.kubernetes.io/unreachable"})
+        build_state(
+            replace(
+                observe_cluster(),
+                unschedulable_reasons={1: "node n has the taint node.kubernetes.io/unreachable"},
+            )
         ),
         SaveReplacementRecord,
         "",
     ),
     (
         "another pod that mounts the PVC blocks the start",
-        look(seen(pvc=replace(OLD, mounts=(PvcMount("reads", "n", None, read_only=True),)))),
+        build_state(
+            observe_cluster(pvc=replace(OLD_PVC, mounts=(PvcMount("reads", "n", None, read_only=True),)))
+        ),
         Hold,
         "claim_shared",
     ),
     (
         "no quorum without the member",
-        look(replace(seen(), members=(seen().members[0], *seen().members[1:2]))),
+        build_state(
+            replace(
+                observe_cluster(), members=(observe_cluster().members[0], *observe_cluster().members[1:2])
+            )
+        ),
         Hold,
         "would_break_quorum",
     ),
     (
         "another member is being replaced",
-        look(seen(record=ReplacementRecord(2, "x", (), PHASE_HELD))),
+        build_state(observe_cluster(record=ReplacementRecord(2, "x", (), PHASE_HELD))),
         Hold,
         "replacement_unfinished",
     ),
     (
         "an unreadable annotation",
-        look(
-            replace(seen(), sts=replace(t.cast(t.Any, seen().sts), annotations={REPLACING_ANNOTATION: "?"}))
+        build_state(
+            replace(
+                observe_cluster(),
+                sts=replace(t.cast(t.Any, observe_cluster().sts), annotations={REPLACING_ANNOTATION: "?"}),
+            )
         ),
         Hold,
         "replacement_unfinished",
     ),
-    ("the PV is retained first", look(seen(record=note(PHASE_HELD)), DELETE_PV), RetainVolume, ""),
+    (
+        "the PV is retained first",
+        build_state(observe_cluster(record=build_record(PHASE_HELD)), DELETE_PV),
+        RetainVolume,
+        "",
+    ),
     (
         "the PV cannot be read",
-        look(seen(record=note(PHASE_HELD)), Reason("forbidden", "no")),
+        build_state(observe_cluster(record=build_record(PHASE_HELD)), Reason("forbidden", "no")),
         Hold,
         "forbidden",
     ),
-    ("the finalizer is added to the PVC", look(seen(record=note(PHASE_HELD))), AddFinalizer, ""),
-    ("a missing PV need not be retained", look(seen(record=note(PHASE_HELD)), None), AddFinalizer, ""),
+    (
+        "the finalizer is added to the PVC",
+        build_state(observe_cluster(record=build_record(PHASE_HELD))),
+        AddFinalizer,
+        "",
+    ),
+    (
+        "a missing PV need not be retained",
+        build_state(observe_cluster(record=build_record(PHASE_HELD)), None),
+        AddFinalizer,
+        "",
+    ),
     (
         "the PVC is deleted once it has the finalizer",
-        look(seen(pvc=PVC_WITH_FINALIZER, record=note(PHASE_HELD))),
+        build_state(observe_cluster(pvc=PVC_WITH_FINALIZER, record=build_record(PHASE_HELD))),
         DeleteMemberPvc,
         "",
     ),
     (
         "the pod is stopped once the PVC is Terminating",
-        look(seen(pvc=GOING, record=note(PHASE_HELD))),
+        build_state(observe_cluster(pvc=TERMINATING_PVC, record=build_record(PHASE_HELD))),
         StopMember,
         "",
     ),
     (
         "a terminating pod is awaited",
-        look(seen(pod=replace(CRASHING_POD, terminating=True), pvc=GOING, record=note(PHASE_HELD))),
+        build_state(
+            observe_cluster(
+                pod=replace(CRASHING_POD, terminating=True),
+                pvc=TERMINATING_PVC,
+                record=build_record(PHASE_HELD),
+            )
+        ),
         Wait,
         "pod_terminating",
     ),
     (
         "waiting for a terminating pod times out",
-        look(
-            seen(pod=replace(CRASHING_POD, terminating=True), pvc=GOING, record=note(PHASE_HELD)),
-            history=waited(61),
+        build_state(
+            observe_cluster(
+                pod=replace(CRASHING_POD, terminating=True),
+                pvc=TERMINATING_PVC,
+                record=build_record(PHASE_HELD),
+            ),
+            history=build_stalled_history(61),
         ),
         Hold,
         "step_timeout",
     ),
-    ("the stopped member leaves raft", look(seen(record=note(PHASE_HELD), **STOPPED)), LeaveRaftGroups, ""),
+    (
+        "the stopped member leaves raft",
+        build_state(observe_cluster(record=build_record(PHASE_HELD), **STOPPED)),
+        LeaveRaftGroups,
+        "",
+    ),
     (
         "a rejected leave request times out",
-        look(seen(record=note(PHASE_HELD), **STOPPED), history=waited(61, last_call_error="no")),
+        build_state(
+            observe_cluster(record=build_record(PHASE_HELD), **STOPPED),
+            history=build_stalled_history(61, last_call_error="no"),
+        ),
         Hold,
         "step_timeout",
     ),
     (
         "leaders that split during the replacement are awaited",
-        look(split_leaders(seen(record=note(PHASE_HELD), **STOPPED))),
+        build_state(split_leaders(observe_cluster(record=build_record(PHASE_HELD), **STOPPED))),
         Wait,
         "join_blocked",
     ),
     (
         "leaders that stay split stop the run",
-        look(split_leaders(seen(record=note(PHASE_HELD), **STOPPED)), history=waited(6)),
+        build_state(
+            split_leaders(observe_cluster(record=build_record(PHASE_HELD), **STOPPED)),
+            history=build_stalled_history(6),
+        ),
         Hold,
         "join_blocked",
     ),
     (
         "the member has left raft",
-        look(seen(record=note(PHASE_HELD), voters=TWO, **STOPPED)),
+        build_state(observe_cluster(record=build_record(PHASE_HELD), voters=OTHER_VOTERS, **STOPPED)),
         SaveReplacementRecord,
         "",
     ),
     (
         "the finalizer is removed after the member has left",
-        look(seen(record=note(PHASE_LEFT), voters=TWO, **STOPPED)),
+        build_state(observe_cluster(record=build_record(PHASE_LEFT), voters=OTHER_VOTERS, **STOPPED)),
         RemoveFinalizer,
         "",
     ),
     (
         "guarded PVC deleted externally, no pod: the member leaves at once",
-        look(seen(pod=None, pvc=GUARDED, record=note(PHASE_HELD))),
+        build_state(observe_cluster(pod=None, pvc=GUARDED_PVC, record=build_record(PHASE_HELD))),
         LeaveRaftGroups,
         "",
     ),
     (
         "guarded PVC deleted externally: the pod is stopped first",
-        look(seen(pvc=GUARDED, record=note(PHASE_HELD))),
+        build_state(observe_cluster(pvc=GUARDED_PVC, record=build_record(PHASE_HELD))),
         StopMember,
         "",
     ),
     (
         "the guard finalizer is removed after the member has left",
-        look(seen(pod=None, pvc=GUARDED, record=note(PHASE_LEFT), voters=TWO)),
+        build_state(
+            observe_cluster(pod=None, pvc=GUARDED_PVC, record=build_record(PHASE_LEFT), voters=OTHER_VOTERS)
+        ),
         RemoveFinalizer,
         "",
     ),
     (
         "the finalizer stays while leaders are split",
-        look(split_leaders(seen(record=note(PHASE_LEFT), voters=TWO, **STOPPED))),
+        build_state(
+            split_leaders(observe_cluster(record=build_record(PHASE_LEFT), voters=OTHER_VOTERS, **STOPPED))
+        ),
         Wait,
         "join_blocked",
     ),
     (
         "the finalizer stays while the member votes",
-        look(seen(record=note(PHASE_LEFT), **STOPPED)),
+        build_state(observe_cluster(record=build_record(PHASE_LEFT), **STOPPED)),
         SaveReplacementRecord,
         "",
     ),
     (
         "a pod that was recreated meanwhile is stopped first",
-        look(seen(pvc=GOING, record=note(PHASE_LEFT), voters=TWO)),
+        build_state(
+            observe_cluster(pvc=TERMINATING_PVC, record=build_record(PHASE_LEFT), voters=OTHER_VOTERS)
+        ),
         StopMember,
         "",
     ),
     (
         "a foreign finalizer is awaited",
-        look(seen(pod=None, pvc=replace(GOING, finalizers=("other",)), record=note(PHASE_LEFT), voters=TWO)),
+        build_state(
+            observe_cluster(
+                pod=None,
+                pvc=replace(TERMINATING_PVC, finalizers=("other",)),
+                record=build_record(PHASE_LEFT),
+                voters=OTHER_VOTERS,
+            )
+        ),
         Wait,
         "claim_terminating",
     ),
     (
         "the PVC is gone, so the controller is notified",
-        look(seen(pod=None, pvc=None, record=note(PHASE_LEFT), voters=TWO)),
+        build_state(
+            observe_cluster(pod=None, pvc=None, record=build_record(PHASE_LEFT), voters=OTHER_VOTERS)
+        ),
         SaveReplacementRecord,
         "",
     ),
-    ("the PVC is new", look(seen(pvc=NEW, record=note(PHASE_LEFT), voters=TWO)), SaveReplacementRecord, ""),
+    (
+        "the PVC is new",
+        build_state(observe_cluster(pvc=NEW_PVC, record=build_record(PHASE_LEFT), voters=OTHER_VOTERS)),
+        SaveReplacementRecord,
+        "",
+    ),
     (
         "the new pod is awaited",
-        look(seen(pod=None, pvc=None, record=note(PHASE_RELEASED), voters=TWO)),
+        build_state(
+            observe_cluster(pod=None, pvc=None, record=build_record(PHASE_RELEASED), voters=OTHER_VOTERS)
+        ),
         Wait,
         "pod_missing",
     ),
     (
         "waiting for the new pod times out",
-        look(seen(pod=None, pvc=None, record=note(PHASE_RELEASED), voters=TWO), history=waited(61)),
+        build_state(
+            observe_cluster(pod=None, pvc=None, record=build_record(PHASE_RELEASED), voters=OTHER_VOTERS),
+            history=build_stalled_history(61),
+        ),
         Hold,
         "step_timeout",
     ),
     (
         "the member has joined and is lagging",
-        look(
-            seen(SERVES, **JOINED),
+        build_state(
+            observe_cluster(SERVING_RAFT, **JOINED),
             history=RunHistory(model.Stability(observed_at=0.0, lagging_ordinals=frozenset({1}))),
         ),
         Wait,
@@ -401,30 +504,45 @@ ACTION_CASES: list[tuple[str, ReplaceState, type, str]] = [
     ),
     (
         "the member serves but is not yet stable",
-        look(
-            seen(SERVES, **JOINED), history=RunHistory(model.Stability(observed_at=0.0, healthy_seconds=1.0))
+        build_state(
+            observe_cluster(SERVING_RAFT, **JOINED),
+            history=RunHistory(model.Stability(observed_at=0.0, healthy_seconds=1.0)),
         ),
         Wait,
         "not_stable",
     ),
-    ("the member is stable", look(seen(SERVES, **JOINED)), SaveReplacementRecord, ""),
-    ("the replacement is finished", look(seen(SERVES, running(1), NEW, note(PHASE_DONE, "new"))), Done, ""),
+    ("the member is stable", build_state(observe_cluster(SERVING_RAFT, **JOINED)), SaveReplacementRecord, ""),
+    (
+        "the replacement is finished",
+        build_state(
+            observe_cluster(SERVING_RAFT, build_running_pod(1), NEW_PVC, build_record(PHASE_DONE, "new"))
+        ),
+        Done,
+        "",
+    ),
     (
         "finished earlier, and the PVC is now Lost",
-        look(seen(SERVES, running(1), replace(NEW, phase="Lost"), note(PHASE_DONE, "new"))),
+        build_state(
+            observe_cluster(
+                SERVING_RAFT,
+                build_running_pod(1),
+                replace(NEW_PVC, phase="Lost"),
+                build_record(PHASE_DONE, "new"),
+            )
+        ),
         Hold,
         "nothing_to_replace",
     ),
     (
         "a finished record does not apply to another PVC",
-        look(seen(pvc=NEW, record=note(PHASE_DONE))),
+        build_state(observe_cluster(pvc=NEW_PVC, record=build_record(PHASE_DONE))),
         SaveReplacementRecord,
         "",
     ),
-    ("a partial join is awaited", look(observe_half_joined()), Wait, "member_empty"),
+    ("a partial join is awaited", build_state(observe_half_joined()), Wait, "member_empty"),
     (
         "a stalled partial join is completed",
-        look(
+        build_state(
             observe_half_joined(), history=RunHistory(stalled_join_kind="stalled", stalled_join_seconds=5.0)
         ),
         JoinRaftGroups,
@@ -432,37 +550,44 @@ ACTION_CASES: list[tuple[str, ReplaceState, type, str]] = [
     ),
     (
         "the member recovers by itself: the finalizer is removed",
-        look(seen(SERVES, running(1), PVC_WITH_FINALIZER, note(PHASE_HELD))),
+        build_state(
+            observe_cluster(SERVING_RAFT, build_running_pod(1), PVC_WITH_FINALIZER, build_record(PHASE_HELD))
+        ),
         RemoveFinalizer,
         "",
     ),
     (
         "the member recovers by itself: the record is cleared",
-        look(seen(SERVES, running(1), OLD, note(PHASE_HELD))),
+        build_state(observe_cluster(SERVING_RAFT, build_running_pod(1), OLD_PVC, build_record(PHASE_HELD))),
         SaveReplacementRecord,
         "",
     ),
     (
         "a Terminating PVC cannot be restored",
-        look(seen(SERVES, running(1), GOING, note(PHASE_HELD))),
+        build_state(
+            observe_cluster(SERVING_RAFT, build_running_pod(1), TERMINATING_PVC, build_record(PHASE_HELD))
+        ),
         StopMember,
         "",
     ),
     (
         "the PVC changed while the member votes",
-        look(seen(pvc=NEW, record=note(PHASE_HELD))),
+        build_state(observe_cluster(pvc=NEW_PVC, record=build_record(PHASE_HELD))),
         SaveReplacementRecord,
         "",
     ),
     (
         "Terminating PVC without the finalizer: the PV is retained first",
-        look(seen(pvc=replace(OLD, terminating=True), record=note(PHASE_HELD)), DELETE_PV),
+        build_state(
+            observe_cluster(pvc=replace(OLD_PVC, terminating=True), record=build_record(PHASE_HELD)),
+            DELETE_PV,
+        ),
         RetainVolume,
         "",
     ),
     (
         "Terminating PVC without the finalizer: the member leaves before its pod stops",
-        look(seen(pvc=replace(OLD, terminating=True), record=note(PHASE_HELD))),
+        build_state(observe_cluster(pvc=replace(OLD_PVC, terminating=True), record=build_record(PHASE_HELD))),
         LeaveRaftGroups,
         "",
     ),
@@ -473,38 +598,44 @@ ACTION_CASES: list[tuple[str, ReplaceState, type, str]] = [
     "state, kind, reason", [row[1:] for row in ACTION_CASES], ids=[row[0] for row in ACTION_CASES]
 )
 def test_replacement_chooses_the_expected_next_action(state: ReplaceState, kind: type, reason: str) -> None:
-    action = decide_next_replacement_action(state, GOAL)
-    assert isinstance(action, kind) and code(action) == reason, action
+    action = decide_next_replacement_action(state, REPLACE_OPTIONS)
+    assert isinstance(action, kind) and get_reason_code(action) == reason, action
 
 
 RECORD_CASES: list[tuple[str, ReplaceState, ReplacementRecord | None]] = [
-    ("the record starts with the current PVC", look(), note(PHASE_HELD)),
+    ("the record starts with the current PVC", build_state(), build_record(PHASE_HELD)),
     (
         "the member has left raft",
-        look(seen(record=note(PHASE_HELD), voters=TWO, **STOPPED)),
-        note(PHASE_LEFT),
+        build_state(observe_cluster(record=build_record(PHASE_HELD), voters=OTHER_VOTERS, **STOPPED)),
+        build_record(PHASE_LEFT),
     ),
     (
         "the member has rejoined by itself on its old PVC",
-        look(seen(record=note(PHASE_LEFT), **STOPPED)),
-        note(PHASE_HELD),
+        build_state(observe_cluster(record=build_record(PHASE_LEFT), **STOPPED)),
+        build_record(PHASE_HELD),
     ),
     (
         "the controller is notified",
-        look(seen(pod=None, pvc=None, record=note(PHASE_LEFT), voters=TWO)),
-        note(PHASE_RELEASED),
+        build_state(
+            observe_cluster(pod=None, pvc=None, record=build_record(PHASE_LEFT), voters=OTHER_VOTERS)
+        ),
+        build_record(PHASE_RELEASED),
     ),
-    ("done", look(seen(SERVES, **JOINED)), note(PHASE_DONE, "new")),
-    ("the member has recovered on its old PVC", look(seen(SERVES, running(1), OLD, note(PHASE_HELD))), None),
+    ("done", build_state(observe_cluster(SERVING_RAFT, **JOINED)), build_record(PHASE_DONE, "new")),
+    (
+        "the member has recovered on its old PVC",
+        build_state(observe_cluster(SERVING_RAFT, build_running_pod(1), OLD_PVC, build_record(PHASE_HELD))),
+        None,
+    ),
     (
         "a missing PV is not recorded",
-        look(volume=None),
+        build_state(volume=None),
         ReplacementRecord(1, "old", (), PHASE_HELD, node=CRASHING_POD.node),
     ),
     (
         "the volume of another PVC is retired too",
-        look(seen(pvc=NEW, record=note(PHASE_HELD))),
-        note(PHASE_HELD, "new")._replace(volumes=("pv-1", "pv-new"), rounds=2),
+        build_state(observe_cluster(pvc=NEW_PVC, record=build_record(PHASE_HELD))),
+        build_record(PHASE_HELD, "new")._replace(volumes=("pv-1", "pv-new"), rounds=2),
     ),
 ]
 
@@ -515,48 +646,62 @@ RECORD_CASES: list[tuple[str, ReplaceState, ReplacementRecord | None]] = [
 def test_replacement_record_stores_the_phase_the_pvc_and_the_retired_volumes(
     state: ReplaceState, expected: ReplacementRecord | None
 ) -> None:
-    assert decide_next_replacement_action(state, GOAL) == SaveReplacementRecord(expected)
+    assert decide_next_replacement_action(state, REPLACE_OPTIONS) == SaveReplacementRecord(expected)
 
 
 def test_replacement_waits_for_an_uncommitted_membership_change() -> None:
-    observed = seen(record=note(PHASE_LEFT), voters=TWO, **STOPPED)
+    observed = observe_cluster(record=build_record(PHASE_LEFT), voters=OTHER_VOTERS, **STOPPED)
     for m in observed.members:
         if m.raft:
             t.cast(dict[str, RaftGroupView], m.raft)["g0"] = replace(m.raft["g0"], membership_log_index=101)
-    assert code(decide_next_replacement_action(look(observed), GOAL)) == "membership_changing"
+    assert (
+        get_reason_code(decide_next_replacement_action(build_state(observed), REPLACE_OPTIONS))
+        == "membership_changing"
+    )
 
 
 def test_serving_member_is_replaced_if_discard_volume_is_set() -> None:
-    state = look(seen(SERVES, running(1)))
+    state = build_state(observe_cluster(SERVING_RAFT, build_running_pod(1)))
     assert isinstance(
-        decide_next_replacement_action(state, replace(GOAL, discard_volume=True)), SaveReplacementRecord
+        decide_next_replacement_action(state, replace(REPLACE_OPTIONS, discard_volume=True)),
+        SaveReplacementRecord,
     )
-    finished = look(seen(SERVES, running(1), NEW, note(PHASE_DONE, "new")))
+    finished = build_state(
+        observe_cluster(SERVING_RAFT, build_running_pod(1), NEW_PVC, build_record(PHASE_DONE, "new"))
+    )
     assert isinstance(
-        decide_next_replacement_action(finished, replace(GOAL, discard_volume=True)), SaveReplacementRecord
+        decide_next_replacement_action(finished, replace(REPLACE_OPTIONS, discard_volume=True)),
+        SaveReplacementRecord,
     )
     assert isinstance(
         decide_next_replacement_action(
-            look(seen(SERVES, running(1), PVC_WITH_FINALIZER, note(PHASE_HELD))),
-            replace(GOAL, discard_volume=True),
+            build_state(
+                observe_cluster(
+                    SERVING_RAFT, build_running_pod(1), PVC_WITH_FINALIZER, build_record(PHASE_HELD)
+                )
+            ),
+            replace(REPLACE_OPTIONS, discard_volume=True),
         ),
         DeleteMemberPvc,
     )
 
 
 def test_replacement_starts_again_for_a_member_with_data_that_no_raft_group_lists() -> None:
-    observed = seen(SERVES, voters=TWO, **JOINED)
+    observed = observe_cluster(SERVING_RAFT, voters=OTHER_VOTERS, **JOINED)
     assert decide_next_replacement_action(
-        look(observed, history=RunHistory(stalled_join_kind="outside", stalled_join_seconds=5.0)), GOAL
+        build_state(observed, history=RunHistory(stalled_join_kind="outside", stalled_join_seconds=5.0)),
+        REPLACE_OPTIONS,
     ) == SaveReplacementRecord(
-        note(PHASE_HELD, "new")._replace(volumes=("pv-1", "pv-new"), rounds=2, node=running(1).node)
+        build_record(PHASE_HELD, "new")._replace(
+            volumes=("pv-1", "pv-new"), rounds=2, node=build_running_pod(1).node
+        )
     )
 
 
 @pytest.mark.parametrize(
     "raft, expected_kind",
     [
-        ({"g0": build_view(2), "g1": build_view(2, voters=TWO, nodes={2: "a"})}, "stalled"),
+        ({"g0": build_view(2), "g1": build_view(2, voters=OTHER_VOTERS, nodes={2: "a"})}, "stalled"),
         ({"g0": build_view(2), "g1": build_view(2, applied=None)}, "stalled"),
         (None, ""),
     ],
@@ -568,41 +713,59 @@ def test_run_history_tracks_how_long_a_join_is_stalled_and_resets_on_a_write(
     observed = replace(
         observed, members=tuple(replace(m, raft=raft) if m.ordinal == 1 else m for m in observed.members)
     )
-    history = update_run_history(RunHistory(), look(observed), GOAL)
+    history = update_run_history(RunHistory(), build_state(observed), REPLACE_OPTIONS)
     assert history.stalled_join_kind == expected_kind
-    later = update_run_history(history, look(replace(observed, timestamp=4.0)), GOAL)
+    later = update_run_history(history, build_state(replace(observed, timestamp=4.0)), REPLACE_OPTIONS)
     assert later.stalled_join_seconds == (4.0 if expected_kind else 0.0)
     assert (
         update_run_history(
-            later, look(replace(observed, timestamp=8.0)), GOAL, did_write=True
+            later, build_state(replace(observed, timestamp=8.0)), REPLACE_OPTIONS, did_write=True
         ).stalled_join_seconds
         == 0.0
     )
 
 
 PRECONDITION_CASES: list[tuple[str, ReplaceState, dict[str, t.Any] | None, set[str]]] = [
-    ("no StatefulSet", look(replace(seen(), sts=None)), None, {"set_missing"}),
-    ("no data volumeClaimTemplate", look(), {"spec": {}}, {"no_claim_template"}),
-    ("no such member", look(replace(seen(), members=seen().members[:1])), LIVE, {"ordinal_unknown"}),
+    ("no StatefulSet", build_state(replace(observe_cluster(), sts=None)), None, {"set_missing"}),
+    ("no data volumeClaimTemplate", build_state(), {"spec": {}}, {"no_claim_template"}),
+    (
+        "no such member",
+        build_state(replace(observe_cluster(), members=observe_cluster().members[:1])),
+        STATEFULSET,
+        {"ordinal_unknown"},
+    ),
     (
         "another member is being replaced",
-        look(seen(record=ReplacementRecord(2, "x", (), PHASE_HELD))),
-        LIVE,
+        build_state(observe_cluster(record=ReplacementRecord(2, "x", (), PHASE_HELD))),
+        STATEFULSET,
         {"replacement_unfinished"},
     ),
     (
         "the member serves, and leaders are on different members",
-        look(seen({"g0": build_view(2), "g1": build_view(2, 3)}, running(1), leaders=(1, 3))),
-        LIVE,
+        build_state(
+            observe_cluster(
+                {"g0": build_view(2), "g1": build_view(2, 3)}, build_running_pod(1), leaders=(1, 3)
+            )
+        ),
+        STATEFULSET,
         {"nothing_to_replace", "join_blocked"},
     ),
-    ("two voters", look(seen(voters=frozenset({1, 2}))), LIVE, {"too_few_voters", "would_break_quorum"}),
+    (
+        "two voters",
+        build_state(observe_cluster(voters=frozenset({1, 2}))),
+        STATEFULSET,
+        {"too_few_voters", "would_break_quorum"},
+    ),
     (
         "the member leads one of two groups",
-        look(
-            seen({"g0": build_view(2, 2, quorum_ack_ms=1), "g1": build_view(2)}, running(1), leaders=(2, 1))
+        build_state(
+            observe_cluster(
+                {"g0": build_view(2, 2, quorum_ack_ms=1), "g1": build_view(2)},
+                build_running_pod(1),
+                leaders=(2, 1),
+            )
         ),
-        LIVE,
+        STATEFULSET,
         {"member_leads", "nothing_to_replace"},
     ),
 ]
@@ -616,22 +779,30 @@ PRECONDITION_CASES: list[tuple[str, ReplaceState, dict[str, t.Any] | None, set[s
 def test_replacement_preconditions_report_every_reason_code(
     state: ReplaceState, statefulset: dict[str, t.Any] | None, expected: set[str]
 ) -> None:
-    assert {r.reason for r in check_preconditions(state, GOAL, statefulset)} == expected
+    assert {r.reason for r in check_preconditions(state, REPLACE_OPTIONS, statefulset)} == expected
 
 
 def test_replacement_preconditions_pass_for_a_broken_member_and_for_a_resumed_run() -> None:
-    assert check_preconditions(look(), GOAL, LIVE) == []
+    assert check_preconditions(build_state(), REPLACE_OPTIONS, STATEFULSET) == []
     assert (
-        check_preconditions(look(seen(SERVES, running(1), PVC_WITH_FINALIZER, note(PHASE_HELD))), GOAL, LIVE)
+        check_preconditions(
+            build_state(
+                observe_cluster(
+                    SERVING_RAFT, build_running_pod(1), PVC_WITH_FINALIZER, build_record(PHASE_HELD)
+                )
+            ),
+            REPLACE_OPTIONS,
+            STATEFULSET,
+        )
         == []
     ), "a started replacement is resumed"
 
 
 def test_replacement_plan_lists_only_the_remaining_steps() -> None:
     def list_steps(state: ReplaceState) -> list[str]:
-        return [row["step"] for row in build_replacement_plan(state, GOAL)]
+        return [row["step"] for row in build_replacement_plan(state, REPLACE_OPTIONS)]
 
-    assert list_steps(look(volume=DELETE_PV)) == [
+    assert list_steps(build_state(volume=DELETE_PV)) == [
         "keep",
         "hold",
         "delete",
@@ -640,11 +811,24 @@ def test_replacement_plan_lists_only_the_remaining_steps() -> None:
         "release",
         "join",
     ]
-    assert list_steps(look(seen(record=note(PHASE_HELD), **STOPPED))) == ["leave", "release", "join"]
-    assert list_steps(look(seen(record=note(PHASE_LEFT), voters=TWO, **STOPPED))) == ["release", "join"]
-    assert list_steps(look(seen(SERVES, **JOINED))) == ["join"]
-    assert list_steps(look(seen(SERVES, running(1), NEW, note(PHASE_DONE, "new")))) == []
-    assert build_replacement_plan(look(observe_half_joined()), GOAL) == [
+    assert list_steps(build_state(observe_cluster(record=build_record(PHASE_HELD), **STOPPED))) == [
+        "leave",
+        "release",
+        "join",
+    ]
+    assert list_steps(
+        build_state(observe_cluster(record=build_record(PHASE_LEFT), voters=OTHER_VOTERS, **STOPPED))
+    ) == ["release", "join"]
+    assert list_steps(build_state(observe_cluster(SERVING_RAFT, **JOINED))) == ["join"]
+    assert (
+        list_steps(
+            build_state(
+                observe_cluster(SERVING_RAFT, build_running_pod(1), NEW_PVC, build_record(PHASE_DONE, "new"))
+            )
+        )
+        == []
+    )
+    assert build_replacement_plan(build_state(observe_half_joined()), REPLACE_OPTIONS) == [
         {"step": "join", "object": "pc-1", "groups": ["g1"]}
     ]
 
@@ -660,39 +844,63 @@ def test_discard_option_that_names_another_pod_is_rejected_before_any_api_reques
 def test_replacement_annotation_round_trips_and_lists_the_retained_volumes() -> None:
     for phase in (PHASE_HELD, PHASE_LEFT, PHASE_RELEASED, PHASE_DONE):
         assert parse_replacement_annotation(
-            build_replacement_annotation_patch("7", note(phase))["metadata"]["annotations"]
-        ) == note(phase)
+            build_replacement_annotation_patch("7", build_record(phase))["metadata"]["annotations"]
+        ) == build_record(phase)
     assert parse_replacement_annotation({}) is None and list_retained_volumes(None) == []
-    (row,) = list_retained_volumes(note(PHASE_DONE))
+    (row,) = list_retained_volumes(build_record(PHASE_DONE))
     assert row["volume"] == "pv-1" and row["remove"].startswith("kubectl patch pv pv-1 ")
 
 
 def test_replacement_logs_exactly_one_progress_line_for_each_step() -> None:
     logged, all_lines = LoggedProgress(), list[str]()
     steps = [
-        (look(), SaveReplacementRecord, ["pv-1"]),
-        (look(seen(record=note(PHASE_HELD))), AddFinalizer, []),
-        (look(seen(pvc=PVC_WITH_FINALIZER, record=note(PHASE_HELD))), DeleteMemberPvc, []),
-        (look(seen(pvc=GOING, record=note(PHASE_HELD))), StopMember, []),
-        (look(seen(record=note(PHASE_HELD), **STOPPED)), LeaveRaftGroups, ["pc-0"]),
-        (look(seen(record=note(PHASE_HELD), voters=TWO, **STOPPED)), SaveReplacementRecord, ["g0 [1, 3]"]),
-        (look(seen(record=note(PHASE_LEFT), voters=TWO, **STOPPED)), RemoveFinalizer, []),
-        (look(seen(pod=None, pvc=None, record=note(PHASE_LEFT), voters=TWO)), SaveReplacementRecord, []),
-        (look(seen(pod=None, pvc=None, record=note(PHASE_RELEASED), voters=TWO)), Wait, []),
-        (look(seen(SERVES, **JOINED)), SaveReplacementRecord, ["g0 [1, 2, 3]"]),
+        (build_state(), SaveReplacementRecord, ["pv-1"]),
+        (build_state(observe_cluster(record=build_record(PHASE_HELD))), AddFinalizer, []),
+        (
+            build_state(observe_cluster(pvc=PVC_WITH_FINALIZER, record=build_record(PHASE_HELD))),
+            DeleteMemberPvc,
+            [],
+        ),
+        (build_state(observe_cluster(pvc=TERMINATING_PVC, record=build_record(PHASE_HELD))), StopMember, []),
+        (build_state(observe_cluster(record=build_record(PHASE_HELD), **STOPPED)), LeaveRaftGroups, ["pc-0"]),
+        (
+            build_state(observe_cluster(record=build_record(PHASE_HELD), voters=OTHER_VOTERS, **STOPPED)),
+            SaveReplacementRecord,
+            ["g0 [1, 3]"],
+        ),
+        (
+            build_state(observe_cluster(record=build_record(PHASE_LEFT), voters=OTHER_VOTERS, **STOPPED)),
+            RemoveFinalizer,
+            [],
+        ),
+        (
+            build_state(
+                observe_cluster(pod=None, pvc=None, record=build_record(PHASE_LEFT), voters=OTHER_VOTERS)
+            ),
+            SaveReplacementRecord,
+            [],
+        ),
+        (
+            build_state(
+                observe_cluster(pod=None, pvc=None, record=build_record(PHASE_RELEASED), voters=OTHER_VOTERS)
+            ),
+            Wait,
+            [],
+        ),
+        (build_state(observe_cluster(SERVING_RAFT, **JOINED)), SaveReplacementRecord, ["g0 [1, 2, 3]"]),
     ]
     for state, kind, facts in steps:
-        action = decide_next_replacement_action(state, GOAL)
-        logged, lines = build_progress_lines(logged, state, GOAL, action)
+        action = decide_next_replacement_action(state, REPLACE_OPTIONS)
+        logged, lines = build_progress_lines(logged, state, REPLACE_OPTIONS, action)
         assert isinstance(action, kind) and len(lines) == 1 and mentions(lines[0], *facts), (action, lines)
-        assert build_progress_lines(logged, state, GOAL, action)[1] == []
+        assert build_progress_lines(logged, state, REPLACE_OPTIONS, action)[1] == []
         all_lines += lines
     assert all(line.startswith("pc-1  ") and line.endswith(", 00:00") for line in all_lines)
     assert are_distinct(*all_lines)
     lost = Hold((Reason("lease_lost", "another has it"),))
-    (hold_line,) = build_progress_lines(logged, look(), GOAL, lost)[1]
+    (hold_line,) = build_progress_lines(logged, build_state(), REPLACE_OPTIONS, lost)[1]
     assert mentions(hold_line, "lease_lost", "another has it")
-    assert summarize_raft_groups(look(observe_half_joined()), GOAL) == [
+    assert summarize_raft_groups(build_state(observe_half_joined()), REPLACE_OPTIONS) == [
         {"group": "g0", "leader": 1, "voters": [1, 2, 3], "member": "voter"},
         {"group": "g1", "leader": 1, "voters": [1, 3], "member": "none"},
     ]
@@ -700,24 +908,31 @@ def test_replacement_logs_exactly_one_progress_line_for_each_step() -> None:
 
 @pytest.mark.parametrize("seed, action", [("", Hold), ("copy", Wait)])
 def test_leaders_on_different_members_stop_a_slow_start_only_if_the_member_has_to_join(seed, action) -> None:
-    record = note(PHASE_RELEASED)._replace(seed=seed)
-    starting = seen(pvc=replace(OLD, uid="new", volume=seed), record=record, leaders=(1, 3))
-    assert isinstance(decide_next_replacement_action(look(starting, history=waited(6)), GOAL), action)
+    record = build_record(PHASE_RELEASED)._replace(seed=seed)
+    starting = observe_cluster(pvc=replace(OLD_PVC, uid="new", volume=seed), record=record, leaders=(1, 3))
+    assert isinstance(
+        decide_next_replacement_action(
+            build_state(starting, history=build_stalled_history(6)), REPLACE_OPTIONS
+        ),
+        action,
+    )
 
 
 @pytest.mark.parametrize(
     "restarts, running_seconds, action", [(2, 1, SaveReplacementRecord), (1, 1, Hold), (2, 30, Hold)]
 )
 def test_a_start_between_two_crashes_does_not_count_as_an_intact_volume(restarts, running_seconds, action):
-    started_at = datetime.fromtimestamp(seen().timestamp - running_seconds, UTC).isoformat()
-    state = look(seen(pod=replace(CRASHING_POD, restart_count=restarts, started_at=started_at)))
+    started_at = datetime.fromtimestamp(observe_cluster().timestamp - running_seconds, UTC).isoformat()
+    state = build_state(
+        observe_cluster(pod=replace(CRASHING_POD, restart_count=restarts, started_at=started_at))
+    )
     state = replace(state, health=replace(state.health, reasons=(Reason("starting", "not listening", 1),)))
-    assert isinstance(decide_next_replacement_action(state, GOAL), action)
+    assert isinstance(decide_next_replacement_action(state, REPLACE_OPTIONS), action)
 
 
 def test_error_for_a_serving_member_on_an_unrecorded_volume_suggests_deploy() -> None:
-    state = look(seen(SERVES, running(1)))
-    unrecorded = Reason("claim_unknown", "another volume", GOAL.ordinal)
+    state = build_state(observe_cluster(SERVING_RAFT, build_running_pod(1)))
+    unrecorded = Reason("claim_unknown", "another volume", REPLACE_OPTIONS.ordinal)
     state = replace(state, health=replace(state.health, reasons=(unrecorded,)))
-    (refusal,) = check_preconditions(state, GOAL, LIVE)
+    (refusal,) = check_preconditions(state, REPLACE_OPTIONS, STATEFULSET)
     assert refusal.reason == "nothing_to_replace" and "deploy" in refusal.hint

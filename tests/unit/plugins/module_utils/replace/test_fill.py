@@ -51,8 +51,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
     RaftSnapshotBehavior,
 )
 
-from .test_decide import LIVE
-from .test_seed import EMPTY_SNAPSHOTS, SEEDS, EmptySnapshotWorld, build_world
+from .test_decide import STATEFULSET
+from .test_seed import EMPTY_SNAPSHOTS, SEED_OPTIONS, EmptySnapshotWorld, build_world
 from .test_simulation import LIMITS, TARGET, Group
 
 
@@ -67,7 +67,7 @@ def override_raft_views(observed: Observation, ordinal: int | None = None, **fie
     return replace(observed, members=tuple(map(override, observed.members)))
 
 
-def judged(observed: Observation) -> ReplaceState:
+def evaluate_state(observed: Observation) -> ReplaceState:
     return ReplaceState(
         observed, ignore_unfinished_operation_problems(evaluation.evaluate_health(observed, LIMITS)), None
     )
@@ -98,10 +98,10 @@ def test_volume_is_cloned_if_the_other_members_might_not_fill_an_empty_member(
     expected: bool | None,
 ) -> None:
     observed = override_raft_views(
-        EmptySnapshotWorld([Group(leader) for leader in leaders]).look(), purged=purged
+        EmptySnapshotWorld([Group(leader) for leader in leaders]).observe(), purged=purged
     )
-    state = judged(replace(observed, snapshot_behavior=snapshots))
-    case = t.cast(MemberToReplace, find_member_to_replace(state, SEEDS))
+    state = evaluate_state(replace(observed, snapshot_behavior=snapshots))
+    case = t.cast(MemberToReplace, find_member_to_replace(state, SEED_OPTIONS))
     assert seed.should_clone_volume(fill, case.membership, state.observation, state.health) is expected
 
 
@@ -127,8 +127,8 @@ def test_member_joins_with_an_empty_volume_if_a_copy_is_impossible_or_not_worthw
     copied: bool,
 ) -> None:
     monkeypatch.setattr(act.calls, "measure_record_bytes", lambda *_args: data_bytes)
-    state = judged(
-        replace(override_raft_views(build_world().look(), purged=4000), snapshot_behavior=KEEPS_DELETED)
+    state = evaluate_state(
+        replace(override_raft_views(build_world().observe(), purged=4000), snapshot_behavior=KEEPS_DELETED)
     )
     dry_run_ordinals: list[int] = []
 
@@ -137,7 +137,7 @@ def test_member_joins_with_an_empty_volume_if_a_copy_is_impossible_or_not_worthw
         return refusals
 
     observer = SimpleNamespace(profile=PROFILES[profile], namespace="n")
-    parts = (None, observer, SimpleNamespace(dry_run=dry_run), SEEDS)
+    parts = (None, observer, SimpleNamespace(dry_run=dry_run), SEED_OPTIONS)
     replacement = VolumeReplacement(*t.cast(t.Any, parts))
     assert [replacement._should_clone_volume(state), replacement._should_clone_volume(state)] == [
         copied,
@@ -148,12 +148,14 @@ def test_member_joins_with_an_empty_volume_if_a_copy_is_impossible_or_not_worthw
 
 def test_member_stuck_installing_a_snapshot_is_replaced_without_confirmation() -> None:
     observed = replace(
-        build_world(missing=0).look(), snapshot_behavior=KEEPS_DELETED, content_comparisons=None
+        build_world(missing=0).observe(), snapshot_behavior=KEEPS_DELETED, content_comparisons=None
     )
-    assert [r.reason for r in check_preconditions(judged(observed), SEEDS, LIVE)] == ["nothing_to_replace"]
+    assert [r.reason for r in check_preconditions(evaluate_state(observed), SEED_OPTIONS, STATEFULSET)] == [
+        "nothing_to_replace"
+    ]
     stuck_indexes = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
-    state = judged(override_raft_views(observed, TARGET - 1, **stuck_indexes))
-    assert check_preconditions(state, SEEDS, LIVE) == []
+    state = evaluate_state(override_raft_views(observed, TARGET - 1, **stuck_indexes))
+    assert check_preconditions(state, SEED_OPTIONS, STATEFULSET) == []
     assert not seed.does_cloning_depend_on_data_size(
         state.observation.members[TARGET - 1], state.observation, state.health
     ), "a stuck snapshot is reason enough for a copy"
@@ -162,10 +164,11 @@ def test_member_stuck_installing_a_snapshot_is_replaced_without_confirmation() -
 def test_reconnect_time_lowers_the_write_rate_at_which_cloning_is_possible() -> None:
     history_with_writes = RunHistory(Stability(write_rate=WriteRate(entries_per_second=(20.0,))))
     state = replace(
-        judged(replace(build_world().look(), snapshot_behavior=KEEPS_DELETED)), history=history_with_writes
+        evaluate_state(replace(build_world().observe(), snapshot_behavior=KEEPS_DELETED)),
+        history=history_with_writes,
     )
-    assert list(seed.list_reasons_cloning_is_impossible(state, SEEDS)) == []
-    reasons = seed.list_reasons_cloning_is_impossible(state, replace(SEEDS, reconnect_seconds=140))
+    assert list(seed.list_reasons_cloning_is_impossible(state, SEED_OPTIONS)) == []
+    reasons = seed.list_reasons_cloning_is_impossible(state, replace(SEED_OPTIONS, reconnect_seconds=140))
     assert [reason.code for reason in reasons] == ["log_window"]
 
 
@@ -176,14 +179,16 @@ def test_member_that_gets_stuck_in_a_snapshot_after_a_copy_gets_another_copy() -
         annotations=names.build_replacement_annotation_patch("1", record)["metadata"]["annotations"],
     )
     stuck_indexes = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
-    state = judged(
+    state = evaluate_state(
         override_raft_views(
-            replace(world.look(), snapshot_behavior=KEEPS_DELETED), TARGET - 1, **stuck_indexes
+            replace(world.observe(), snapshot_behavior=KEEPS_DELETED), TARGET - 1, **stuck_indexes
         )
     )
-    assert isinstance(decide_next_replacement_action(state, SEEDS), Wait), "a small snapshot finishes quickly"
-    stalled = RunHistory(Stability(stall=StallTracker(stalled_seconds=SEEDS.stuck_timeout)))
-    action = decide_next_replacement_action(replace(state, history=stalled), SEEDS)
+    assert isinstance(decide_next_replacement_action(state, SEED_OPTIONS), Wait), (
+        "a small snapshot finishes quickly"
+    )
+    stalled = RunHistory(Stability(stall=StallTracker(stalled_seconds=SEED_OPTIONS.stuck_timeout)))
+    action = decide_next_replacement_action(replace(state, history=stalled), SEED_OPTIONS)
     assert (
         isinstance(action, SaveReplacementRecord)
         and action.record
@@ -197,13 +202,13 @@ def test_resumed_replacement_waits_for_a_leader_election() -> None:
     world = build_world(
         pod=None, annotations=names.build_replacement_annotation_patch("1", record)["metadata"]["annotations"]
     )
-    state = judged(override_raft_views(world.look(), state="Candidate", leader=None))
-    assert check_preconditions(state, SEEDS, LIVE) == []
-    assert [step["step"] for step in build_replacement_plan(state, SEEDS)] == [
+    state = evaluate_state(override_raft_views(world.observe(), state="Candidate", leader=None))
+    assert check_preconditions(state, SEED_OPTIONS, STATEFULSET) == []
+    assert [step["step"] for step in build_replacement_plan(state, SEED_OPTIONS)] == [
         "hold",
         "delete",
         "copy",
         "release",
         "start",
     ]
-    assert isinstance(decide_next_replacement_action(state, SEEDS), Wait)
+    assert isinstance(decide_next_replacement_action(state, SEED_OPTIONS), Wait)

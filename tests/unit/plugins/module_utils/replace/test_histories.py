@@ -39,10 +39,10 @@ from hypothesis import strategies as st
 
 from tests.unit.examples import count_examples
 
-from ..cluster.test_evaluation import claim as bound
-from ..copies.test_clone_rights import AWAY, copying
-from .test_fill import judged
-from .test_seed import EMPTY_SNAPSHOTS, EmptySnapshotWorld, Seeding
+from ..cluster.test_evaluation import build_bound_pvc
+from ..copies.test_clone_rights import UNREACHABLE_NODE_CONDITIONS, build_volume_copier
+from .test_fill import evaluate_state
+from .test_seed import EMPTY_SNAPSHOTS, EmptySnapshotWorld, SeedRun
 from .test_simulation import IDS, TARGET, Group, World
 
 BATCH = 20  # entries per second, represented by one value
@@ -122,7 +122,7 @@ class RaftWorld(EmptySnapshotWorld):
         self.pods_created += 1
         if self.pvc is None:
             assert self.copied_disk and self.copy and not self.copy.pvc_uid, "an empty volume"
-            self.pvc = replace(bound(1), uid=f"c{self.pods_created}", volume="seed")
+            self.pvc = replace(build_bound_pvc(1), uid=f"c{self.pods_created}", volume="seed")
             self.disks[TARGET], self.copied_disk = self.copied_disk, None
         self.pod, self.starts_at = f"p{self.pods_created}", self.now + 2 + self.startup_delay
         self.startup_delay = 0
@@ -137,7 +137,7 @@ class RaftWorld(EmptySnapshotWorld):
         }
         return replace(World._build_view(self, i, n, g), term=self.disks[i].vote[0], **indexes)
 
-    def look(self) -> Observation:
+    def observe(self) -> Observation:
         hashes = {i: array("Q", disk.values) for i, disk in self.disks.items() if self.is_up(i)}
         leader = self.groups[0].leader
         leader_hashes = hashes.pop(leader, None)
@@ -148,9 +148,9 @@ class RaftWorld(EmptySnapshotWorld):
             )
 
         observed = replace(
-            super().look(), content_comparisons={i - 1: each for i, each in comparisons.items()}
+            super().observe(), content_comparisons={i - 1: each for i, each in comparisons.items()}
         )
-        if judged(observed).health.healthy:
+        if evaluate_state(observed).health.healthy:
             assert all(self.acknowledged <= disk.values for disk in self.disks.values()), (
                 "reported healthy, but a value is missing"
             )
@@ -161,8 +161,8 @@ class RaftWorld(EmptySnapshotWorld):
             self.process_outlives_pod = self.cut_off
         if isinstance(action, CopyVolume):
             if self.cut_off:
-                kube, copier, _state = copying()
-                kube.live["Node", "far"] = {"status": {"conditions": AWAY}, "spec": {}}
+                kube, copier, _state = build_volume_copier()
+                kube.live["Node", "far"] = {"status": {"conditions": UNREACHABLE_NODE_CONDITIONS}, "spec": {}}
                 copier.require_node_ready_or_off("far")
             self.copied_disk = deepcopy(self.disks[action.source.id])
         super().act(action)
@@ -174,7 +174,7 @@ def _compute_last_index(disk: Disk) -> int:
 
 def run_history(world: RaftWorld, events: t.Iterable[str]) -> str:
     """Apply the events, continue without events, and return the outcome of the last run."""
-    run = Seeding(world)
+    run = SeedRun(world)
     for event in [*events, "reached", *["nothing"] * 400]:
         if event in ("1", "3") and world.is_up(1) and world.is_up(3):
             world.down[int(event)] = world.now + 4
@@ -188,7 +188,7 @@ def run_history(world: RaftWorld, events: t.Iterable[str]) -> str:
         if run.outcome == "done":
             break
         if run.outcome or event in ("killed", "forgotten"):
-            run = Seeding(world)
+            run = SeedRun(world)
         with contextlib.suppress(Refused):
             run.step()
     return run.outcome

@@ -30,11 +30,23 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 
-from ..cluster.test_shard_loss import shard
+from ..cluster.test_shard_loss import build_topic_shard
 from ..membership import looks
-from .test_decide import GOAL, GOING, GUARDED, OLD, TWO, code, look, member, note, seen, waited
+from .test_decide import (
+    GUARDED_PVC,
+    OLD_PVC,
+    OTHER_VOTERS,
+    REPLACE_OPTIONS,
+    TERMINATING_PVC,
+    build_member,
+    build_record,
+    build_stalled_history,
+    build_state,
+    get_reason_code,
+    observe_cluster,
+)
 
-MEMBER_LEADS_SHARD = ShardPlacement([shard("a", 2, 3)])  # the member with ordinal 1 has node id 2
+MEMBER_LEADS_SHARD = ShardPlacement([build_topic_shard("a", 2, 3)])  # the member with ordinal 1 has node id 2
 
 
 @pytest.mark.parametrize(
@@ -47,53 +59,71 @@ MEMBER_LEADS_SHARD = ShardPlacement([shard("a", 2, 3)])  # the member with ordin
         (None, 0, True, Wait),
         (None, 55, False, Hold),
         (None, 55, True, SaveReplacementRecord),
-        (ShardPlacement([shard("a", 3, replicas=(2, 3))]), 0, False, SaveReplacementRecord),
-        (ShardPlacement([shard("a", 2)]), 0, False, SaveReplacementRecord),
+        (ShardPlacement([build_topic_shard("a", 3, replicas=(2, 3))]), 0, False, SaveReplacementRecord),
+        (ShardPlacement([build_topic_shard("a", 2)]), 0, False, SaveReplacementRecord),
     ],
 )
 def test_replacement_waits_for_the_shard_handover_and_continues_without_it_only_if_confirmed(
     placement: ShardPlacement | None, seconds: int, confirmed: bool, expected: type
 ) -> None:
-    stopped = seen(pod=None, pvc=GOING, record=note(PHASE_HELD), voters=TWO)
-    state = look(stopped, history=waited(seconds), shard_placement=placement)
-    action = decide_next_replacement_action(state, replace(GOAL, discard_messages=confirmed))
+    stopped = observe_cluster(
+        pod=None, pvc=TERMINATING_PVC, record=build_record(PHASE_HELD), voters=OTHER_VOTERS
+    )
+    state = build_state(stopped, history=build_stalled_history(seconds), shard_placement=placement)
+    action = decide_next_replacement_action(state, replace(REPLACE_OPTIONS, discard_messages=confirmed))
     assert action.__class__ is expected
-    assert code(action) == ("" if expected is SaveReplacementRecord else "messages_at_risk")
+    assert get_reason_code(action) == ("" if expected is SaveReplacementRecord else "messages_at_risk")
 
 
 def test_pvc_is_not_deleted_if_a_message_arrives_after_the_replacement_started() -> None:
     kube = mock.Mock()
-    replacement = act.VolumeReplacement(kube, mock.Mock(), mock.Mock(), GOAL)
+    replacement = act.VolumeReplacement(kube, mock.Mock(), mock.Mock(), REPLACE_OPTIONS)
     with (
         mock.patch.object(act, "find_message_loss", return_value=MessageLoss((1,), ("new",))),
         pytest.raises(Refused) as raised,
     ):
-        replacement.act(DeleteMemberPvc(OLD), look(seen(record=note(PHASE_HELD))))
+        replacement.act(
+            DeleteMemberPvc(OLD_PVC), build_state(observe_cluster(record=build_record(PHASE_HELD)))
+        )
     assert raised.value.reason == "messages_at_risk" and not kube.mock_calls
 
 
 def test_volume_is_not_copied_before_the_shard_handover() -> None:
-    stopped = seen(pod=None, pvc=GOING, record=note(PHASE_HELD)._replace(by_copy=True))
+    stopped = observe_cluster(
+        pod=None, pvc=TERMINATING_PVC, record=build_record(PHASE_HELD)._replace(by_copy=True)
+    )
     assert (
-        code(decide_next_replacement_action(look(stopped, shard_placement=MEMBER_LEADS_SHARD), GOAL))
+        get_reason_code(
+            decide_next_replacement_action(
+                build_state(stopped, shard_placement=MEMBER_LEADS_SHARD), REPLACE_OPTIONS
+            )
+        )
         == "messages_at_risk"
     )
 
 
 @pytest.mark.parametrize(
     "pvc, expected",
-    [(OLD, True), (GOING, True), (GUARDED, True), (replace(OLD, terminating=True), False), (None, False)],
+    [
+        (OLD_PVC, True),
+        (TERMINATING_PVC, True),
+        (GUARDED_PVC, True),
+        (replace(OLD_PVC, terminating=True), False),
+        (None, False),
+    ],
 )
 def test_member_can_be_kept_stopped_only_by_a_live_pvc_or_a_finalizer_of_the_collection(
     pvc: Pvc | None, expected: bool
 ) -> None:
-    assert message_shards.can_keep_member_stopped(member(1, None, pvc=pvc)) == expected
+    assert message_shards.can_keep_member_stopped(build_member(1, None, pvc=pvc)) == expected
 
 
 def test_message_loss_error_reports_when_an_intact_volume_cannot_be_repaired() -> None:
-    observation = looks.look(content_comparisons={1: RecordComparison(9, missing=1)}).observation
+    observation = looks.build_step_state(content_comparisons={1: RecordComparison(9, missing=1)}).observation
     for m in observation.members[:2]:
-        (reason,) = message_shards.check_message_loss(MessageLoss((m.ordinal,), ("a",)), m, observation, GOAL)
+        (reason,) = message_shards.check_message_loss(
+            MessageLoss((m.ordinal,), ("a",)), m, observation, REPLACE_OPTIONS
+        )
         assert (message_shards.NO_REPAIR_MESSAGE in reason.message) == (m.ordinal == 1)
 
 

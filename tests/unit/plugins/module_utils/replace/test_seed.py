@@ -54,11 +54,11 @@ from hypothesis import strategies as st
 
 from tests.unit.examples import count_examples
 
-from ..cluster.test_evaluation import claim as bound
-from .test_simulation import GOAL, IDS, LIMITS, TARGET, Group, Run, World
+from ..cluster.test_evaluation import build_bound_pvc
+from .test_simulation import IDS, LIMITS, SIMULATION_OPTIONS, TARGET, Group, Run, World
 
 EMPTY_SNAPSHOTS = RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000)
-SEEDS = replace(GOAL, use_seed=True)
+SEED_OPTIONS = replace(SIMULATION_OPTIONS, use_seed=True)
 COPY_SECONDS = 12  # seconds
 
 
@@ -94,8 +94,10 @@ class EmptySnapshotWorld(World):
         """Create the pod. A new PVC binds to the volume that is reserved for that PVC."""
         self.pods_created += 1
         if self.pvc is None:
-            assert self.copy and (self.copy.pvc, self.copy.pvc_uid) == (bound(1).name, ""), "an empty volume"
-            self.pvc = replace(bound(1), uid=f"c{self.pods_created}", volume="seed")
+            assert self.copy and (self.copy.pvc, self.copy.pvc_uid) == (build_bound_pvc(1).name, ""), (
+                "an empty volume"
+            )
+            self.pvc = replace(build_bound_pvc(1), uid=f"c{self.pods_created}", volume="seed")
             self.volumes += 1
             lag = self.log + (2 + self.startup_delay) * self.rate - self.copy_last_index
             self.missing = 700 if lag >= EMPTY_SNAPSHOTS.lag_threshold_entries else 0
@@ -112,14 +114,14 @@ class EmptySnapshotWorld(World):
         indexes = {"last_log": self.log, "applied": self.log, "purged": self.log - 1000, "snapshot": self.log}
         return replace(base_view, **indexes)
 
-    def look(self) -> Observation:
+    def observe(self) -> Observation:
         comparisons = {
             0: RecordComparison(900),
             1: RecordComparison(900, self.missing),
             2: RecordComparison(900),
         }
         running = {i - 1: comparisons[i - 1] for i in IDS if self.is_up(i)}
-        return replace(super().look(), snapshot_behavior=EMPTY_SNAPSHOTS, content_comparisons=running)
+        return replace(super().observe(), snapshot_behavior=EMPTY_SNAPSHOTS, content_comparisons=running)
 
     def act(self, action: Action) -> None:
         if isinstance(action, CopyVolume):
@@ -148,13 +150,13 @@ class EmptySnapshotWorld(World):
             super().act(action)
 
 
-class Seeding(Run):
+class SeedRun(Run):
     """One run that replaces the member's volume with a copy."""
 
-    options = SEEDS
+    options = SEED_OPTIONS
 
     def _read_state(self, history: RunHistory, did_write: bool) -> ReplaceState:
-        self.options = SEEDS
+        self.options = SEED_OPTIONS
         state = super()._read_state(history, did_write)
         return replace(state, seed_volume=t.cast(EmptySnapshotWorld, self.world).copy)
 
@@ -164,7 +166,7 @@ def build_world(**overrides: t.Any) -> EmptySnapshotWorld:
 
 
 def run_to_end(world: EmptySnapshotWorld, turns: int = 400) -> str:
-    run = Seeding(world)
+    run = SeedRun(world)
     for _turn in range(turns):
         if run.outcome:
             break
@@ -198,10 +200,10 @@ def test_replacement_by_copy_survives_kills_elections_and_outages_without_an_emp
     events: list[str], chance: t.Any
 ) -> None:
     world = build_world()
-    run = Seeding(world)
+    run = SeedRun(world)
     for event in events:
         if event == "kill" or run.outcome:
-            run = Seeding(world)
+            run = SeedRun(world)
         elif event == "elect":
             for g in world.groups:
                 g.leader = chance.choice([i for i in IDS if world.is_up(i)] or [1])
@@ -216,7 +218,7 @@ def test_replacement_by_copy_survives_kills_elections_and_outages_without_an_emp
 
 def test_member_that_starts_too_late_gets_another_copy() -> None:
     world = build_world(rate=25)
-    run = Seeding(world)
+    run = SeedRun(world)
     while world.copies == 0:
         world.tick()
         run.step()
@@ -242,7 +244,7 @@ def test_cloning_is_refused_if_another_member_has_records_that_the_leader_is_mis
     """That member may have records that both the leader and the target have lost."""
     world = build_world()
     observed = replace(
-        world.look(),
+        world.observe(),
         content_comparisons={
             0: RecordComparison(900),
             1: RecordComparison(900, 5),
@@ -253,7 +255,7 @@ def test_cloning_is_refused_if_another_member_has_records_that_the_leader_is_mis
         observed, ignore_unfinished_operation_problems(evaluation.evaluate_health(observed, LIMITS)), None
     )
     assert "content_surplus" in {
-        reason.code for reason in seed.list_reasons_cloning_is_impossible(state, SEEDS)
+        reason.code for reason in seed.list_reasons_cloning_is_impossible(state, SEED_OPTIONS)
     }
 
 
@@ -302,11 +304,11 @@ def test_requested_clone_source_is_rejected_unless_it_is_another_intact_member(
     source: int, first: RecordComparison, last: RecordComparison, codes: list[str]
 ) -> None:
     world = build_world()
-    observed = replace(world.look(), content_comparisons={0: first, 1: RecordComparison(900, 5), 2: last})
+    observed = replace(world.observe(), content_comparisons={0: first, 1: RecordComparison(900, 5), 2: last})
     state = ReplaceState(
         observed, ignore_unfinished_operation_problems(evaluation.evaluate_health(observed, LIMITS)), None
     )
-    options = replace(SEEDS, source_ordinal=source)
+    options = replace(SEED_OPTIONS, source_ordinal=source)
     assert [reason.code for reason in seed.list_reasons_cloning_is_impossible(state, options)] == codes
     assert [reason.code for reason in seed.check_requested_clone_source(state, options)] == codes, (
         "a resumed run makes the same check"
@@ -334,14 +336,14 @@ def test_requested_source_member_is_copied_and_the_default_is_a_follower(
 ) -> None:
     world = build_world()
     world.pod = None
-    observed = world.look()
+    observed = world.observe()
     state = ReplaceState(
         observed, ignore_unfinished_operation_problems(evaluation.evaluate_health(observed, LIMITS)), None
     )
-    terminating_pvc = replace(bound(1), terminating=True, finalizers=(names.REPLACING_FINALIZER,))
+    terminating_pvc = replace(build_bound_pvc(1), terminating=True, finalizers=(names.REPLACING_FINALIZER,))
     record = names.ReplacementRecord(1, "c", (), PHASE_HELD, by_copy=True)
     action = seed.choose_action_to_clone_volume(
-        state, replace(SEEDS, source_ordinal=source), terminating_pvc, record
+        state, replace(SEED_OPTIONS, source_ordinal=source), terminating_pvc, record
     )
     assert isinstance(action, CopyVolume) and action.source.ordinal == copied
 
@@ -370,7 +372,7 @@ def test_write_rate_that_rises_during_the_replacement_causes_at_most_three_copie
 def test_member_with_surplus_records_counts_as_intact_only_if_snapshots_are_empty(
     snapshot_kind: str, surplus: int, expected: bool
 ) -> None:
-    observed = build_world().look()
+    observed = build_world().observe()
     comparison = RecordComparison(900, 0 if surplus else 5, surplus)
     observed = replace(
         observed,
@@ -382,7 +384,7 @@ def test_member_with_surplus_records_counts_as_intact_only_if_snapshots_are_empt
 
 def test_cloning_is_possible_with_the_default_replace_options() -> None:
     world = build_world()
-    observed = world.look()
+    observed = world.observe()
     state = ReplaceState(
         observed, ignore_unfinished_operation_problems(evaluation.evaluate_health(observed, LIMITS)), None
     )
@@ -391,8 +393,8 @@ def test_cloning_is_possible_with_the_default_replace_options() -> None:
 
 def test_first_of_two_members_with_missing_records_can_be_repaired() -> None:
     class TwoDamagedMembersWorld(EmptySnapshotWorld):
-        def look(self) -> Observation:
-            observed = super().look()
+        def observe(self) -> Observation:
+            observed = super().observe()
             return replace(
                 observed,
                 content_comparisons={**(observed.content_comparisons or {}), 2: RecordComparison(900, 5)},
@@ -405,7 +407,7 @@ def test_first_of_two_members_with_missing_records_can_be_repaired() -> None:
 
 def test_late_member_is_not_stopped_again_for_a_copy_that_would_be_outdated() -> None:
     world = build_world()
-    run = Seeding(world)
+    run = SeedRun(world)
     while not world.volumes:
         world.tick()
         run.step()

@@ -64,13 +64,15 @@ from hypothesis import strategies as st
 
 from tests.unit.examples import count_examples
 
-from ..cluster.test_evaluation import claim as bound
-from ..cluster.test_evaluation import pod as running
-from .test_decide import LIMITS, LIVE, OK, SILENT, observation
+from ..cluster.test_evaluation import build_bound_pvc, build_running_pod
+from .test_decide import LIMITS, OK, PORT_CLOSED, STATEFULSET, build_cluster_observation
 
 IDS = (1, 2, 3)
-TARGET, GOAL = 2, ReplaceOptions(1, stable_seconds=2, step_timeout=40, stuck_timeout=3, health_limits=LIMITS)
-EXPLICIT_JOIN_OPTIONS = replace(GOAL, needs_explicit_join=True)
+TARGET, SIMULATION_OPTIONS = (
+    2,
+    ReplaceOptions(1, stable_seconds=2, step_timeout=40, stuck_timeout=3, health_limits=LIMITS),
+)
+EXPLICIT_JOIN_OPTIONS = replace(SIMULATION_OPTIONS, needs_explicit_join=True)
 
 
 @dataclass
@@ -89,7 +91,7 @@ class World:
     groups: list[Group]
     broken: bool = True  # the target's volume is damaged, so its process exits at every start
     groups_with_data: set[int] = field(default_factory=set)  # raft groups with data on the target's volume
-    pvc: Pvc | None = field(default_factory=lambda: replace(bound(1), uid="c0", volume="v0"))
+    pvc: Pvc | None = field(default_factory=lambda: replace(build_bound_pvc(1), uid="c0", volume="v0"))
     reclaim: str = "Delete"
     pod: str | None = "p0"
     stops_at: int | None = None
@@ -155,7 +157,9 @@ class World:
     def _create_pod(self) -> None:
         self.pods_created += 1
         if self.pvc is None:
-            self.pvc = replace(bound(1), uid=f"c{self.pods_created}", volume=f"v{self.pods_created}")
+            self.pvc = replace(
+                build_bound_pvc(1), uid=f"c{self.pods_created}", volume=f"v{self.pods_created}"
+            )
             self.broken, self.groups_with_data = False, set()
             self.volumes += 1
             for g in self.groups:
@@ -201,9 +205,9 @@ class World:
 
     # Observations and actions
 
-    def look(self) -> Observation:
+    def observe(self) -> Observation:
         members = [self._build_member(i) for i in IDS]
-        observed = observation(members)
+        observed = build_cluster_observation(members)
         sts = replace(
             t.cast(t.Any, observed.sts),
             annotations=dict(self.annotations),
@@ -215,13 +219,13 @@ class World:
     def _build_member(self, i: int) -> Member:
         up = self.is_up(i)
         raft = {f"g{n}": self._build_view(i, n, g) for n, g in enumerate(self.groups)} if up else None
-        answer = OK if up else SILENT
-        pod: Pod | None = running(i - 1, ready=up)
+        answer = OK if up else PORT_CLOSED
+        pod: Pod | None = build_running_pod(i - 1, ready=up)
         if i == TARGET:
             ready = up and all(TARGET in g.voters for g in self.groups)
             pod = (
                 replace(
-                    running(1, ready),
+                    build_running_pod(1, ready),
                     uid=self.pod,
                     container_running=up,
                     terminating=self.stops_at is not None,
@@ -234,11 +238,11 @@ class World:
             i - 1,
             i,
             pod,
-            self.pvc if i == TARGET else bound(i - 1),
+            self.pvc if i == TARGET else build_bound_pvc(i - 1),
             answer,
             answer,
             raft,
-            ProbeResult(None) if up else SILENT,
+            ProbeResult(None) if up else PORT_CLOSED,
         )
 
     def _build_view(self, i: int, n: int, g: Group) -> RaftGroupView:
@@ -315,15 +319,15 @@ class Run:
 
     def __init__(self, world: World) -> None:
         self.world, self.history, self.did_write, self.outcome = world, RunHistory(), False, ""
-        self.options, self.writes = EXPLICIT_JOIN_OPTIONS if world.waits_for_join else GOAL, 0
+        self.options, self.writes = EXPLICIT_JOIN_OPTIONS if world.waits_for_join else SIMULATION_OPTIONS, 0
         first = self._read_state(RunHistory(), False)
         if is_replacement_finished(first, self.options):
             self.outcome = "done"
-        elif check_preconditions(first, self.options, LIVE):
+        elif check_preconditions(first, self.options, STATEFULSET):
             self.outcome = "refused"
 
     def _read_state(self, history: RunHistory, did_write: bool) -> ReplaceState:
-        observed, pvc = self.world.look(), self.world.pvc
+        observed, pvc = self.world.observe(), self.world.pvc
         volume = (
             PersistentVolumeView("Bound", self.world.reclaim, "ebs", pvc.uid, resource_version="1")
             if pvc

@@ -18,14 +18,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
     SaveReplacementRecord,
 )
 
-from .test_decide import GOAL, JOINED, NEW, SERVES, look, seen
+from .test_decide import JOINED, NEW_PVC, REPLACE_OPTIONS, SERVING_RAFT, build_state, observe_cluster
 
-OLD_BINDINGS = {"data-pc-0": PvcBinding("uid-0", "pv-0"), NEW.name: PvcBinding("old", "pv-1")}
+OLD_BINDINGS = {"data-pc-0": PvcBinding("uid-0", "pv-0"), NEW_PVC.name: PvcBinding("old", "pv-1")}
 
 
 def build_next_annotations(state: ReplaceState) -> dict[str, str]:
     """Return the annotations that the next action writes."""
-    action, sts = decide_next_replacement_action(state, GOAL), state.observation.sts
+    action, sts = decide_next_replacement_action(state, REPLACE_OPTIONS), state.observation.sts
     assert isinstance(action, SaveReplacementRecord) and sts is not None
     sts = replace(sts, annotations=pvc_findings.build_pvc_bindings_annotation({}, OLD_BINDINGS))
     patch = steps.build_progress_annotation_patch(sts, action.record, state.observation.members)
@@ -34,14 +34,14 @@ def build_next_annotations(state: ReplaceState) -> dict[str, str]:
 
 
 def test_new_pvc_binding_is_recorded_when_the_replaced_member_is_stable() -> None:
-    annotations = build_next_annotations(look(seen(SERVES, **JOINED)))
+    annotations = build_next_annotations(build_state(observe_cluster(SERVING_RAFT, **JOINED)))
     record = names.parse_replacement_annotation(annotations)
     assert record is not None and record.phase == PHASE_DONE
     assert pvc_findings.parse_pvc_bindings_annotation(annotations) == {
         **OLD_BINDINGS,
-        NEW.name: PvcBinding(NEW.uid, NEW.volume),
+        NEW_PVC.name: PvcBinding(NEW_PVC.uid, NEW_PVC.volume),
     }
 
 
 def test_no_pvc_binding_is_recorded_while_the_replacement_is_in_progress() -> None:
-    assert names.PVC_RECORD_ANNOTATION not in build_next_annotations(look())
+    assert names.PVC_RECORD_ANNOTATION not in build_next_annotations(build_state())

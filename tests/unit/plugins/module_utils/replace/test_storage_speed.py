@@ -22,11 +22,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import ReplaceOptions
 
 from .test_seed import build_world
-from .test_write_pause import ASKS, HELD, MAY, writing
+from .test_write_pause import HELD_RECORD, NO_PAUSE, PAUSE_ALLOWED, build_state_at_write_rate
 
 EBS = CopyTimings(snapshot_seconds=180, clone_seconds=5, attach_seconds=10)
 INSTANT = CopyTimings(0, 0, 0)
-FILE_COPY = replace(ASKS, file_copy_bytes=60 << 20, is_file_copy_requested=True)
+FILE_COPY = replace(NO_PAUSE, file_copy_bytes=60 << 20, is_file_copy_requested=True)
 
 
 @pytest.mark.parametrize(
@@ -51,12 +51,14 @@ FILE_COPY = replace(ASKS, file_copy_bytes=60 << 20, is_file_copy_requested=True)
 def test_a_copy_that_would_be_outdated_is_refused(
     rate: float, timings: CopyTimings | None, codes: list[str]
 ) -> None:
-    reasons = seed.list_reasons_cloning_is_impossible(writing(rate), replace(ASKS, copy_timings=timings))
+    reasons = seed.list_reasons_cloning_is_impossible(
+        build_state_at_write_rate(rate), replace(NO_PAUSE, copy_timings=timings)
+    )
     assert [reason.code for reason in reasons] == codes
 
 
 def test_the_offered_pause_covers_the_measured_copy_and_the_restart() -> None:
-    state, options = writing(20), replace(ASKS, copy_timings=EBS)
+    state, options = build_state_at_write_rate(20), replace(NO_PAUSE, copy_timings=EBS)
     estimate = write_pause.estimate_pause_duration(state, options)
     (refusal,) = seed.list_reasons_cloning_is_impossible(state, options)
     assert f"pc_pause_writes={estimate.max_seconds}" in refusal.message and "pc_fill=files" in refusal.message
@@ -72,31 +74,41 @@ def test_the_offered_pause_covers_the_measured_copy_and_the_restart() -> None:
 
 
 def test_a_pause_that_is_shorter_than_the_measured_copy_is_not_started() -> None:
-    reasons = seed.list_reasons_cloning_is_impossible(writing(20), replace(MAY, copy_timings=EBS))
+    reasons = seed.list_reasons_cloning_is_impossible(
+        build_state_at_write_rate(20), replace(PAUSE_ALLOWED, copy_timings=EBS)
+    )
     assert [reason.code for reason in reasons] == ["log_window"]
 
 
 def test_requested_file_copy_is_refused_unless_a_write_pause_is_allowed() -> None:
-    assert [reason.code for reason in seed.list_reasons_cloning_is_impossible(writing(0), FILE_COPY)] == [
-        "pause_required"
-    ]
+    assert [
+        reason.code
+        for reason in seed.list_reasons_cloning_is_impossible(build_state_at_write_rate(0), FILE_COPY)
+    ] == ["pause_required"]
     assert not list(
-        seed.list_reasons_cloning_is_impossible(writing(0), replace(FILE_COPY, max_write_pause_seconds=30))
+        seed.list_reasons_cloning_is_impossible(
+            build_state_at_write_rate(0), replace(FILE_COPY, max_write_pause_seconds=30)
+        )
     )
 
 
 MEASUREMENT_CASES = {
-    "clients write": (10, ASKS, None, True),
-    "no client writes": (0, ASKS, None, False),
-    "the speed is known": (10, replace(ASKS, copy_timings=EBS), None, False),
-    "the member joins with an empty volume": (10, replace(ASKS, use_seed=False), None, False),
-    "a pause must be offered": (300, ASKS, None, True),
-    "no pause would help": (900, MAY, None, False),
+    "clients write": (10, NO_PAUSE, None, True),
+    "no client writes": (0, NO_PAUSE, None, False),
+    "the speed is known": (10, replace(NO_PAUSE, copy_timings=EBS), None, False),
+    "the member joins with an empty volume": (10, replace(NO_PAUSE, use_seed=False), None, False),
+    "a pause must be offered": (300, NO_PAUSE, None, True),
+    "no pause would help": (900, PAUSE_ALLOWED, None, False),
     "files are copied": (0, FILE_COPY, None, True),
-    "an allowed pause will be taken": (0, replace(MAY, server_syncs_writes=False), None, True),
-    "a resumed run has no copy yet": (10, ASKS, HELD, True),
-    "the source is back after a pause that was too short": (0, FILE_COPY, HELD._replace(source=2), True),
-    "a resumed run must keep its copy": (10, ASKS, HELD._replace(phase=names.PHASE_SEEDED), False),
+    "an allowed pause will be taken": (0, replace(PAUSE_ALLOWED, server_syncs_writes=False), None, True),
+    "a resumed run has no copy yet": (10, NO_PAUSE, HELD_RECORD, True),
+    "the source is back after a pause that was too short": (
+        0,
+        FILE_COPY,
+        HELD_RECORD._replace(source=2),
+        True,
+    ),
+    "a resumed run must keep its copy": (10, NO_PAUSE, HELD_RECORD._replace(phase=names.PHASE_SEEDED), False),
 }
 
 
@@ -110,14 +122,16 @@ def test_a_trial_copy_is_made_only_if_a_decision_depends_on_it(
         names.build_replacement_annotation_patch("1", record)["metadata"]["annotations"] if record else {}
     )
     assert (
-        seed.needs_storage_measurement(writing(rate, build_world(annotations=annotations)), options)
+        seed.needs_storage_measurement(
+            build_state_at_write_rate(rate, build_world(annotations=annotations)), options
+        )
         is is_needed
     )
 
 
 def test_no_trial_copy_delays_the_end_of_a_write_pause() -> None:
-    patch = names.build_replacement_annotation_patch("1", HELD._replace(source=2))
-    state = writing(0, build_world(annotations=patch["metadata"]["annotations"]))
+    patch = names.build_replacement_annotation_patch("1", HELD_RECORD._replace(source=2))
+    state = build_state_at_write_rate(0, build_world(annotations=patch["metadata"]["annotations"]))
     paused = replace(state, blocker_pod=state.observation.members[0].pod)
     assert not seed.needs_storage_measurement(paused, FILE_COPY)
 

@@ -38,47 +38,76 @@ from hypothesis import strategies as st
 
 from tests.unit.examples import count_examples
 
-from ..cluster.test_evaluation import claim as bound
-from ..cluster.test_evaluation import pod as running
-from .test_decide import LIVE
-from .test_fill import judged
-from .test_seed import EMPTY_SNAPSHOTS, SEEDS, EmptySnapshotWorld, build_world
+from ..cluster.test_evaluation import build_bound_pvc, build_running_pod
+from .test_decide import STATEFULSET
+from .test_fill import evaluate_state
+from .test_seed import EMPTY_SNAPSHOTS, SEED_OPTIONS, EmptySnapshotWorld, build_world
 from .test_simulation import IDS, TARGET, Group, Run
 
 FAST = 300  # entries per second
-ASKS = replace(SEEDS, restart_downtime_ms=2000)
-MAY = replace(ASKS, max_write_pause_seconds=30)
-HELD = names.ReplacementRecord(1, "c0", (), names.PHASE_HELD, by_copy=True)
+NO_PAUSE = replace(SEED_OPTIONS, restart_downtime_ms=2000)
+PAUSE_ALLOWED = replace(NO_PAUSE, max_write_pause_seconds=30)
+HELD_RECORD = names.ReplacementRecord(1, "c0", (), names.PHASE_HELD, by_copy=True)
 
 
-def writing(rate: float, world: EmptySnapshotWorld | None = None, **overrides: t.Any) -> ReplaceState:
-    state = judged(replace((world or build_world()).look(), **overrides))
+def build_state_at_write_rate(
+    rate: float, world: EmptySnapshotWorld | None = None, **overrides: t.Any
+) -> ReplaceState:
+    state = evaluate_state(replace((world or build_world()).observe(), **overrides))
     return replace(state, history=RunHistory(Stability(write_rate=WriteRate(entries_per_second=(rate,)))))
 
 
 # entries per second, options, observation overrides -> the reason code and a part of its message
 PAUSE_CASES: list[tuple[str, float, ReplaceOptions, dict[str, t.Any], str, str]] = [
-    ("low write rate", 10, ASKS, {}, "", ""),
-    ("high write rate", FAST, ASKS, {}, "log_window", "pc_pause_writes=20"),
-    ("high write rate, pause allowed", FAST, MAY, {}, "", ""),
-    ("allowed pause too short", FAST, replace(ASKS, max_write_pause_seconds=5), {}, "log_window", "8 s"),
-    ("write rate too high even if both members start together", 900, MAY, {}, "log_window", ""),
-    ("one of the two members may be cut off", 20, replace(MAY, reconnect_seconds=140), {}, "log_window", ""),
-    ("no VolumeSnapshotClass", 0, replace(ASKS, file_copy_bytes=600 << 20), {}, "no_snapshot_class", "18 s"),
-    ("no VolumeSnapshotClass, pause allowed", 0, replace(MAY, file_copy_bytes=600 << 20), {}, "", ""),
+    ("low write rate", 10, NO_PAUSE, {}, "", ""),
+    ("high write rate", FAST, NO_PAUSE, {}, "log_window", "pc_pause_writes=20"),
+    ("high write rate, pause allowed", FAST, PAUSE_ALLOWED, {}, "", ""),
+    ("allowed pause too short", FAST, replace(NO_PAUSE, max_write_pause_seconds=5), {}, "log_window", "8 s"),
+    ("write rate too high even if both members start together", 900, PAUSE_ALLOWED, {}, "log_window", ""),
+    (
+        "one of the two members may be cut off",
+        20,
+        replace(PAUSE_ALLOWED, reconnect_seconds=140),
+        {},
+        "log_window",
+        "",
+    ),
+    (
+        "no VolumeSnapshotClass",
+        0,
+        replace(NO_PAUSE, file_copy_bytes=600 << 20),
+        {},
+        "no_snapshot_class",
+        "18 s",
+    ),
+    (
+        "no VolumeSnapshotClass, pause allowed",
+        0,
+        replace(PAUSE_ALLOWED, file_copy_bytes=600 << 20),
+        {},
+        "",
+        "",
+    ),
     (
         "a restarted source would miss its ConfigMap",
         FAST,
-        MAY,
+        PAUSE_ALLOWED,
         {"missing_config_maps": ("c",)},
         "log_window",
         "ConfigMap c",
     ),
-    ("one possible source is unschedulable", FAST, MAY, {"unschedulable_reasons": {2: "closed"}}, "", ""),
+    (
+        "one possible source is unschedulable",
+        FAST,
+        PAUSE_ALLOWED,
+        {"unschedulable_reasons": {2: "closed"}},
+        "",
+        "",
+    ),
     (
         "both possible sources are unschedulable",
         FAST,
-        MAY,
+        PAUSE_ALLOWED,
         {"unschedulable_reasons": {0: "shut", 2: "closed"}},
         "log_window",
         "shut; closed",
@@ -86,7 +115,7 @@ PAUSE_CASES: list[tuple[str, float, ReplaceOptions, dict[str, t.Any], str, str]]
     (
         "the requested source is unschedulable",
         FAST,
-        replace(MAY, source_ordinal=2),
+        replace(PAUSE_ALLOWED, source_ordinal=2),
         {"unschedulable_reasons": {2: "x"}},
         "log_window",
         ": x",
@@ -102,17 +131,19 @@ PAUSE_CASES: list[tuple[str, float, ReplaceOptions, dict[str, t.Any], str, str]]
 def test_reasons_against_a_write_pause_are_reported_before_any_member_stops(
     rate: float, options: ReplaceOptions, overrides: dict[str, t.Any], code: str, message_part: str
 ) -> None:
-    reasons = list(seed.list_reasons_cloning_is_impossible(writing(rate, **overrides), options))
+    reasons = list(
+        seed.list_reasons_cloning_is_impossible(build_state_at_write_rate(rate, **overrides), options)
+    )
     assert [reason.code for reason in reasons] == ([code] if code else [])
     assert all(message_part in reason.message for reason in reasons)
 
 
 def test_write_pause_that_the_error_suggests_is_long_enough_for_the_copy() -> None:
-    (refusal,) = seed.list_reasons_cloning_is_impossible(writing(FAST), ASKS)
+    (refusal,) = seed.list_reasons_cloning_is_impossible(build_state_at_write_rate(FAST), NO_PAUSE)
     (seconds,) = re.findall(r"pc_pause_writes=(\d+)", refusal.message)
     assert not list(
         seed.list_reasons_cloning_is_impossible(
-            writing(FAST), replace(ASKS, max_write_pause_seconds=int(seconds))
+            build_state_at_write_rate(FAST), replace(NO_PAUSE, max_write_pause_seconds=int(seconds))
         )
     )
 
@@ -120,10 +151,10 @@ def test_write_pause_that_the_error_suggests_is_long_enough_for_the_copy() -> No
 @pytest.mark.parametrize(
     "rate, options, seconds",
     [
-        (10, MAY, []),
-        (FAST, MAY, [8.0]),
-        (10, replace(MAY, server_syncs_writes=False), [8.0]),
-        (10, replace(ASKS, server_syncs_writes=False), []),
+        (10, PAUSE_ALLOWED, []),
+        (FAST, PAUSE_ALLOWED, [8.0]),
+        (10, replace(PAUSE_ALLOWED, server_syncs_writes=False), [8.0]),
+        (10, replace(NO_PAUSE, server_syncs_writes=False), []),
     ],
 )
 def test_replacement_plan_has_a_write_pause_only_if_a_pause_helps_and_is_allowed(
@@ -131,7 +162,7 @@ def test_replacement_plan_has_a_write_pause_only_if_a_pause_helps_and_is_allowed
 ) -> None:
     assert [
         step["seconds"]
-        for step in checks.build_replacement_plan(writing(rate), options)
+        for step in checks.build_replacement_plan(build_state_at_write_rate(rate), options)
         if step["step"] == "pause"
     ] == seconds
 
@@ -144,21 +175,26 @@ def test_member_that_would_restart_on_another_revision_is_not_stopped_as_the_sou
         return replace(m, pod=replace(m.pod, revision="other")) if m.pod and m.ordinal == updated else m
 
     world = build_world(pod=None)
-    state = writing(FAST, world, members=tuple(map(change_revision, world.look().members)))
+    state = build_state_at_write_rate(
+        FAST, world, members=tuple(map(change_revision, world.observe().members))
+    )
     action = seed.choose_action_to_clone_volume(
-        state, MAY, replace(bound(1), terminating=True, finalizers=(names.REPLACING_FINALIZER,)), HELD
+        state,
+        PAUSE_ALLOWED,
+        replace(build_bound_pvc(1), terminating=True, finalizers=(names.REPLACING_FINALIZER,)),
+        HELD_RECORD,
     )
     assert isinstance(action, CopyVolume) and (action.source.ordinal, action.max_stop_seconds) == (source, 28)
 
 
 @pytest.mark.parametrize("source", [1, 7, -1])
 def test_invalid_source_in_the_annotation_is_cleared_and_creates_no_pod(source: int) -> None:
-    forged = names.build_replacement_annotation_patch("1", HELD._replace(source=source))["metadata"][
+    forged = names.build_replacement_annotation_patch("1", HELD_RECORD._replace(source=source))["metadata"][
         "annotations"
     ]
     assert decide_next_replacement_action(
-        writing(0, build_world(pod=None, annotations=forged)), MAY
-    ) == SaveReplacementRecord(HELD)
+        build_state_at_write_rate(0, build_world(pod=None, annotations=forged)), PAUSE_ALLOWED
+    ) == SaveReplacementRecord(HELD_RECORD)
 
 
 @dataclass
@@ -203,9 +239,9 @@ class OrderedWorld(EmptySnapshotWorld):
 
     def _create_pvc(self) -> None:
         if self.pvc is None:
-            assert self.copy and self.copy.pvc == bound(1).name, "an empty volume"
+            assert self.copy and self.copy.pvc == build_bound_pvc(1).name, "an empty volume"
             self.volumes += 1
-            self.pvc = replace(bound(1), uid=f"c{self.volumes}", volume="seed")
+            self.pvc = replace(build_bound_pvc(1), uid=f"c{self.volumes}", volume="seed")
 
     def _start_pod(self) -> None:
         self.pods_created += 1
@@ -215,13 +251,13 @@ class OrderedWorld(EmptySnapshotWorld):
         base_member = super()._build_member(i)
         if i != self.source:
             return base_member
-        pending_pod = replace(running(i - 1, ready=False), node="", container_running=False)
+        pending_pod = replace(build_running_pod(i - 1, ready=False), node="", container_running=False)
         return replace(base_member, pod=pending_pod if self.has_source_pod else None)
 
     def get_blocker_pod(self) -> Pod | None:
         if self.blocker_expires_at is None:
             return None
-        return replace(running(9), phase="Pending" if self.is_blocked() else "Failed")
+        return replace(build_running_pod(9), phase="Pending" if self.is_blocked() else "Failed")
 
     def is_safe_to_replace(self) -> bool:
         return self.copy is not None or super().is_safe_to_replace()
@@ -256,7 +292,7 @@ class PausingRun(Run):
     """One run that is allowed to pause writes."""
 
     def _read_state(self, history: RunHistory, did_write: bool) -> ReplaceState:
-        self.options = MAY
+        self.options = PAUSE_ALLOWED
         world = t.cast(OrderedWorld, self.world)
         return replace(
             super()._read_state(history, did_write),
@@ -280,13 +316,13 @@ def test_one_copy_with_one_write_pause_repairs_a_member_at_a_high_write_rate(lea
     world = OrderedWorld([Group(leader) for _group in range(3)])
     assert run_until(world) == "done"
     assert (world.missing, world.copies, world.blocker_expires_at) == (0, 1, None)
-    assert 0 < world.paused_seconds <= MAY.max_write_pause_seconds
+    assert 0 < world.paused_seconds <= PAUSE_ALLOWED.max_write_pause_seconds
 
 
 def test_health_reports_member_held_first_while_the_source_is_stopped() -> None:
     world = OrderedWorld([Group(1)])
     run_until(world, until=lambda: world.source)
-    first = judged(world.look()).health.reasons[0]
+    first = evaluate_state(world.observe()).health.reasons[0]
     assert (first.code, first.member) == ("member_held", 2)
 
 
@@ -313,31 +349,36 @@ def test_copy_restores_quorum_if_the_source_never_restarts() -> None:
 
 
 def test_source_is_not_stopped_if_its_node_was_cordoned_after_it_was_chosen() -> None:
-    source = writing(0).observation.members[2]
-    assert write_pause.require_clone_source_can_stop(source, writing(0)) == source.pod
+    source = build_state_at_write_rate(0).observation.members[2]
+    assert write_pause.require_clone_source_can_stop(source, build_state_at_write_rate(0)) == source.pod
     with pytest.raises(Refused, match="cordoned"):
-        write_pause.require_clone_source_can_stop(source, writing(0, unschedulable_reasons={2: "cordoned"}))
+        write_pause.require_clone_source_can_stop(
+            source, build_state_at_write_rate(0, unschedulable_reasons={2: "cordoned"})
+        )
 
 
 def test_resumed_file_copy_without_an_allowed_pause_is_refused_before_the_member_stops() -> None:
     started = build_world(
-        annotations=names.build_replacement_annotation_patch("1", HELD)["metadata"]["annotations"]
+        annotations=names.build_replacement_annotation_patch("1", HELD_RECORD)["metadata"]["annotations"]
     )
-    refusals = checks.check_preconditions(writing(0, started), replace(ASKS, file_copy_bytes=1), LIVE)
+    refusals = checks.check_preconditions(
+        build_state_at_write_rate(0, started), replace(NO_PAUSE, file_copy_bytes=1), STATEFULSET
+    )
     assert [refused.reason for refused in refusals] == ["no_snapshot_class"]
 
 
 def test_forged_annotation_does_not_stop_a_member_that_quorum_needs() -> None:
-    record = HELD._replace(phase=names.PHASE_SEEDED, source=2)
+    record = HELD_RECORD._replace(phase=names.PHASE_SEEDED, source=2)
     world = OrderedWorld([Group(1)], down={3: 10_000})
     world.act(SaveReplacementRecord(record))
     assert run_until(world) == "step_timeout" and world.pod == "p0"
 
 
 def test_write_pause_is_not_suggested_if_it_cannot_help() -> None:
-    cases = [(900, MAY), (20, replace(MAY, reconnect_seconds=140)), (FAST, ASKS)]
+    cases = [(900, PAUSE_ALLOWED), (20, replace(PAUSE_ALLOWED, reconnect_seconds=140)), (FAST, NO_PAUSE)]
     too_fast, cut_off, offered = (
-        next(iter(seed.list_reasons_cloning_is_impossible(writing(rate), options))) for rate, options in cases
+        next(iter(seed.list_reasons_cloning_is_impossible(build_state_at_write_rate(rate), options)))
+        for rate, options in cases
     )
     assert "pc_pause_writes" in offered.message
     assert "pc_pause_writes" not in too_fast.message + cut_off.message

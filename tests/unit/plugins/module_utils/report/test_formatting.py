@@ -21,7 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.t
 )
 
 from tests.messages import are_distinct, mentions
-from tests.reports import ALL, NOW, drawn, said
+from tests.reports import NOW, SAMPLE_RECEIPT_NAMES, load_operation_report, load_sample_json
 
 DURATIONS = [
     (0, "0 ms"),
@@ -69,7 +69,7 @@ HEADLINES = [
 
 def test_each_operation_result_has_a_distinct_headline_with_its_facts() -> None:
     lines = [
-        formatting.format_operation_result(dataclasses.replace(drawn(name), state=state))
+        formatting.format_operation_result(dataclasses.replace(load_operation_report(name), state=state))
         for name, state, _facts in HEADLINES
     ]
     for line, (_name, _state, facts) in zip(lines, HEADLINES, strict=True):
@@ -84,9 +84,9 @@ def test_operation_title_names_the_operation_and_the_change() -> None:
         ("update", "0.3.0 → 0.4.0"),
         ("expand", "40Gi"),
     ]
-    for name, (kind, change) in zip(ALL, expected, strict=True):
+    for name, (kind, change) in zip(SAMPLE_RECEIPT_NAMES, expected, strict=True):
         assert mentions(
-            formatting.format_operation_title(drawn(name)).replace("\u00a0", " "),
+            formatting.format_operation_title(load_operation_report(name)).replace("\u00a0", " "),
             formatting.OPERATION_TITLES[kind],
             change,
         )
@@ -94,7 +94,7 @@ def test_operation_title_names_the_operation_and_the_change() -> None:
 
 def test_write_metric_distinguishes_lost_writes_no_loss_and_unknown_loss() -> None:
     def format_writes(**fields: int | None) -> str:
-        receipt = said("update")
+        receipt = load_sample_json("update")
         del receipt["writer"]["lost"]
         receipt["writer"] |= fields
         (writes,) = [
@@ -115,7 +115,7 @@ def test_hints_in_a_report_have_no_backticks() -> None:
 
 
 def test_backup_summary_describes_the_newest_usable_backup_with_a_severity() -> None:
-    backups = [parse_backup(b) for b in said("backups")]
+    backups = [parse_backup(b) for b in load_sample_json("backups")]
     line, severity = formatting.summarize_newest_backup(backups, NOW)
     assert severity == "good" and mentions(
         line, 2, "B", 22
@@ -126,9 +126,11 @@ def test_backup_summary_describes_the_newest_usable_backup_with_a_severity() -> 
 
 
 def test_screen_layout_of_the_tables() -> None:
-    tables = [table for name in ALL for table in build_operation_tables(drawn(name))] + [
-        build_backups_table([parse_backup(b) for b in said("backups")], NOW)
-    ]
+    tables = [
+        table
+        for name in SAMPLE_RECEIPT_NAMES
+        for table in build_operation_tables(load_operation_report(name))
+    ] + [build_backups_table([parse_backup(b) for b in load_sample_json("backups")], NOW)]
     assert all(len(row) == len(table.columns) for table in tables for row in table.rows)
     assert {t.caption for t in tables} == {
         "Members",
@@ -140,7 +142,10 @@ def test_screen_layout_of_the_tables() -> None:
         "Backups",
     }
     assert not any(table.is_too_wide for table in tables)
-    assert {len(row) for row in build_overview_rows([drawn(name) for name in ALL])} == {5}
+    assert {
+        len(row)
+        for row in build_overview_rows([load_operation_report(name) for name in SAMPLE_RECEIPT_NAMES])
+    } == {5}
 
 
 SUBJECT_CASES: list[

@@ -38,7 +38,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.p
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.reports import ALL, drawn, said
+from tests.reports import SAMPLE_RECEIPT_NAMES, load_operation_report, load_sample_json
 
 TEXTS = [
     ("plain", "plain"),
@@ -129,7 +129,7 @@ def test_leadership_period_ends_when_the_led_groups_or_terms_change() -> None:
 
 
 def test_older_receipt_without_the_newer_keys_is_still_parsed() -> None:
-    old = said("update")
+    old = load_sample_json("update")
     for name in ("totals", "members"):
         del old[name]
     for step in old["steps"]:
@@ -156,14 +156,14 @@ def test_sample_receipts_have_the_same_keys_as_real_receipts() -> None:
     real = operation_receipt.convert_receipt_to_dict(
         Receipt("update-1", "n", "s", 1.0, 2.0, "done", steps=(step,))
     )
-    for name in ALL:
-        receipt = said(name)
+    for name in SAMPLE_RECEIPT_NAMES:
+        receipt = load_sample_json(name)
         assert set(receipt) == set(real), name
         assert all(set(s) == set(real["steps"][0]) for s in receipt["steps"]), name
 
 
 def test_sample_receipts_and_backups_parse_to_the_expected_values() -> None:
-    hold, update = drawn("hold"), drawn("update")
+    hold, update = load_operation_report("hold"), load_operation_report("update")
     assert (
         [s.ordinal for s in update.steps] == [2, 1, 0]
         and all(s.is_done for s in update.steps)
@@ -174,10 +174,14 @@ def test_sample_receipts_and_backups_parse_to_the_expected_values() -> None:
         and hold.steps[0].phases[-1].kind == "stuck"
         and [h.code for h in hold.hold_reasons] == ["pod_crashing", "step_timeout"]
     )
-    assert [c.duration_seconds for c in drawn("growth").pvcs] == [41.2, 68.7, 39.5] and drawn(
-        "growth"
-    ).steps == ()
-    assert [(b.grade, b.verification_level, b.is_usable) for b in map(parse_backup, said("backups"))] == [
+    assert [c.duration_seconds for c in load_operation_report("growth").pvcs] == [
+        41.2,
+        68.7,
+        39.5,
+    ] and load_operation_report("growth").steps == ()
+    assert [
+        (b.grade, b.verification_level, b.is_usable) for b in map(parse_backup, load_sample_json("backups"))
+    ] == [
         ("B", 2, True),
         ("B", 3, True),
         ("A", 1, True),
@@ -234,7 +238,7 @@ STEP_KEYS = [
 def test_receipt_with_malformed_fields_still_yields_a_valid_timeline(
     outer: dict[str, t.Any], inner: dict[str, t.Any]
 ) -> None:
-    receipt = said("update")
+    receipt = load_sample_json("update")
     receipt["steps"][1] |= inner
     op = parse_receipt({**receipt, **outer})
     assert op is not None and op.timeline_end_seconds >= 1.0

@@ -30,7 +30,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.p
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.svg import import_drawsvg
 
 from tests.messages import mentions
-from tests.reports import ALL, NOW, RECEIPTS, content, poisoned, said
+from tests.reports import (
+    NOW,
+    RECEIPTS,
+    SAMPLE_RECEIPT_NAMES,
+    build_report_content,
+    inject_markup,
+    load_sample_json,
+)
 
 ACTIVE_TAGS = {
     "script",
@@ -61,15 +68,20 @@ class TagCollector(html.parser.HTMLParser):
 
 
 def build_hostile_content() -> ReportContent:
-    ops = [parse_receipt(poisoned(said(name))) for name in ALL]
-    return content()._replace(
-        operations=[op for op in ops if op], backups=[parse_backup(poisoned(b)) for b in said("backups")]
+    ops = [parse_receipt(inject_markup(load_sample_json(name))) for name in SAMPLE_RECEIPT_NAMES]
+    return build_report_content()._replace(
+        operations=[op for op in ops if op],
+        backups=[parse_backup(inject_markup(b)) for b in load_sample_json("backups")],
     )
 
 
 @pytest.mark.parametrize(
     "report",
-    [content(*ALL), build_hostile_content(), content()._replace(backups=None, backups_error="<b>x</b>")],
+    [
+        build_report_content(*SAMPLE_RECEIPT_NAMES),
+        build_hostile_content(),
+        build_report_content()._replace(backups=None, backups_error="<b>x</b>"),
+    ],
     ids=["plain", "hostile", "unknown"],
 )
 def test_report_has_no_active_content_and_loads_no_external_resources(report: ReportContent) -> None:
@@ -95,12 +107,12 @@ def test_hostile_text_is_shown_as_text() -> None:
     )
     assert text.count("</style>") == 1 and text.count("</html>") == 1
     assert {tag for tag, _attrs in TagCollector(text).tags} <= {
-        tag for tag, _attrs in TagCollector(render_page(content(*ALL))).tags
+        tag for tag, _attrs in TagCollector(render_page(build_report_content(*SAMPLE_RECEIPT_NAMES))).tags
     }
 
 
 def test_page_has_valid_links_accessibility_markup_and_a_content_security_policy() -> None:
-    text = render_page(content(*ALL))
+    text = render_page(build_report_content(*SAMPLE_RECEIPT_NAMES))
     tags = TagCollector(text).tags
     ids = [attrs["id"] for _tag, attrs in tags if "id" in attrs]
     assert len(ids) == len(set(ids))
@@ -121,7 +133,7 @@ def test_page_has_valid_links_accessibility_markup_and_a_content_security_policy
 
 
 def test_page_has_one_section_per_operation_newest_first() -> None:
-    text = render_page(content(*ALL))
+    text = render_page(build_report_content(*SAMPLE_RECEIPT_NAMES))
     order = [text.index(f'<h2 id="operation-{n}">') for n in range(1, 5)]
     assert order == sorted(order) and text.index("rollback-91e5aa") < text.index(
         "update-b07d42"
@@ -133,23 +145,23 @@ def test_page_has_one_section_per_operation_newest_first() -> None:
 
 
 def test_page_lists_backups_or_the_error_that_prevented_listing_them() -> None:
-    assert "20261125-011503-7c21" in render_page(content())
+    assert "20261125-011503-7c21" in render_page(build_report_content())
     assert "forbidden: secrets" in render_page(
-        content()._replace(backups=None, backups_error="forbidden: secrets")
+        build_report_content()._replace(backups=None, backups_error="forbidden: secrets")
     )
 
 
 def test_screen_layout_of_a_page_without_backups_or_receipts() -> None:
-    assert "Backups" in render_page(content()) and "Backups" not in render_page(
-        content()._replace(backups=None)
+    assert "Backups" in render_page(build_report_content()) and "Backups" not in render_page(
+        build_report_content()._replace(backups=None)
     )
-    assert "No receipts (operation records) were found" in render_page(content())
+    assert "No receipts (operation records) were found" in render_page(build_report_content())
 
 
 def test_a_page_stays_below_a_megabyte() -> None:
-    twenty = content(*ALL * 5)
+    twenty = build_report_content(*SAMPLE_RECEIPT_NAMES * 5)
     assert len(render_page(twenty).encode()) < files.MAX_PAGE_BYTES / 2
-    full = said("update")
+    full = load_sample_json("update")
     step = {**full["steps"][0], "lag": [[n, n * 7919 % 9973] for n in range(60)]}
     step["leaders"] = [{"at": n, "group": "metadata_0", "member": n % 7, "term": n} for n in range(20)]
     step["holds"] = [{"code": "pod_crashing", "message": "x" * 500, "member": 1, "group": None}] * 5
@@ -157,12 +169,12 @@ def test_a_page_stays_below_a_megabyte() -> None:
     op = parse_receipt(full)
     assert op is not None
     # Use two more receipts than fit on the page.
-    size = len(render_page(content()._replace(operations=[op] * 2))) - len(
-        render_page(content()._replace(operations=[op]))
+    size = len(render_page(build_report_content()._replace(operations=[op] * 2))) - len(
+        render_page(build_report_content()._replace(operations=[op]))
     )
     count = files.MAX_PAGE_BYTES // size + 2
     assert count <= files.MAX_RECEIPTS
-    text, _picture = files.render_report(content()._replace(operations=[op] * count))
+    text, _picture = files.render_report(build_report_content()._replace(operations=[op] * count))
     assert 500_000 < len(text.encode()) <= files.MAX_PAGE_BYTES
     omitted = count - text.count('<h2 id="operation-')
     assert omitted > 0 and mentions(text.partition("<footer>")[2], omitted)
@@ -180,7 +192,9 @@ def test_the_page_is_rendered_only_a_few_times_to_find_how_many_receipts_fit(
 
     monkeypatch.setattr(files, "render_page", render_one_byte_per_receipt)
     monkeypatch.setattr(files, "MAX_PAGE_BYTES", fitting)
-    text, _picture = files.render_report(content()._replace(operations=[parse_receipt(said("update"))] * 100))
+    text, _picture = files.render_report(
+        build_report_content()._replace(operations=[parse_receipt(load_sample_json("update"))] * 100)
+    )
     assert len(text) == shown
     assert len(rendered) <= 9 and set(rendered) == {100}
 
@@ -188,12 +202,14 @@ def test_the_page_is_rendered_only_a_few_times_to_find_how_many_receipts_fit(
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
 def test_a_receipt_file_that_was_saved_on_windows_is_read(encoding: str, tmp_path: pathlib.Path) -> None:
     path = tmp_path / "receipt.json"
-    path.write_text(json.dumps(said("update"), indent=2), encoding=encoding, newline="\r\n")
-    assert files.read_receipt_file(str(path)) == parse_receipt(said("update"))
+    path.write_text(json.dumps(load_sample_json("update"), indent=2), encoding=encoding, newline="\r\n")
+    assert files.read_receipt_file(str(path)) == parse_receipt(load_sample_json("update"))
 
 
 def test_same_receipts_render_an_identical_report() -> None:
-    assert files.render_report(content(*ALL)) == files.render_report(content(*ALL))
+    assert files.render_report(build_report_content(*SAMPLE_RECEIPT_NAMES)) == files.render_report(
+        build_report_content(*SAMPLE_RECEIPT_NAMES)
+    )
 
 
 # Files
@@ -244,7 +260,7 @@ class FakeKube:
 
     def __init__(self, *names: str) -> None:
         self.data = {
-            f"{re.sub('[-:]', '', said(n)['started'])}-{said(n)['operation']}.json": (
+            f"{re.sub('[-:]', '', load_sample_json(n)['started'])}-{load_sample_json(n)['operation']}.json": (
                 RECEIPTS / f"{n}.json"
             ).read_text()
             for n in names
@@ -261,7 +277,7 @@ class FakeKube:
 
 
 def test_receipts_are_found_by_operation_or_key() -> None:
-    kube: t.Any = FakeKube(*ALL)
+    kube: t.Any = FakeKube(*SAMPLE_RECEIPT_NAMES)
     assert [op.id for op in files.read_stored_receipts(kube, "n", "pc", [])] == [
         "rollback-91e5aa",
         "update-b07d42",
@@ -283,7 +299,7 @@ def test_receipts_are_found_by_operation_or_key() -> None:
 
 
 @pytest.mark.parametrize(
-    "name, call", [("drawsvg", import_drawsvg), ("jinja2", lambda: render_page(content()))]
+    "name, call", [("drawsvg", import_drawsvg), ("jinja2", lambda: render_page(build_report_content()))]
 )
 def test_missing_report_library_is_reported_in_one_line_with_the_pip_command(
     name: str, call: t.Callable[[], t.Any], monkeypatch: pytest.MonkeyPatch
@@ -299,7 +315,7 @@ def test_missing_report_library_is_reported_in_one_line_with_the_pip_command(
 
 
 def test_page_changes_when_backup_ages_advance_by_an_hour() -> None:
-    report = content("update")
+    report = build_report_content("update")
     assert (
         render_page(report)
         == render_page(report._replace(now=NOW))
@@ -308,9 +324,11 @@ def test_page_changes_when_backup_ages_advance_by_an_hour() -> None:
 
 
 def test_receipt_notes_are_shown_escaped_on_the_page() -> None:
-    operation = parse_receipt({**said("update"), "notes": ["it is <slow>", 7, "", "It has a full stop."]})
+    operation = parse_receipt(
+        {**load_sample_json("update"), "notes": ["it is <slow>", 7, "", "It has a full stop."]}
+    )
     assert operation and operation.notes == ("it is <slow>", "It has a full stop.")
-    page = render_page(content()._replace(operations=[operation]))
+    page = render_page(build_report_content()._replace(operations=[operation]))
     assert (
         '<p class="soft">it is &lt;slow&gt;.</p>' in page
         and '<p class="soft">It has a full stop.</p>' in page

@@ -52,7 +52,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.t
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.reports import ALL, content, contrast, drawn, poisoned, said
+from tests.reports import (
+    SAMPLE_RECEIPT_NAMES,
+    build_report_content,
+    compute_contrast_ratio,
+    inject_markup,
+    load_operation_report,
+    load_sample_json,
+)
 
 WIDTHS = [DESKTOP_CHART_WIDTH, MOBILE_CHART_WIDTH]
 
@@ -90,9 +97,9 @@ def assert_valid_layout(picture: Picture) -> None:
 
 
 @pytest.mark.parametrize("width", WIDTHS)
-@pytest.mark.parametrize("name", ALL)
+@pytest.mark.parametrize("name", SAMPLE_RECEIPT_NAMES)
 def test_charts_stay_inside_their_frame_without_overlapping_labels(name: str, width: float) -> None:
-    op = drawn(name)
+    op = load_operation_report(name)
     for picture in (
         draw_timeline(op, width),
         draw_pvc_expansion_chart(op, width) if op.pvcs else None,
@@ -102,23 +109,25 @@ def test_charts_stay_inside_their_frame_without_overlapping_labels(name: str, wi
             assert_valid_layout(picture)
 
 
-@pytest.mark.parametrize("name", ALL)
+@pytest.mark.parametrize("name", SAMPLE_RECEIPT_NAMES)
 def test_summary_image_stays_inside_its_frame_without_overlapping_labels(name: str) -> None:
-    report = content(name, *(n for n in ALL if n != name))
+    report = build_report_content(name, *(n for n in SAMPLE_RECEIPT_NAMES if n != name))
     assert_valid_layout(draw_summary_image(report.title, report.operations, report.backups, report.now))
 
 
 def test_summary_image_shows_the_longest_hint_in_full() -> None:
     code = max(RULES, key=lambda code: len(get_hint_for_reason_code(code)))
-    picture = draw_summary_image("pc", [dataclasses.replace(drawn("hold"), reason=code)], None, 0.0)
+    picture = draw_summary_image(
+        "pc", [dataclasses.replace(load_operation_report("hold"), reason=code)], None, 0.0
+    )
     assert get_hint_for_reason_code(code) in " ".join(list_texts(picture))
     assert_valid_layout(picture)
 
 
 @pytest.mark.parametrize("width", WIDTHS)
-@pytest.mark.parametrize("name", ALL)
+@pytest.mark.parametrize("name", SAMPLE_RECEIPT_NAMES)
 def test_timeline_of_a_hostile_receipt_stays_inside_the_frame(name: str, width: float) -> None:
-    op = parse_receipt(poisoned(said(name)))
+    op = parse_receipt(inject_markup(load_sample_json(name)))
     assert op is not None
     picture = draw_timeline(op, width)
     assert all(get_bounding_box(shape)[2] <= width + 6 for shape in picture.shapes)
@@ -127,7 +136,7 @@ def test_timeline_of_a_hostile_receipt_stays_inside_the_frame(name: str, width: 
 
 @pytest.mark.parametrize("width", WIDTHS)
 def test_timeline_has_a_lane_per_member_and_a_visible_box_per_phase(width: float) -> None:
-    op = drawn("update")
+    op = load_operation_report("update")
     picture = draw_timeline(op, width)
     labels = {shape.text for shape in picture.shapes if isinstance(shape, Label)}
     assert {f"placement-center-{n}" for n in op.member_ordinals} <= labels
@@ -153,7 +162,7 @@ LEADER_CHANGES = st.lists(
 def test_timeline_labels_never_overlap_for_any_leader_changes_and_write_gaps(
     changes: list[tuple[float, str, int | None]], stops: list[tuple[float, float]], across: float
 ) -> None:
-    receipt = said("update")
+    receipt = load_sample_json("update")
     for step in receipt["steps"]:
         step["leaders"] = [
             {"at": at, "group": group, "member": member, "term": n}
@@ -168,8 +177,10 @@ def test_timeline_labels_never_overlap_for_any_leader_changes_and_write_gaps(
 
 
 def test_timeline_has_no_write_probe_lane_when_no_probe_ran() -> None:
-    quiet = dataclasses.replace(drawn("update"), write_probe_stats={}, write_gaps=(), write_latency_ms={})
-    assert "Write probe" in list_texts(draw_timeline(drawn("update"), DESKTOP_CHART_WIDTH))
+    quiet = dataclasses.replace(
+        load_operation_report("update"), write_probe_stats={}, write_gaps=(), write_latency_ms={}
+    )
+    assert "Write probe" in list_texts(draw_timeline(load_operation_report("update"), DESKTOP_CHART_WIDTH))
     assert "Write probe" not in list_texts(draw_timeline(quiet, DESKTOP_CHART_WIDTH))
 
 
@@ -192,11 +203,11 @@ def test_hatching_stays_inside_its_box(across: float, high: float, gap: float) -
 
 
 @given(st.text(), st.floats(0, 300))
-def test_truncated_and_wrapped_text_fits_the_given_width(words: str, room: float) -> None:
-    assert estimate_text_width(truncate_with_ellipsis(words, 12, room), 12) <= max(room, 0) + 0.01
+def test_truncated_and_wrapped_text_fits_the_given_width(text: str, width: float) -> None:
+    assert estimate_text_width(truncate_with_ellipsis(text, 12, width), 12) <= max(width, 0) + 0.01
     assert (
-        all(estimate_text_width(line, 12) <= room + 0.01 for line in wrap_text(words, 12, room, 3))
-        and len(wrap_text(words, 12, room, 3)) <= 3
+        all(estimate_text_width(line, 12) <= width + 0.01 for line in wrap_text(text, 12, width, 3))
+        and len(wrap_text(text, 12, width, 3)) <= 3
     )
 
 
@@ -235,19 +246,21 @@ GRAPHIC_COLOUR_PAIRS = [
 def test_palette_has_enough_contrast_for_text_and_graphics(palette: dict[str, str]) -> None:
     assert set(palette) == set(LIGHT_PALETTE)
     for foreground, background in TEXT_COLOUR_PAIRS:
-        assert contrast(parse_rgb(palette[foreground]), parse_rgb(palette[background])) >= 4.5, (
+        assert (
+            compute_contrast_ratio(parse_rgb(palette[foreground]), parse_rgb(palette[background])) >= 4.5
+        ), (
             foreground,
             background,
         )
     for foreground, background in GRAPHIC_COLOUR_PAIRS:
-        assert contrast(parse_rgb(palette[foreground]), parse_rgb(palette[background])) >= 3, (
+        assert compute_contrast_ratio(parse_rgb(palette[foreground]), parse_rgb(palette[background])) >= 3, (
             foreground,
             background,
         )
 
 
 def test_summary_image_is_a_self_contained_svg() -> None:
-    report = content(*ALL)
+    report = build_report_content(*SAMPLE_RECEIPT_NAMES)
     text = render_svg(
         draw_summary_image(report.title, report.operations, report.backups, report.now),
         style=SUMMARY_IMAGE_CSS,
@@ -266,4 +279,6 @@ def render_timelines(ops: list[OperationReport]) -> str:
 
 
 def test_same_receipts_render_identical_timelines() -> None:
-    assert render_timelines([drawn(n) for n in ALL]) == render_timelines([drawn(n) for n in ALL])
+    assert render_timelines([load_operation_report(n) for n in SAMPLE_RECEIPT_NAMES]) == render_timelines(
+        [load_operation_report(n) for n in SAMPLE_RECEIPT_NAMES]
+    )

@@ -38,7 +38,7 @@ from hypothesis import strategies as st
 from tests.messages import mentions
 from tests.unit.examples import count_examples
 
-from ..restore_world import WANTED, World
+from ..restore_world import NEW_JOURNAL, World
 
 OPTIONS = RestoreRunOptions("new", stable_seconds=2, step_timeout=60)
 
@@ -124,10 +124,10 @@ def test_restore_completes_after_being_killed_and_resumed_at_any_step(
 @settings(max_examples=count_examples(gate=100, thorough=300))
 @given(WORLDS, STEPS, STEPS, st.integers(0, 60))
 def test_restore_rollback_from_any_step_returns_the_cluster_to_its_original_state(
-    options: dict[str, t.Any], steps: list[Step], back: list[Step], turn: int
+    options: dict[str, t.Any], steps: list[Step], rollback_steps: list[Step], rollback_after: int
 ) -> None:
     world, tracker, action = World(**options), RestoreProgressTracker(), None
-    for number in range(turn):
+    for number in range(rollback_after):
         state = world.observe(tracker)
         action = decide(state, OPTIONS)
         kind, max_copy_steps = steps[number] if number < len(steps) else ("act", 99)
@@ -141,7 +141,9 @@ def test_restore_rollback_from_any_step_returns_the_cluster_to_its_original_stat
         )
     if world.journal is None or world.journal.ended:
         return
-    assert run_restore(world, replace(OPTIONS, rollback=True), back) == model.RestoreEnded("rolled_back")
+    assert run_restore(world, replace(OPTIONS, rollback=True), rollback_steps) == model.RestoreEnded(
+        "rolled_back"
+    )
     assert_rolled_back(world)
 
 
@@ -186,7 +188,9 @@ def test_restore_stops_at_an_unexpected_pvc_and_does_not_delete_it() -> None:
 
 def test_restore_stops_when_a_restored_volume_no_longer_exists() -> None:
     world = World()
-    world.journal = replace(world.build_initial_journal(WANTED), new={0: "new-0", 1: "new-1", 2: "new-2"})
+    world.journal = replace(
+        world.build_initial_journal(NEW_JOURNAL), new={0: "new-0", 1: "new-1", 2: "new-2"}
+    )
     hold = run_restore(world, OPTIONS, [])
     assert isinstance(hold, Hold) and hold.reasons[0].code == "volume_gone" and world.pods == {0, 1, 2}
 
@@ -204,7 +208,7 @@ def test_restore_journal_round_trips_and_an_empty_journal_is_rejected() -> None:
         2: OriginalPvc({"uid": "w", "spec": {}}, ""),
     }
     written = replace(
-        WANTED, old=old, new={1: "pv-9"}, newest={"g": 3}, stopped=True, before=3, policy={"spec": {}}
+        NEW_JOURNAL, old=old, new={1: "pv-9"}, newest={"g": 3}, stopped=True, before=3, policy={"spec": {}}
     )
     config_map: dict[str, t.Any] = restore_journal.build_unsigned_config_map(written)
     assert restore_journal.parse_journal(config_map) == written
@@ -213,7 +217,7 @@ def test_restore_journal_round_trips_and_an_empty_journal_is_rejected() -> None:
 
 
 def test_restore_journal_builds_member_pvc_names_and_short_unique_staging_pvc_names() -> None:
-    journal: RestoreJournal = replace(WANTED, name="x" * 52)
+    journal: RestoreJournal = replace(NEW_JOURNAL, name="x" * 52)
     assert (
         journal.member_pvc_name(1) == f"data-{'x' * 52}-1"
         and len(journal.staging_pvc_name(1)) <= 63
@@ -334,7 +338,7 @@ def test_restore_rollback_keeps_restored_volumes_that_have_no_restore_labels() -
 def test_restore_rollback_deletes_no_original_volume_that_the_journal_lists_as_restored() -> None:
     world = World()
     world.journal = replace(
-        world.build_initial_journal(WANTED), old={}, new={o: f"old-{o}" for o in range(3)}, stopped=True
+        world.build_initial_journal(NEW_JOURNAL), old={}, new={o: f"old-{o}" for o in range(3)}, stopped=True
     )
     run_restore(world, replace(OPTIONS, rollback=True), [])
     for _tick in range(9):
@@ -353,8 +357,8 @@ class WorldWithUnequalCopies(World):
 
 @given(WORLDS, STEPS)
 @settings(max_examples=count_examples(gate=30, thorough=60))
-def test_restore_starts_the_members_with_the_longest_log_first_even_if_killed(how, steps) -> None:
-    world = WorldWithUnequalCopies(**how)
+def test_restore_starts_the_members_with_the_longest_log_first_even_if_killed(world_options, steps) -> None:
+    world = WorldWithUnequalCopies(**world_options)
     assert run_restore(world, replace(OPTIONS, start_first_ordinals=(1, 2)), steps) == model.RestoreEnded(
         "done"
     )

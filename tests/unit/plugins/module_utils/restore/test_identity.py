@@ -15,8 +15,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from ..restore_world import WANTED
-from .test_plan import PAPER
+from ..restore_world import NEW_JOURNAL
+from .test_plan import MANIFEST
 
 Object = dict[str, t.Any]
 CONTRACT = PROFILES["contract"]
@@ -32,7 +32,7 @@ def build_hashed_file(text: str) -> HashedFile:
 
 
 MANIFEST_WITH_ID_FILE: Object = {
-    **PAPER,
+    **MANIFEST,
     "files": [{"path": PATH, "size": len(SOURCE_TEXT), "sha256": verify._compute_sha256(SOURCE_TEXT)}],
 }
 
@@ -77,7 +77,7 @@ def stage_member_id_file(data: Object | None, on_volume: str) -> tuple[str, Obje
     parts: dict[str, t.Any] = {"kube": kube, "job_runner": FakeJobRunner(), "log": print}
     restorer = VolumeRestorer(**parts, manifest=MANIFEST_WITH_ID_FILE, profile=CONTRACT)
     staged = restorer._stage_member_id_files_in_config_map(
-        WANTED, 0, "i0", "claim", (PATH,), (build_hashed_file(on_volume),)
+        NEW_JOURNAL, 0, "i0", "claim", (PATH,), (build_hashed_file(on_volume),)
     )
     assert kube.live is not None
     return staged[PATH], kube.live["data"]

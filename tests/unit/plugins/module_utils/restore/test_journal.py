@@ -29,11 +29,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 from tests.messages import mentions
 
 from ..cluster.test_evaluation import LIMITS
-from ..restore_world import WANTED
+from ..restore_world import NEW_JOURNAL
 
 Object = dict[str, t.Any]
 SIGNER = JournalSigner("ns", "pc", (b"a key that is long enough", b"the one before"))
-LABELS = journal.build_restore_labels("pc", WANTED.backup)
+LABELS = journal.build_restore_labels("pc", NEW_JOURNAL.backup)
 
 
 def get_rejection_reason(signer: JournalSigner, config_map: Object) -> str:
@@ -50,7 +50,7 @@ def get_rejection_reason(signer: JournalSigner, config_map: Object) -> str:
 def test_restore_journal_of_another_cluster_or_an_invalid_backup_is_refused_even_if_signed(
     overrides: Object,
 ) -> None:
-    config_map = SIGNER.build_signed_config_map(replace(WANTED, **overrides))
+    config_map = SIGNER.build_signed_config_map(replace(NEW_JOURNAL, **overrides))
     assert (
         get_rejection_reason(SIGNER, config_map)
         == "journal_foreign"
@@ -76,23 +76,23 @@ def test_restore_journal_of_another_cluster_or_an_invalid_backup_is_refused_even
     ids=str,
 )
 def test_restore_journal_with_an_invalid_field_is_reported_as_damaged(damage: Object) -> None:
-    config_map = journal.build_unsigned_config_map(WANTED)
+    config_map = journal.build_unsigned_config_map(NEW_JOURNAL)
     config_map["data"][JOURNAL_KEY] = json.dumps({**json.loads(config_map["data"][JOURNAL_KEY]), **damage})
     assert get_rejection_reason(JournalSigner("ns", "pc"), config_map) == "journal_damaged"
 
 
 @pytest.mark.parametrize("text", ["", "[]", "7", "[" * 100_000, "null"], ids=lambda text: text[:4])
 def test_restore_journal_that_is_not_a_json_object_is_reported_as_damaged(text: str) -> None:
-    config_map = journal.build_unsigned_config_map(WANTED)
+    config_map = journal.build_unsigned_config_map(NEW_JOURNAL)
     config_map["data"][JOURNAL_KEY] = text
     assert get_rejection_reason(JournalSigner("ns", "pc"), config_map) == "journal_damaged"
 
 
 def test_signed_restore_journal_is_accepted_unless_its_text_or_signature_was_changed() -> None:
-    config_map = SIGNER.build_signed_config_map(WANTED)
-    assert SIGNER.read_and_verify_journal(config_map) == WANTED
-    older = replace(SIGNER, signing_keys=SIGNER.signing_keys[1:]).build_signed_config_map(WANTED)
-    assert SIGNER.read_and_verify_journal(older) == WANTED and older != config_map, (
+    config_map = SIGNER.build_signed_config_map(NEW_JOURNAL)
+    assert SIGNER.read_and_verify_journal(config_map) == NEW_JOURNAL
+    older = replace(SIGNER, signing_keys=SIGNER.signing_keys[1:]).build_signed_config_map(NEW_JOURNAL)
+    assert SIGNER.read_and_verify_journal(older) == NEW_JOURNAL and older != config_map, (
         "a key that is still accepted"
     )
     config_map["data"][JOURNAL_KEY] = config_map["data"][JOURNAL_KEY].replace(
@@ -110,32 +110,35 @@ def test_signed_restore_journal_is_accepted_unless_its_text_or_signature_was_cha
 
 
 def test_unsigned_restore_journal_is_trusted_only_if_the_user_accepts_it_or_no_key_exists() -> None:
-    config_map = journal.build_unsigned_config_map(WANTED)
+    config_map = journal.build_unsigned_config_map(NEW_JOURNAL)
     assert get_rejection_reason(SIGNER, config_map) == "journal_unproven"
     accepting = replace(SIGNER, accepted_unsigned_text=config_map["data"][JOURNAL_KEY])
     assert (
         accepting.read_and_verify_journal(config_map)
-        == WANTED
+        == NEW_JOURNAL
         == JournalSigner("ns", "pc").read_and_verify_journal(config_map)
     )
     assert (
-        get_rejection_reason(accepting, journal.build_unsigned_config_map(replace(WANTED, back=True)))
+        get_rejection_reason(accepting, journal.build_unsigned_config_map(replace(NEW_JOURNAL, back=True)))
         == "journal_unproven"
     ), "only the accepted text is trusted"
-    signed = {**config_map, "data": {**config_map["data"], **accepting.build_signed_config_map_data(WANTED)}}
-    assert SIGNER.read_and_verify_journal(signed) == WANTED, "the first write signs it"
+    signed = {
+        **config_map,
+        "data": {**config_map["data"], **accepting.build_signed_config_map_data(NEW_JOURNAL)},
+    }
+    assert SIGNER.read_and_verify_journal(signed) == NEW_JOURNAL, "the first write signs it"
 
 
 def test_journal_of_an_ended_restore_needs_no_signature() -> None:
-    ended = replace(WANTED, ended="done")
+    ended = replace(NEW_JOURNAL, ended="done")
     assert SIGNER.read_and_verify_journal(journal.build_unsigned_config_map(ended)) == ended
 
 
 def test_restore_journal_written_without_a_key_drops_its_old_signature() -> None:
     keyless_signer = JournalSigner("ns", "pc")
     assert (
-        keyless_signer.build_signed_config_map_data(WANTED)[SIGNATURE_KEY] is None
-        and SIGNATURE_KEY not in keyless_signer.build_signed_config_map(WANTED)["data"]
+        keyless_signer.build_signed_config_map_data(NEW_JOURNAL)[SIGNATURE_KEY] is None
+        and SIGNATURE_KEY not in keyless_signer.build_signed_config_map(NEW_JOURNAL)["data"]
     )
 
 
@@ -160,7 +163,7 @@ VOLUME_CASES: list[tuple[str, Object, bool, bool]] = [
     ("of an ordinal outside the cluster", build_volume("ns", "data-pc-3"), False, False),
     ("unbound", build_volume("", ""), False, False),
     ("a member's original volume", build_volume("ns", "data-pc-0"), True, False),
-    ("bound to a staging PVC", build_volume("ns", WANTED.staging_pvc_name(1)), True, True),
+    ("bound to a staging PVC", build_volume("ns", NEW_JOURNAL.staging_pvc_name(1)), True, True),
     ("a member's restored volume", build_volume("ns", "data-pc-0", LABELS), True, True),
     ("retained", build_volume("ns", "data-pc-0", LABELS, is_retained=True), True, False),
     (
@@ -187,8 +190,8 @@ def test_volumes_own_claim_ref_and_metadata_decide_whether_a_restore_may_change_
     persistent_volume: Object, is_owned: bool, is_deletable: bool
 ) -> None:
     assert (
-        journal.is_volume_owned_by_cluster(WANTED, persistent_volume),
-        journal.is_volume_safe_to_delete(WANTED, persistent_volume),
+        journal.is_volume_owned_by_cluster(NEW_JOURNAL, persistent_volume),
+        journal.is_volume_safe_to_delete(NEW_JOURNAL, persistent_volume),
     ) == (
         is_owned,
         is_deletable,
@@ -239,7 +242,7 @@ FOREIGN_PVC = OriginalPvc({"uid": "u", "spec": {}}, "pv-team-b")
 def test_restore_rollback_stops_when_a_forged_journal_names_another_namespaces_volume(
     overrides: Object, is_rolling_back: bool
 ) -> None:
-    state = observe_restore(replace(WANTED, stopped=True, back=is_rolling_back, **overrides), TEAM_B)
+    state = observe_restore(replace(NEW_JOURNAL, stopped=True, back=is_rolling_back, **overrides), TEAM_B)
     hold = decide(state, RestoreRunOptions("new", rollback=True))
     assert isinstance(hold, Hold) and hold.reasons[0].code == "volume_foreign"
     assert "pv-team-b" in hold.reasons[0].message and not state.volumes
@@ -248,11 +251,11 @@ def test_restore_rollback_stops_when_a_forged_journal_names_another_namespaces_v
 def test_restore_rollback_plan_distinguishes_deleted_volumes_from_kept_volumes() -> None:
     own_volumes = {
         "copy": build_volume("ns", "data-pc-0", LABELS),
-        "half": build_volume("ns", WANTED.staging_pvc_name(1)),
+        "half": build_volume("ns", NEW_JOURNAL.staging_pvc_name(1)),
         "live": build_volume("ns", "data-pc-2"),
     }
     in_progress = replace(
-        WANTED, new={0: "copy", 2: "live"}, old={0: OriginalPvc({"uid": "u", "spec": {}}, "before")}
+        NEW_JOURNAL, new={0: "copy", 2: "live"}, old={0: OriginalPvc({"uid": "u", "spec": {}}, "before")}
     )
     lines = "\n".join(plan.format_rollback_plan(observe_restore(in_progress, own_volumes), in_progress))
     _heading, restored, *volumes = lines.splitlines()

@@ -26,33 +26,35 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.c
 
 from tests.messages import mentions
 
-from ..backup.test_witness import Observed, lists
-from ..cluster.test_evaluation import LIMITS, view
-from ..restore_world import WANTED
-from .test_plan import PAPER
+from ..backup.test_witness import HealthyClusterObserver, build_record_lists
+from ..cluster.test_evaluation import LIMITS, build_raft_group_view
+from ..restore_world import NEW_JOURNAL
+from .test_plan import MANIFEST
 
-BACKUP_RECORDS = {**lists(w="abc", x="de"), "/": lists(o="op")["o"]}
+BACKUP_RECORDS = {**build_record_lists(w="abc", x="de"), "/": build_record_lists(o="op")["o"]}
 
 
 def build_manifest(applied: int = 100) -> dict[str, t.Any]:
     """Return the manifest of a copy whose raft log ends at index 100."""
-    content = commit_index.summarize_records_in_copy("g", view(3, applied=applied), BACKUP_RECORDS)
-    return t.cast("dict[str, t.Any]", json.loads(json.dumps({**PAPER, "content": content})))
+    content = commit_index.summarize_records_in_copy(
+        "g", build_raft_group_view(3, applied=applied), BACKUP_RECORDS
+    )
+    return t.cast("dict[str, t.Any]", json.loads(json.dumps({**MANIFEST, "content": content})))
 
 
 # a member's records; the copy's applied index; the number of missing records if clients may have written
 # since the restore, and if no client can have written
 MEMBER_CASES: list[tuple[str, RecordLists, int, int, int]] = [
     ("the same", BACKUP_RECORDS, 100, 0, 0),
-    ("the same in another order", lists(w="cab", x="de"), 100, 0, 0),
-    ("two records fewer", lists(w="a", x="de"), 100, 2, 2),
-    ("all records of one prefix are missing", lists(w="abc"), 100, 2, 2),
+    ("the same in another order", build_record_lists(w="cab", x="de"), 100, 0, 0),
+    ("two records fewer", build_record_lists(w="a", x="de"), 100, 2, 2),
+    ("all records of one prefix are missing", build_record_lists(w="abc"), 100, 2, 2),
     ("no records", {}, 100, 5, 5),
-    ("more, as clients have written", lists(w="abcf", x="deg", y="h"), 100, 0, 2),
-    ("the same count but a different record", lists(w="abf", x="de"), 100, 0, 1),
-    ("different internal records", {**BACKUP_RECORDS, "/": lists(o="q")["o"]}, 100, 0, 0),
-    ("two fewer, which the copy's log deletes", lists(w="a", x="de"), 98, 0, 0),
-    ("three fewer, but only two unapplied log entries", lists(x="de"), 98, 3, 3),
+    ("more, as clients have written", build_record_lists(w="abcf", x="deg", y="h"), 100, 0, 2),
+    ("the same count but a different record", build_record_lists(w="abf", x="de"), 100, 0, 1),
+    ("different internal records", {**BACKUP_RECORDS, "/": build_record_lists(o="q")["o"]}, 100, 0, 0),
+    ("two fewer, which the copy's log deletes", build_record_lists(w="a", x="de"), 98, 0, 0),
+    ("three fewer, but only two unapplied log entries", build_record_lists(x="de"), 98, 3, 3),
 ]
 
 
@@ -80,12 +82,16 @@ def test_restored_member_that_cannot_list_its_records_fails_verification() -> No
 
 
 @pytest.mark.parametrize(
-    "older", [PAPER, {**PAPER, "content": None}], ids=["no content field", "content is null"]
+    "older", [MANIFEST, {**MANIFEST, "content": None}], ids=["no content field", "content is null"]
 )
 def test_restore_plan_mentions_once_that_a_manifest_has_no_record_summary(older: dict[str, t.Any]) -> None:
     def count_notices(manifest: dict[str, t.Any]) -> int:
         plan_lines = plan.format_restore_plan(
-            {**manifest, "level": 2, "method": "snapshot", "grade": "B", "created": ""}, WANTED, (), (), ""
+            {**manifest, "level": 2, "method": "snapshot", "grade": "B", "created": ""},
+            NEW_JOURNAL,
+            (),
+            (),
+            "",
         )
         return sum(verify.CONTENT_NOT_RECORDED_MESSAGE in line for line in plan_lines)
 
@@ -116,30 +122,34 @@ def verify_restored_members(
     monkeypatch.setattr(observe, "read_member_records", lambda *_args: records)
     full_manifest = {**manifest, "fence": {"g": 100}, "canary": {"key": "canary", "value": "b"}}
     kv_client = FakeKvClient()
-    parts: dict[str, t.Any] = {"kube": None, "cluster_observer": Observed(), "kv_client": kv_client}
+    parts: dict[str, t.Any] = {
+        "kube": None,
+        "cluster_observer": HealthyClusterObserver(),
+        "kv_client": kv_client,
+    }
     observer = observe.RestoreObserver(
         **parts, health_limits=LIMITS, manifest=full_manifest, signer=JournalSigner("ns", "pc")
     )
-    return [r.code for r in observer._find_verification_failures(WANTED)], kv_client
+    return [r.code for r in observer._find_verification_failures(NEW_JOURNAL)], kv_client
 
 
 def test_restore_sends_its_test_write_only_after_the_record_comparison_passes(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    lost_codes, before = verify_restored_members(monkeypatch, lists(w="abc"), build_manifest())
+    lost_codes, before = verify_restored_members(monkeypatch, build_record_lists(w="abc"), build_manifest())
     assert (lost_codes, before.written.keys()) == (["content_lost"] * 3, {"canary"})
     intact_codes, after = verify_restored_members(monkeypatch, BACKUP_RECORDS, build_manifest())
-    assert (intact_codes, after.written[observe.TEST_WRITE_KEY]) == ([], WANTED.run)
-    old_manifest_codes, _client = verify_restored_members(monkeypatch, {}, PAPER)
+    assert (intact_codes, after.written[observe.TEST_WRITE_KEY]) == ([], NEW_JOURNAL.run)
+    old_manifest_codes, _client = verify_restored_members(monkeypatch, {}, MANIFEST)
     assert old_manifest_codes == [], "a manifest without a record summary requires no records"
 
 
 def test_drill_repeats_the_record_check_until_members_have_exactly_the_backups_records(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    readings = [{**BACKUP_RECORDS, **lists(w="abcf")}] * 3 + [BACKUP_RECORDS] * 3
+    readings = [{**BACKUP_RECORDS, **build_record_lists(w="abcf")}] * 3 + [BACKUP_RECORDS] * 3
     monkeypatch.setattr(drill_members, "read_member_records", lambda *_args: readings.pop(0))
-    journal = objects.DrillJournal(**{f.name: getattr(WANTED, f.name) for f in fields(WANTED)})
+    journal = objects.DrillJournal(**{f.name: getattr(NEW_JOURNAL, f.name) for f in fields(NEW_JOURNAL)})
     parts: dict[str, t.Any] = dict.fromkeys(("kube", "profile", "volume_restorer", "log", "waiter"))
     tester = drill_members.RestoreTester(
         **parts, manifest=build_manifest(), journal=journal, health_limits=LIMITS, stable_seconds=1.0
@@ -152,12 +162,18 @@ def test_drill_repeats_the_record_check_until_members_have_exactly_the_backups_r
 
 
 def test_a_restored_member_that_is_missing_sessions_of_the_backup_is_named() -> None:
-    copy = {**BACKUP_RECORDS, "sessions": lists(s="abc")["s"], APPLIED_ENTRIES_KEY: lists(a="a")["a"]}
+    copy = {
+        **BACKUP_RECORDS,
+        "sessions": build_record_lists(s="abc")["s"],
+        APPLIED_ENTRIES_KEY: build_record_lists(a="a")["a"],
+    }
     with_sessions = {
-        **PAPER,
-        "content": commit_index.summarize_records_in_copy("g", view(3, applied=100), copy),
+        **MANIFEST,
+        "content": commit_index.summarize_records_in_copy("g", build_raft_group_view(3, applied=100), copy),
     }
     failures = verify.check_for_missing_records(
-        with_sessions, {0: copy, 1: {**copy, "sessions": lists(s="a")["s"]}}, no_writes_since=True
+        with_sessions,
+        {0: copy, 1: {**copy, "sessions": build_record_lists(s="a")["s"]}},
+        no_writes_since=True,
     )
     assert [(r.code, r.member) for r in failures] == [("content_lost", 1)]

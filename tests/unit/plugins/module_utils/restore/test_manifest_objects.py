@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.s
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import manifest_objects
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from ..restore_world import WANTED
+from ..restore_world import NEW_JOURNAL
 
 Object = dict[str, t.Any]
 SPEC: Object = {
@@ -83,8 +83,8 @@ def test_manifest_with_a_malformed_object_is_refused(damage: t.Any) -> None:
 
 
 def test_object_is_recreated_in_the_restores_namespace_regardless_of_the_manifest() -> None:
-    prepared = manifest_objects.prepare_object_to_be_recreated(build_object("Service", "pc"), WANTED)
-    assert prepared["metadata"]["namespace"] == WANTED.namespace
+    prepared = manifest_objects.prepare_object_to_be_recreated(build_object("Service", "pc"), NEW_JOURNAL)
+    assert prepared["metadata"]["namespace"] == NEW_JOURNAL.namespace
 
 
 def build_statefulset(**changes: t.Any) -> Object:

@@ -11,7 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import objects
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from ..copies.test_verification import with_others
+from ..copies.test_verification import build_statefulset_with_sidecars
 
 Object = dict[str, t.Any]
 CONTRACT = PROFILES["contract"]
@@ -62,7 +62,7 @@ def test_drill_statefulset_disables_dns_and_maps_member_hostnames_to_the_drills_
 
 
 def test_drill_statefulset_drops_sidecars_and_references_only_the_servers_secrets() -> None:
-    live = with_others()
+    live = build_statefulset_with_sidecars()
     pod = live["spec"]["template"]["spec"]
     pod["imagePullSecrets"] = [{"name": "registry"}]
     pod["containers"][1]["envFrom"] = [{"secretRef": {"name": "login"}}]

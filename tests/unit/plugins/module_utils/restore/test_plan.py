@@ -37,7 +37,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 
 from tests.messages import are_distinct, mentions
 
-from ..restore_world import WANTED
+from ..restore_world import NEW_JOURNAL
 
 Object = dict[str, t.Any]
 
@@ -85,8 +85,8 @@ POLICY: Object = {
         ],
     },
 }
-PAPER: Object = {
-    "id": WANTED.backup,
+MANIFEST: Object = {
+    "id": NEW_JOURNAL.backup,
     "cluster": {
         "namespace": "ns",
         "name": "pc",
@@ -243,7 +243,7 @@ PRECONDITION_CASES: list[tuple[str, TargetClusterState, RestoreOptions, list[str
 def test_restore_preconditions_report_each_problem_of_the_target_cluster_by_reason_code(
     target: TargetClusterState, options: RestoreOptions, codes: list[str]
 ) -> None:
-    assert [r.reason for r in check_preconditions(PAPER, target, options)] == codes
+    assert [r.reason for r in check_preconditions(MANIFEST, target, options)] == codes
 
 
 @pytest.mark.parametrize(
@@ -270,7 +270,7 @@ def test_restore_takes_the_server_profile_from_the_manifest_and_refuses_a_mismat
 
 
 def test_restore_requires_the_repository_secret_and_a_valid_or_explicitly_waived_signature() -> None:
-    restic = {**PAPER, "data": {"restic": {"repository": "r", "snapshot": "s"}}}
+    restic = {**MANIFEST, "data": {"restic": {"repository": "r", "snapshot": "s"}}}
     assert [
         r.reason for r in check_preconditions(restic, replace(TARGET, mover_secret_exists=False), OPTIONS)
     ] == ["secret_missing"]
@@ -289,9 +289,9 @@ def test_restore_requires_the_repository_secret_and_a_valid_or_explicitly_waived
 
 def test_restore_plan_reports_the_exact_range_of_lost_log_entries() -> None:
     (some,), (unknown,), (none,) = (
-        list_lost_log_entries(PAPER, {"g": 1040}),
-        list_lost_log_entries(PAPER, {}),
-        list_lost_log_entries(PAPER, {"g": 830}),
+        list_lost_log_entries(MANIFEST, {"g": 1040}),
+        list_lost_log_entries(MANIFEST, {}),
+        list_lost_log_entries(MANIFEST, {"g": 830}),
     )
     assert (some["first"], some["last"], some["entries"]) == (831, 1040, 210)
     assert mentions(format_lost_log_entries(some), "g", 831, 1040, 210)
@@ -299,14 +299,14 @@ def test_restore_plan_reports_the_exact_range_of_lost_log_entries() -> None:
     assert mentions(format_lost_log_entries(unknown), "g", 831) and "None" not in format_lost_log_entries(
         unknown
     )
-    (unopened,) = list_lost_log_entries({**PAPER, "opened": None}, {"g": 1040})
+    (unopened,) = list_lost_log_entries({**MANIFEST, "opened": None}, {"g": 1040})
     assert unopened["first"] == 813, "for an unopened copy, only the commit index at backup start is certain"
 
 
 def test_the_confirmation_prompt_gives_the_playbook_variables_and_module_options_with_values() -> None:
-    prompt = format_confirmation_prompt(WANTED)
-    assert mentions(prompt, "pc_confirm=pc", f"pc_confirm_backup={WANTED.backup}")
-    assert mentions(prompt, "confirm_name=pc", f"confirm_id={WANTED.backup}")
+    prompt = format_confirmation_prompt(NEW_JOURNAL)
+    assert mentions(prompt, "pc_confirm=pc", f"pc_confirm_backup={NEW_JOURNAL.backup}")
+    assert mentions(prompt, "confirm_name=pc", f"confirm_id={NEW_JOURNAL.backup}")
 
 
 def test_blocking_clients_allows_only_peers_and_ip_blocks_and_unblocking_restores_the_rules() -> None:
@@ -316,7 +316,7 @@ def test_blocking_clients_allows_only_peers_and_ip_blocks_and_unblocking_restore
     assert client_access.build_patch_to_block_clients(allow_all, "b")["spec"]["ingress"] == [
         {"from": [{"podSelector": POLICY["spec"]["podSelector"]}]}
     ]
-    recreated = manifest_objects.prepare_object_to_be_recreated(POLICY, WANTED)
+    recreated = manifest_objects.prepare_object_to_be_recreated(POLICY, NEW_JOURNAL)
     assert client_access.is_blocking_clients(recreated) and not client_access.is_blocking_clients(POLICY)
     assert (
         client_access.build_patch_to_unblock_clients(recreated, {"spec": {"ingress": [{}]}})["spec"][
@@ -337,16 +337,16 @@ def test_blocking_clients_allows_only_peers_and_ip_blocks_and_unblocking_restore
 
 
 def test_restore_recreates_required_objects_in_order_and_the_statefulset_with_zero_replicas() -> None:
-    assert list(manifest_objects.index_objects_by_kind_and_name(PAPER)) == [
+    assert list(manifest_objects.index_objects_by_kind_and_name(MANIFEST)) == [
         "NetworkPolicy/pc",
         "StatefulSet/pc",
     ]
     assert (
-        manifest_objects.prepare_object_to_be_recreated(STS, WANTED)["spec"]["replicas"] == 0
+        manifest_objects.prepare_object_to_be_recreated(STS, NEW_JOURNAL)["spec"]["replicas"] == 0
         and STS["spec"]["replicas"] == 3
     )
     config = {"kind": "ConfigMap", "metadata": {"name": "old-config"}}
-    manifest = {**PAPER, "objects": [STS, config]}
+    manifest = {**MANIFEST, "objects": [STS, config]}
     assert manifest_objects.list_required_objects(manifest, STS) == ["StatefulSet/pc"], (
         "the existing StatefulSet does not mount this ConfigMap"
     )
@@ -357,14 +357,14 @@ def test_restore_recreates_required_objects_in_order_and_the_statefulset_with_ze
 
 
 def test_restored_pvc_fits_the_backup_and_a_rolled_back_pvc_gets_its_original_settings() -> None:
-    assert objects.build_pvc_settings(PAPER, STS, "data") == {
+    assert objects.build_pvc_settings(MANIFEST, STS, "data") == {
         "size": "2Gi",
         "class": "ssd",
         "mode": "ReadWriteOnce",
         "labels": {"app": "robustmq"},
     }
     journal = replace(
-        WANTED,
+        NEW_JOURNAL,
         old={
             0: OriginalPvc(
                 {
@@ -387,7 +387,7 @@ def test_restored_pvc_fits_the_backup_and_a_rolled_back_pvc_gets_its_original_se
 
 
 def test_member_id_rewrite_changes_the_id_and_address_but_not_the_raft_vote() -> None:
-    identities = verify.read_member_identities(PAPER)
+    identities = verify.read_member_identities(MANIFEST)
     vote = {"leader_id": {"term": 3, "node_id": 2}, "committed": True}
     text = json.dumps({"node_id": 2, "groups": {"g": {"vote": vote}}})
     rewritten = json.loads(verify.replace_member_id_in_file(text, identities[2], identities[3]) or "")

@@ -6,7 +6,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import calls, protocol
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from ..k8s.test_transport import REFUSED, answering, cuts, hangs
+from ..k8s.test_transport import REFUSED, disconnect, hang, serve_responses
 
 RECORD = protocol.encode_frame(protocol.encode_message_field(1, b"record"))
 
@@ -29,20 +29,20 @@ COMPLETE, PARTIAL = build_records_handler(3, is_complete=True), build_records_ha
 
 
 @pytest.mark.parametrize("name", ["k", "agents"], ids=["key prefix", "record kind"])
-@pytest.mark.parametrize("broken_handler", [PARTIAL, cuts], ids=["in the body", "before the headers"])
+@pytest.mark.parametrize("broken_handler", [PARTIAL, disconnect], ids=["in the body", "before the headers"])
 def test_interrupted_record_list_is_read_again_and_no_record_counts_twice(name, broken_handler):
-    with answering(broken_handler, COMPLETE) as kube:
+    with serve_responses(broken_handler, COMPLETE) as kube:
         lists = calls.read_member_records(kube, "n", "p", PROFILES["v0_4"], [name])
     assert not isinstance(lists, str) and len(lists[name]) == 3, lists
 
 
 @pytest.mark.parametrize(
-    "handler, timeout_seconds, request_count", [(PARTIAL, 60, 3), (REFUSED, 60, 1), (hangs, 0.5, 1)]
+    "handler, timeout_seconds, request_count", [(PARTIAL, 60, 3), (REFUSED, 60, 1), (hang, 0.5, 1)]
 )
 def test_persistent_failure_to_read_a_record_list_returns_an_error_after_limited_retries(
     monkeypatch, handler, timeout_seconds, request_count
 ):
     monkeypatch.setattr(calls, "LONG_LIST_TIMEOUT_SECONDS", timeout_seconds)
-    with answering(handler) as kube:
+    with serve_responses(handler) as kube:
         assert isinstance(calls.read_member_records(kube, "n", "p", PROFILES["v0_4"], ["k"]), str)
         assert kube.request_count == request_count

@@ -36,7 +36,7 @@ def encode_trailers(text: bytes = OK_STATUS) -> bytes:
     return b"\x80" + len(text).to_bytes(4, "big") + text
 
 
-def listed(values: t.Iterable[str]) -> bytes:
+def encode_list_reply(values: t.Iterable[str]) -> bytes:
     return encode_frame(b"".join(encode_string_field(1, value) for value in values)) + encode_trailers()
 
 
@@ -54,9 +54,9 @@ def decode(reply: bytes, size: int = 1 << 16) -> RecordHashes:
 
 @given(VALUES, st.integers(1, 50))
 def test_record_list_decodes_the_same_for_any_chunk_size(values: list[str], size: int) -> None:
-    hashes = decode(listed(values))
+    hashes = decode(encode_list_reply(values))
     assert len(hashes) == len(values) and len(set(hashes)) == len(set(values))
-    assert decode(listed(values), size) == hashes == decode(encode_streamed_reply(values), size)
+    assert decode(encode_list_reply(values), size) == hashes == decode(encode_streamed_reply(values), size)
 
 
 @given(st.binary(max_size=200), st.integers(1, 50))
@@ -70,8 +70,8 @@ def test_decoding_arbitrary_bytes_as_a_record_list_raises_only_malformed_reply(
 
 
 MALFORMED_REPLIES = [
-    ("cut in a record", listed(["a", "b"])[:9], ()),
-    ("cut in a header", listed(["a"])[:3], ()),
+    ("cut in a record", encode_list_reply(["a", "b"])[:9], ()),
+    ("cut in a header", encode_list_reply(["a"])[:3], ()),
     ("a record longer than its frame", encode_frame(b"\x0a\x09abc") + encode_trailers(), ()),
     ("another message type", encode_frame(b"\x12\x01a") + encode_trailers(), ()),
     ("compressed", b"\x01\0\0\0\x01a", ()),
@@ -97,7 +97,8 @@ def test_malformed_record_list_raises_an_error_that_describes_the_defect() -> No
 
 
 @pytest.mark.parametrize(
-    "reply", [listed(["a", "b"]), encode_streamed_reply(["a", "b", "c"]), encode_streamed_reply([])]
+    "reply",
+    [encode_list_reply(["a", "b"]), encode_streamed_reply(["a", "b", "c"]), encode_streamed_reply([])],
 )
 def test_record_list_truncated_at_any_byte_raises_malformed_reply(reply: bytes) -> None:
     for length in range(len(reply)):

@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.c
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from .test_content import listed
+from .test_content import encode_list_reply
 
 ERROR_HEADERS = {
     "grpc-status": "13",
@@ -46,7 +46,7 @@ class FakeMember:
         prefix = body[7:].decode()  # after the frame header, the field tag and the length
         if any(key.startswith(prefix) for key in self.internal_keys):
             return HttpResponse(200, ERROR_HEADERS, b"")
-        options["sink"](listed(f"value of {key}" for key in self.keys if key.startswith(prefix)))
+        options["sink"](encode_list_reply(f"value of {key}" for key in self.keys if key.startswith(prefix)))
         return HttpResponse(200, {}, b"")
 
 

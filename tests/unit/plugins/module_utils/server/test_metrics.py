@@ -29,7 +29,7 @@ METRICS = {
 }
 
 
-def frame(text: str) -> bytes:
+def encode_reply(text: str) -> bytes:
     data = text.encode()
     size, varint = len(data), b""
     while True:
@@ -91,14 +91,16 @@ def test_liveness_reply_of_a_dead_member_gives_the_reason(reason: str) -> None:
 
 
 def test_raft_metrics_of_the_contract_and_v0_1_profiles_parse_to_the_same_view() -> None:
-    new = metrics.parse_raft_status_reply(CONTRACT, 200, {}, frame(json.dumps({"metadata_0": METRICS})))
-    old = metrics.parse_raft_status_reply(V0_1, 200, {}, frame(json.dumps(METRICS)))
+    new = metrics.parse_raft_status_reply(
+        CONTRACT, 200, {}, encode_reply(json.dumps({"metadata_0": METRICS}))
+    )
+    old = metrics.parse_raft_status_reply(V0_1, 200, {}, encode_reply(json.dumps(METRICS)))
     assert new["metadata_0"] == old["placement_center"]
     assert new["metadata_0"].voters == (frozenset({1, 2, 3}),) and new["metadata_0"].applied == 8
 
 
 MALFORMED_REPLIES: list[tuple[str, int, dict[str, str], bytes]] = [
-    ("an HTTP error", 500, {}, frame("{}")),
+    ("an HTTP error", 500, {}, encode_reply("{}")),
     (
         "a gRPC error in the headers",
         200,
@@ -107,10 +109,10 @@ MALFORMED_REPLIES: list[tuple[str, int, dict[str, str], bytes]] = [
     ),
     ("an empty body", 200, {}, b""),
     ("only a trailer", 200, {}, b"\x80\0\0\0\0"),
-    ("a frame cut short", 200, {}, frame(json.dumps({"g": METRICS}))[:40]),
-    ("no group", 200, {}, frame("{}")),
-    ("a group that is a string", 200, {}, frame('{"g": "Leader"}')),
-    ("no JSON", 200, {}, frame("Leader")),
+    ("a frame cut short", 200, {}, encode_reply(json.dumps({"g": METRICS}))[:40]),
+    ("no group", 200, {}, encode_reply("{}")),
+    ("a group that is a string", 200, {}, encode_reply('{"g": "Leader"}')),
+    ("no JSON", 200, {}, encode_reply("Leader")),
 ]
 
 
@@ -146,8 +148,8 @@ JSON_VALUES: st.SearchStrategy[t.Any] = st.recursive(
 
 
 @given(JSON_VALUES)
-def test_parsing_raft_metrics_of_any_json_shape_raises_only_malformed_reply(said: t.Any) -> None:
+def test_parsing_raft_metrics_of_any_json_shape_raises_only_malformed_reply(reply: t.Any) -> None:
     try:
-        metrics.parse_raft_status_reply(CONTRACT, 200, {}, frame(json.dumps({"g": said})))
+        metrics.parse_raft_status_reply(CONTRACT, 200, {}, encode_reply(json.dumps({"g": reply})))
     except protocol.MalformedReply:
         pass

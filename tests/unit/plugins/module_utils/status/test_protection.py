@@ -19,13 +19,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.status i
     protection,
 )
 
-from ..backup.test_catalog import HOUR, ID, KEY, NOW, OTHER, altered, stored
-from ..cluster.test_evaluation import LIMITS, three
+from ..backup.test_catalog import HOUR, ID, KEY, NOW, OTHER_KEY, build_altered_backup, build_stored_backup
+from ..cluster.test_evaluation import LIMITS, build_three_members
 
-OBSERVATION = three()
+OBSERVATION = build_three_members()
 HEALTH = evaluation.evaluate_health(OBSERVATION, LIMITS)
 OLDER_ID = "20261124-070501-4f3a"
-OLDER_BACKUP = stored({"created": "2026-11-24T07:05:01Z"}, backup=OLDER_ID)
+OLDER_BACKUP = build_stored_backup({"created": "2026-11-24T07:05:01Z"}, backup=OLDER_ID)
 
 
 def summarize(backups, keys=KEY):
@@ -35,14 +35,14 @@ def summarize(backups, keys=KEY):
 @pytest.mark.parametrize(
     ("newer", "keys", "expected"),
     [
-        (stored(), KEY, ID),
-        (stored(), None, ID),
-        (stored(), OTHER, ""),
-        (stored({"level": 0}), None, OLDER_ID),
-        (stored({"created": 5}), None, OLDER_ID),
-        (stored(is_data_lost=True), KEY, OLDER_ID),
-        (stored(is_finished=False), KEY, OLDER_ID),
-        (altered(), None, OLDER_ID),
+        (build_stored_backup(), KEY, ID),
+        (build_stored_backup(), None, ID),
+        (build_stored_backup(), OTHER_KEY, ""),
+        (build_stored_backup({"level": 0}), None, OLDER_ID),
+        (build_stored_backup({"created": 5}), None, OLDER_ID),
+        (build_stored_backup(is_data_lost=True), KEY, OLDER_ID),
+        (build_stored_backup(is_finished=False), KEY, OLDER_ID),
+        (build_altered_backup(), None, OLDER_ID),
     ],
 )
 def test_status_reports_the_newest_usable_backup(newer, keys, expected):
@@ -51,7 +51,9 @@ def test_status_reports_the_newest_usable_backup(newer, keys, expected):
 
 @pytest.mark.parametrize(("profile", "is_complete"), [("contract", True), ("v0_4", False)])
 def test_a_backup_of_one_volume_is_incomplete_if_members_store_messages(profile, is_complete):
-    summary = summarize([stored({"cluster": {**stored().manifest["cluster"], "profile": profile}})])
+    summary = summarize(
+        [build_stored_backup({"cluster": {**build_stored_backup().manifest["cluster"], "profile": profile}})]
+    )
     assert (summary["backup_id"], summary["backup_complete"]) == (ID, is_complete)
     assert ("INCOMPLETE" in protection.format_protection_lines(summary, [], NOW)[0]) != is_complete
 
@@ -60,7 +62,7 @@ def test_unprotected_entry_count_is_unknown_if_the_raft_log_is_shorter_than_the_
     group = HEALTH.groups[0].name
     applied = summarize([])["unprotected_entries"][group]
     for saved, expected in ((applied - 2, 2), (applied, 0), (applied + 1, None), ("7", None)):
-        entries = summarize([stored({"fence": {group: saved}})])["unprotected_entries"]
+        entries = summarize([build_stored_backup({"fence": {group: saved}})])["unprotected_entries"]
         assert entries[group] == expected
 
 

@@ -18,31 +18,39 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     can_keep_waiting_for_restart,
 )
 
-from ..cluster.test_evaluation import pod
-from .test_decide import DEAD, GONE, LEAVING, UNREADY, look, one
+from ..cluster.test_evaluation import build_running_pod
+from .test_decide import CRASHING, NO_POD, TERMINATING, UNREADY, build_rollout_member, observe_rollout
 
-BEFORE = look("aab", 2, m2=LEAVING)
+BEFORE = observe_rollout("aab", 2, m2=TERMINATING)
 CASES: list[tuple[str, Observation, bool]] = [
-    ("the pod is deleted", look("aab", 2, m2=GONE), True),
-    ("the new pod starts", look("aab", 2, m2=UNREADY), True),
-    ("the member is Ready again", look("aab", 2), False),
-    ("the member crashes", look("aab", 2, m2=DEAD), False),
-    ("another member is not Ready", look("aab", 2, m2=GONE, m0=UNREADY), False),
-    ("another pod was replaced", look("aab", 2, m2=GONE, m0={"pod": {"uid": "new"}}), False),
-    ("another member has restarted", look("aab", 2, m2=GONE, m1={"pod": {"restart_count": 1}}), False),
-    ("another pod is terminating", look("aab", 2, m2=GONE, m1=LEAVING), False),
-    ("the partition was lowered externally", look("aab", 0, m2=GONE), False),
+    ("the pod is deleted", observe_rollout("aab", 2, m2=NO_POD), True),
+    ("the new pod starts", observe_rollout("aab", 2, m2=UNREADY), True),
+    ("the member is Ready again", observe_rollout("aab", 2), False),
+    ("the member crashes", observe_rollout("aab", 2, m2=CRASHING), False),
+    ("another member is not Ready", observe_rollout("aab", 2, m2=NO_POD, m0=UNREADY), False),
+    ("another pod was replaced", observe_rollout("aab", 2, m2=NO_POD, m0={"pod": {"uid": "new"}}), False),
+    (
+        "another member has restarted",
+        observe_rollout("aab", 2, m2=NO_POD, m1={"pod": {"restart_count": 1}}),
+        False,
+    ),
+    ("another pod is terminating", observe_rollout("aab", 2, m2=NO_POD, m1=TERMINATING), False),
+    ("the partition was lowered externally", observe_rollout("aab", 0, m2=NO_POD), False),
     (
         "the template was changed externally",
-        look("aab", 2, m2=GONE, spec={"template_hash": "other"}),
+        observe_rollout("aab", 2, m2=NO_POD, spec={"template_hash": "other"}),
         False,
     ),
     (
         "the update was paused",
-        look("aab", 2, m2=GONE, spec={"annotations": {PAUSED_ANNOTATION: "true"}}),
+        observe_rollout("aab", 2, m2=NO_POD, spec={"annotations": {PAUSED_ANNOTATION: "true"}}),
         False,
     ),
-    ("the StatefulSet is deleted", dataclasses.replace(look("aab", 2, m2=GONE), sts=None), False),
+    (
+        "the StatefulSet is deleted",
+        dataclasses.replace(observe_rollout("aab", 2, m2=NO_POD), sts=None),
+        False,
+    ),
 ]
 
 
@@ -54,7 +62,9 @@ def test_waiting_for_a_restart_ends_when_the_member_is_ready_or_something_unexpe
 
 
 def test_waiting_for_a_restart_continues_if_the_pod_was_already_crashing() -> None:
-    assert can_keep_waiting_for_restart(look("aab", 2, m2=DEAD), look("aab", 2, m2=DEAD), 2)
+    assert can_keep_waiting_for_restart(
+        observe_rollout("aab", 2, m2=CRASHING), observe_rollout("aab", 2, m2=CRASHING), 2
+    )
 
 
 TERMINATION_CASES: list[tuple[str, t.Any, int, bool]] = [
@@ -71,14 +81,15 @@ TERMINATION_CASES: list[tuple[str, t.Any, int, bool]] = [
 def test_pod_is_about_to_terminate_if_deleted_or_outdated_and_not_below_the_partition(
     fields: dict[str, t.Any], partition: int, expected: bool
 ) -> None:
-    sts = look("aaa", partition).sts
+    sts = observe_rollout("aaa", partition).sts
     assert (
-        sts is not None and is_about_to_terminate(2, dataclasses.replace(pod(2), **fields), sts) is expected
+        sts is not None
+        and is_about_to_terminate(2, dataclasses.replace(build_running_pod(2), **fields), sts) is expected
     )
 
 
 def test_cached_raft_status_is_dropped_when_the_pod_is_replaced_restarted_or_stopped() -> None:
-    member = one(2, "a")
+    member = build_rollout_member(2, "a")
     assert member.pod is not None and member.raft is not None
     assert _refresh_member(member, member.pod, None).raft == member.raft
     for pod_changes in ({"uid": "new"}, {"restart_count": 1}, {"container_running": False}):

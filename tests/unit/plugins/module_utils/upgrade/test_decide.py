@@ -46,12 +46,19 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     update_stability_and_progress,
 )
 
-from ..cluster.test_evaluation import LIMITS, SILENT, claim, observation, pod, view
+from ..cluster.test_evaluation import (
+    LIMITS,
+    PORT_CLOSED,
+    build_bound_pvc,
+    build_cluster_observation,
+    build_raft_group_view,
+    build_running_pod,
+)
 
-GOAL = UpgradeOptions(stable_seconds=10, step_timeout=900, stuck_timeout=15)
+UPGRADE_OPTIONS = UpgradeOptions(stable_seconds=10, step_timeout=900, stuck_timeout=15)
 
 
-def one(ordinal: int, revision: str, **overrides: t.Any) -> Member:
+def build_rollout_member(ordinal: int, revision: str, **overrides: t.Any) -> Member:
     """Return one of three members, with ordinals 0 to 2 and raft IDs 1 to 3. Member 0 leads by default.
 
     The overrides ``pod`` and ``raft`` change fields of the pod and of the raft status. None removes the pod
@@ -63,38 +70,38 @@ def one(ordinal: int, revision: str, **overrides: t.Any) -> Member:
         None
         if pod_fields is None
         else dataclasses.replace(
-            pod(ordinal), revision=revision, created_at=f"2026-01-0{4 - ordinal}T00:00:00Z"
+            build_running_pod(ordinal), revision=revision, created_at=f"2026-01-0{4 - ordinal}T00:00:00Z"
         )
     )
     member_pod = member_pod and dataclasses.replace(member_pod, **pod_fields)
     views = (
         None
         if pod_fields is None or raft is None
-        else {"g": dataclasses.replace(view(raft_id, overrides.get("leader", 1)), **raft)}
+        else {"g": dataclasses.replace(build_raft_group_view(raft_id, overrides.get("leader", 1)), **raft)}
     )
     return Member(
         ordinal,
         raft_id,
         member_pod,
-        claim(ordinal),
+        build_bound_pvc(ordinal),
         ProbeResult(None),
         ProbeResult(None),
         views,
-        ProbeResult(None) if views else SILENT,
+        ProbeResult(None) if views else PORT_CLOSED,
     )
 
 
-DEAD: dict[str, t.Any] = {
+CRASHING: dict[str, t.Any] = {
     "pod": {"ready": False, "container_running": False, "problem_code": "pod_crashing", "message": "exit 1"},
     "raft": None,
 }
 UNREADY: dict[str, t.Any] = {"pod": {"ready": False}}
-GONE: dict[str, t.Any] = {"pod": None}
-LEAVING: dict[str, t.Any] = {"pod": {"terminating": True, "ready": False}, "raft": None}
+NO_POD: dict[str, t.Any] = {"pod": None}
+TERMINATING: dict[str, t.Any] = {"pod": {"terminating": True, "ready": False}, "raft": None}
 NO_RAFT_STATUS: dict[str, t.Any] = {"raft": None}
 
 
-def look(revisions: str, partition: int = 3, at: float = 100.0, **overrides: t.Any) -> Observation:
+def observe_rollout(revisions: str, partition: int = 3, at: float = 100.0, **overrides: t.Any) -> Observation:
     """Return an observation of a cluster that is being updated from revision a to revision b.
 
     :param revisions: one letter for the revision of each member's pod, lowest ordinal first.
@@ -107,12 +114,15 @@ def look(revisions: str, partition: int = 3, at: float = 100.0, **overrides: t.A
         **overrides.pop("spec", {}),
     }
     members = [
-        one(o, r, **{"leader": overrides.get("leader", 1), **overrides.get(f"m{o}", {})})
+        build_rollout_member(o, r, **{"leader": overrides.get("leader", 1), **overrides.get(f"m{o}", {})})
         for o, r in enumerate(revisions)
     ]
     sts = StatefulSetView("pc", "u", 3, 0, True, partition, **{"image": "img:1", **spec})
     return dataclasses.replace(
-        observation(members), sts=sts, timestamp=at, read_errors=overrides.get("read_errors", ())
+        build_cluster_observation(members),
+        sts=sts,
+        timestamp=at,
+        read_errors=overrides.get("read_errors", ()),
     )
 
 
@@ -121,9 +131,9 @@ def remove_config_map(observed: Observation) -> Observation:
     return dataclasses.replace(observed, missing_config_maps=("pc-config",))
 
 
-def after(
+def decide_when_stable(
     *observations: Observation,
-    goal: UpgradeOptions = GOAL,
+    options: UpgradeOptions = UPGRADE_OPTIONS,
     gap: tuple[Reason, ...] = (),
     every: float = 5.0,
 ) -> Action:
@@ -133,14 +143,14 @@ def after(
     for observed in [*observations, *[observations[-1]] * 4]:
         observed, at = dataclasses.replace(observed, timestamp=at), at + every
         health = evaluate_health(observed, LIMITS)
-        stability = update_stability_and_progress(stability, observed, health, GOAL)
+        stability = update_stability_and_progress(stability, observed, health, UPGRADE_OPTIONS)
     return decide_next_upgrade_action(
-        UpgradeState(observed, evaluate_health(observed, LIMITS), stability, gap), goal
+        UpgradeState(observed, evaluate_health(observed, LIMITS), stability, gap), options
     )
 
 
 def decide_at_first_observation(
-    observed: Observation, goal: UpgradeOptions = GOAL, **state_fields: t.Any
+    observed: Observation, goal: UpgradeOptions = UPGRADE_OPTIONS, **state_fields: t.Any
 ) -> Action:
     """Return the action for the first observation of a run."""
     health = evaluate_health(observed, LIMITS)
@@ -148,14 +158,14 @@ def decide_at_first_observation(
         UpgradeState(
             observed,
             health,
-            update_stability_and_progress(Stability(), observed, health, GOAL),
+            update_stability_and_progress(Stability(), observed, health, UPGRADE_OPTIONS),
             **state_fields,
         ),
         goal,
     )
 
 
-def told(action: Action) -> tuple[t.Any, ...]:
+def summarize_action(action: Action) -> tuple[t.Any, ...]:
     """Return a tuple of the action kind, the ordinal or partition, and the pod UID or first reason code."""
     if isinstance(action, ReplacePod):
         return ("move", action.ordinal, action.uid)
@@ -173,9 +183,9 @@ def test_replaced_statefulset_is_a_foreign_change_and_not_a_finished_update(
     revisions: str, expected: tuple[t.Any, ...]
 ) -> None:
     """The replacement has an older template and none of the collection's annotations."""
-    goal = dataclasses.replace(GOAL, staged_digest="t")
-    replaced = look(revisions, partition=0, spec={"template_hash": "old"})
-    assert told(after(replaced, goal=goal)) == (*expected, "foreign_change")
+    goal = dataclasses.replace(UPGRADE_OPTIONS, staged_digest="t")
+    replaced = observe_rollout(revisions, partition=0, spec={"template_hash": "old"})
+    assert summarize_action(decide_when_stable(replaced, options=goal)) == (*expected, "foreign_change")
 
 
 PAUSED_SPEC = {"annotations": {PAUSED_ANNOTATION: "true", STAGED_ANNOTATION: "t"}}
@@ -184,118 +194,125 @@ ON_DELETE = {"strategy": "OnDelete"}
 ROLLBACK_SPEC = {"current_revision": "b"}
 
 STEPS: list[tuple[str, Observation, tuple[t.Any, ...]]] = [
-    ("the highest ordinal is updated first", look("aaa"), ("move", 2, "")),
-    ("the middle ordinal is updated second", look("aab", 2), ("move", 1, "")),
-    ("the lowest ordinal is updated last", look("abb", 1), ("move", 0, "")),
-    ("all updated, partition not restored", look("bbb", 3), ("rest", 0)),
-    ("all updated, partition restored", look("bbb", 0), ("done",)),
+    ("the highest ordinal is updated first", observe_rollout("aaa"), ("move", 2, "")),
+    ("the middle ordinal is updated second", observe_rollout("aab", 2), ("move", 1, "")),
+    ("the lowest ordinal is updated last", observe_rollout("abb", 1), ("move", 0, "")),
+    ("all updated, partition not restored", observe_rollout("bbb", 3), ("rest", 0)),
+    ("all updated, partition restored", observe_rollout("bbb", 0), ("done",)),
     (
         "all updated, strategy still OnDelete",
-        look("bbb", 0, spec=ON_DELETE),
+        observe_rollout("bbb", 0, spec=ON_DELETE),
         ("rest", 0),
     ),
-    ("no StatefulSet", dataclasses.replace(look("aaa"), sts=None), ("hold", "set_missing")),
+    ("no StatefulSet", dataclasses.replace(observe_rollout("aaa"), sts=None), ("hold", "set_missing")),
     (
         "the controller lags",
-        dataclasses.replace(look("aaa"), sts=dataclasses.replace(look("aaa").sts, generation_observed=False)),
+        dataclasses.replace(
+            observe_rollout("aaa"),
+            sts=dataclasses.replace(observe_rollout("aaa").sts, generation_observed=False),
+        ),
         ("wait", "set_not_observed"),
     ),
     (
         "no update revision yet",
-        look("aaa", spec={"update_revision": ""}),
+        observe_rollout("aaa", spec={"update_revision": ""}),
         ("wait", "set_not_observed"),
     ),
-    ("foreign template", look("aaa", spec=FOREIGN_SPEC), ("hold", "foreign_change")),
+    ("foreign template", observe_rollout("aaa", spec=FOREIGN_SPEC), ("hold", "foreign_change")),
     (
         "foreign template that the controller would roll out",
-        look("aac", 1, spec=FOREIGN_SPEC),
+        observe_rollout("aac", 1, spec=FOREIGN_SPEC),
         ("park", 3, "foreign_change"),
     ),
     (
         "foreign template, one pod terminating",
-        look("aac", 1, spec=FOREIGN_SPEC, m2=LEAVING),
+        observe_rollout("aac", 1, spec=FOREIGN_SPEC, m2=TERMINATING),
         ("park", 2, "foreign_change"),
     ),
-    ("partition lowered to 0", look("aaa", 0), ("park", 3, "foreign_change")),
+    ("partition lowered to 0", observe_rollout("aaa", 0), ("park", 3, "foreign_change")),
     (
         "partition lowered below the restarting member",
-        look("aab", 0, m2=GONE),
+        observe_rollout("aab", 0, m2=NO_POD),
         ("park", 2, "foreign_change"),
     ),
     (
         "partition lowered, but another pod is missing",
-        look("aab", 1, m2=GONE),
+        observe_rollout("aab", 1, m2=NO_POD),
         ("park", 2, "would_break_quorum"),
     ),
     (
         "partition lowered, but another member is unhealthy",
-        look("aab", 1, m0=NO_RAFT_STATUS),
+        observe_rollout("aab", 1, m0=NO_RAFT_STATUS),
         ("park", 2, "would_break_quorum"),
     ),
-    ("partition lowered, pod not yet deleted", look("aaa", 2), ("wait", "set_not_observed")),
-    ("pod terminating", look("aaa", 2, m2=LEAVING), ("wait", "pod_terminating")),
-    ("pod deleted", look("aab", 2, m2=GONE), ("wait", "pod_missing")),
-    ("new pod not Ready", look("aab", 2, m2=UNREADY), ("wait", "pod_not_ready")),
-    ("another member is unhealthy", look("aab", 2, m0=NO_RAFT_STATUS), ("wait", "no_leader")),
+    ("partition lowered, pod not yet deleted", observe_rollout("aaa", 2), ("wait", "set_not_observed")),
+    ("pod terminating", observe_rollout("aaa", 2, m2=TERMINATING), ("wait", "pod_terminating")),
+    ("pod deleted", observe_rollout("aab", 2, m2=NO_POD), ("wait", "pod_missing")),
+    ("new pod not Ready", observe_rollout("aab", 2, m2=UNREADY), ("wait", "pod_not_ready")),
+    ("another member is unhealthy", observe_rollout("aab", 2, m0=NO_RAFT_STATUS), ("wait", "no_leader")),
     (
         "one member lags far behind",
-        look("aab", 2, leader=2, m1={"raft": {"last_log": 900, "applied": 900}}),
+        observe_rollout("aab", 2, leader=2, m1={"raft": {"last_log": 900, "applied": 900}}),
         ("wait", "lagging"),
     ),
     (
         "an API read failed",
-        look("aaa", read_errors=(Reason("unknown_fact", "budgets"),)),
+        observe_rollout("aaa", read_errors=(Reason("unknown_fact", "budgets"),)),
         ("wait", "unknown_fact"),
     ),
-    ("paused", look("aab", 2, spec=PAUSED_SPEC), ("hold", "paused")),
-    ("ConfigMap missing", remove_config_map(look("aab", 2)), ("hold", "named_missing")),
-    ("ConfigMap missing, all updated", remove_config_map(look("bbb", 3)), ("rest", 0)),
+    ("paused", observe_rollout("aab", 2, spec=PAUSED_SPEC), ("hold", "paused")),
+    ("ConfigMap missing", remove_config_map(observe_rollout("aab", 2)), ("hold", "named_missing")),
+    ("ConfigMap missing, all updated", remove_config_map(observe_rollout("bbb", 3)), ("rest", 0)),
     (
         "paused during a restart",
-        look("aab", 2, spec=PAUSED_SPEC, m2=UNREADY),
+        observe_rollout("aab", 2, spec=PAUSED_SPEC, m2=UNREADY),
         ("wait", "pod_not_ready"),
     ),
-    ("paused, all updated", look("bbb", 3, spec=PAUSED_SPEC), ("rest", 0)),
-    ("next member not Ready", look("aaa", m2=UNREADY), ("move", 2, "")),
+    ("paused, all updated", observe_rollout("bbb", 3, spec=PAUSED_SPEC), ("rest", 0)),
+    ("next member not Ready", observe_rollout("aaa", m2=UNREADY), ("move", 2, "")),
     (
         "next member not Ready, and paused",
-        look("aaa", m2=UNREADY, spec=PAUSED_SPEC),
+        observe_rollout("aaa", m2=UNREADY, spec=PAUSED_SPEC),
         ("hold", "paused"),
     ),
-    ("partition lowered to a member that is not Ready", look("aaa", 2, m2=UNREADY), ("move", 2, "uid-2")),
-    ("a later member is not Ready", look("aaa", m0=UNREADY), ("wait", "pod_not_ready")),
-    ("two members not Ready", look("aaa", m2=UNREADY, m1=UNREADY), ("wait", "pod_not_ready")),
+    (
+        "partition lowered to a member that is not Ready",
+        observe_rollout("aaa", 2, m2=UNREADY),
+        ("move", 2, "uid-2"),
+    ),
+    ("a later member is not Ready", observe_rollout("aaa", m0=UNREADY), ("wait", "pod_not_ready")),
+    ("two members not Ready", observe_rollout("aaa", m2=UNREADY, m1=UNREADY), ("wait", "pod_not_ready")),
     (
         "two members not Ready, partition lowered to one of them",
-        look("aaa", 2, m2=UNREADY, m1=UNREADY),
+        observe_rollout("aaa", 2, m2=UNREADY, m1=UNREADY),
         ("wait", "pod_not_ready"),
     ),
     (
         "OnDelete, any unhealthy member first",
-        look("aaa", 0, spec=ON_DELETE, m0=UNREADY, leader=2),
+        observe_rollout("aaa", 0, spec=ON_DELETE, m0=UNREADY, leader=2),
         ("move", 0, "uid-0"),
     ),
     (
         "OnDelete, unhealthy member with a wrong raft ID",
-        look("aaa", 0, spec=ON_DELETE, m1={**UNREADY, "raft": {"id": 9}}),
+        observe_rollout("aaa", 0, spec=ON_DELETE, m1={**UNREADY, "raft": {"id": 9}}),
         ("wait", "wrong_id"),
     ),
     (
         "rollback deletes the newest pod first",
-        look("abb", 3, spec={**ROLLBACK_SPEC, "update_revision": "a", "current_revision": "a"}),
+        observe_rollout("abb", 3, spec={**ROLLBACK_SPEC, "update_revision": "a", "current_revision": "a"}),
         ("move", 1, "uid-1"),
     ),
     (
         "rollback deletes the crashing pod first",
-        look("abb", 3, spec={"update_revision": "a"}, m2=DEAD),
+        observe_rollout("abb", 3, spec={"update_revision": "a"}, m2=CRASHING),
         ("move", 2, "uid-2"),
     ),
     (
         "rollback does not use the partition",
-        look("aab", 3, spec={"update_revision": "a"}),
+        observe_rollout("aab", 3, spec={"update_revision": "a"}),
         ("move", 2, "uid-2"),
     ),
-    ("rollback, all members reverted", look("aaa", 3, spec={"update_revision": "a"}), ("rest", 0)),
+    ("rollback, all members reverted", observe_rollout("aaa", 3, spec={"update_revision": "a"}), ("rest", 0)),
 ]
 
 
@@ -303,7 +320,12 @@ STEPS: list[tuple[str, Observation, tuple[t.Any, ...]]] = [
 def test_upgrade_chooses_the_expected_action_after_the_stable_window(
     observed: Observation, expected: tuple[t.Any, ...]
 ) -> None:
-    assert told(after(observed, goal=dataclasses.replace(GOAL, stuck_timeout=1000))) == expected
+    assert (
+        summarize_action(
+            decide_when_stable(observed, options=dataclasses.replace(UPGRADE_OPTIONS, stuck_timeout=1000))
+        )
+        == expected
+    )
 
 
 WRITING_STEPS = [c for c in STEPS if c[2][0] in ("move", "rest", "done")]
@@ -311,7 +333,10 @@ WRITING_STEPS = [c for c in STEPS if c[2][0] in ("move", "rest", "done")]
 
 @pytest.mark.parametrize("observed", [c[1] for c in WRITING_STEPS], ids=[c[0] for c in WRITING_STEPS])
 def test_upgrade_neither_replaces_a_pod_nor_finishes_at_the_first_observation(observed: Observation) -> None:
-    assert told(decide_at_first_observation(observed)) in {("wait", "not_stable"), ("hold", "paused")}
+    assert summarize_action(decide_at_first_observation(observed)) in {
+        ("wait", "not_stable"),
+        ("hold", "paused"),
+    }
 
 
 @pytest.mark.parametrize("observed", [c[1] for c in STEPS if c[1].sts], ids=[c[0] for c in STEPS if c[1].sts])
@@ -321,7 +346,9 @@ def test_upgrade_neither_replaces_a_pod_nor_finishes_while_an_api_read_fails(obs
     )
     for is_rollback in (False, True):
         assert not isinstance(
-            after(incomplete, goal=dataclasses.replace(GOAL, is_rollback=is_rollback)),
+            decide_when_stable(
+                incomplete, options=dataclasses.replace(UPGRADE_OPTIONS, is_rollback=is_rollback)
+            ),
             ReplacePod | RestoreStrategy | Done | ReachedTarget,
         )
 
@@ -338,8 +365,10 @@ ORDERS = [
 def test_upgrade_restarts_the_leader_last_with_the_ondelete_strategy(
     revisions: str, leader: int, expected: int
 ) -> None:
-    goal = dataclasses.replace(GOAL, leader_last=True)
-    assert told(after(look(revisions, 0, leader=leader, spec=ON_DELETE), goal=goal)) == (
+    goal = dataclasses.replace(UPGRADE_OPTIONS, leader_last=True)
+    assert summarize_action(
+        decide_when_stable(observe_rollout(revisions, 0, leader=leader, spec=ON_DELETE), options=goal)
+    ) == (
         "move",
         expected,
         f"uid-{expected}",
@@ -347,7 +376,11 @@ def test_upgrade_restarts_the_leader_last_with_the_ondelete_strategy(
 
 
 def test_leader_last_has_no_effect_with_the_rolling_update_strategy() -> None:
-    assert told(after(look("aaa", leader=3), goal=dataclasses.replace(GOAL, leader_last=True))) == (
+    assert summarize_action(
+        decide_when_stable(
+            observe_rollout("aaa", leader=3), options=dataclasses.replace(UPGRADE_OPTIONS, leader_last=True)
+        )
+    ) == (
         "move",
         2,
         "",
@@ -355,25 +388,40 @@ def test_leader_last_has_no_effect_with_the_rolling_update_strategy() -> None:
 
 
 def test_upgrade_stops_at_max_updated_members_once_the_cluster_is_stable() -> None:
-    goal = dataclasses.replace(GOAL, max_updated_members=1)
-    assert told(after(look("aaa"), goal=goal)) == ("move", 2, "")
-    assert told(decide_at_first_observation(look("aab", 2), goal)) == ("wait", "not_stable")
-    assert told(after(look("aab", 2), goal=goal)) == ("enough",)
-    assert told(after(look("aab", 2, m1=UNREADY), goal=goal)) == ("wait", "pod_not_ready")
+    goal = dataclasses.replace(UPGRADE_OPTIONS, max_updated_members=1)
+    assert summarize_action(decide_when_stable(observe_rollout("aaa"), options=goal)) == ("move", 2, "")
+    assert summarize_action(decide_at_first_observation(observe_rollout("aab", 2), goal)) == (
+        "wait",
+        "not_stable",
+    )
+    assert summarize_action(decide_when_stable(observe_rollout("aab", 2), options=goal)) == ("enough",)
+    assert summarize_action(decide_when_stable(observe_rollout("aab", 2, m1=UNREADY), options=goal)) == (
+        "wait",
+        "pod_not_ready",
+    )
 
 
 def test_measured_write_gap_stops_the_next_restart_but_not_a_finished_upgrade() -> None:
     gap = (Reason("write_gap", "4,000 ms"),)
-    assert told(after(look("aab", 2), gap=gap)) == ("hold", "write_gap")
-    assert told(after(look("bbb", 0), gap=gap)) == ("done",)
+    assert summarize_action(decide_when_stable(observe_rollout("aab", 2), gap=gap)) == ("hold", "write_gap")
+    assert summarize_action(decide_when_stable(observe_rollout("bbb", 0), gap=gap)) == ("done",)
 
 
 def test_upgrade_stops_at_the_stuck_timeout_for_a_crash_and_at_the_step_timeout_otherwise() -> None:
-    assert told(after(look("aab", 2, m2=DEAD), every=1)) == ("wait", "pod_crashing")
-    assert told(after(look("aab", 2, m2=DEAD), every=5)) == ("hold", "pod_crashing")
-    assert told(after(look("aab", 2, m2=UNREADY), every=224)) == ("wait", "pod_not_ready")
-    stopped = after(look("aab", 2, m2=UNREADY), every=226)
-    assert told(stopped) == ("hold", "step_timeout")
+    assert summarize_action(decide_when_stable(observe_rollout("aab", 2, m2=CRASHING), every=1)) == (
+        "wait",
+        "pod_crashing",
+    )
+    assert summarize_action(decide_when_stable(observe_rollout("aab", 2, m2=CRASHING), every=5)) == (
+        "hold",
+        "pod_crashing",
+    )
+    assert summarize_action(decide_when_stable(observe_rollout("aab", 2, m2=UNREADY), every=224)) == (
+        "wait",
+        "pod_not_ready",
+    )
+    stopped = decide_when_stable(observe_rollout("aab", 2, m2=UNREADY), every=226)
+    assert summarize_action(stopped) == ("hold", "step_timeout")
     assert (
         isinstance(stopped, Hold)
         and "pod_not_ready" in stopped.reasons[0].message
@@ -382,67 +430,91 @@ def test_upgrade_stops_at_the_stuck_timeout_for_a_crash_and_at_the_step_timeout_
 
 
 def test_stuck_timeout_restarts_when_the_pod_gets_a_different_problem() -> None:
-    image = {**DEAD, "pod": {**DEAD["pod"], "problem_code": "pod_image"}}
-    assert told(after(look("aab", 2, m2=DEAD), look("aab", 2, m2=image), every=3)) == ("wait", "pod_image")
+    image = {**CRASHING, "pod": {**CRASHING["pod"], "problem_code": "pod_image"}}
+    assert summarize_action(
+        decide_when_stable(
+            observe_rollout("aab", 2, m2=CRASHING), observe_rollout("aab", 2, m2=image), every=3
+        )
+    ) == ("wait", "pod_image")
 
 
 def test_member_that_keeps_restarting_is_never_stable_and_reaches_the_step_timeout() -> None:
-    observations = [look("aab", 2, m2={"pod": {"restart_count": n}}) for n in range(200)]
-    assert told(after(*observations[:100])) == ("move", 1, "")
+    observations = [observe_rollout("aab", 2, m2={"pod": {"restart_count": n}}) for n in range(200)]
+    assert summarize_action(decide_when_stable(*observations[:100])) == ("move", 1, "")
     stability = Stability()
     for n, observed in enumerate(observations):
         observed = dataclasses.replace(observed, timestamp=5.0 * n)
         health = evaluate_health(observed, LIMITS)
-        stability = update_stability_and_progress(stability, observed, health, GOAL)
-        action = told(decide_next_upgrade_action(UpgradeState(observed, health, stability), GOAL))
+        stability = update_stability_and_progress(stability, observed, health, UPGRADE_OPTIONS)
+        action = summarize_action(
+            decide_next_upgrade_action(UpgradeState(observed, health, stability), UPGRADE_OPTIONS)
+        )
         assert action == ("wait", "not_stable") if 5.0 * n < 910 else action == ("hold", "step_timeout")
 
 
 def test_upgrade_waits_if_the_next_restart_would_break_quorum() -> None:
-    observed = look("aaa")
+    observed = observe_rollout("aaa")
     health = dataclasses.replace(evaluate_health(observed, LIMITS), restart_safety=())
     stability = dataclasses.replace(
-        update_stability_and_progress(Stability(), observed, health, GOAL), healthy_seconds=60.0
+        update_stability_and_progress(Stability(), observed, health, UPGRADE_OPTIONS), healthy_seconds=60.0
     )
-    assert told(decide_next_upgrade_action(UpgradeState(observed, health, stability), GOAL)) == (
+    assert summarize_action(
+        decide_next_upgrade_action(UpgradeState(observed, health, stability), UPGRADE_OPTIONS)
+    ) == (
         "wait",
         "would_break_quorum",
     )
 
 
 def test_upgrade_does_not_replace_an_unready_pod_whose_pvc_is_missing() -> None:
-    observed = look("aaa", m2=UNREADY)
+    observed = observe_rollout("aaa", m2=UNREADY)
     members = (*observed.members[:2], dataclasses.replace(observed.members[2], pvc=None))
-    assert told(after(dataclasses.replace(observed, members=members))) == ("wait", "pod_not_ready")
+    assert summarize_action(decide_when_stable(dataclasses.replace(observed, members=members))) == (
+        "wait",
+        "pod_not_ready",
+    )
 
 
 def test_unready_member_is_not_replaced_until_the_previous_member_is_stable() -> None:
-    healthy, newer = look("aab", 2), look("aab", 2, m2={"pod": {"uid": "new"}}, m1=UNREADY)
+    healthy, newer = (
+        observe_rollout("aab", 2),
+        observe_rollout("aab", 2, m2={"pod": {"uid": "new"}}, m1=UNREADY),
+    )
     stability = Stability()
     for at, observed in enumerate([healthy] * 20 + [newer] * 10):
         observed = dataclasses.replace(observed, timestamp=float(at))
         health = evaluate_health(observed, LIMITS)
-        stability = update_stability_and_progress(stability, observed, health, GOAL)
-        action = told(decide_next_upgrade_action(UpgradeState(observed, health, stability), GOAL))
+        stability = update_stability_and_progress(stability, observed, health, UPGRADE_OPTIONS)
+        action = summarize_action(
+            decide_next_upgrade_action(UpgradeState(observed, health, stability), UPGRADE_OPTIONS)
+        )
     assert action == ("wait", "not_stable")
 
 
 def test_rollback_replaces_the_lower_of_two_down_members_first_because_it_blocks_the_other() -> None:
     spec = {"update_revision": "a"}
-    goal = dataclasses.replace(GOAL, is_rollback=True, stuck_timeout=1000)
-    both = look("abb", 3, spec=spec, m1=DEAD, m2=DEAD)
-    assert told(after(both, goal=goal)) == ("move", 1, "uid-1")
-    assert told(after(both, goal=dataclasses.replace(goal, is_rollback=False))) == ("wait", "pod_crashing")
-    assert told(after(look("abb", 3, spec=spec, m1=DEAD, m2=GONE), goal=goal)) == (
+    goal = dataclasses.replace(UPGRADE_OPTIONS, is_rollback=True, stuck_timeout=1000)
+    both = observe_rollout("abb", 3, spec=spec, m1=CRASHING, m2=CRASHING)
+    assert summarize_action(decide_when_stable(both, options=goal)) == ("move", 1, "uid-1")
+    assert summarize_action(
+        decide_when_stable(both, options=dataclasses.replace(goal, is_rollback=False))
+    ) == ("wait", "pod_crashing")
+    assert summarize_action(
+        decide_when_stable(observe_rollout("abb", 3, spec=spec, m1=CRASHING, m2=NO_POD), options=goal)
+    ) == (
         "move",
         1,
         "uid-1",
     )
-    assert told(after(look("aab", 3, spec=spec, m1=UNREADY, m2=DEAD), goal=goal)) == (
+    assert summarize_action(
+        decide_when_stable(observe_rollout("aab", 3, spec=spec, m1=UNREADY, m2=CRASHING), options=goal)
+    ) == (
         "wait",
         "pod_not_ready",
     )
-    assert told(after(look("aab", 3, spec=spec, m1=GONE, m2=DEAD), goal=goal)) == (
+    assert summarize_action(
+        decide_when_stable(observe_rollout("aab", 3, spec=spec, m1=NO_POD, m2=CRASHING), options=goal)
+    ) == (
         "wait",
         "pod_missing",
     )
@@ -451,9 +523,9 @@ def test_rollback_replaces_the_lower_of_two_down_members_first_because_it_blocks
 def track_stability(*steps: tuple[float, dict[str, t.Any]]) -> Stability:
     stability = Stability()
     for at, overrides in steps:
-        observed = look("aab", 2, at=at, **overrides)
+        observed = observe_rollout("aab", 2, at=at, **overrides)
         stability = update_stability_and_progress(
-            stability, observed, evaluate_health(observed, LIMITS), GOAL
+            stability, observed, evaluate_health(observed, LIMITS), UPGRADE_OPTIONS
         )
     return stability
 
@@ -563,35 +635,39 @@ def test_stability_tracks_healthy_seconds_and_lagging_members_across_observation
 
 
 def test_lagging_old_member_delays_the_next_restart_even_without_a_stable_window() -> None:
-    observed = look("aab", 2, m0={"raft": {"applied": 50}})
+    observed = observe_rollout("aab", 2, m0={"raft": {"applied": 50}})
     health = evaluate_health(observed, LIMITS)
     assert health.healthy
     action = decide_next_upgrade_action(
-        UpgradeState(observed, health, update_stability_and_progress(Stability(), observed, health, GOAL)),
-        dataclasses.replace(GOAL, stable_seconds=0),
+        UpgradeState(
+            observed, health, update_stability_and_progress(Stability(), observed, health, UPGRADE_OPTIONS)
+        ),
+        dataclasses.replace(UPGRADE_OPTIONS, stable_seconds=0),
     )
-    assert told(action) == ("wait", "not_caught_up")
+    assert summarize_action(action) == ("wait", "not_caught_up")
 
 
 def test_stall_timer_is_reset_by_progress_and_not_by_api_writes() -> None:
-    observed = look("aaa")
-    stability = update_stability_and_progress(Stability(), observed, evaluate_health(observed, LIMITS), GOAL)
+    observed = observe_rollout("aaa")
+    stability = update_stability_and_progress(
+        Stability(), observed, evaluate_health(observed, LIMITS), UPGRADE_OPTIONS
+    )
     assert stability.stall.stalled_seconds == 0.0
     for n in range(1, 15):
         stability = update_stability_and_progress(
             stability,
             dataclasses.replace(observed, timestamp=100.0 + 5 * n),
             evaluate_health(observed, LIMITS),
-            GOAL,
+            UPGRADE_OPTIONS,
             did_write=True,
         )
     assert (stability.stall.stalled_seconds, stability.stall.stalled_writes) == (60.0, 12), (
         "the stable window ended after 10 s, which counts as progress"
     )
-    newer = look("aab", 2, at=171.0)
+    newer = observe_rollout("aab", 2, at=171.0)
     assert (
         update_stability_and_progress(
-            stability, newer, evaluate_health(newer, LIMITS), GOAL
+            stability, newer, evaluate_health(newer, LIMITS), UPGRADE_OPTIONS
         ).stall.stalled_seconds
         == 0.0
     )
@@ -608,12 +684,19 @@ def test_stall_timer_is_reset_by_progress_and_not_by_api_writes() -> None:
 def test_upgrade_stops_after_too_many_seconds_or_api_writes_without_progress(
     stall: StallTracker, expected: tuple[t.Any, ...]
 ) -> None:
-    observed = look("aaa")
+    observed = observe_rollout("aaa")
     health = evaluate_health(observed, LIMITS)
     stability = dataclasses.replace(
-        update_stability_and_progress(Stability(), observed, health, GOAL), healthy_seconds=60.0, stall=stall
+        update_stability_and_progress(Stability(), observed, health, UPGRADE_OPTIONS),
+        healthy_seconds=60.0,
+        stall=stall,
     )
-    assert told(decide_next_upgrade_action(UpgradeState(observed, health, stability), GOAL)) == expected
+    assert (
+        summarize_action(
+            decide_next_upgrade_action(UpgradeState(observed, health, stability), UPGRADE_OPTIONS)
+        )
+        == expected
+    )
 
 
 @pytest.mark.parametrize(
@@ -624,7 +707,7 @@ def test_step_timeout_is_raised_to_cover_the_reconnect_time_of_a_member(
     requested_seconds: float, reconnect_seconds: int, expected_seconds: float
 ) -> None:
     assert (
-        compute_effective_step_timeout(requested_seconds, reconnect_seconds, GOAL.stable_seconds)
+        compute_effective_step_timeout(requested_seconds, reconnect_seconds, UPGRADE_OPTIONS.stable_seconds)
         == expected_seconds
     )
 
@@ -635,17 +718,22 @@ CLIENTS_STALLED = ClientCheck(Reason("clients_stalled", "No message arrives."), 
 @pytest.mark.parametrize(
     "observed, clients, step_timeout, expected",
     [
-        (look("aab", 2), ClientCheck(), 900, ReplacePod),
-        (look("aab", 2), CLIENTS_STALLED, 900, Wait),
-        (look("bbb", 0), CLIENTS_STALLED, 900, Wait),
-        (look("aab", 2), CLIENTS_STALLED, 0, Hold),
-        (look("aaa"), ClientCheck(Reason("starting", "The probe starts.")), 0, Wait),
-        (look("aab", 2, spec={"annotations": {PAUSED_ANNOTATION: "true"}}), CLIENTS_STALLED, 900, Hold),
-        (look("aaa", m2=DEAD), CLIENTS_STALLED, 900, ReplacePod),
+        (observe_rollout("aab", 2), ClientCheck(), 900, ReplacePod),
+        (observe_rollout("aab", 2), CLIENTS_STALLED, 900, Wait),
+        (observe_rollout("bbb", 0), CLIENTS_STALLED, 900, Wait),
+        (observe_rollout("aab", 2), CLIENTS_STALLED, 0, Hold),
+        (observe_rollout("aaa"), ClientCheck(Reason("starting", "The probe starts.")), 0, Wait),
+        (
+            observe_rollout("aab", 2, spec={"annotations": {PAUSED_ANNOTATION: "true"}}),
+            CLIENTS_STALLED,
+            900,
+            Hold,
+        ),
+        (observe_rollout("aaa", m2=CRASHING), CLIENTS_STALLED, 900, ReplacePod),
     ],
 )
 def test_stalled_clients_delay_every_upgrade_action_except_a_repair_or_pause(
     observed: Observation, clients: ClientCheck, step_timeout: int, expected: type
 ) -> None:
-    options = dataclasses.replace(GOAL, stable_seconds=0, step_timeout=step_timeout)
+    options = dataclasses.replace(UPGRADE_OPTIONS, stable_seconds=0, step_timeout=step_timeout)
     assert isinstance(decide_at_first_observation(observed, options, clients=clients), expected)

@@ -23,7 +23,7 @@ from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-from ..cluster.test_evaluation import LIMITS, observation
+from ..cluster.test_evaluation import LIMITS, build_cluster_observation
 
 SHORT_TIMEOUTS, REAL_TIMEOUTS, OLDEST_TIMEOUTS = (1000, 2000), (10000, 20000), (299, 300)
 
@@ -148,7 +148,7 @@ def test_rollout_plan_is_formatted_as_restart_forecast_and_note_lines() -> None:
 
 
 def test_rollout_plan_reports_how_long_a_restarted_member_may_be_cut_off() -> None:
-    observed = observation([])
+    observed = build_cluster_observation([])
     for seconds, expected in ((140, [140]), (0, [])):
         notes = build_rollout_plan(
             observed,

@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import UpgradeOptions
 
-from .test_decide import look
+from .test_decide import observe_rollout
 
 CONTRACT_CONTEXT = t.cast(t.Any, types.SimpleNamespace(profile=PROFILES["contract"]))
 
@@ -22,7 +22,7 @@ CONTRACT_CONTEXT = t.cast(t.Any, types.SimpleNamespace(profile=PROFILES["contrac
 def test_nonzero_rest_partition_is_raised_to_at_least_the_replica_count(
     requested: int, expected: int
 ) -> None:
-    observed = look("aaa", 0)
+    observed = observe_rollout("aaa", 0)
     five_replicas = dataclasses.replace(
         observed, sts=dataclasses.replace(t.cast(t.Any, observed.sts), replicas=5)
     )

@@ -22,7 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 )
 
 from ..cluster.test_evaluation import LIMITS
-from .test_decide import GONE, look
+from .test_decide import NO_POD, observe_rollout
 
 REPLACE_POD = ReplacePod(2, 2, "all safety checks passed")
 
@@ -37,7 +37,7 @@ def record_steps(*observations: tuple[Observation, Action]) -> StepReceipts:
 
 
 def build_lag_overrides(entries: int) -> dict[str, t.Any]:
-    leader_raft = look("aab").members[0].raft
+    leader_raft = observe_rollout("aab").members[0].raft
     last = leader_raft["g"].last_log if leader_raft else None
     return {"raft": {"applied": (last or 0) - entries}}
 
@@ -45,9 +45,9 @@ def build_lag_overrides(entries: int) -> dict[str, t.Any]:
 def test_step_receipt_records_the_lag_of_the_restarted_member_over_time() -> None:
     wait = Wait(())
     (step,) = record_steps(
-        (look("aaa", at=100.0), REPLACE_POD),
-        (look("aab", at=102.0, m2=GONE), wait),
-        (look("aab", at=107.0, m2=build_lag_overrides(9)), wait),
+        (observe_rollout("aaa", at=100.0), REPLACE_POD),
+        (observe_rollout("aab", at=102.0, m2=NO_POD), wait),
+        (observe_rollout("aab", at=107.0, m2=build_lag_overrides(9)), wait),
     )
     assert step.lag_series == ((100.0, 0), (102.0, None), (107.0, 9))
 
@@ -55,11 +55,11 @@ def test_step_receipt_records_the_lag_of_the_restarted_member_over_time() -> Non
 def test_step_receipt_records_each_leader_change_once() -> None:
     wait = Wait(())
     later_observations = [
-        (look("aab", at=101.0), wait),
-        (look("aab", at=103.0, leader=2), wait),
-        (look("aab", at=104.0, leader=2), wait),
+        (observe_rollout("aab", at=101.0), wait),
+        (observe_rollout("aab", at=103.0, leader=2), wait),
+        (observe_rollout("aab", at=104.0, leader=2), wait),
     ]
-    (step,) = record_steps((look("aaa", at=100.0), REPLACE_POD), *later_observations)
+    (step,) = record_steps((observe_rollout("aaa", at=100.0), REPLACE_POD), *later_observations)
     assert [(change.at, change.group, change.member) for change in step.leader_changes] == [
         (100.0, "g", 0),
         (103.0, "g", 1),
@@ -67,5 +67,5 @@ def test_step_receipt_records_each_leader_change_once() -> None:
 
 
 def test_lag_of_a_member_without_a_pod_is_unknown() -> None:
-    observed = look("aab", m2=GONE)
+    observed = observe_rollout("aab", m2=NO_POD)
     assert compute_max_lag(observed.members[2], observed, evaluate_health(observed, LIMITS)) is None

@@ -13,17 +13,19 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import StepState
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import checks, repair
 
-from ..cluster.test_evaluation import claim, pod
-from ..membership.looks import describe, look, silent, well
+from ..cluster.test_evaluation import build_bound_pvc, build_running_pod
+from ..membership.looks import build_healthy_member, build_silent_member, build_step_state, describe
 
 
 def build_crashed_member(ordinal: int, **pod_fields: t.Any) -> Member:
     fields = {"container_running": False, "problem_code": "pod_crashing", "restart_count": 3, **pod_fields}
-    return replace(silent(ordinal), pod=replace(pod(ordinal, ready=False), **fields))
+    return replace(
+        build_silent_member(ordinal), pod=replace(build_running_pod(ordinal, ready=False), **fields)
+    )
 
 
 def build_member_without_pod(ordinal: int) -> Member:
-    return replace(silent(ordinal), pod=None)
+    return replace(build_silent_member(ordinal), pod=None)
 
 
 def set_new_revision(member: Member) -> Member:
@@ -35,13 +37,13 @@ def build_staged_state(
 ) -> StepState:
     """Return the state after a new template was staged. Members that are not given are healthy."""
     missing_pods = [f"pc-{member.ordinal}" for member in members if member.pod is None]
-    state = look(count, instead=members, gone=missing_pods, **overrides)
+    state = build_step_state(count, member_overrides=members, missing_objects=missing_pods, **overrides)
     sts = replace(state.sts, update_revision="new", strategy=strategy, partition=count, image="img:1")
     return replace(state, observation=replace(state.observation, sts=sts))
 
 
 STOPPING = build_crashed_member(2, terminating=True)
-MEMBER_WITH_DELETED_PVC = replace(build_crashed_member(2), pvc=replace(claim(2), terminating=True))
+MEMBER_WITH_DELETED_PVC = replace(build_crashed_member(2), pvc=replace(build_bound_pvc(2), terminating=True))
 OTHER_VOLUME = pvc_findings.build_pvc_bindings_annotation(
     {}, {"data-pc-3": pvc_findings.PvcBinding("a", "b")}
 )
@@ -68,12 +70,12 @@ CASES = {
         "Patch type=OnDelete",
     ),
     "the controller would not create the pod": (
-        build_staged_state(silent(1), build_member_without_pod(2), build_member_without_pod(3)),
+        build_staged_state(build_silent_member(1), build_member_without_pod(2), build_member_without_pod(3)),
         True,
         "CreateMemberPod ordinal=2",
     ),
     "a run was killed while a pod stops": (
-        build_staged_state(silent(1), STOPPING),
+        build_staged_state(build_silent_member(1), STOPPING),
         True,
         "Wait pod_terminating",
     ),
@@ -94,7 +96,11 @@ CASES = {
         False,
         "Hold pod_crashing",
     ),
-    "members that hang may still vote": (build_staged_state(silent(2), silent(3)), False, "Wait"),
+    "members that hang may still vote": (
+        build_staged_state(build_silent_member(2), build_silent_member(3)),
+        False,
+        "Wait",
+    ),
     "the rolling update handles one member": (
         build_staged_state(build_crashed_member(2)),
         False,
@@ -118,7 +124,9 @@ CASES = {
         "Wait paused",
     ),
     "the quorum is back": (
-        build_staged_state(set_new_revision(well(2)), set_new_revision(well(3))),
+        build_staged_state(
+            set_new_revision(build_healthy_member(2)), set_new_revision(build_healthy_member(3))
+        ),
         False,
         "Done",
     ),
@@ -146,7 +154,7 @@ def test_a_repair_stops_if_another_tool_changes_the_template() -> None:
         (build_crashed_member(1, problem_code="", container_running=True), True),
         (build_crashed_member(1, problem_code="", container_running=True, restart_count=1), False),
         (build_crashed_member(1, problem_code="", restart_count=0), False),
-        (replace(build_crashed_member(1, container_running=True), raft=well(1).raft), False),
+        (replace(build_crashed_member(1, container_running=True), raft=build_healthy_member(1).raft), False),
     ],
     ids=["just exited", "between crashes", "restarted once", "first start", "only its sidecar crashes"],
 )
@@ -173,7 +181,7 @@ def test_a_member_has_crashed_only_if_it_keeps_failing_and_cannot_vote(
             "img:2",
             ["pod_crashing"],
         ),
-        ([silent(2), silent(3)], "img:1", ["pod_not_ready"]),
+        ([build_silent_member(2), build_silent_member(3)], "img:1", ["pod_not_ready"]),
         (
             [build_crashed_member(2), replace(build_member_without_pod(3), pvc=None)],
             "img:1",
@@ -184,6 +192,6 @@ def test_a_member_has_crashed_only_if_it_keeps_failing_and_cannot_vote(
 def test_a_template_is_accepted_for_crashed_members_unless_it_has_a_new_version(
     members: list[Member], image: str, codes: list[str]
 ) -> None:
-    state = look(instead=members)
+    state = build_step_state(member_overrides=members)
     errors = checks.check_update_can_start(state.observation, state.health, state.statefulset, image)
     assert [error.reason for error in errors] == codes

@@ -48,8 +48,8 @@ from tests.messages import mentions
 
 from ..cluster.test_evaluation import LIMITS
 from ..simulation import MEMBER_COUNT, Conflict, World
-from .test_decide import DEAD, after, look, told
-from .test_write_pause import FAST, GOES, MAY, decided
+from .test_decide import CRASHING, decide_when_stable, observe_rollout, summarize_action
+from .test_write_pause import FAST, NO_PAUSE, PAUSE_ALLOWED, decide_at_write_rate
 
 NO_UPDATE = {"current_revision": "b"}
 ALL_POD_UIDS = frozenset({"uid-0", "uid-1", "uid-2"})
@@ -196,14 +196,14 @@ def test_restart_stops_after_the_first_member_that_does_not_return() -> None:
 
 
 def test_restart_resumes_an_interrupted_restart_only_if_the_scope_is_the_same() -> None:
-    observed = look("bbb", spec={**NO_UPDATE, "annotations": {RESTARTING_ANNOTATION: "1 uid-1"}})
+    observed = observe_rollout("bbb", spec={**NO_UPDATE, "annotations": {RESTARTING_ANNOTATION: "1 uid-1"}})
     assert plan_restart(observed, "1", [1]) == RestartPlan(frozenset({"uid-1"}), "1 uid-1", True)
     assert list_already_restarted_ordinals(observed, "all") == []
     assert plan_restart(observed, "all", [0, 1, 2]) == RestartPlan(
         frozenset({"uid-0", "uid-1", "uid-2"}), "all uid-0 uid-1 uid-2"
     )
     assert plan_restart(observed, "all", [0, 1, 2]).list_pending_ordinals(
-        look("bbb", m1={"pod": {"uid": "new"}})
+        observe_rollout("bbb", m1={"pod": {"uid": "new"}})
     ) == [0, 2]
 
 
@@ -230,7 +230,7 @@ def test_member_counts_as_restarted_by_a_killed_run_only_if_its_pod_is_recent_an
 ) -> None:
     noon = 1767268800.0
     spec = {**NO_UPDATE, "annotations": {RESTARTING_ANNOTATION: "all uid-0 uid-1 uid-2"}}
-    observed = look(
+    observed = observe_rollout(
         "bbb", at=noon, spec=spec, m1={"pod": {"created_at": "2026-01-01T11:59:00Z", **pod_fields}}
     )
     assert list_already_restarted_ordinals(observed, "all") == ([1] if is_restarted else []), description
@@ -247,27 +247,29 @@ STALE_STAGED_SPEC = {"annotations": {STAGED_ANNOTATION: "of an update before som
     [
         (
             "followers first",
-            look("bbb", 0, spec={**NO_UPDATE, "restart_pod_uids": ALL_POD_UIDS}),
+            observe_rollout("bbb", 0, spec={**NO_UPDATE, "restart_pod_uids": ALL_POD_UIDS}),
             ("move", 2, "uid-2"),
         ),
         (
             "the last update failed at its last member and is unfinished, but the pod is still replaced",
-            look("bbb", 0, spec={"restart_pod_uids": ALL_POD_UIDS}, m1=DEAD, leader=1),
+            observe_rollout("bbb", 0, spec={"restart_pod_uids": ALL_POD_UIDS}, m1=CRASHING, leader=1),
             ("move", 1, "uid-1"),
         ),
         (
             "an existing OnDelete strategy is kept",
-            look("bbb", 0, spec={**NO_UPDATE, "strategy": "OnDelete"}),
+            observe_rollout("bbb", 0, spec={**NO_UPDATE, "strategy": "OnDelete"}),
             ("done",),
         ),
         (
             "a foreign template that all pods run",
-            look("bbb", 0, spec={**NO_UPDATE, **STALE_STAGED_SPEC, "restart_pod_uids": ALL_POD_UIDS}),
+            observe_rollout(
+                "bbb", 0, spec={**NO_UPDATE, **STALE_STAGED_SPEC, "restart_pod_uids": ALL_POD_UIDS}
+            ),
             ("move", 2, "uid-2"),
         ),
         (
             "the template changes during the restart",
-            look(
+            observe_rollout(
                 "bbb",
                 0,
                 spec={"update_revision": "c", "template_hash": "u", "restart_pod_uids": ALL_POD_UIDS},
@@ -276,7 +278,7 @@ STALE_STAGED_SPEC = {"annotations": {STAGED_ANNOTATION: "of an update before som
         ),
         (
             "another template is staged during the restart",
-            look(
+            observe_rollout(
                 "bbb",
                 3,
                 spec={
@@ -292,16 +294,16 @@ STALE_STAGED_SPEC = {"annotations": {STAGED_ANNOTATION: "of an update before som
 def test_restart_chooses_the_expected_action_after_the_stable_window(
     description: str, observed: Observation, expected: tuple[t.Any, ...]
 ) -> None:
-    assert told(after(observed, goal=RESTART_OPTIONS)) == expected, description
+    assert summarize_action(decide_when_stable(observed, options=RESTART_OPTIONS)) == expected, description
 
 
 def test_progress_line_reports_a_member_that_could_not_be_scheduled_after_a_restart() -> None:
     """The member is serving, so no status line for the member explains why the restart waits."""
-    observed = look("bbb", 0, spec={**NO_UPDATE, "restart_pod_uids": frozenset({"uid-1"})})
+    observed = observe_rollout("bbb", 0, spec={**NO_UPDATE, "restart_pod_uids": frozenset({"uid-1"})})
     observed = dataclasses.replace(
         observed, unschedulable_reasons={1: "node b is cordoned, and no other would take it"}
     )
-    action = after(observed, goal=RESTART_OPTIONS)
+    action = decide_when_stable(observed, options=RESTART_OPTIONS)
     _logged, lines = build_progress_lines(
         LoggedProgress(), observed, evaluate_health(observed, LIMITS), Stability(), action
     )
@@ -314,15 +316,15 @@ def test_restart_refuses_an_unknown_ordinal_or_a_cluster_without_members(
     ordinal: int | None, replicas: int, code: str
 ) -> None:
     with pytest.raises(Refused) as refused:
-        select_ordinals_to_restart(look("bbb"[:replicas]), ordinal)
+        select_ordinals_to_restart(observe_rollout("bbb"[:replicas]), ordinal)
     assert refused.value.reason == code
 
 
 def test_restart_at_a_high_write_rate_stops_or_pauses_writes_by_restarting_a_second_member() -> None:
-    observed = look("bbb", 0, spec={**NO_UPDATE, "restart_pod_uids": ALL_POD_UIDS})
-    stopped = decided(observed, FAST, GOES)
+    observed = observe_rollout("bbb", 0, spec={**NO_UPDATE, "restart_pod_uids": ALL_POD_UIDS})
+    stopped = decide_at_write_rate(observed, FAST, NO_PAUSE)
     assert isinstance(stopped, Hold) and stopped.reasons[0].code == "log_window"
-    paused = decided(observed, FAST, MAY)
+    paused = decide_at_write_rate(observed, FAST, PAUSE_ALLOWED)
     assert isinstance(paused, ReplacePod) and paused.companion and not paused.companion.needs_partition
 
 
@@ -335,7 +337,7 @@ def test_restart_checks_allow_only_the_selected_member_to_be_unhealthy_and_no_ru
         ]
         return [each.reason for each in errors]
 
-    unhealthy = look("bbb", 0, spec=NO_UPDATE, m1=DEAD)
+    unhealthy = observe_rollout("bbb", 0, spec=NO_UPDATE, m1=CRASHING)
     assert list_error_codes(unhealthy, 0, 1, 2) == list_error_codes(unhealthy, 1) == []
     assert list_error_codes(unhealthy, 2) == ["pod_crashing"]
-    assert list_error_codes(look("abb", 1), 0) == ["revisions_differ"]
+    assert list_error_codes(observe_rollout("abb", 1), 0) == ["revisions_differ"]

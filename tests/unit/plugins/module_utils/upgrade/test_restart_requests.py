@@ -26,12 +26,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import act
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import UpgradeState
 
-from .test_decide import DEAD, GOAL, UNREADY, look
+from .test_decide import CRASHING, UNREADY, UPGRADE_OPTIONS, observe_rollout
 
 LAGGING = {**UNREADY, "raft": {"last_log": 50, "applied": 50}}
 SILENT = {**UNREADY, "raft": None}
 NEW_VERSION = {"resource_version": "8"}
-READY = look("aab", 2, spec=NEW_VERSION)
+READY = observe_rollout("aab", 2, spec=NEW_VERSION)
 
 
 class ScriptedCluster:
@@ -93,7 +93,13 @@ def follow_restart(states: dict[int, Observation]) -> tuple[ScriptedCluster, Sta
     cluster: t.Any = ScriptedCluster(states)
     observer = ScriptedObserver(cluster, "ns", "pc", PROFILES["contract"])
     update = act.RollingUpdate(
-        cluster, observer, HealthLimits(), GOAL, mock.Mock(), mock.Mock(), mock.Mock(abandoned=False)
+        cluster,
+        observer,
+        HealthLimits(),
+        UPGRADE_OPTIONS,
+        mock.Mock(),
+        mock.Mock(),
+        mock.Mock(abandoned=False),
     )
     health = evaluate_health(states[0], HealthLimits())
     state = UpgradeState(states[0], health, update_stability(Stability(), states[0], health))
@@ -102,18 +108,18 @@ def follow_restart(states: dict[int, Observation]) -> tuple[ScriptedCluster, Sta
 
 
 def test_polling_an_unchanged_restarting_member_takes_two_api_requests() -> None:
-    cluster, _stability = follow_restart({0: look("aab", 2, m2=LAGGING)})
+    cluster, _stability = follow_restart({0: observe_rollout("aab", 2, m2=LAGGING)})
     assert cluster.requests == ["StatefulSet", "pc-2"] * 18
     assert cluster.seconds == pytest.approx(act.FULL_OBSERVATION_SECONDS, abs=0.2)
 
 
 def test_a_member_that_has_caught_up_is_not_polled() -> None:
-    cluster, _stability = follow_restart({0: look("aab", 2, m2=UNREADY), 9: READY})
+    cluster, _stability = follow_restart({0: observe_rollout("aab", 2, m2=UNREADY), 9: READY})
     assert cluster.requests == ["watch", "StatefulSet"]
 
 
 def test_an_unimportant_pod_event_causes_no_full_observation() -> None:
-    caught_up = look("aab", 2, m2=UNREADY)
+    caught_up = observe_rollout("aab", 2, m2=UNREADY)
     cluster, _stability = follow_restart({0: caught_up, 1: caught_up, 9: READY})
     assert 9 < cluster.seconds < 10
 
@@ -122,7 +128,10 @@ def test_an_unimportant_pod_event_causes_no_full_observation() -> None:
 def test_the_catch_up_target_is_the_current_log_of_the_current_leader(leader: int, queried: set[str]) -> None:
     ahead = {"raft": {"last_log": 400, "applied": 400}}
     cluster, stability = follow_restart(
-        {0: look("aab", 2, m2=SILENT), 3: look("aab", 2, leader=leader, m0=ahead, m1=ahead, m2=LAGGING)}
+        {
+            0: observe_rollout("aab", 2, m2=SILENT),
+            3: observe_rollout("aab", 2, leader=leader, m0=ahead, m1=ahead, m2=LAGGING),
+        }
     )
     assert stability.catch_up_targets[2, "uid-2", 0, "g"] == 400
     assert {request for request in cluster.requests if request.startswith("pc-")} == queried
@@ -130,10 +139,10 @@ def test_the_catch_up_target_is_the_current_log_of_the_current_leader(leader: in
 
 CHANGES = {
     "the member is Ready": READY,
-    "the member crashes": look("aab", 2, m2=DEAD),
-    "another member is not Ready": look("aab", 2, m2=LAGGING, m1=UNREADY, spec=NEW_VERSION),
-    "the partition is lowered": look("aab", 0, m2=LAGGING, spec=NEW_VERSION),
-    "the StatefulSet is deleted": replace(look("aab", 2, m2=LAGGING), sts=None),
+    "the member crashes": observe_rollout("aab", 2, m2=CRASHING),
+    "another member is not Ready": observe_rollout("aab", 2, m2=LAGGING, m1=UNREADY, spec=NEW_VERSION),
+    "the partition is lowered": observe_rollout("aab", 0, m2=LAGGING, spec=NEW_VERSION),
+    "the StatefulSet is deleted": replace(observe_rollout("aab", 2, m2=LAGGING), sts=None),
 }
 
 
@@ -142,5 +151,5 @@ CHANGES = {
 def test_relevant_cluster_change_ends_the_wait_for_a_restart_within_a_second(
     member: dict[str, t.Any], changed: Observation
 ) -> None:
-    cluster, _stability = follow_restart({0: look("aab", 2, m2=member), 4: changed})
+    cluster, _stability = follow_restart({0: observe_rollout("aab", 2, m2=member), 4: changed})
     assert 4 < cluster.seconds <= 5

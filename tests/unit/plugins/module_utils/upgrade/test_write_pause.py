@@ -44,15 +44,17 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 )
 
 from ..cluster.test_evaluation import LIMITS
-from .test_decide import GOAL, look, one, told
+from .test_decide import UPGRADE_OPTIONS, build_rollout_member, observe_rollout, summarize_action
 
 FAST, TOO_FAST = 500.0, 700.0  # entries per second; the log keeps 1,000, and a member is down for 3 s
-GOES = dataclasses.replace(GOAL, member_downtime=DowntimeLimits(3.0, 1.5))
-MAY = dataclasses.replace(GOES, max_write_pause_seconds=3.0)
-ROLLBACK, ROLLBACK_WITH_PAUSE = (dataclasses.replace(options, is_rollback=True) for options in (GOES, MAY))
+NO_PAUSE = dataclasses.replace(UPGRADE_OPTIONS, member_downtime=DowntimeLimits(3.0, 1.5))
+PAUSE_ALLOWED = dataclasses.replace(NO_PAUSE, max_write_pause_seconds=3.0)
+ROLLBACK, ROLLBACK_WITH_PAUSE = (
+    dataclasses.replace(options, is_rollback=True) for options in (NO_PAUSE, PAUSE_ALLOWED)
+)
 
 
-def decided(observed: Observation, rate: float, options: t.Any, **state) -> Action:
+def decide_at_write_rate(observed: Observation, rate: float, options: t.Any, **state) -> Action:
     """Return the action for a cluster that has been healthy for the stable window at this write rate."""
     observed = dataclasses.replace(observed, snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000))
     stability = Stability()
@@ -69,59 +71,77 @@ def decided(observed: Observation, rate: float, options: t.Any, **state) -> Acti
 
 ON_DELETE = {"strategy": "OnDelete"}
 CASES: list[tuple[str, Observation, float, t.Any, tuple[t.Any, ...]]] = [
-    ("low write rate", look("aaa"), 300.0, GOES, ("move", 2, "", None)),
-    ("low write rate, pause allowed", look("aaa"), 300.0, MAY, ("move", 2, "", None)),
-    ("high write rate", look("aaa"), FAST, GOES, ("hold", "log_window")),
-    ("write rate too high even with a pause", look("aaa"), TOO_FAST, MAY, ("hold", "log_window")),
-    ("the highest ordinal restarts with the follower", look("aaa"), FAST, MAY, ("move", 2, "uid-2", 1)),
-    ("the middle ordinal", look("aab", 2), FAST, MAY, ("move", 1, "uid-1", 2)),
-    ("the leader", look("abb", 1), FAST, MAY, ("move", 0, "uid-0", 1)),
+    ("low write rate", observe_rollout("aaa"), 300.0, NO_PAUSE, ("move", 2, "", None)),
+    ("low write rate, pause allowed", observe_rollout("aaa"), 300.0, PAUSE_ALLOWED, ("move", 2, "", None)),
+    ("high write rate", observe_rollout("aaa"), FAST, NO_PAUSE, ("hold", "log_window")),
+    (
+        "write rate too high even with a pause",
+        observe_rollout("aaa"),
+        TOO_FAST,
+        PAUSE_ALLOWED,
+        ("hold", "log_window"),
+    ),
+    (
+        "the highest ordinal restarts with the follower",
+        observe_rollout("aaa"),
+        FAST,
+        PAUSE_ALLOWED,
+        ("move", 2, "uid-2", 1),
+    ),
+    ("the middle ordinal", observe_rollout("aab", 2), FAST, PAUSE_ALLOWED, ("move", 1, "uid-1", 2)),
+    ("the leader", observe_rollout("abb", 1), FAST, PAUSE_ALLOWED, ("move", 0, "uid-0", 1)),
     (
         "the lowest ordinal, which is not the leader",
-        look("abb", 1, leader=2),
+        observe_rollout("abb", 1, leader=2),
         FAST,
-        MAY,
+        PAUSE_ALLOWED,
         ("move", 0, "uid-0", 2),
     ),
     (
         "OnDelete, the second member would get the new revision",
-        look("aaa", 0, spec=ON_DELETE),
+        observe_rollout("aaa", 0, spec=ON_DELETE),
         FAST,
-        MAY,
+        PAUSE_ALLOWED,
         ("hold", "log_window"),
     ),
     (
         "OnDelete, the second member is already updated",
-        look("aab", 0, spec=ON_DELETE),
+        observe_rollout("aab", 0, spec=ON_DELETE),
         FAST,
-        MAY,
+        PAUSE_ALLOWED,
         ("move", 1, "uid-1", 2),
     ),
     (
         "rollback, low write rate",
-        look("aaa", 0, spec=ON_DELETE),
+        observe_rollout("aaa", 0, spec=ON_DELETE),
         300.0,
         ROLLBACK,
         ("move", 0, "uid-0", None),
     ),
-    ("rollback, high write rate", look("aaa", 0, spec=ON_DELETE), FAST, ROLLBACK, ("hold", "log_window")),
+    (
+        "rollback, high write rate",
+        observe_rollout("aaa", 0, spec=ON_DELETE),
+        FAST,
+        ROLLBACK,
+        ("hold", "log_window"),
+    ),
     (
         "rollback, a partition keeps the revision of the second member",
-        look("aaa", 0, spec=ON_DELETE),
+        observe_rollout("aaa", 0, spec=ON_DELETE),
         FAST,
         ROLLBACK_WITH_PAUSE,
         ("move", 2, "uid-2", 1),
     ),
     (
         "rollback, the second member is already reverted",
-        look("aba", 0, spec=ON_DELETE),
+        observe_rollout("aba", 0, spec=ON_DELETE),
         FAST,
         ROLLBACK_WITH_PAUSE,
         ("move", 0, "uid-0", 1),
     ),
     (
         "rollback, every recreated pod would get the target revision",
-        look("aaa", 0, spec={**ON_DELETE, "current_revision": "b"}),
+        observe_rollout("aaa", 0, spec={**ON_DELETE, "current_revision": "b"}),
         FAST,
         ROLLBACK_WITH_PAUSE,
         ("hold", "log_window"),
@@ -135,36 +155,37 @@ CASES: list[tuple[str, Observation, float, t.Any, tuple[t.Any, ...]]] = [
 def test_update_restarts_a_second_member_only_if_a_write_pause_is_needed_and_allowed(
     observed: Observation, rate: float, options: t.Any, expected: tuple[t.Any, ...]
 ) -> None:
-    action = decided(observed, rate, options)
-    summary = told(action)
+    action = decide_at_write_rate(observed, rate, options)
+    summary = summarize_action(action)
     if isinstance(action, ReplacePod):
         summary = (*summary, action.companion and action.companion.ordinal)
     assert summary == expected
 
 
 @pytest.mark.parametrize(
-    "observed, options", [(look("aaa"), GOES), (look("aaa", 0, spec=ON_DELETE), ROLLBACK)]
+    "observed, options",
+    [(observe_rollout("aaa"), NO_PAUSE), (observe_rollout("aaa", 0, spec=ON_DELETE), ROLLBACK)],
 )
 def test_log_window_error_suggests_a_write_pause_that_lets_the_update_continue(
     observed: Observation, options: t.Any
 ) -> None:
-    message = decided(observed, FAST, options).reasons[0].message
+    message = decide_at_write_rate(observed, FAST, options).reasons[0].message
     assert "pc_pause_writes=3" in message
     allowed = dataclasses.replace(options, max_write_pause_seconds=3)
-    assert isinstance(decided(observed, FAST, allowed), ReplacePod)
+    assert isinstance(decide_at_write_rate(observed, FAST, allowed), ReplacePod)
 
 
 @pytest.mark.parametrize(
     "observed, rate, explanation",
     [
-        (look("aaa"), TOO_FAST, "Pausing writes does not help at this rate"),
-        (look("aaa", 0, spec=ON_DELETE), FAST, "keeps its node and its revision."),
+        (observe_rollout("aaa"), TOO_FAST, "Pausing writes does not help at this rate"),
+        (observe_rollout("aaa", 0, spec=ON_DELETE), FAST, "keeps its node and its revision."),
     ],
 )
 def test_log_window_error_explains_why_no_write_pause_is_suggested(
     observed: Observation, rate: float, explanation: str
 ) -> None:
-    message = decided(observed, rate, MAY).reasons[0].message
+    message = decide_at_write_rate(observed, rate, PAUSE_ALLOWED).reasons[0].message
     assert explanation in message and "pc_pause_writes" not in message
 
 
@@ -172,17 +193,19 @@ def test_log_window_error_explains_why_no_write_pause_is_suggested(
 def test_update_waits_for_bursts_of_writes_to_end_only_until_the_step_timeout(
     waited: float, kind: type
 ) -> None:
-    observed = dataclasses.replace(look("aaa"), snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000))
+    observed = dataclasses.replace(
+        observe_rollout("aaa"), snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000)
+    )
     health = evaluate_health(observed, LIMITS)
-    stability = update_stability_and_progress(Stability(), observed, health, GOES)
+    stability = update_stability_and_progress(Stability(), observed, health, NO_PAUSE)
     stability = dataclasses.replace(
         stability,
-        healthy_seconds=GOES.stable_seconds,
+        healthy_seconds=NO_PAUSE.stable_seconds,
         lagging_ordinals=frozenset(),
         stall=StallTracker(stalled_seconds=waited),
         write_rate=WriteRate(entries_per_second=(FAST, 0.0, 0.0, 0.0, FAST)),
     )
-    assert isinstance(decide_next_upgrade_action(UpgradeState(observed, health, stability), GOES), kind)
+    assert isinstance(decide_next_upgrade_action(UpgradeState(observed, health, stability), NO_PAUSE), kind)
 
 
 class FakeCluster:
@@ -202,7 +225,7 @@ class FakeCluster:
     def delete(self, pod: t.Any) -> None:
         ordinal = int(pod["metadata"]["name"][-1])
         self.requests.append(("delete", ordinal, pod["metadata"]["uid"]))
-        recreated = one(ordinal, "b", pod={"uid": "new", "ready": False}, raft=None)
+        recreated = build_rollout_member(ordinal, "b", pod={"uid": "new", "ready": False}, raft=None)
         members = tuple(recreated if m.ordinal == ordinal else m for m in self.observed.members)
         self.observed = dataclasses.replace(self.observed, members=members)
 
@@ -215,20 +238,20 @@ class FakeCluster:
 
 def record_requests(observed: Observation, action: ReplacePod) -> list[t.Any]:
     fake: t.Any = FakeCluster(observed)
-    update = RollingUpdate(fake, fake, LIMITS, MAY, fake, fake, fake)
+    update = RollingUpdate(fake, fake, LIMITS, PAUSE_ALLOWED, fake, fake, fake)
     assert update.act(action, UpgradeState(observed, evaluate_health(observed, LIMITS), Stability()))
     return list(fake.requests)
 
 
 def test_write_pause_deletes_the_higher_ordinal_first_so_the_controller_recreates_both_pods() -> None:
     above = ReplacePod(2, 2, "", "uid-2", SecondPodToRestart(0, "uid-0"))
-    assert record_requests(look("aaa"), above) == [
+    assert record_requests(observe_rollout("aaa"), above) == [
         ("partition", 2),
         ("delete", 2, "uid-2"),
         ("delete", 0, "uid-0"),
     ]
     below = ReplacePod(0, 0, "", "uid-0", SecondPodToRestart(2, "uid-2"))
-    assert record_requests(look("abb", 1), below) == [
+    assert record_requests(observe_rollout("abb", 1), below) == [
         ("delete", 2, "uid-2"),
         ("partition", 0),
         ("delete", 0, "uid-0"),
@@ -236,8 +259,8 @@ def test_write_pause_deletes_the_higher_ordinal_first_so_the_controller_recreate
 
 
 def test_rollback_with_a_write_pause_sets_the_partition_between_the_two_members() -> None:
-    observed = look("aaa", 0, spec=ON_DELETE)
-    action = decided(observed, FAST, ROLLBACK_WITH_PAUSE)
+    observed = observe_rollout("aaa", 0, spec=ON_DELETE)
+    action = decide_at_write_rate(observed, FAST, ROLLBACK_WITH_PAUSE)
     assert isinstance(action, ReplacePod)
     assert record_requests(observed, action) == [
         ("partition", 2),

@@ -29,7 +29,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ..cluster.test_evaluation import three
+from ..cluster.test_evaluation import build_three_members
 
 Object = dict[str, t.Any]
 
@@ -171,7 +171,7 @@ class FakePvcApi:
 def test_only_member_pvcs_are_annotated_once_despite_write_conflicts(conflicts: int) -> None:
     kube: t.Any = FakePvcApi(conflicts)
     names = ["data-pc-1", "data-pc-2", "data-pc-3"]
-    annotations = data_annotations.build_pvc_annotations_from_members(three())
+    annotations = data_annotations.build_pvc_annotations_from_members(build_three_members())
     assert pvc_writes.write_data_annotations(kube, "n", annotations) == names == sorted(kube.annotations)
     assert pvc_writes.write_data_annotations(kube, "n", annotations) == []
 
@@ -209,7 +209,7 @@ def test_data_annotation_is_derived_only_from_pods_whose_server_has_run() -> Non
 
 def test_data_annotation_uses_the_statefulsets_image_only_for_pods_of_its_latest_revision() -> None:
     """An admission webhook that redirects to a mirror changes the image only in the pods."""
-    state = three()
+    state = build_three_members()
     assert state.sts is not None
     statefulset = replace(state.sts, image="r/pc:0.4.0", update_revision="rev")
     assert {
@@ -305,7 +305,9 @@ def test_pvcs_of_an_interrupted_first_deployment_are_reusable_without_the_later_
 def test_writing_data_annotations_raises_conflict_after_repeated_conflicts() -> None:
     with pytest.raises(Conflict):
         pvc_writes.write_data_annotations(
-            t.cast(t.Any, FakePvcApi(9)), "n", data_annotations.build_pvc_annotations_from_members(three())
+            t.cast(t.Any, FakePvcApi(9)),
+            "n",
+            data_annotations.build_pvc_annotations_from_members(build_three_members()),
         )
 
 

@@ -41,14 +41,14 @@ from hypothesis import strategies as st
 from tests.messages import are_distinct, mentions
 
 MODES = frozenset({"ReadWriteOnce", "Filesystem"})
-DATA = PvcTemplate("data", "1Gi", "ssd", MODES)
+DATA_TEMPLATE = PvcTemplate("data", "1Gi", "ssd", MODES)
 RECORD = build_pvc_bindings_annotation(
     {}, {f"data-pc-{o}": PvcBinding(f"uid-data-pc-{o}", f"pv-data-pc-{o}") for o in range(3)}
 )
-OWNER = StatefulSetStorageView(
+STORAGE_STATEFULSET = StatefulSetStorageView(
     "pc",
     range(3),
-    (DATA,),
+    (DATA_TEMPLATE,),
     {"app": "robustmq"},
     frozenset({"set", "pod-0", "pod-1", "pod-2"}),
     annotations=RECORD,
@@ -60,7 +60,7 @@ FORBIDDEN = Reason("forbidden", "could not get it: forbidden")
 MIN_FREE_PERCENT = 10
 
 
-def claim(ordinal: int, **other: t.Any) -> Pvc:
+def build_member_pvc(ordinal: int, **other: t.Any) -> Pvc:
     name = f"data-pc-{ordinal}"
     fields: dict[str, t.Any] = {
         "name": name,
@@ -79,12 +79,12 @@ def claim(ordinal: int, **other: t.Any) -> Pvc:
     return Pvc(**{**fields, **other})
 
 
-def facts(*pvcs: Pvc, **other: t.Any) -> StorageObservation:
+def build_storage_observation(*pvcs: Pvc, **other: t.Any) -> StorageObservation:
     """Return the storage of three members with healthy PVCs.
 
     Each given PVC replaces the PVC of the same name, or is added.
     """
-    by_name = {c.name: c for c in (*(claim(o) for o in range(3)), *pvcs)}
+    by_name = {c.name: c for c in (*(build_member_pvc(o) for o in range(3)), *pvcs)}
     fields: dict[str, t.Any] = {
         "pvcs": by_name,
         "volumes": {
@@ -93,7 +93,7 @@ def facts(*pvcs: Pvc, **other: t.Any) -> StorageObservation:
         "storage_classes": {"ssd": StorageClassView("ebs", True, True)},
         "snapshot_drivers": frozenset({"ebs"}),
     }
-    return StorageObservation(NOW, 1, 1, **{"sts": OWNER, **fields, **other})
+    return StorageObservation(NOW, 1, 1, **{"sts": STORAGE_STATEFULSET, **fields, **other})
 
 
 def list_codes(findings: t.Iterable[Reason]) -> list[str]:
@@ -101,7 +101,7 @@ def list_codes(findings: t.Iterable[Reason]) -> list[str]:
 
 
 def with_volume(**other: t.Any) -> StorageObservation:
-    healthy = facts()
+    healthy = build_storage_observation()
     return replace(
         healthy,
         volumes={
@@ -111,41 +111,67 @@ def with_volume(**other: t.Any) -> StorageObservation:
     )
 
 
-def without(field: str, key: str) -> StorageObservation:
-    healthy = facts()
+def build_storage_without(field: str, key: str) -> StorageObservation:
+    healthy = build_storage_observation()
     return replace(healthy, **{field: {k: v for k, v in getattr(healthy, field).items() if k != key}})
 
 
 def with_usage(usage: VolumeUsage | Reason | None, *ordinals: int) -> StorageObservation:
     """Return the storage with this usage on the PVCs of these ordinals (default: ordinal 1)."""
-    return facts(*(claim(o, usage=usage) for o in ordinals or (1,)))
+    return build_storage_observation(*(build_member_pvc(o, usage=usage) for o in ordinals or (1,)))
 
 
 FAILURE_CASES: list[tuple[str, StorageObservation, list[str]]] = [
-    ("nothing is wrong", facts(), []),
-    ("no StatefulSet", facts(sts=None), ["set_missing"]),
-    ("no members", facts(sts=replace(OWNER, ordinals=range(0))), ["no_members"]),
-    ("no volumeClaimTemplate", facts(sts=replace(OWNER, pvc_templates=())), ["no_claim_template"]),
+    ("nothing is wrong", build_storage_observation(), []),
+    ("no StatefulSet", build_storage_observation(sts=None), ["set_missing"]),
+    (
+        "no members",
+        build_storage_observation(sts=replace(STORAGE_STATEFULSET, ordinals=range(0))),
+        ["no_members"],
+    ),
+    (
+        "no volumeClaimTemplate",
+        build_storage_observation(sts=replace(STORAGE_STATEFULSET, pvc_templates=())),
+        ["no_claim_template"],
+    ),
     (
         "no container mounts the PVC",
-        facts(sts=replace(OWNER, pvc_templates=(replace(DATA, is_mounted=False),))),
+        build_storage_observation(
+            sts=replace(STORAGE_STATEFULSET, pvc_templates=(replace(DATA_TEMPLATE, is_mounted=False),))
+        ),
         ["claim_unused"],
     ),
-    ("a PVC is missing", without("pvcs", "data-pc-1"), ["claim_missing"]),
-    ("a PVC is pending", facts(claim(1, phase="Pending", volume="", capacity="")), ["claim_pending"]),
-    ("an unknown phase", facts(claim(1, phase="Unknown")), ["claim_pending"]),
-    ("a PVC has lost its volume", facts(claim(1, phase="Lost")), ["claim_lost"]),
-    ("the volume does not exist", without("volumes", "pv-data-pc-1"), ["claim_lost"]),
+    ("a PVC is missing", build_storage_without("pvcs", "data-pc-1"), ["claim_missing"]),
+    (
+        "a PVC is pending",
+        build_storage_observation(build_member_pvc(1, phase="Pending", volume="", capacity="")),
+        ["claim_pending"],
+    ),
+    ("an unknown phase", build_storage_observation(build_member_pvc(1, phase="Unknown")), ["claim_pending"]),
+    (
+        "a PVC has lost its volume",
+        build_storage_observation(build_member_pvc(1, phase="Lost")),
+        ["claim_lost"],
+    ),
+    ("the volume does not exist", build_storage_without("volumes", "pv-data-pc-1"), ["claim_lost"]),
     ("the volume has failed", with_volume(phase="Failed"), ["claim_lost"]),
     ("the volume is bound to another PVC", with_volume(pvc_uid="other"), ["claim_lost"]),
     ("the volume is being deleted", with_volume(terminating=True), ["claim_terminating"]),
-    ("the PVC is being deleted", facts(claim(1, terminating=True)), ["claim_terminating"]),
-    ("too small", facts(claim(1, requested_size="500Mi")), ["claim_size"]),
-    ("the same size in another unit", facts(claim(1, requested_size="1024Mi")), []),
+    (
+        "the PVC is being deleted",
+        build_storage_observation(build_member_pvc(1, terminating=True)),
+        ["claim_terminating"],
+    ),
+    ("too small", build_storage_observation(build_member_pvc(1, requested_size="500Mi")), ["claim_size"]),
+    (
+        "the same size in another unit",
+        build_storage_observation(build_member_pvc(1, requested_size="1024Mi")),
+        [],
+    ),
     (
         "another StorageClass",
-        facts(
-            claim(1, storage_class="slow"),
+        build_storage_observation(
+            build_member_pvc(1, storage_class="slow"),
             storage_classes={
                 "ssd": StorageClassView("ebs", True, True),
                 "slow": StorageClassView("ebs", True, True),
@@ -153,45 +179,95 @@ FAILURE_CASES: list[tuple[str, StorageObservation, list[str]]] = [
         ),
         ["claim_class"],
     ),
-    ("no StorageClass", facts(claim(1, storage_class="")), ["claim_class"]),
+    ("no StorageClass", build_storage_observation(build_member_pvc(1, storage_class="")), ["claim_class"]),
     (
         "the template names no StorageClass",
-        facts(sts=replace(OWNER, pvc_templates=(replace(DATA, storage_class=None),))),
+        build_storage_observation(
+            sts=replace(STORAGE_STATEFULSET, pvc_templates=(replace(DATA_TEMPLATE, storage_class=None),))
+        ),
         [],
     ),
     (
         "another access mode",
-        facts(claim(1, modes=frozenset({"ReadWriteMany", "Filesystem"}))),
+        build_storage_observation(build_member_pvc(1, modes=frozenset({"ReadWriteMany", "Filesystem"}))),
         ["claim_mode"],
     ),
-    ("a block device", facts(claim(1, modes=frozenset({"ReadWriteOnce", "Block"}))), ["claim_mode"]),
-    ("created for another StatefulSet", facts(claim(1, labels={"app": "other"})), ["claim_foreign"]),
-    ("created by hand, without labels", facts(claim(1, labels={})), []),
-    ("owned by an unrelated object", facts(claim(1, owners={"x": "Backup b"})), ["claim_foreign"]),
-    ("owned by the StatefulSet", facts(claim(1, owners={"set": "StatefulSet pc"})), []),
-    ("owned by its pod, which was scaled in", facts(claim(1, owners={"pod-1": "Pod pc-1"})), []),
+    (
+        "a block device",
+        build_storage_observation(build_member_pvc(1, modes=frozenset({"ReadWriteOnce", "Block"}))),
+        ["claim_mode"],
+    ),
+    (
+        "created for another StatefulSet",
+        build_storage_observation(build_member_pvc(1, labels={"app": "other"})),
+        ["claim_foreign"],
+    ),
+    ("created by hand, without labels", build_storage_observation(build_member_pvc(1, labels={})), []),
+    (
+        "owned by an unrelated object",
+        build_storage_observation(build_member_pvc(1, owners={"x": "Backup b"})),
+        ["claim_foreign"],
+    ),
+    (
+        "owned by the StatefulSet",
+        build_storage_observation(build_member_pvc(1, owners={"set": "StatefulSet pc"})),
+        [],
+    ),
+    (
+        "owned by its pod, which was scaled in",
+        build_storage_observation(build_member_pvc(1, owners={"pod-1": "Pod pc-1"})),
+        [],
+    ),
     (
         "also mounted by an unrelated pod",
-        facts(claim(1, mounts=(*claim(1).mounts, PvcMount("job", "node", None)))),
+        build_storage_observation(
+            build_member_pvc(1, mounts=(*build_member_pvc(1).mounts, PvcMount("job", "node", None)))
+        ),
         ["claim_shared"],
     ),
-    ("mounted by another member", facts(claim(1, mounts=(PvcMount("pc-2", "node", 2),))), ["claim_shared"]),
-    ("resizing", facts(claim(1, conditions={"Resizing": ""})), ["resize_pending"]),
     (
-        "file system resize pending",
-        facts(claim(1, conditions={"FileSystemResizePending": "waits for the pod"})),
+        "mounted by another member",
+        build_storage_observation(build_member_pvc(1, mounts=(PvcMount("pc-2", "node", 2),))),
+        ["claim_shared"],
+    ),
+    (
+        "resizing",
+        build_storage_observation(build_member_pvc(1, conditions={"Resizing": ""})),
         ["resize_pending"],
     ),
-    ("resize requested but not started", facts(claim(1, requested_size="2Gi")), ["resize_pending"]),
-    ("capacity unknown", facts(claim(1, capacity="")), ["resize_pending"]),
-    ("node resize pending", facts(claim(1, resize_status="NodeResizePending")), ["resize_pending"]),
-    ("resize infeasible", facts(claim(1, resize_status="ControllerResizeInfeasible")), ["resize_failed"]),
     (
-        "resize failed",
-        facts(claim(1, conditions={"ControllerResizeError": "no room"})),
+        "file system resize pending",
+        build_storage_observation(
+            build_member_pvc(1, conditions={"FileSystemResizePending": "waits for the pod"})
+        ),
+        ["resize_pending"],
+    ),
+    (
+        "resize requested but not started",
+        build_storage_observation(build_member_pvc(1, requested_size="2Gi")),
+        ["resize_pending"],
+    ),
+    ("capacity unknown", build_storage_observation(build_member_pvc(1, capacity="")), ["resize_pending"]),
+    (
+        "node resize pending",
+        build_storage_observation(build_member_pvc(1, resize_status="NodeResizePending")),
+        ["resize_pending"],
+    ),
+    (
+        "resize infeasible",
+        build_storage_observation(build_member_pvc(1, resize_status="ControllerResizeInfeasible")),
         ["resize_failed"],
     ),
-    ("an unrelated condition", facts(claim(1, conditions={"ModifyingVolume": ""})), []),
+    (
+        "resize failed",
+        build_storage_observation(build_member_pvc(1, conditions={"ControllerResizeError": "no room"})),
+        ["resize_failed"],
+    ),
+    (
+        "an unrelated condition",
+        build_storage_observation(build_member_pvc(1, conditions={"ModifyingVolume": ""})),
+        [],
+    ),
     ("short of bytes", with_usage(HALF_FULL._replace(free_bytes=GIB // 11)), ["volume_full"]),
     ("short of inodes", with_usage(HALF_FULL._replace(inodes_free=99)), ["volume_full"]),
     ("just enough", with_usage(HALF_FULL._replace(inodes_free=100)), []),
@@ -203,16 +279,24 @@ FAILURE_CASES: list[tuple[str, StorageObservation, list[str]]] = [
     ),
     (
         "not measured for a quarter of an hour",
-        replace(facts(), observed_at=NOW + 901),
+        replace(build_storage_observation(), observed_at=NOW + 901),
         ["free_space_unknown"] * 3,
     ),
     ("measured at an unknown time", with_usage(HALF_FULL._replace(measured_at="")), ["free_space_unknown"]),
     ("statistics are forbidden", with_usage(FORBIDDEN), ["free_space_unknown"]),
     ("not measured yet", with_usage(None), ["free_space_unknown"]),
-    ("volumes are forbidden", facts(volumes=dict.fromkeys(facts().volumes, FORBIDDEN)), ["forbidden"] * 3),
-    ("the StorageClass is forbidden", facts(storage_classes={"ssd": FORBIDDEN}), ["forbidden"]),
-    ("snapshot classes are forbidden", facts(snapshot_drivers=FORBIDDEN), ["forbidden"]),
-    ("pods are forbidden", facts(read_failures=(FORBIDDEN,)), ["forbidden"]),
+    (
+        "volumes are forbidden",
+        build_storage_observation(volumes=dict.fromkeys(build_storage_observation().volumes, FORBIDDEN)),
+        ["forbidden"] * 3,
+    ),
+    (
+        "the StorageClass is forbidden",
+        build_storage_observation(storage_classes={"ssd": FORBIDDEN}),
+        ["forbidden"],
+    ),
+    ("snapshot classes are forbidden", build_storage_observation(snapshot_drivers=FORBIDDEN), ["forbidden"]),
+    ("pods are forbidden", build_storage_observation(read_failures=(FORBIDDEN,)), ["forbidden"]),
 ]
 
 
@@ -226,33 +310,50 @@ def test_pvc_check_reports_each_fault_with_its_reason_code(
 
 
 WARNING_CASES: list[tuple[str, StorageObservation, list[str]]] = [
-    ("the PVCs are not recorded", facts(sts=replace(OWNER, annotations={})), ["claim_unknown"]),
-    ("no warning", facts(), []),
+    (
+        "the PVCs are not recorded",
+        build_storage_observation(sts=replace(STORAGE_STATEFULSET, annotations={})),
+        ["claim_unknown"],
+    ),
+    ("no warning", build_storage_observation(), []),
     ("the volume is deleted with the PVC", with_volume(reclaim_policy="Delete"), ["reclaim_delete"]),
     (
         "the StatefulSet deletes its PVCs",
-        facts(sts=replace(OWNER, deletes_pvcs_when=("deleted",))),
+        build_storage_observation(sts=replace(STORAGE_STATEFULSET, deletes_pvcs_when=("deleted",))),
         ["retention_delete"],
     ),
     (
         "the StorageClass does not allow expansion",
-        facts(storage_classes={"ssd": StorageClassView("ebs", False, True)}),
+        build_storage_observation(storage_classes={"ssd": StorageClassView("ebs", False, True)}),
         ["not_expandable"],
     ),
-    ("the StorageClass is missing", facts(storage_classes={"ssd": None}), ["class_missing"]),
-    ("no snapshot class", facts(snapshot_drivers=frozenset({"other"})), ["no_snapshot_class"]),
+    (
+        "the StorageClass is missing",
+        build_storage_observation(storage_classes={"ssd": None}),
+        ["class_missing"],
+    ),
+    (
+        "no snapshot class",
+        build_storage_observation(snapshot_drivers=frozenset({"other"})),
+        ["no_snapshot_class"],
+    ),
     (
         "no CSI driver",
-        facts(
+        build_storage_observation(
             volumes={
-                c.volume: PersistentVolumeView("Bound", "Retain", "", c.uid) for c in facts().pvcs.values()
+                c.volume: PersistentVolumeView("Bound", "Retain", "", c.uid)
+                for c in build_storage_observation().pvcs.values()
             }
         ),
         ["no_snapshot_class"],
     ),
-    ("no snapshot API", facts(snapshot_drivers=None), ["no_snapshot_class"]),
-    ("larger than the template", facts(claim(1, requested_size="2Gi", capacity="2Gi")), ["claim_larger"]),
-    ("left by a scale-in", facts(claim(3, mounts=())), ["orphan"]),
+    ("no snapshot API", build_storage_observation(snapshot_drivers=None), ["no_snapshot_class"]),
+    (
+        "larger than the template",
+        build_storage_observation(build_member_pvc(1, requested_size="2Gi", capacity="2Gi")),
+        ["claim_larger"],
+    ),
+    ("left by a scale-in", build_storage_observation(build_member_pvc(3, mounts=())), ["orphan"]),
 ]
 
 
@@ -275,7 +376,8 @@ def test_the_command_that_retains_a_volume_names_the_volume() -> None:
 
 def test_leftover_pvc_with_another_statefulsets_labels_is_foreign_and_not_orphaned() -> None:
     evaluated = volumes_findings.evaluate_pvcs(
-        facts(claim(3, labels={"app": "other"}), claim(4)), MIN_FREE_PERCENT
+        build_storage_observation(build_member_pvc(3, labels={"app": "other"}), build_member_pvc(4)),
+        MIN_FREE_PERCENT,
     )
     assert [f.pvc for f in evaluated.foreign_pvcs] == ["data-pc-3"] and [
         f.pvc for f in evaluated.orphaned_pvcs
@@ -284,8 +386,12 @@ def test_leftover_pvc_with_another_statefulsets_labels_is_foreign_and_not_orphan
 
 
 def test_pvc_check_covers_every_template_and_any_start_ordinal() -> None:
-    owner = replace(OWNER, ordinals=range(2, 4), pvc_templates=(DATA, replace(DATA, name="log")))
-    evaluated = volumes_findings.evaluate_pvcs(facts(sts=owner), MIN_FREE_PERCENT)
+    owner = replace(
+        STORAGE_STATEFULSET,
+        ordinals=range(2, 4),
+        pvc_templates=(DATA_TEMPLATE, replace(DATA_TEMPLATE, name="log")),
+    )
+    evaluated = volumes_findings.evaluate_pvcs(build_storage_observation(sts=owner), MIN_FREE_PERCENT)
     assert [(r.pvc, r.member) for r in evaluated.reasons] == [
         ("log-pc-2", 2),
         ("data-pc-3", 3),
@@ -295,14 +401,21 @@ def test_pvc_check_covers_every_template_and_any_start_ordinal() -> None:
 
 
 def test_pending_pvc_message_quotes_the_provisioner_event_or_names_what_the_pvc_waits_for() -> None:
-    waiting = claim(1, phase="Pending", volume="", capacity="", mounts=())
+    waiting = build_member_pvc(1, phase="Pending", volume="", capacity="", mounts=())
 
     def get_message(pvc: Pvc) -> str:
-        return volumes_findings.evaluate_pvcs(facts(pvc), MIN_FREE_PERCENT).reasons[0].message
+        return (
+            volumes_findings.evaluate_pvcs(build_storage_observation(pvc), MIN_FREE_PERCENT)
+            .reasons[0]
+            .message
+        )
 
     explained = get_message(replace(waiting, event_message="ProvisioningFailed: no room"))
     assert mentions(explained, "data-pc-1", "Pending", "ProvisioningFailed: no room")
-    unscheduled, unexplained = get_message(waiting), get_message(replace(waiting, mounts=claim(1).mounts))
+    unscheduled, unexplained = (
+        get_message(waiting),
+        get_message(replace(waiting, mounts=build_member_pvc(1).mounts)),
+    )
     assert are_distinct(unscheduled, unexplained) and mentions(unscheduled, "data-pc-1", "Pending", "pod")
 
 
@@ -377,7 +490,7 @@ def apply_fault(storage: StorageObservation, field: str, fault: t.Any, ordinal: 
 def test_pvc_check_never_passes_after_faults_are_added_or_facts_removed(
     history: list[tuple[tuple[str, t.Any], int]],
 ) -> None:
-    storage = facts()
+    storage = build_storage_observation()
     for (field, fault), ordinal in history:
         storage = apply_fault(storage, field, fault, ordinal)
         evaluated = volumes_findings.evaluate_pvcs(storage, MIN_FREE_PERCENT)
@@ -418,7 +531,7 @@ GROWTH_CASES: list[tuple[str, dict[str, t.Any], int | None, float | None]] = [
 def test_usage_growth_is_reported_only_if_two_measurements_are_comparable(
     before: dict[str, t.Any], rate: int | None, hours: float | None
 ) -> None:
-    storage = facts()
+    storage = build_storage_observation()
     current_row = report.build_pvc_check_result(
         storage, volumes_findings.evaluate_pvcs(storage, MIN_FREE_PERCENT), [before, "garbage"]
     )["claims"][1]
@@ -426,8 +539,8 @@ def test_usage_growth_is_reported_only_if_two_measurements_are_comparable(
 
 
 def test_pvc_row_describes_the_volume_and_has_null_for_unknown_fields() -> None:
-    storage = facts(
-        claim(2, phase="Pending", volume=""),
+    storage = build_storage_observation(
+        build_member_pvc(2, phase="Pending", volume=""),
         volumes={
             "pv-data-pc-0": PersistentVolumeView("Bound", "Delete", "ebs", "uid-data-pc-0"),
             "pv-data-pc-1": FORBIDDEN,
@@ -449,7 +562,11 @@ def test_pvc_row_describes_the_volume_and_has_null_for_unknown_fields() -> None:
 
 def test_every_pvc_row_has_exactly_the_documented_fields() -> None:
     documented = set(yaml.safe_load(pc_pvc_check.RETURN)["claims"]["contains"])
-    for storage in (facts(), without("pvcs", "data-pc-1"), with_usage(None)):
+    for storage in (
+        build_storage_observation(),
+        build_storage_without("pvcs", "data-pc-1"),
+        with_usage(None),
+    ):
         for pvc_row in report.build_pvc_check_result(
             storage, volumes_findings.evaluate_pvcs(storage, MIN_FREE_PERCENT), []
         )["claims"]:
@@ -457,7 +574,7 @@ def test_every_pvc_row_has_exactly_the_documented_fields() -> None:
 
 
 def test_pvc_check_result_has_a_summary_a_table_row_per_pvc_and_the_orphans() -> None:
-    storage = facts(claim(3, mounts=()))
+    storage = build_storage_observation(build_member_pvc(3, mounts=()))
     result = report.build_pvc_check_result(
         storage, volumes_findings.evaluate_pvcs(storage, MIN_FREE_PERCENT), [build_earlier_row()]
     )
@@ -482,7 +599,7 @@ def test_pvc_check_result_has_a_summary_a_table_row_per_pvc_and_the_orphans() ->
         full, volumes_findings.evaluate_pvcs(full, MIN_FREE_PERCENT), [earlier_row]
     )["table"]
     assert table[2].split()[-6:] == ["1.0Gi", "0.0", "%", "200/h", "0.0", "h"]
-    storage = facts(sts=None)
+    storage = build_storage_observation(sts=None)
     missing = volumes_findings.evaluate_pvcs(storage, MIN_FREE_PERCENT)
     summary = report.build_pvc_check_result(storage, missing, [])["summary"]
     assert mentions(summary, "set_missing", missing.reasons[0].message) and not summary.startswith("ok")

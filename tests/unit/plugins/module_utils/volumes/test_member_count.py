@@ -19,15 +19,21 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
     DATA_ANNOTATION_KEY,
 )
 
-from ..cluster.test_evaluation import pod
-from ..membership.looks import look, silent, thing
+from ..cluster.test_evaluation import build_running_pod
+from ..membership.looks import build_owned_object, build_silent_member, build_step_state
 
 KUBECTL, SCALE = "kubectl scale statefulset pc -n mq --replicas=3", "pc_replicas=3"
-CRASHED = [replace(silent(ordinal), pod=replace(pod(ordinal, False), restart_count=2)) for ordinal in (4, 5)]
+CRASHED = [
+    replace(build_silent_member(ordinal), pod=replace(build_running_pod(ordinal, False), restart_count=2))
+    for ordinal in (4, 5)
+]
 
 
 def find_hint(state: StepState, recorded: int = 3, pvc_ordinals: t.Iterable[int] = (1, 2, 3)) -> str | None:
-    pvcs = [thing(PVC_KIND, f"data-pc-{ordinal}", status={"phase": "Bound"}) for ordinal in pvc_ordinals]
+    pvcs = [
+        build_owned_object(PVC_KIND, f"data-pc-{ordinal}", status={"phase": "Bound"})
+        for ordinal in pvc_ordinals
+    ]
     for pvc in pvcs if recorded else ():
         pvc["metadata"]["annotations"] = {
             DATA_ANNOTATION_KEY: json.dumps({"image": "a", "members": recorded})
@@ -40,14 +46,14 @@ def find_hint(state: StepState, recorded: int = 3, pvc_ordinals: t.Iterable[int]
 @pytest.mark.parametrize(
     ("hint", "named"),
     [
-        (find_hint(look(5, voters=3, instead=CRASHED)), {SCALE, KUBECTL}),
-        (find_hint(look(5, voters=3, instead=CRASHED), recorded=0), {SCALE, KUBECTL}),
-        (find_hint(look(5, voters=3)), {SCALE}),
-        (find_hint(look(4)), {SCALE}),
-        (find_hint(look(5, instead=map(silent, range(1, 6)))), {KUBECTL}),
-        (find_hint(look(2, voters=3)), {KUBECTL}),
-        (find_hint(look(1, voters=3), recorded=0), {KUBECTL}),
-        (find_hint(look(2, voters=3), pvc_ordinals=(1, 2)), {"recover"}),
+        (find_hint(build_step_state(5, voters=3, member_overrides=CRASHED)), {SCALE, KUBECTL}),
+        (find_hint(build_step_state(5, voters=3, member_overrides=CRASHED), recorded=0), {SCALE, KUBECTL}),
+        (find_hint(build_step_state(5, voters=3)), {SCALE}),
+        (find_hint(build_step_state(4)), {SCALE}),
+        (find_hint(build_step_state(5, member_overrides=map(build_silent_member, range(1, 6)))), {KUBECTL}),
+        (find_hint(build_step_state(2, voters=3)), {KUBECTL}),
+        (find_hint(build_step_state(1, voters=3), recorded=0), {KUBECTL}),
+        (find_hint(build_step_state(2, voters=3), pvc_ordinals=(1, 2)), {"recover"}),
     ],
     ids=[
         "extra pods crash",
@@ -68,11 +74,11 @@ def test_hint_after_manual_scaling_names_only_the_commands_that_are_safe(hint: s
 @pytest.mark.parametrize(
     "state",
     [
-        look(3),
-        look(5),
-        look(0),
-        look(4, voters=3, noted={names.SCALING_ANNOTATION: "{}"}),
-        look(2, voters=3, noted={names.COLD_REPLICAS_ANNOTATION: "3"}),
+        build_step_state(3),
+        build_step_state(5),
+        build_step_state(0),
+        build_step_state(4, voters=3, sts_annotations={names.SCALING_ANNOTATION: "{}"}),
+        build_step_state(2, voters=3, sts_annotations={names.COLD_REPLICAS_ANNOTATION: "3"}),
     ],
     ids=[
         "unchanged",

@@ -35,7 +35,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes 
 
 from tests.messages import mentions
 
-from ..cluster.test_content import SAME, three
+from ..cluster.test_content import EQUAL_RECORDS, build_compared_members
 
 Object = dict[str, t.Any]
 PVC_NAMES = [f"data-pc-{ordinal}" for ordinal in (1, 2, 3)]
@@ -50,19 +50,19 @@ def build_record_with_other_volumes(*ordinals: int) -> dict[str, str]:
 
 def build_annotated_cluster(annotations: t.Mapping[str, str], base: Observation | None = None) -> Observation:
     """Return ``base`` with these StatefulSet annotations. The default is three members with equal records."""
-    state = base or three(SNAPSHOT_COMPLETE, SAME)
+    state = base or build_compared_members(SNAPSHOT_COMPLETE, EQUAL_RECORDS)
     assert state.sts
     return replace(state, sts=replace(state.sts, annotations=annotations))
 
 
 def build_single_member(annotations: t.Mapping[str, str]) -> Observation:
-    state = build_annotated_cluster(annotations, three(SNAPSHOT_COMPLETE, None))
+    state = build_annotated_cluster(annotations, build_compared_members(SNAPSHOT_COMPLETE, None))
     (first, *_others) = state.members
     views = {name: replace(view, voters=(frozenset({1}),)) for name, view in (first.raft or {}).items()}
     return replace(state, members=(replace(first, raft=views),))
 
 
-UNREADABLE_MEMBER = {**SAME, 3: RecordComparison(error="HTTP 500")}
+UNREADABLE_MEMBER = {**EQUAL_RECORDS, 3: RecordComparison(error="HTTP 500")}
 BLOCKER_CASES: list[tuple[str, Observation, set[str]]] = [
     ("no record, and all members have the same records", build_annotated_cluster({}), set()),
     (
@@ -72,22 +72,24 @@ BLOCKER_CASES: list[tuple[str, Observation, set[str]]] = [
     ),
     (
         "a member is missing records",
-        build_annotated_cluster({}, three(SNAPSHOT_COMPLETE, {**SAME, 3: RecordComparison(100, 7)})),
+        build_annotated_cluster(
+            {}, build_compared_members(SNAPSHOT_COMPLETE, {**EQUAL_RECORDS, 3: RecordComparison(100, 7)})
+        ),
         {"content_missing"},
     ),
     (
         "a member could not be compared",
-        build_annotated_cluster({}, three(SNAPSHOT_COMPLETE, UNREADABLE_MEMBER)),
+        build_annotated_cluster({}, build_compared_members(SNAPSHOT_COMPLETE, UNREADABLE_MEMBER)),
         {"content_unknown"},
     ),
     (
         "no member was compared",
-        build_annotated_cluster({}, three(SNAPSHOT_COMPLETE, None)),
+        build_annotated_cluster({}, build_compared_members(SNAPSHOT_COMPLETE, None)),
         {"content_unknown"},
     ),
     (
         "a member installed an empty snapshot",
-        build_annotated_cluster({}, three(SNAPSHOT_EMPTY, SAME, purged=4900)),
+        build_annotated_cluster({}, build_compared_members(SNAPSHOT_EMPTY, EQUAL_RECORDS, purged=4900)),
         {"filled_by_snapshot"},
     ),
     (
@@ -285,7 +287,9 @@ def test_pvc_recording_does_not_wait_without_a_new_volume_in_check_mode_or_for_m
     assert record_pvcs(api, check_mode=True).blockers and api.observation_count == 1, "a plan does not wait"
     api = FakeCluster(
         build_record_with_other_volumes(3),
-        base_observation=three(SNAPSHOT_COMPLETE, {**SAME, 3: RecordComparison(100, 7)}),
+        base_observation=build_compared_members(
+            SNAPSHOT_COMPLETE, {**EQUAL_RECORDS, 3: RecordComparison(100, 7)}
+        ),
     )
     assert [r.code for r in record_pvcs(api).blockers] == ["content_missing"] and api.observation_count == 1
 
