@@ -6,7 +6,7 @@
 import os
 import sys
 
-from tests.resume import pytest_configure
+from tests.support.resume import pytest_configure
 
 __all__ = ["pytest_configure"]
 

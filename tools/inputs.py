@@ -41,7 +41,7 @@ PATTERNS_BY_PART = {
         "tests/unit/plugins/*",
         "tests/unit/test_contract.py",
         "tests/integration/conftest.py",
-        "tests/integration/platform/test_ansible_version.py",
+        "tests/integration/playbooks/test_ansible_version.py",
     ),
     "integration": (*PLAYBOOK_RUNS, "docs/awx/*", "tests/compatibility/releases/*"),
     "molecule": (*CLUSTER, "molecule/*", ".config/molecule/*"),
@@ -57,7 +57,7 @@ TEST_FILES_BY_PART = {
     "real": ("tests/real/test_*.py", "tests/integration/*/test_*.py"),
 }
 # A test that imports this file runs commands from the documentation.
-PAGE_READER, PAGES = "tests/documented.py", ("*.rst", "*.md", "deploy.yml")
+PAGE_READER, PAGES = "tests/support/documented.py", ("*.rst", "*.md", "deploy.yml")
 
 
 class Digests(t.NamedTuple):

@@ -62,10 +62,10 @@ ROWS = (
     Row("2.21", 13, True),
     Row("2.22", 13, True, is_complete=True),
 )
-RUNNER_TEST = "tests/integration/platform/test_runner_progress.py"
+RUNNER_TEST = "tests/integration/awx/test_runner_progress.py"
 CLUSTER_TESTS = (
-    "tests/integration/platform/test_ansible_version.py",
-    "tests/integration/platform/test_secrets.py",
+    "tests/integration/playbooks/test_ansible_version.py",
+    "tests/integration/security/test_secrets.py",
     RUNNER_TEST,
 )  # of complete rows
 GATE_TESTS = (
@@ -178,7 +178,7 @@ def run_tests(folder: Path, collections: Path, env: dict[str, str], row: Row) ->
         "no:cacheprovider",
         # These tests take minutes and do not depend on the Ansible version.
         "-k",
-        "not test_simulation and not test_histories and not test_alert_rules",
+        "not test_simulation and not test_histories and not (monitoring and test_rules.py)",
         "tests/unit/plugins",
         "tests/unit/test_contract.py",
         *(CLUSTER_TESTS if row.is_complete else ["--ignore=tests/unit/plugins/module_utils"]),

@@ -3,7 +3,7 @@
 
 """Record each test as it passes, so that `make test-all` can resume a part that takes hours.
 
-`tests/resume.py` is the pytest plugin that reads and writes the record.
+`tests/support/resume.py` is the pytest plugin that reads and writes the record.
 """
 
 import json

@@ -21,7 +21,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     list_unready_members,
     wait_for_writes,
 )
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 NODE_COUNT, SPARE_NODE = 4, "node-4"
 # About 34 writes per second. At the writer's default rate, moving a 0.4 member would need a write pause.

@@ -20,7 +20,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     list_unready_members,
     start_upgrade,
 )
-from tests.phrases import Phrase
+from tests.support.phrases import Phrase
 
 from .support import (
     LOCAL_STORAGE,

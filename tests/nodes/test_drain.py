@@ -21,11 +21,11 @@ from tests.integration.support.playbooks.upgrade_runs import (
     wait_for_leader_among,
     wait_for_pod_deletion,
 )
-from tests.messages import mentions
-from tests.phrases import Phrase
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.members import RealCluster
 from tests.real.support.servers import REFERENCE_SERVER
+from tests.support.messages import mentions
+from tests.support.phrases import Phrase
 
 from .support import (
     LOCAL_STORAGE,

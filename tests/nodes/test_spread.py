@@ -7,8 +7,8 @@ from __future__ import annotations
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, kubectl
 from tests.integration.support.playbooks import backup_runs, restore_runs
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
-from tests.messages import mentions
-from tests.phrases import Phrase
+from tests.support.messages import mentions
+from tests.support.phrases import Phrase
 
 from .support import SPARE_NODE, expect_no_lost_writes, read_member_nodes, run_status, run_successfully
 

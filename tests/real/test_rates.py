@@ -10,10 +10,10 @@ import pytest
 
 from tests.integration.support.playbooks.hint_follower import parse_suggested_pause
 from tests.integration.support.playbooks.upgrade_runs import read_member_versions
-from tests.phrases import Phrase
 from tests.real.support.flood import WriteFlood
 from tests.real.support.members import RealCluster
 from tests.real.support.missing_records import count_missing_values, repair_incomplete_members
+from tests.support.phrases import Phrase
 
 from .conftest import RecordFigure
 

@@ -11,8 +11,8 @@ import pytest
 from tests.integration.support.cluster import NAME
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks.restore_runs import read_all_pvs
-from tests.phrases import Phrase
 from tests.real.support.members import RealCluster
+from tests.support.phrases import Phrase
 
 from .conftest import RecordFigure
 

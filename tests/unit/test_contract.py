@@ -32,7 +32,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.perm
     Permission,
 )
 
-from tests.permissions import EVIDENCE_PERMISSIONS, HISTORY_PERMISSIONS
+from tests.support.permissions import EVIDENCE_PERMISSIONS, HISTORY_PERMISSIONS
 from tools.interface import merge_options
 from tools.package import YAML_EXAMPLE_PATTERN
 

@@ -7,8 +7,8 @@ from __future__ import annotations
 import ast
 import re
 
-from tests.documented import ROOT
 from tests.integration.support.playbooks.runbook import CODE_BLOCK, NAME_PREFIX, PAGE
+from tests.support.documented import ROOT
 
 TEXT = PAGE.read_text()
 COMMAND = re.compile(r"\b(?:kubectl|ansible-playbook)\s.*")

@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_
 )
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as checking
 
-from tests.documented import PAGES, ROOT, RST, find_playbook_commands
+from tests.support.documented import PAGES, ROOT, RST, find_playbook_commands
 from tools import docs, interface, reference
 from tools.role_options import read_argument_spec, read_module_options
 

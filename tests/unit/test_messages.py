@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.messages import are_distinct, mentions
+from tests.support.messages import are_distinct, mentions
 
 MESSAGE = "PVC data-pc-1 of pc-20 has 3.5 GiB free; waited 40s. Set pc_replicas=5."
 

@@ -5,7 +5,7 @@
 import ast
 import pathlib
 
-from tests.phrases import Phrase
+from tests.support.phrases import Phrase
 
 ROOT = pathlib.Path(__file__).parents[2]
 

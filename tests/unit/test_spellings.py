@@ -17,7 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.context 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling import options
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 from tests.unit.module_arguments import patch_module_args
 from tools.environment import ROOT
 from tools.role_options import ROLES, read_role_options

@@ -8,7 +8,7 @@ import re
 
 import pytest
 
-from tests.tutorial import PAGE, Commands, find_missing_lines, parse_steps
+from tests.support.tutorial import PAGE, Commands, find_missing_lines, parse_steps
 
 
 def test_every_prompt_in_the_tutorial_is_in_a_parsed_script() -> None:

@@ -16,7 +16,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     run_upgrade,
     wait_for_writes,
 )
-from tests.phrases import Phrase
+from tests.support.phrases import Phrase
 
 from .support import assert_success, read_container_ids, start_kubernetes
 

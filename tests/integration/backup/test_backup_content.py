@@ -28,7 +28,7 @@ from tests.integration.support.playbooks.backup_runs import (
 from tests.integration.support.playbooks.health_cases import find_roles, read_member_ip
 from tests.integration.support.playbooks.restore_runs import read_bound_pv_names, read_journal, run_restore
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 # The server sends empty raft snapshots. The profile does not expect that, so the members are not compared.
 EMPTY_SNAPSHOTS: Object = {

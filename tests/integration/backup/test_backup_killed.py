@@ -34,7 +34,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     start_upgrade,
     wait_for_condition,
 )
-from tests.phrases import Phrase
+from tests.support.phrases import Phrase
 
 KILLS = int(os.environ.get("KILLS", "4"))
 COLD: Object = {**RESTIC, "pc_backup_source": "cold"}

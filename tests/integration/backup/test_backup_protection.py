@@ -22,7 +22,7 @@ from tests.integration.support.playbooks.restore_runs import (
 )
 from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX
 from tests.integration.support.services.s3 import S3
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 pytestmark = pytest.mark.long
 

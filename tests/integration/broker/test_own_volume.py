@@ -18,8 +18,8 @@ from tests.integration.support.members.faults import fill_volume
 from tests.integration.support.members.member_processes import find_volume_mount
 from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
-from tests.messages import mentions
 from tests.real.support.broker import ManagedBroker
+from tests.support.messages import mentions
 
 pytestmark = pytest.mark.long
 

@@ -35,8 +35,8 @@ from tests.integration.support.playbooks.backup_runs import (
 )
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.integration.support.playbooks.restore_runs import run_restore
-from tests.messages import mentions
 from tests.real.support.missing_records import list_followers
+from tests.support.messages import mentions
 
 pytestmark = pytest.mark.long
 

@@ -23,7 +23,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     run_upgrade,
     wait_for_condition,
 )
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 VALUE = "written before the backup"
 SELECTOR = {"app": "robustmq", "component": NAME}

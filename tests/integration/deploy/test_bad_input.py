@@ -13,7 +13,7 @@ import yaml
 
 from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 HUGE_RESOURCES = {"requests": {"memory": "500Gi", "cpu": "20m"}, "limits": {"memory": "500Gi"}}
 

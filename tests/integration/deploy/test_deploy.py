@@ -16,7 +16,7 @@ import pytest
 from tests.integration.support.cluster import NAME, Cluster, Object, get_ready_time, kubectl, wait_healthy
 from tests.integration.support.members.raw_grpc import get_key, put_key, read_metrics
 from tests.integration.support.playbooks.upgrade_runs import read_pod_uid
-from tests.phrases import Phrase
+from tests.support.phrases import Phrase
 
 PODS = [f"{NAME}-{i}" for i in range(3)]
 

@@ -31,7 +31,7 @@ from tests.integration.support.access.operator_account import Operator, remove_p
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.members.member_processes import wait_for_server_pid
 from tests.integration.support.playbooks.evidence_archive import read_archive
-from tests.permissions import EVIDENCE_PERMISSIONS
+from tests.support.permissions import EVIDENCE_PERMISSIONS
 
 PASSWORD, CONFIG_SECRET, ANNOTATION_SECRET, EVENT_SECRET = (
     "planted-swordfish-1",

@@ -15,7 +15,7 @@ from tests.integration.support.cluster import NAME, Cluster, Object, wait_health
 from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, run_upgrade
 from tests.integration.support.services.browser import Browser, Tab
-from tests.phrases import Phrase
+from tests.support.phrases import Phrase
 
 OUTPUT = pathlib.Path(__file__).parents[3] / "tests/output/report"
 

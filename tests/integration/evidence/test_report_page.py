@@ -19,7 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.m
 )
 
 from tests.integration.support.services.browser import Browser, Tab
-from tests.reports import (
+from tests.support.reports import (
     SAMPLE_RECEIPT_NAMES,
     build_report_content,
     compute_contrast_ratio,

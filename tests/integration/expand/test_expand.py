@@ -22,7 +22,7 @@ from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.faults import fail_volume_expansion
 from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.playbooks.expand_runs import run_expand, start_expand
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 PVC_NAMES = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
 GIB = 1 << 30

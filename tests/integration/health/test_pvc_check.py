@@ -23,7 +23,7 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.faults import fill_volume
 from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.playbooks.call_health import DEFAULTS
-from tests.phrases import Phrase
+from tests.support.phrases import Phrase
 
 PVC_NAMES = [f"data-{NAME}-{i}" for i in range(3)]
 

@@ -14,8 +14,8 @@ from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks.call_health import get_reason_codes
 from tests.integration.support.playbooks.hint_follower import follow_hint
-from tests.messages import mentions
 from tests.real.support.members import RealCluster
+from tests.support.messages import mentions
 
 from .support import (
     assert_member_count,

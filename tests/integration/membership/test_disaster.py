@@ -26,10 +26,10 @@ from tests.integration.support.playbooks.call_health import get_reason_codes, ge
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete, run_until_killed
 from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX, read_member_versions
 from tests.integration.support.services.s3 import ACCESS_KEY, S3, SECRET_KEY
-from tests.messages import mentions
-from tests.phrases import Phrase
 from tests.real.support.members import RealCluster
 from tests.real.support.missing_records import count_missing_values, list_followers
+from tests.support.messages import mentions
+from tests.support.phrases import Phrase
 
 from .support import (
     KILLED_RUN_OPTIONS,

@@ -16,10 +16,10 @@ from tests.integration.support.members.elections import QUICK_ELECTIONS, split_l
 from tests.integration.support.playbooks import playbook_runs
 from tests.integration.support.playbooks.call_health import get_reason_codes, get_reason_codes_with_members
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
-from tests.phrases import Phrase
 from tests.real.support.flood import WriteFlood
 from tests.real.support.members import RealCluster
 from tests.real.support.missing_records import count_missing_values, list_followers
+from tests.support.phrases import Phrase
 
 from .support import (
     KILLED_RUN_OPTIONS,

@@ -8,9 +8,9 @@ import pytest
 
 from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.members import faults
-from tests.phrases import Phrase
 from tests.real.support.flood import WriteFlood
 from tests.real.support.missing_records import WRITES_TO_FORCE_SNAPSHOT, count_missing_values, list_followers
+from tests.support.phrases import Phrase
 
 from .support import deploy_generation, run_successfully
 

@@ -12,9 +12,9 @@ from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete, run_until_killed
 from tests.integration.support.playbooks.upgrade_runs import read_partition
-from tests.phrases import Phrase
 from tests.real.support.members import RealCluster
 from tests.real.support.missing_records import count_missing_values
+from tests.support.phrases import Phrase
 
 from .support import (
     KILLED_RUN_OPTIONS,

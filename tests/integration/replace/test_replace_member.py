@@ -29,7 +29,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     read_pod_uid,
     wait_for_condition,
 )
-from tests.phrases import Phrase
+from tests.support.phrases import Phrase
 
 FINALIZER = "placement-center.robustmq.io/replacing"
 THREE_GROUPS: Object = {"pc_env": {"REFERENCE_GROUPS": "3"}}

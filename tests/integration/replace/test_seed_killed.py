@@ -21,7 +21,7 @@ from tests.integration.support.playbooks.health_cases import find_roles, poll_un
 from tests.integration.support.playbooks.killed_runs import run_replace_until_killed
 from tests.integration.support.playbooks.replace_runs import find_member_pvc, read_replace_phase, run_replace
 from tests.integration.support.playbooks.upgrade_runs import list_unready_members, read_pod_uid
-from tests.phrases import Phrase
+from tests.support.phrases import Phrase
 
 FINALIZER = "placement-center.robustmq.io/replacing"
 SEED_LABEL = f"placement-center.robustmq.io/seed={NAME}"

@@ -24,7 +24,7 @@ from tests.integration.support.services.slow_storage import (
     list_volumes_of_namespace,
     slow_storage_class,
 )
-from tests.phrases import Phrase
+from tests.support.phrases import Phrase
 
 FORECAST_TOLERANCE = 0.35
 LONGEST_NAME = "n" * 52

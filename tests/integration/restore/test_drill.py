@@ -24,7 +24,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     start_upgrade,
     wait_for_condition,
 )
-from tests.phrases import Phrase
+from tests.support.phrases import Phrase
 
 KINDS = "statefulsets,configmaps,secrets,services,persistentvolumeclaims,networkpolicies"
 

@@ -14,8 +14,8 @@ import typing as t
 
 import yaml
 
-from tests.documented import RST
 from tests.integration.support.cluster import WATCH_QUERY, Object
+from tests.support.documented import RST
 
 PAGE = (RST / "gitops.rst").read_text()
 OWN_ANNOTATIONS = "/metadata/annotations/placement-center.robustmq.io~1"

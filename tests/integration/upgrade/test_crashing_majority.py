@@ -25,7 +25,7 @@ from tests.integration.support.members.crashes import (
 )
 from tests.integration.support.playbooks.killed_runs import run_until_killed
 from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX, read_annotation, read_pod_uid
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 pytestmark = pytest.mark.long
 

@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 
 from tests.integration.support.cluster import Object, kubectl
 from tests.integration.support.eventually import wait_until
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 CONTRACT = PROFILES["contract"]
 

@@ -26,7 +26,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     start_upgrade,
     wait_for_condition,
 )
-from tests.phrases import Phrase
+from tests.support.phrases import Phrase
 
 KILL_AT_EVERY_POINT = int(os.environ.get("KILLS", "0")) > 0  # otherwise only a few, to keep the test short
 # Members start slowly, so that the test always interferes early enough.

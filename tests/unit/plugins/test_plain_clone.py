@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 
 from .failures import find_failures
-from .test_surroundings import ROOT, run_without_cluster
+from .test_playbook_environment import ROOT, run_without_cluster
 
 
 @pytest.mark.parametrize("path", ["deploy.yml", "playbooks/status.yml"])

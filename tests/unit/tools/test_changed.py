@@ -36,7 +36,7 @@ def test_the_commands_for_changed_files(changed, commands):
 
 def test_a_changed_helper_selects_the_tests_that_import_it():
     (stage,) = test_changed.plan_stages(["tests/integration/support/gitops.py"])
-    assert "platform/test_gitops.py" in stage.arguments and "test_expand.py" not in stage.arguments
+    assert "manual/test_gitops.py" in stage.arguments and "test_expand.py" not in stage.arguments
 
 
 def test_every_package_has_tests_that_exist():

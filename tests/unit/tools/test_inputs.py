@@ -12,9 +12,9 @@ from tools.environment import list_checkout_files
 PARTS = {part.name for part in test_all.list_parts()}
 GATHER, TUTORIAL = (
     "tests/integration/membership/test_gather.py",
-    "tests/integration/platform/test_tutorial.py",
+    "tests/integration/manual/test_tutorial.py",
 )
-LEASE = "tests/integration/platform/test_lease.py"
+LEASE = "tests/integration/kubernetes_api/test_lease.py"
 RESUMED = set(inputs.TEST_FILES_BY_PART)
 
 

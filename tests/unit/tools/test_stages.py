@@ -87,7 +87,10 @@ def run_by_test(folder):
         "    print(name, file=open('ran', 'a'))\n"
         "    assert name != 'b' or not os.path.exists('broken')\n"
     )
-    command = f"PYTHONPATH={ROOT} PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 {sys.executable} -m pytest -p tests.resume"
+    command = (
+        f"PYTHONPATH={ROOT} PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 {sys.executable} -m pytest -p"
+        " tests.support.resume"
+    )
     (folder / "Makefile").write_text(f"many:\n\t{command} $(OPTIONS) test_many.py\n")
 
     def run(digest, options="", keeps_earlier=False, file_digest=None):

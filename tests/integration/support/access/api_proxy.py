@@ -19,7 +19,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import kubernetes
 
 from tests.integration.support.cluster import Object
-from tests.recording_servers import list_identity_headers
+from tests.support.recording_servers import list_identity_headers
 
 DROPPED_HEADERS = {"connection", "transfer-encoding", "content-length", "host", "accept-encoding"}
 ResponseEditor = t.Callable[[str, Object], None]

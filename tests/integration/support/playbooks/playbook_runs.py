@@ -3,7 +3,7 @@
 """Run ansible-playbook without repeating the work that is the same for every run.
 
 Each run is a fork of a process that has imported Ansible. Molecule, `make demo`, the AWX jobs and
-`test_stranger.py` start Ansible as a user does.
+`test_quick_start.py` start Ansible as a user does.
 """
 
 from __future__ import annotations

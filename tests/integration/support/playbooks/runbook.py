@@ -16,9 +16,9 @@ import subprocess
 import textwrap
 import typing as t
 
-from tests.documented import RST
 from tests.integration.support.cluster import Cluster, Object, PlaybookResult
 from tests.real.support.members import STEP_TIMEOUTS
+from tests.support.documented import RST
 
 PAGE = RST / "disaster.rst"
 NAME_PREFIX = "disaster-"

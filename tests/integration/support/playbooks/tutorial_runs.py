@@ -14,7 +14,7 @@ import subprocess
 from testbed import packages
 from tests.integration.support.cluster import Cluster, kubectl
 from tests.integration.support.eventually import wait_until
-from tests.tutorial import PAGE, Commands, File, find_missing_lines, parse_steps
+from tests.support.tutorial import PAGE, Commands, File, find_missing_lines, parse_steps
 
 PUBLISHED_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
 STORAGE_CLASS_PLACEHOLDER = "my-storage-class"

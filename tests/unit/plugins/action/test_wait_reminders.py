@@ -10,7 +10,7 @@ import socket
 import subprocess
 import sys
 
-from tests.phrases import Phrase
+from tests.support.phrases import Phrase
 
 
 def test_each_action_plugin_prints_a_reminder_while_an_api_request_hangs(tmp_path):

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.callback.summary import CallbackModule
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.fleet import NOT_REACHED
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 COLLECTION_ACTION = "robustmq.placement_center.pc_health"
 OTHER_ACTION = "ansible.builtin.command"

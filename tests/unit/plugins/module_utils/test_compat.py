@@ -22,7 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_
     list_backticked_texts,
 )
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 SERVER = {"host": "https://api.invalid", "api_key": "k"}  # opening a connection sends no request
 PLUGIN_KUBECONFIG = {

@@ -9,7 +9,7 @@ import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
 
 from tests.unit.plugins.failures import find_failures
-from tests.unit.plugins.test_surroundings import run_without_cluster
+from tests.unit.plugins.test_playbook_environment import run_without_cluster
 
 SITES = "europe pc_namespace=mq pc_context=prod\nasia pc_namespace=mq pc_context=asia\n"
 # The inventory, the playbook with its arguments, and the outcome.

@@ -14,7 +14,7 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ignored_variables
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 HOST_SELECTOR_CASES: list[tuple[str, dict[str, t.Any], set[str], bool, list[str]]] = [
     ("an extra variable", {"pc_hosts": "mq", "pc_serial": 1}, {"pc_hosts", "pc_serial"}, True, []),

@@ -15,7 +15,7 @@ import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as variable_checks
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 from tests.unit.plugins.failures import find_failures
 from tests.unit.plugins.playbooks import run_playbook
 

@@ -8,7 +8,7 @@ import json
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import unused_variables
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 from tests.unit.plugins.variables.cases import COLLECTION, Case, Inline, Unsafe, build_play, run_cases
 from tools.environment import ROOT
 from tools.role_options import ROLES, load_yaml, read_role_options

@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 from tests.unit.plugins.failures import find_failures
 from tests.unit.plugins.playbooks import run_playbook
 from tests.unit.plugins.variables.cases import COLLECTION, VAULT_PASSWORD, encrypt

@@ -21,11 +21,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
+from ..cluster.test_content_write_rate import build_observation_at
 from ..cluster.test_evaluation import LIMITS
-from ..cluster.test_pace import build_observation_at
-from .test_witness import BACKUP_OPTIONS
+from .test_source_member import BACKUP_OPTIONS
 
 
 class BusyClusterObserver:

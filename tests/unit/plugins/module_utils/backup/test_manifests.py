@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.m
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
-from tests.messages import are_distinct, mentions
+from tests.support.messages import are_distinct, mentions
 
 KEY, OTHER_KEY = b"sixteen bytes...", b"another sixteen."
 ID = "20261125-070501-4f3a"

@@ -31,7 +31,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 from ..cluster.test_evaluation import (
     LIMITS,

@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.m
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 Object = dict[str, t.Any]
 REF = BackupRef("ns", "pc", "20261125-070501-4f3a")

@@ -22,7 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from ..cluster.test_evaluation import build_three_members
-from .test_witness import BACKUP_OPTIONS
+from .test_source_member import BACKUP_OPTIONS
 
 
 def build_backup_run(disk_sync_seconds: int, **parts: t.Any) -> BackupRun:

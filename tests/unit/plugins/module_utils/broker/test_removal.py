@@ -11,7 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import RegisteredBroker
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 
 def test_broker_removal_is_rejected_when_the_broker_is_a_raft_member():

@@ -18,9 +18,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import StepState
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
-from ..membership.looks import build_silent_member, build_step_state
+from ..membership.state_builders import build_silent_member, build_step_state
 from .test_evaluation import LIMITS, build_running_pod
 
 

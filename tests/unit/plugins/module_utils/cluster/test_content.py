@@ -27,7 +27,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
     RaftSnapshotBehavior,
 )
 
-from tests.messages import are_distinct, mentions
+from tests.support.messages import are_distinct, mentions
 
 from .test_evaluation import build_cluster_observation, build_observed_member, load_recorded_observation
 

@@ -51,7 +51,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 RECORDINGS_DIR = pathlib.Path(__file__).parents[1] / "recorded"
 LIMITS = HealthLimits()

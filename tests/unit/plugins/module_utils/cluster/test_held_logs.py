@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server i
     profiles,
 )
 
-from .test_pace import EMPTY_SNAPSHOTS, build_observation_at
+from .test_content_write_rate import EMPTY_SNAPSHOTS, build_observation_at
 
 V0_4 = profiles.PROFILES["v0_4"]
 LOG_HOLD_PREFIX = log_hold.build_command_prefix(V0_4.data_dir, V0_4.grpc_port)

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import history, names, views
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import profiles
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 from ..contract import CONTRACT_SET, Object
 

@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.versions import parse_image_tag
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 from .test_evaluation import LIMITS, build_cluster_observation, load_recorded_observation
 

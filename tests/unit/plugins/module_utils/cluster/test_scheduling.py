@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 )
 
 from .test_evaluation import LIMITS, build_three_members
-from .test_neighbours import FakeNamespaceApi, observe_health
+from .test_observe_unrelated_objects import FakeNamespaceApi, observe_health
 
 Object = dict[str, t.Any]
 CORDONED = {"unschedulable": True}

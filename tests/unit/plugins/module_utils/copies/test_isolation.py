@@ -22,7 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.m
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 from ..contract import CONTRACT_SET
 

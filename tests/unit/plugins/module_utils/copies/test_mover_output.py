@@ -17,7 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.m
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 MISSING = (
     "/repository/data/2c/2c27abe3116b897e142a94b562bf818b55953402d2746e312a62df518d40872b: no such file or"
@@ -282,7 +282,8 @@ FAILURES: list[tuple[str, int, str, str, str]] = [
     (
         "the object storage is full",
         1,
-        "Save(<data/1>) returned error, retrying after 1s: Storage backend has reached its minimum free drive threshold.",
+        "Save(<data/1>) returned error, retrying after 1s: Storage backend has reached its minimum free"
+        " drive threshold.",
         "repository_full",
         "minimum free drive",
     ),

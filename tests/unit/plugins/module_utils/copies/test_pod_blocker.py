@@ -12,9 +12,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import member_pods
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
-from .test_clone_rights import RecordingKube, build_volume_copier
+from .test_snapshot_clone_permissions import RecordingKube, build_volume_copier
 
 
 def build_blocker() -> tuple[RecordingKube, pod_blocker.PodSchedulingBlocker]:

@@ -35,7 +35,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 from .test_render import DEFAULTS, build_cluster_spec
 

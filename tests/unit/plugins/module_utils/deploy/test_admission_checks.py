@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 Object = dict[str, t.Any]
 NAMESPACE: Object = {"kind": "Namespace", "metadata": {"name": "n"}}

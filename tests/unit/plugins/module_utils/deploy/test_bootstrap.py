@@ -27,7 +27,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.s
     Wait,
 )
 
-from ..cluster import test_recorded_v0_1 as v0_1
+from ..cluster import test_evaluation_recorded_v0_1 as v0_1
 from ..cluster.test_evaluation import (
     LIMITS,
     build_cluster_observation,

@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
     DATA_ANNOTATION_KEY,
 )
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 Object = dict[str, t.Any]
 CLUSTER = settings.ClusterSpec("n", "pc", 3, "cluster.local", PROFILES["contract"])

@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import client_access
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import client_isolation
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 from .test_render import build_cluster_spec
 

@@ -19,7 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.p
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 from ..contract import CONTRACT_CLASS, CONTRACT_SET
 

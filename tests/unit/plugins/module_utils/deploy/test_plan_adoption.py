@@ -12,7 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import ObjectChange
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 from ..contract import CONTRACT_SET
 

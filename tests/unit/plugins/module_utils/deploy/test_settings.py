@@ -23,7 +23,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server i
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 DEFAULTS = {
     "namespace": "robustmq",

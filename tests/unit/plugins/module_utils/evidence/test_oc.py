@@ -21,7 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.logi
     ConnectionSettings,
 )
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 HOST = {"host": "https://api:6443", "api_key": "t0ken-of-mine"}
 EMPTY_ENV = {"PATH": "/bin"}

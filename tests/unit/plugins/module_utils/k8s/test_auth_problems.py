@@ -23,7 +23,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s impo
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import auth, kubeconfig
 
-from tests.messages import are_distinct, mentions
+from tests.support.messages import are_distinct, mentions
 
 from ..certificates import CertificateAndKey, create_certificate, get_time_in_days
 from .test_transport import read, respond_with_error, serve_responses

@@ -10,7 +10,7 @@ from datetime import UTC, datetime
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import credential_expiry
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 from ..certificates import create_certificate, get_time_in_days
 

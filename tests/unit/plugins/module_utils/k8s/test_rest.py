@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import calls
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 FORBIDDEN = (
     'storageclasses.storage.k8s.io is forbidden: User "u" cannot create resource "storageclasses" at the'

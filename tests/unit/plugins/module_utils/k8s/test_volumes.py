@@ -21,7 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.stor
     set_pv_reclaim_policy_to_delete,
 )
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 Object = dict[str, t.Any]
 OWN_PVC = ClaimRef("ns", "pc-b-1-source", "u1")

@@ -29,9 +29,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.s
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.messages import are_distinct
+from tests.support.messages import are_distinct
 
-from ..membership.looks import (
+from .state_builders import (
     PROFILE,
     build_healthy_member,
     build_member_objects,

@@ -26,7 +26,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.s
 )
 
 from ..cluster.test_shard_loss import build_topic_shard
-from .looks import build_step_state
+from .state_builders import build_step_state
 from .test_scale import LEAVING_ANNOTATION, build_retired_member_objects
 
 CALLED = (UnregisterStorageNode("", 1, build_unregister_node_request(5), 5, stopped=False),)

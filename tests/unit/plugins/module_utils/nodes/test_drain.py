@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.dr
     plan_member_moves,
 )
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 from ..cluster.test_scheduling import CORDONED, build_node_object, build_pinned_volume, build_pod_on_node
 

@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes im
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.drain import NodeLayout
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 from ..cluster.test_evaluation import load_recorded_observation
 from ..cluster.test_scheduling import build_pod_on_node

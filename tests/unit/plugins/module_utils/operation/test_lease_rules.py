@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     format_kubernetes_microtime,
 )
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 NOW = 1_800_000_000.25
 OWN_IDENTITY = "here:1:ab upgrade"

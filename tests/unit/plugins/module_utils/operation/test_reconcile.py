@@ -30,7 +30,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     ReconcileLoop,
 )
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 
 @dataclass(frozen=True)

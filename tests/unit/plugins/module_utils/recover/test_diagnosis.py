@@ -18,9 +18,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.
     decide_next_recovery_action,
 )
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
-from ..membership.looks import (
+from ..membership.state_builders import (
     build_healthy_member,
     build_owned_object,
     build_silent_member,

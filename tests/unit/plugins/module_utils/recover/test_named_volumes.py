@@ -21,7 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.recover 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import kept, used_together
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 SPEC = ClusterSpec("ns", "pc", 3, "", PROFILES["contract"])
 PVCS = [*SPEC.pvcs, "data-broker-101"]

@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ..membership.looks import PROFILE, build_group_view, build_raft_addresses
+from ..membership.state_builders import PROFILE, build_group_view, build_raft_addresses
 
 GROUP = PROFILE.kv_raft_group
 BACKUP = {

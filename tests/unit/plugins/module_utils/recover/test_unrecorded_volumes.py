@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.recover 
     unrecorded_volumes,
 )
 
-from ..membership.looks import build_owned_object, build_silent_member, build_step_state
+from ..membership.state_builders import build_owned_object, build_silent_member, build_step_state
 
 ORDINALS = range(1, 4)
 RECORD = pvc_findings.build_pvc_bindings_annotation(

@@ -85,7 +85,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
 )
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_replace_member
 
-from tests.messages import are_distinct, mentions
+from tests.support.messages import are_distinct, mentions
 
 from ..cluster.test_evaluation import (
     LIMITS,

@@ -40,9 +40,9 @@ from hypothesis import strategies as st
 from tests.unit.examples import count_examples
 
 from ..cluster.test_evaluation import build_bound_pvc
-from ..copies.test_clone_rights import UNREACHABLE_NODE_CONDITIONS, build_volume_copier
-from .test_fill import evaluate_state
+from ..copies.test_snapshot_clone_permissions import UNREACHABLE_NODE_CONDITIONS, build_volume_copier
 from .test_seed import EMPTY_SNAPSHOTS, EmptySnapshotWorld, SeedRun
+from .test_seed_choice import evaluate_state
 from .test_simulation import IDS, TARGET, Group, World
 
 BATCH = 20  # entries per second, represented by one value

@@ -31,7 +31,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 
 from ..cluster.test_shard_loss import build_topic_shard
-from ..membership import looks
+from ..membership import state_builders
 from .test_decide import (
     GUARDED_PVC,
     OLD_PVC,
@@ -119,7 +119,9 @@ def test_member_can_be_kept_stopped_only_by_a_live_pvc_or_a_finalizer_of_the_col
 
 
 def test_message_loss_error_reports_when_an_intact_volume_cannot_be_repaired() -> None:
-    observation = looks.build_step_state(content_comparisons={1: RecordComparison(9, missing=1)}).observation
+    observation = state_builders.build_step_state(
+        content_comparisons={1: RecordComparison(9, missing=1)}
+    ).observation
     for m in observation.members[:2]:
         (reason,) = message_shards.check_message_loss(
             MessageLoss((m.ordinal,), ("a",)), m, observation, REPLACE_OPTIONS

@@ -40,8 +40,8 @@ from tests.unit.examples import count_examples
 
 from ..cluster.test_evaluation import build_bound_pvc, build_running_pod
 from .test_decide import STATEFULSET
-from .test_fill import evaluate_state
 from .test_seed import EMPTY_SNAPSHOTS, SEED_OPTIONS, EmptySnapshotWorld, build_world
+from .test_seed_choice import evaluate_state
 from .test_simulation import IDS, TARGET, Group, Run
 
 FAST = 300  # entries per second

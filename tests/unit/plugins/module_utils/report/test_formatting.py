@@ -20,8 +20,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.t
     build_overview_rows,
 )
 
-from tests.messages import are_distinct, mentions
-from tests.reports import NOW, SAMPLE_RECEIPT_NAMES, load_operation_report, load_sample_json
+from tests.support.messages import are_distinct, mentions
+from tests.support.reports import NOW, SAMPLE_RECEIPT_NAMES, load_operation_report, load_sample_json
 
 DURATIONS = [
     (0, "0 ms"),

@@ -38,7 +38,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.p
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.reports import SAMPLE_RECEIPT_NAMES, load_operation_report, load_sample_json
+from tests.support.reports import SAMPLE_RECEIPT_NAMES, load_operation_report, load_sample_json
 
 TEXTS = [
     ("plain", "plain"),

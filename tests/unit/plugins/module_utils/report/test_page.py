@@ -29,8 +29,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.p
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.svg import import_drawsvg
 
-from tests.messages import mentions
-from tests.reports import (
+from tests.support.messages import mentions
+from tests.support.reports import (
     NOW,
     RECEIPTS,
     SAMPLE_RECEIPT_NAMES,

@@ -52,7 +52,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.t
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.reports import (
+from tests.support.reports import (
     SAMPLE_RECEIPT_NAMES,
     build_report_content,
     compute_contrast_ratio,

@@ -12,7 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.act import RestoreExecutor
 
-from tests.messages import are_distinct
+from tests.support.messages import are_distinct
 
 Object = dict[str, t.Any]
 SERVER, OFFICE = ({"ipBlock": {"cidr": cidr}} for cidr in ("10.0.0.1/32", "10.1.0.0/16"))

@@ -35,7 +35,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 from tests.unit.examples import count_examples
 
 from ..restore_world import NEW_JOURNAL, World

@@ -26,7 +26,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
     RestoreState,
 )
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 from ..cluster.test_evaluation import LIMITS
 from ..restore_world import NEW_JOURNAL

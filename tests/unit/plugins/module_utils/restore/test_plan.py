@@ -35,7 +35,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.verify import MemberIdentity
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from tests.messages import are_distinct, mentions
+from tests.support.messages import are_distinct, mentions
 
 from ..restore_world import NEW_JOURNAL
 

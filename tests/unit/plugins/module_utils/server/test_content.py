@@ -26,7 +26,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.messages import are_distinct, mentions
+from tests.support.messages import are_distinct, mentions
 
 VALUES = st.lists(st.text(max_size=300), max_size=40)
 OK_STATUS = b"grpc-status:0\r\n"

@@ -17,7 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.s
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 OK = b"\x80\0\0\0\x0fgrpc-status:0\r\n"
 

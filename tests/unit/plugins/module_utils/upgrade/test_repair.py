@@ -14,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import checks, repair
 
 from ..cluster.test_evaluation import build_bound_pvc, build_running_pod
-from ..membership.looks import build_healthy_member, build_silent_member, build_step_state, describe
+from ..membership.state_builders import build_healthy_member, build_silent_member, build_step_state, describe
 
 
 def build_crashed_member(ordinal: int, **pod_fields: t.Any) -> Member:

@@ -44,7 +44,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     select_ordinals_to_restart,
 )
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 from ..cluster.test_evaluation import LIMITS
 from ..simulation import MEMBER_COUNT, Conflict, World

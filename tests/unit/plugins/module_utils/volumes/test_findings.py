@@ -38,7 +38,7 @@ from ansible_collections.robustmq.placement_center.plugins.modules import pc_pvc
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.messages import are_distinct, mentions
+from tests.support.messages import are_distinct, mentions
 
 MODES = frozenset({"ReadWriteOnce", "Filesystem"})
 DATA_TEMPLATE = PvcTemplate("data", "1Gi", "ssd", MODES)

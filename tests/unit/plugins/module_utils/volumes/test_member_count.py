@@ -20,7 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
 )
 
 from ..cluster.test_evaluation import build_running_pod
-from ..membership.looks import build_owned_object, build_silent_member, build_step_state
+from ..membership.state_builders import build_owned_object, build_silent_member, build_step_state
 
 KUBECTL, SCALE = "kubectl scale statefulset pc -n mq --replicas=3", "pc_replicas=3"
 CRASHED = [

@@ -33,7 +33,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes 
     pvc_record_act,
 )
 
-from tests.messages import mentions
+from tests.support.messages import mentions
 
 from ..cluster.test_content import EQUAL_RECORDS, build_compared_members
 

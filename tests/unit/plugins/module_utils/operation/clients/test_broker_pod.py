@@ -14,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     ProbeUnusable,
 )
 
-from tests.documented import RST
+from tests.support.documented import RST
 
 MANIFEST = RST.parents[2] / "tests/real/support/own_broker/manifest.yml"
 PASSWORD_VARIABLE = "ROBUST_MQ_SERVER_MQTT_RUNTIME_AUTH_DEFAULT_PASSWORD"

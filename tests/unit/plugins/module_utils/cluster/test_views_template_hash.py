@@ -1,0 +1,100 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A stored hash of a pod template stays valid when the control plane goes from Kubernetes 1.33 to 1.34."""
+
+from __future__ import annotations
+
+import copy
+import hashlib
+import json
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import history, names, views
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import peers, sleep
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.stage import StagedTemplate
+
+from ..contract import CONTRACT_SET
+from ..membership.state_builders import build_step_state, describe
+
+TEMPLATE_1_34 = CONTRACT_SET["spec"]["template"]
+
+
+def convert_to_1_33(template):
+    return {**template, "metadata": {**template.get("metadata", {}), "creationTimestamp": None}}
+
+
+def hash_like_earlier_release(template):
+    return hashlib.sha256(json.dumps(template, sort_keys=True).encode()).hexdigest()[:16]
+
+
+def build_statefulset(template, **annotations):
+    result = copy.deepcopy(CONTRACT_SET)
+    result["spec"]["template"] = copy.deepcopy(template)
+    result["metadata"] |= {
+        "uid": "u",
+        "annotations": {names.KEY_PREFIX + k: v for k, v in annotations.items()},
+    }
+    return result
+
+
+STORED_HASHES = [
+    hash_like_earlier_release(convert_to_1_33(TEMPLATE_1_34)),
+    hash_like_earlier_release(TEMPLATE_1_34),
+]
+
+
+def test_pod_template_hash_is_the_same_on_kubernetes_1_33_and_1_34():
+    assert (
+        views.hash_pod_template(convert_to_1_33(TEMPLATE_1_34))
+        == views.hash_pod_template(TEMPLATE_1_34)
+        == hash_like_earlier_release(TEMPLATE_1_34)
+    )
+
+
+@pytest.mark.parametrize("stored", STORED_HASHES)
+@pytest.mark.parametrize("served", [convert_to_1_33(TEMPLATE_1_34), TEMPLATE_1_34], ids=["1.33", "1.34"])
+def test_staged_template_is_recognised_by_a_hash_from_either_kubernetes_version(stored, served):
+    live = build_statefulset(served, staged=stored, state="paused")
+    view = views.parse_statefulset(live, PROFILES["contract"])
+    assert view.annotations[names.STAGED_ANNOTATION] == view.template_hash
+    assert not StagedTemplate(live, live, {}).changed
+    assert history.has_unfinished_rollout(live)
+    assert not history.has_unfinished_rollout(
+        build_statefulset(served, staged=stored, finished=view.template_hash, state="paused")
+    )
+
+
+@pytest.mark.parametrize("stored", STORED_HASHES)
+def test_changed_template_does_not_match_the_staged_hash(stored):
+    live = build_statefulset(TEMPLATE_1_34, staged=stored)
+    live["spec"]["template"]["spec"]["containers"][0]["image"] = "another:1"
+    view = views.parse_statefulset(live, PROFILES["contract"])
+    assert view.annotations[names.STAGED_ANNOTATION] != view.template_hash
+    assert StagedTemplate(live, live, {}).changed
+
+
+def test_a_cluster_that_hibernated_on_1_33_wakes():
+    stored = hash_like_earlier_release(convert_to_1_33(build_step_state().statefulset["spec"]["template"]))
+    record = state_annotations.HibernationRecord(
+        1, 2, stored, ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": 5000}] * 3
+    )
+    assert "foreign_change" not in describe(
+        sleep.choose_action_to_wake_cluster(
+            build_step_state(
+                sts_annotations={
+                    names.HIBERNATION_ANNOTATION: state_annotations.serialize_record_for_annotation(record)
+                }
+            ),
+            (),
+        )
+    )
+
+
+def test_scaling_that_began_on_1_33_continues():
+    state = build_step_state()
+    assert peers.is_template_unchanged(
+        state, hash_like_earlier_release(convert_to_1_33(state.statefulset["spec"]["template"]))
+    )
+    assert not peers.is_template_unchanged(state, STORED_HASHES[0])
