@@ -25,10 +25,11 @@ find_leader() {
   [[ $leader ]] && read_status "$leader" >/dev/null
 }
 
-# Runs a command for each record that the leader lists. Arguments: SERVICE/METHOD and the command.
+# Runs a command for each record that the leader lists. Arguments: SERVICE/METHOD, the command, and the
+# request's bytes.
 list_records() {
   local timeout_seconds=240
-  for_each_record "$2" < <(print_frame | post "meta.service.$1" "$leader" | to_hex)
+  for_each_record "$2" < <(print_frame "${@:3}" | post "meta.service.$1" "$leader" | to_hex)
 }
 
 # Sets "number" to the low 40 bits of the 64-bit number at this byte of the record.

@@ -49,6 +49,8 @@ until is_port_open "$mqtt_port"; do
 done
 list_from_leader data_0 ListSession add_session
 list_from_leader metadata_0 ListSubscribe add_subscription
+# Kubernetes shows a probe's output only if the probe fails, so this goes to the server's log.
+((skipped)) && echo "subscriptions: skipped $skipped record(s) of 1 MiB or more" 2>/dev/null >>/proc/1/fd/1
 
 # The server matches each subscription against every topic. If that takes long, clients get in meanwhile.
 read -r -t 20 < <(exec 2>/dev/null && send_batches && echo)

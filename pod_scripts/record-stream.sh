@@ -19,14 +19,29 @@ fill_buffer() {
   done
 }
 
+# Drops this many bytes, without keeping them in memory.
+discard_bytes() {
+  local missing
+  printf -v _ %s%n "$buffer" missing
+  for ((missing = $1 - missing / 3; missing > 0; missing -= 256)); do
+    read -r -N 769 buffer || [[ $buffer ]] || return
+  done
+  buffer=${buffer%$'\n'} && buffer=${buffer:768+3*missing}
+}
+
 # Reads what to_hex prints, and runs the command for each record. Its arguments are the record, and the record
 # with its protobuf length in front. "size" is the length of the entire field.
-# Fails unless the reply ends with the status OK.
+# Fails unless the reply ends with the status OK. A record of 1 MiB or more is counted in "skipped" instead.
 for_each_record() {
   local buffer size field
   while fill_buffer 5; do
     size=$((16#${buffer:4:2}${buffer:7:2}${buffer:10:2}${buffer:13:2}))
-    ((size < 1048576)) && fill_buffer $((size + 5)) || return
+    if ((size >= 1048576)); then
+      [[ ${buffer:1:2} = 00 ]] && discard_bytes $((size + 5)) || return
+      ((++skipped))
+      continue
+    fi
+    fill_buffer $((size + 5)) || return
     if [[ ${buffer:1:2} = 80 ]]; then
       [[ $buffer = *" 73 74 61 74 75 73 3a 30"* ]] # "status:0"
       return

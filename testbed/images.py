@@ -124,7 +124,7 @@ def read_host_binaries(*programs: str) -> dict[str, bytes]:
 
 def read_shell_files() -> dict[str, bytes]:
     """Return a part of what the published RobustMQ image has from Debian, keyed by path in the image."""
-    names = ("curl", "dd", "grep", "ln", "mkdir", "mkfifo", "mv", "od", "rm", "sleep", "stat")
+    names = ("curl", "dd", "grep", "ln", "mkdir", "mkfifo", "mv", "od", "rm", "sleep", "stat", "sync")
     programs = [str(shutil.which(name, path="/usr/bin:/bin")) for name in names]
     return read_host_binaries("/bin/sh", "/bin/bash", *programs)
 

@@ -21,7 +21,7 @@ NEEDS_REAL_SERVER = f"{NODES}/test_broker.py"
 # A package of plugins/module_utils, and its tests. A plain name is a folder of tests/integration.
 TESTS_BY_PACKAGE = {
     "backup": ("backup", "broker"),
-    "broker": ("broker",),
+    "broker": ("broker", f"{NODES}/test_dead_broker.py"),
     "cluster": ("health", CORE),
     "copies": ("backup", "replace", "restore"),
     "deploy": ("deploy", "broker", "log_hold"),

@@ -129,6 +129,7 @@ broker_signing_key_file: >-
   {{ [pc_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')
   else omit }}
 broker_discard_messages: "{{ pc_discard_messages | default('') | robustmq.placement_center.structured(omit) }}"
+broker_node_off: "{{ pc_node_off | default('') | robustmq.placement_center.given(omit) }}"
 
 config_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 config_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"

@@ -354,8 +354,8 @@ RULES: t.Mapping[str, Rule] = {
         " node that still works, use the ``robustmq.placement_center.drain`` playbook."
     ),
     "not_its_node": Rule(
-        "Set ``pc_node_off`` to the node that the ``status`` playbook shows for the member. If that node was"
-        " deleted, unset ``pc_node_off``."
+        "Set ``pc_node_off`` to the node that the ``status`` playbook shows for the member or the broker. If"
+        " that node was deleted, unset ``pc_node_off``."
     ),
     "node_open": Rule("Cordon the node first, or set ``pc_cordon=true`` to have the playbook cordon it."),
     "node_without_member": Rule("No action is needed, because no member runs on these nodes."),
@@ -991,7 +991,7 @@ RULES: t.Mapping[str, Rule] = {
     "identity_unknown": Rule(
         "Report this as a bug, and include the file that the message names. No member was stopped."
     ),
-    "claim_mounted": Rule("Stop the pod that still mounts the PVC."),
+    "claim_mounted": Rule("Delete the pod that names the PVC, even if that pod has finished."),
     "volume_attached": Rule(
         "Wait for the volume to be detached. If it stays attached, check the CSI driver and the node."
     ),

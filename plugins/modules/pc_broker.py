@@ -96,10 +96,18 @@ options:
   discard_messages:
     description: >-
       The brokers that the action C(remove) removes, such as C(broker-102), or the members' pods for
-      C(move_topics). Their messages are lost. With C(deploy), C(broker-101) accepts a lost volume.
+      C(move_topics). Their messages are lost. With C(deploy), C(broker-101) accepts a volume that is
+      lost, or that no node can mount.
     type: list
     elements: str
     default: []
+  node_off:
+    description: >-
+      The name of the broker's node, as confirmation that the node is powered off. The node is marked as out
+      of service, and the broker starts on another node with its current settings.
+    type: str
+    default: ""
+    version_added: "0.5.0"
 """
 
 EXAMPLES = r"""
@@ -168,6 +176,7 @@ SPEC: dict[str, t.Any] = {
     "allow_unknown_version": {"type": "bool", "default": False},
     "signing_key_file": {"type": "path"},
     "discard_messages": {"type": "list", "elements": "str", "default": []},
+    "node_off": {"type": "str", "default": ""},
     "progress_file": {"type": "path"},
     **STEP_TIMEOUT_SPEC,
     **LABELS_SPEC,

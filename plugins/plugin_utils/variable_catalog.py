@@ -66,7 +66,11 @@ class VariableCatalog:
         """Return the variables that are set, and that the play in this file reads."""
         words = set(CLUSTER_SELECTORS)
         if playbook := find_started_playbook([str(play_file)]).name:
-            skipped = _list_skipped_files(evaluator, "pc_broker_action") if playbook == "broker" else ()
+            skipped = (
+                _list_skipped_files(evaluator, "pc_broker_action", "pc_node_off")
+                if playbook == "broker"
+                else ()
+            )
             words = self._list_playbook_words(playbook, skipped)
         elif "pc_shared_connection" in evaluator.names:  # a user's own play has loaded names.yml
             words = set(self.known)
@@ -78,7 +82,7 @@ class VariableCatalog:
         :param is_validated: Ansible will validate the role's arguments, and thereby read all of them.
         """
         is_selective = role == "broker" and not is_validated
-        skipped = _list_skipped_files(evaluator, "broker_action") if is_selective else ()
+        skipped = _list_skipped_files(evaluator, "broker_action", "broker_node_off") if is_selective else ()
         names = filter(self._is_input, unused_variables.list_role_words(role, skipped) & evaluator.names)
         return evaluator.add_referenced(names, lambda name: name in OPTION_SETS or self._is_input(name))
 
@@ -90,8 +94,10 @@ class VariableCatalog:
         return self.find_role_variable_spec(name) is not None
 
 
-def _list_skipped_files(evaluator: Evaluator, action_variable: str) -> tuple[pathlib.Path, ...]:
+def _list_skipped_files(
+    evaluator: Evaluator, action_variable: str, node_variable: str
+) -> tuple[pathlib.Path, ...]:
     """Return the task files that the broker role does not include for its action."""
-    values, _failures = evaluator.evaluate([action_variable])
-    action = str(values.get(action_variable) or "").strip().lower()
-    return () if action in ("", "deploy") else (ROLES / "broker/tasks/deploy.yml",)
+    values, _failures = evaluator.evaluate([action_variable, node_variable])
+    action, node = (str(values.get(name) or "").strip().lower() for name in (action_variable, node_variable))
+    return () if action in ("", "deploy") and not node else (ROLES / "broker/tasks/deploy.yml",)

@@ -19,7 +19,7 @@ import time
 import typing as t
 
 from testbed.switches import dns_cache
-from tests.integration.support.cluster import NAME, Object
+from tests.integration.support.cluster import NAME, Object, kubectl
 from tests.integration.support.playbooks import releases
 from tests.integration.support.services.slow_storage import slow_storage_class
 from tests.real.support.broker import POD, ManagedBroker
@@ -30,7 +30,7 @@ from tools.bench import clients, deploy
 from tools.bench.outages import DELIVERY_TIMEOUT_SECONDS
 from tools.bench.report import check_at_most, check_strictly, report_result
 from tools.bench.script_cost import measure_cost
-from tools.bench.unattended_events import EVENTS, POD_LABEL, SHORT_EVENTS
+from tools.bench.unattended_events import DETACH_SECONDS, ENTRY_NODE, EVENTS, MOMENTS, POD_LABEL, SHORT_EVENTS
 from tools.environment import ROOT
 
 PARTS = ("cost", *EVENTS, "random")
@@ -45,7 +45,9 @@ def deploy_cluster(stack: contextlib.ExitStack, options: argparse.Namespace) -> 
     """Return a cluster with a broker, which ``stack`` deletes."""
     server = clients.import_server() if os.environ.get("SERVER") else REFERENCE_SERVER
     cluster = RealCluster.for_server(server, f"bench-unattended-{time.strftime('%H%M%S')}")
-    variables = stack.enter_context(slow_storage_class(cluster, reach="all", detachDelay="50s"))
+    variables = stack.enter_context(
+        slow_storage_class(cluster, reach="all", detachDelay=f"{DETACH_SECONDS}s")
+    )
     variables |= {"pc_storage_size": "1Gi", "pc_labels": {POD_LABEL: cluster.namespace}}
     stack.callback(deploy.delete_namespace, cluster.namespace)
     stack.callback(cluster.save_diagnostics, ROOT / "tests/output" / cluster.namespace)
@@ -64,7 +66,7 @@ def deploy_cluster(stack: contextlib.ExitStack, options: argparse.Namespace) -> 
 
 def build_sensors(cluster: RealCluster) -> Sensors:
     """Return a workload that connects through the broker's node port."""
-    node = cluster.get("pod", POD)["status"]["hostIP"]
+    node = kubectl("get", "node", ENTRY_NODE, "-o=jsonpath={.status.addresses[0].address}")
     port = cluster.get("service", "broker")["spec"]["ports"][0]["nodePort"]
     return Sensors(node, ManagedBroker(cluster).superuser, SENSOR_COUNT, port=port)
 
@@ -72,7 +74,7 @@ def build_sensors(cluster: RealCluster) -> Sensors:
 def measure_event(cluster: RealCluster, sensors: Sensors, name: str) -> bool:
     """Run an event, print what the clients saw, and return whether that meets the target."""
     event, start = EVENTS[name], time.monotonic()
-    event.run(cluster)
+    is_met = event.run(cluster) is not False
     ready_at = time.monotonic()
     leaders = sorted(group["leader"] for group in cluster.wait_until_healthy()["groups"])
     figures = sensors.measure(DELIVERY_TIMEOUT_SECONDS)
@@ -83,10 +85,18 @@ def measure_event(cluster: RealCluster, sensors: Sensors, name: str) -> bool:
         return report_result(text, gap, check_strictly(not figures.failures))
     times = [each for reading in list(sensors.log.readings.values()) for each in reading.delivered_at]
     seconds = min((each for each in times if each >= ready_at), default=time.monotonic()) - ready_at
-    return report_result(
+    lost_at = [
+        each.acknowledged_at
+        for each in list(sensors.log.readings.values())
+        if each.acknowledged_at and start <= each.sent_at <= ready_at and not each.delivered_at
+    ]
+    is_loss_allowed = (
+        lost_at and len(lost_at) == figures.missing and max(lost_at) - min(lost_at) < event.max_lost_seconds
+    )
+    return is_met & report_result(
         f"{text}; deliveries resumed {seconds:.1f} s after Ready",
         check_at_most(seconds, MAX_RESUME_SECONDS),
-        check_strictly(not figures.missing + figures.wrong_topic),
+        check_strictly(bool(is_loss_allowed or not figures.missing) and not figures.wrong_topic),
     )
 
 
@@ -125,6 +135,7 @@ def main(arguments: t.Sequence[str]) -> int:
     parser.add_argument("--minutes", type=int, default=30, help="duration of the random events")
     parser.add_argument("--seed", type=int, default=1, help="order of the random events")
     options = parser.parse_args(arguments)
+    MOMENTS.seed(options.seed)
     if options.plain and (len(options.parts) > 1 or options.parts[0] not in EVENTS):
         parser.error("--plain needs --parts with one event, because an event can damage that cluster")
     with contextlib.ExitStack() as stack:

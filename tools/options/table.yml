@@ -1126,15 +1126,20 @@ variables:
       version_added: 0.2.0
       differences:
         - roles: [broker]
-          description: The brokers that the action C(remove) removes, such as C(broker-102). Their messages are lost.
+          description: The brokers that the action C(remove) removes, such as C(broker-102). Their messages are lost. Otherwise,
+            C(broker-101) accepts the loss of the broker's volume.
           version_added: null
         - roles: [statefulset]
           description: Pods that have started on an empty volume, and whose earlier messages may be discarded.
           version_added: 0.3.0
     pc_node_off:
-      roles: [replace_member]
+      roles: [broker, replace_member]
       type: str
       description: The name of the member's node, as confirmation that the node is powered off. The node is then marked as out of service.
+      differences:
+        - roles: [broker]
+          description: The name of the broker's node, as confirmation that the node is powered off. The broker then starts on another node.
+          version_added: 0.5.0
     pc_fill:
       roles: [replace_member]
       type: str

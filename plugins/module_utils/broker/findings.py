@@ -12,17 +12,23 @@ from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..deploy import message_placement
 from ..deploy.probes import has_script_probes
-from ..errors import Refused
-from ..server import access_rules, engine_role
+from ..errors import PcError, Refused
+from ..server import access_rules, engine_role, pod_scripts
 from ..server.mqtt_calls import MqttClient
 from ..server.mqtt_records import PUBLISHED_LOGIN
-from ..server.pod_scripts import ENGINE_ROLE
+from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOST_WRITES
 from ..server.profiles import Profile, find_server_container
-from ..server.shards import has_message_storage
+from ..server.protocol import MalformedReply
+from ..server.shards import format_topics, has_message_storage
 from . import placement_findings
 from .config import list_missing_defaults
 from .members import Members
+from .offsets import sample_topics_past_end
 from .topics import list_shards
+
+RESTART_HINT = (
+    "Run the ``broker`` playbook with ``pc_broker_action=restart``, which disconnects all MQTT clients."
+)
 
 
 def check_published_password(mqtt: MqttClient) -> list[Reason]:
@@ -75,6 +81,36 @@ def check_managed_broker(broker: Broker, members: Object, profile: Profile) -> l
     problem = next((text for text, applies in problems.items() if applies), "")
     text = f"The broker in pod {broker_names.get_pod_name(broker.name)} {problem}."
     return [Reason("broker_outdated", text)] if problem and replicas else []
+
+
+def check_offsets(members: Members, broker: Broker) -> Reason | None:
+    """Return a problem if a sampled subscriber skips new messages, or ``unknown_fact`` if a read fails."""
+    try:
+        topics = sample_topics_past_end(members, broker.name)
+    except (PcError, MalformedReply) as error:
+        text = f"Cannot check whether subscribers skip new messages. {error}"
+        return Reason(
+            "unknown_fact", text, hint="This check needs the Role in docs/permissions/port-forward.yml."
+        )
+    text = (
+        "Subscribers skip new MQTT messages, because the broker's volume has lost writes and stored offsets"
+        f" are past the end of these topics: {format_topics(topics)}."
+    )
+    return Reason("clients_stalled", text, hint=RESTART_HINT) if topics else None
+
+
+def check_power_loss_protection(members: Members, broker: Broker) -> list[Reason]:
+    """Return a warning if a restart would add the script against lost writes. It needs the probes' Bash."""
+    names, image = pod_scripts.list_names(broker.container), broker.container["image"]
+    if LOST_WRITES in names or LOAD_SUBSCRIPTIONS not in names:
+        return []
+    text = (
+        "If the broker's node loses power, about 30 seconds of acknowledged messages are lost, and"
+        " subscribers then skip as many new messages. One restart of the broker adds the protection against"
+        " that."
+    )
+    is_offered = members.image_facts.can_offer(image, LOST_WRITES)
+    return [Reason("restarts_unprotected", text, hint=RESTART_HINT)] if is_offered else []
 
 
 def check_new_defaults(member_container: Object, broker: Broker, config: str) -> list[Reason]:

@@ -20,6 +20,7 @@ from ..cluster.managed_broker import (
     Broker,
     find_managed_broker,
     patch_statefulset,
+    read_broker,
     request_restart,
 )
 from ..cluster.server_exit import MEMORY_HINT
@@ -31,7 +32,7 @@ from ..operation.pod_termination import wait_until_pods_are_gone
 from ..operation.run_context import RunContext, run_with_lease
 from ..server import pod_scripts
 from ..server.listeners import list_cache_script_arguments
-from ..server.pod_scripts import MESSAGE_RETENTION, VOLUME_GUARD
+from ..server.pod_scripts import LOST_WRITES, MESSAGE_RETENTION, VOLUME_GUARD
 from ..server.protocol import GrpcCall
 from ..trial.image_check import explain_unusable_image, find_working_image
 from ..volumes import broker_pvc_act
@@ -61,11 +62,18 @@ def stop(kube: Kube, broker: Broker, waiter: Waiter, replaces_data: bool = False
     """Stop the broker until ``start`` is called.
 
     :param replaces_data: the broker or the members will get other volumes.
+    :raises Refused: the pod is on a silent node, so it could not stop.
     """
+    pod.raise_if_node_is_silent(kube, broker)
     if replaces_data:
-        patch_statefulset(kube, broker, {OFFSETS_ANNOTATION: ""}, {})
+        request_offset_check(kube, broker)
     request_restart(kube, broker, replicas=0)
     wait_until_pods_are_gone(kube, broker.statefulset, waiter)
+
+
+def request_offset_check(kube: Kube, broker: Broker) -> None:
+    """Have the next start by a playbook compare all consumer offsets with the broker's volume."""
+    patch_statefulset(kube, broker, {OFFSETS_ANNOTATION: ""}, {})
 
 
 def prepare_start(
@@ -76,6 +84,7 @@ def prepare_start(
     :param volume_plan: without one, the broker must still have its volume.
     :raises Refused: a check or a read has failed.
     """
+    pod.raise_if_node_is_silent(run.kube, read_broker(run.kube, run.ctx.namespace, broker.name))
     volume.raise_if_terminating(run.ctx, broker.name)
     if volume_plan is None:
         volume.raise_if_lost(run.ctx, broker)
@@ -94,12 +103,13 @@ def start(run: RunContext, members: Members, prepared: PreparedStart) -> None:
     :raises Refused: the broker does not start. If its settings were new, it has its last working ones again.
     """
     broker, failure = pod.require_broker(run, prepared.name), None
-    with _report_outage_on_error():
+    with _report_outage_on_error(), scale_up_on_error(run, members, prepared):
         saved = run.waiter.retry(lambda: last_working.read(run.ctx, broker))
         files = run.waiter.retry(lambda: last_working.read_files(run.ctx, broker))
         fallback = None if saved == (files, broker.template) else saved
         stop(run.kube, broker, run.waiter)
         _rewind(run, members, prepared.rewinds)
+        prepared.volume_plan.delete_unusable_pvc(run)
         if prepared.volume_plan.deletes_topics:
             unregister_with_topics(members, {BROKER_ID})
         if prepared.volume_plan.is_empty:
@@ -137,14 +147,21 @@ def finish_start(run: RunContext, members: Members, name: str) -> None:
     patch_statefulset(run.kube, broker, {**annotations, **size, broker_names.REBIND_ANNOTATION: None}, {})
 
 
-def restart(run: RunContext, members: Members, broker: Broker) -> None:
-    """Restart or start the broker with its current settings."""
+def restart(
+    run: RunContext, members: Members, broker: Broker, volume_plan: volume.VolumePlan | None = None
+) -> None:
+    """Restart or start the broker with its current settings.
+
+    :param volume_plan: without one, the broker must still have its volume.
+    """
     with contextlib.nullcontext() if broker.is_ready else _report_outage_on_error():
-        prepared = prepare_start(run, members, broker)
+        prepared = prepare_start(run, members, broker, volume_plan)
         config = message_placement.read_broker_config(run.ctx, broker.name)
         is_wanted = message_placement.is_wanted(members.spec.profile, members.statefulset, config)
         # A restored backup can be older than the cluster's switch.
         placement.plan_placement(members, is_wanted).carry_out(run, members)
+        if volume_plan:
+            volume_plan.carry_out(run.ctx)
     start(run, members, prepared)
 
 
@@ -169,6 +186,19 @@ def finish_restart(ctx: ModuleContext, result: Object) -> Object:
 
 
 @contextlib.contextmanager
+def scale_up_on_error(run: RunContext, members: Members, prepared: PreparedStart) -> t.Iterator[None]:
+    """Let Kubernetes start the broker if the block fails. The restart stays due for the next run."""
+    try:
+        yield
+    except PcError:
+        with contextlib.suppress(PcError):
+            broker = read_broker(run.kube, run.ctx.namespace, prepared.name) if run.has_lease else None
+            if broker and (not broker.statefulset["spec"]["replicas"] or pod.has_closed_ports(broker)):
+                pod.scale_up(run, members, broker, prepared.scripts, admits_clients=True)
+        raise
+
+
+@contextlib.contextmanager
 def _report_outage_on_error() -> t.Iterator[None]:
     try:
         yield
@@ -182,7 +212,7 @@ def _report_outage_on_error() -> t.Iterator[None]:
 def _start_pod(
     run: RunContext, members: Members, broker: Broker, scripts: pod_scripts.Scripts, can_undo: bool
 ) -> Broker:
-    if OFFSETS_ANNOTATION in broker.annotations:
+    if broker.needs_offset_check:
         _rewind_to_own_volume(run, members, broker, scripts)
     pod.scale_up(run, members, broker, scripts, admits_clients=True)
     return pod.wait_until_ready(run, broker.name, can_undo)
@@ -217,6 +247,8 @@ def _choose_scripts(ctx: ModuleContext, members: Members, broker: Broker) -> pod
     arguments = {
         VOLUME_GUARD: (profile.data_dir, permit),
         MESSAGE_RETENTION: list_cache_script_arguments(profile),
+        # This one is last, because it runs the rest of the command twice.
+        LOST_WRITES: (*list_cache_script_arguments(profile), profile.data_dir),
     }
     return {
         name: pod_scripts.build_words(name, *words)
@@ -231,7 +263,8 @@ def _rewind_to_own_volume(
     """Correct the offsets of the broker's shards, whose ends only a running broker can report."""
     if members.mqtt.list_subscriptions():
         run.log("starting the broker without clients, to compare its volume with the consumer offsets")
-        pod.scale_up(run, members, broker, scripts, admits_clients=False)
+        others = {name: words for name, words in scripts.items() if name != LOST_WRITES}
+        pod.scale_up(run, members, broker, others, admits_clients=False)
         running, rewinds = pod.wait_until_ready(run, broker.name), []
         try:
             rewinds = plan_rewinds(run, members, {BROKER_ID: broker_names.get_pod_name(broker.name)})

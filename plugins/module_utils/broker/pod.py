@@ -8,19 +8,21 @@ import contextlib
 import copy
 import time
 
-from ..cluster import broker_names, sizing, views
+from ..cluster import broker_names, broker_outage, sizing, views
 from ..cluster.broker_names import CONTAINER, RESTART_ANNOTATION
 from ..cluster.managed_broker import (
     Broker,
     patch_statefulset,
     read_broker,
 )
+from ..cluster.related_objects import add_autoscaler_status
 from ..cluster.server_exit import LOG_IN_STATUS, MEMORY_HINT, explain_exit
 from ..deploy.message_placement import read_broker_config
 from ..errors import Conflict, Refused, end_sentence
 from ..k8s.client import Kube
 from ..k8s.event_messages import format_relevant_event
 from ..k8s.lookups import list_object_events
+from ..nodes.placeholders import AUTOSCALER_REACTION_SECONDS
 from ..operation import helper_pods
 from ..operation.pending_pods import choose_pending_timeout
 from ..operation.run_context import RunContext
@@ -90,6 +92,8 @@ def wait_until_ready(run: RunContext, name: str, can_undo: bool = False) -> Brok
         if broker.is_volume_empty:
             raise_if_lost(run.ctx, broker)
         cause = _replace_or_explain_pod(kube, broker)
+        if cause:
+            raise_if_node_is_silent(kube, broker)
         if can_undo and not cause and not _is_stable(run, broker):
             cause = "it did not stay Ready"
         if not cause:
@@ -98,7 +102,10 @@ def wait_until_ready(run: RunContext, name: str, can_undo: bool = False) -> Brok
         limit_seconds = max(STUCK_TIMEOUT_SECONDS, choose_pending_timeout(cause))
         if can_undo:
             limit_seconds = UNDO_SECONDS_BY_CODE.get(cause.partition(":")[0], limit_seconds)
-        if time.monotonic() - started_at > limit_seconds:
+        waited_seconds = time.monotonic() - started_at
+        if waited_seconds > AUTOSCALER_REACTION_SECONDS and not can_undo:
+            _raise_if_volume_is_unusable(kube, broker)
+        if waited_seconds > limit_seconds:
             break
     raise StartFailed(
         "clients_stalled",
@@ -107,6 +114,31 @@ def wait_until_ready(run: RunContext, name: str, can_undo: bool = False) -> Brok
         if "OOMKilled" in cause
         else f"Find the cause with ``kubectl logs {pod_name} -n {namespace}``, and correct it.",
     )
+
+
+def has_closed_ports(broker: Broker) -> bool:
+    """Return whether the pod template is that of a start without clients."""
+    return bool(
+        broker.container.get("readinessProbe", {}).get("tcpSocket", {}).get("port")
+        == listeners.MQTT.closed_port
+    )
+
+
+def raise_if_node_is_silent(kube: Kube, broker: Broker | None) -> None:
+    """Raise Refused if the broker's pod can neither run nor stop."""
+    if broker and (reason := broker_outage.check_node(kube, broker)):
+        raise reason.to_error()
+
+
+def _raise_if_volume_is_unusable(kube: Kube, broker: Broker) -> None:
+    """Raise Refused if the Pending pod cannot get its volume, and no autoscaler is adding a node."""
+    if broker.pod is None or broker.pod["status"].get("phase") != "Pending":
+        return
+    pod = add_autoscaler_status(
+        kube, broker.pod["metadata"]["namespace"], views.parse_pod(broker.pod, CONTAINER)
+    )
+    if (pod.node or pod.problem_code) and (reason := broker_outage.explain_unusable_volume(kube, broker)):
+        raise reason.to_error()
 
 
 def _is_stable(run: RunContext, broker: Broker) -> bool:

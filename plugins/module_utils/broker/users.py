@@ -4,12 +4,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import secrets
 
 from ..aliases import Object
+from ..cluster.managed_broker import find_managed_broker
 from ..context import ModuleContext
 from ..deploy.admin_credentials import decode_secret_value
-from ..errors import Refused, report_changed_on_error
+from ..errors import PcError, Refused, report_changed_on_error
 from ..operation.run_context import RunContext
 from ..server.mqtt_calls import MqttClient
 from ..server.mqtt_records import TENANT, User, hash_password
@@ -17,15 +19,35 @@ from .bulk_writes import write_all
 from .login import read_superuser_names
 from .members import read_members
 from .user_declarations import DeclaredUser, build_error, parse_declaration, validate_text
-from .user_plan import plan_users
+from .user_plan import UserPlan, plan_users
 
 
 def apply_users(ctx: ModuleContext) -> Object:
     """Store the declared users, and return the module's result."""
+    try:
+        return _apply_users(ctx)
+    except PcError as error:
+        if error.partial_result.get("changed") or not _is_broker_down(ctx):
+            raise
+        ctx.warnings.append(
+            f"{error.reason}: The declared MQTT users were not stored, so that the broker can be repaired"
+            f" first. {error.full_message}"
+        )
+    return _build_result(ctx, UserPlan([], [], [], []))
+
+
+def _is_broker_down(ctx: ModuleContext) -> bool:
+    with contextlib.suppress(PcError):
+        broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+        return broker is not None and broker.has_run and not (broker.is_ready and broker.has_subscriptions)
+    return False
+
+
+def _apply_users(ctx: ModuleContext) -> Object:
     declaration = parse_declaration(ctx.params["users"])
     with RunContext(ctx, "broker") as run:
         run.raise_if_restore_unfinished()
-        members = read_members(ctx)
+        members = read_members(ctx, must_be_healthy=False)
         passwords = _read_passwords(ctx, declaration.users)
         stored = {user.name: user for user in members.mqtt.list_users() if user.tenant == TENANT}
         plan = plan_users(passwords, stored, read_superuser_names(members), declaration.remove_undeclared)
@@ -38,10 +60,17 @@ def apply_users(ctx: ModuleContext) -> Object:
             )
 
         lines, raft_group = plan.describe(), members.spec.profile.kv_raft_group
+        if lines:
+            members = read_members(ctx)  # a member that is down could miss too many writes
         if run.announce_plan(lines):
             with report_changed_on_error(changed=True):
                 write_all(members, run.waiter, raft_group, store, plan.created + plan.updated)
                 write_all(members, run.waiter, raft_group, MqttClient.delete_user, plan.removed)
+    return _build_result(ctx, plan)
+
+
+def _build_result(ctx: ModuleContext, plan: UserPlan) -> Object:
+    lines = plan.describe()
     return {
         "changed": bool(lines),
         "state": "planned" if ctx.check_mode else "done",

@@ -5,23 +5,37 @@
 from __future__ import annotations
 
 import contextlib
+import time
 import typing as t
 from dataclasses import replace
 
+from ..aliases import Object
 from ..cluster import names
 from ..cluster.broker_names import BROKER_ID, BROKER_LABEL, PERMIT_FILE, get_pvc_name, is_managed
+from ..cluster.broker_outage import explain_unusable_volume
 from ..cluster.managed_broker import Broker, read_pvc
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..deploy.storage import leftover_volumes
-from ..errors import Forbidden, Refused
-from ..k8s.storage.volumes import ClaimRef, reserve_volume_again
+from ..errors import Forbidden, Refused, retry_on_conflict
+from ..k8s.storage.volume_specs import build_reclaim_policy_patch
+from ..k8s.storage.volumes import (
+    ClaimRef,
+    make_claim_ref_matcher,
+    patch_pv_after_owner_check,
+    reserve_volume_again,
+)
+from ..operation.run_context import RunContext
 from ..server.shards import format_topics
-from ..volumes import used_together
+from ..volumes import pvc_writes, used_together
 from ..volumes.broker_pvc import report_loss
 from ..volumes.broker_pvc_act import plan_pvc_for_volume
+from ..volumes.kept import build_replacement_annotation
+from ..wait import describe_wait
 from .members import Members
 from .topics import list_topics_stored_only_on
+
+POLL_SECONDS = 0.5
 
 
 class VolumePlan(t.NamedTuple):
@@ -32,6 +46,7 @@ class VolumePlan(t.NamedTuple):
     is_empty: bool = False
     # The server resets a shard at every start unless it has created that shard on this volume.
     deletes_topics: bool = False
+    unusable_pvc: Object | None = None  # the PVC of a volume that no node can mount
 
     def describe(self) -> list[str]:
         """Return the plan lines."""
@@ -39,7 +54,8 @@ class VolumePlan(t.NamedTuple):
         if self.earlier_volume:
             return [f"bind PVC {pvc} to its earlier PersistentVolume {self.earlier_volume}"]
         if self.deletes_topics:
-            return [f"delete the broker's topics with their messages, and start it on PVC {pvc}"]
+            place = f"a new PVC {pvc}" if self.unusable_pvc else f"PVC {pvc}"
+            return [f"delete the broker's topics with their messages, and start it on {place}"]
         return [f"start the broker without stored messages, on PVC {pvc}"] if self.is_empty else []
 
     def carry_out(self, ctx: ModuleContext) -> None:
@@ -56,6 +72,27 @@ class VolumePlan(t.NamedTuple):
                 )
         _set_permit(ctx, self.name, self.is_empty)
 
+    def delete_unusable_pvc(self, run: RunContext) -> None:
+        """Delete that PVC of the stopped broker, if there is one. Its volume is kept if the Role allows."""
+        if self.unusable_pvc is None:
+            return
+        kube, pvc = run.kube, ClaimRef(run.ctx.namespace, get_pvc_name(self.name))
+        now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(kube.now()))
+        patch = build_reclaim_policy_patch("Retain") | {
+            "metadata": {"annotations": build_replacement_annotation(now, pvc.namespace, pvc.name)}
+        }
+        volume = self.unusable_pvc["spec"]["volumeName"]
+        with contextlib.suppress(Forbidden):
+            retry_on_conflict(
+                lambda: patch_pv_after_owner_check(kube, volume, patch, make_claim_ref_matcher(pvc))
+            )
+        pvc_writes.delete_pvc(kube, self.unusable_pvc)
+        for _attempt in run.waiter.poll(POLL_SECONDS):
+            describe_wait(f"PVC {pvc.name} is still being deleted.")
+            if read_pvc(kube, pvc.namespace, self.name) is None:
+                return
+        raise Refused("claim_terminating", f"Kubernetes has not deleted PVC {pvc.name}.")
+
 
 def plan_volume(ctx: ModuleContext, members: Members, name: str, broker: Broker | None) -> VolumePlan:
     """Return the volume for a new or existing broker.
@@ -64,6 +101,13 @@ def plan_volume(ctx: ModuleContext, members: Members, name: str, broker: Broker 
     """
     pvc = read_pvc(ctx.kube, ctx.namespace, name)
     loss = broker.explain_lost_volume(pvc) if broker else ""
+    if pvc and broker and not loss and _is_discarded(ctx) and not broker.is_ready:
+        if explain_unusable_volume(ctx.kube, broker):
+            pvc_writes.check_replaceable(ctx.kube, [pvc])
+            return _plan_discard(members, name, pvc)
+        ctx.warnings.append(
+            f"pc_discard_messages has no effect, because the broker can still use PVC {get_pvc_name(name)}."
+        )
     if pvc and not loss and is_managed(pvc, ctx.name):
         return VolumePlan(name)
     topics = list_topics_stored_only_on(members, {BROKER_ID})
@@ -75,8 +119,8 @@ def plan_volume(ctx: ModuleContext, members: Members, name: str, broker: Broker 
     earlier = _find_earlier_volume(ctx, members, name, pvc["spec"].get("volumeName", "") if pvc else "")
     if earlier and not pvc:
         return VolumePlan(name, earlier)
-    if f"broker-{BROKER_ID}" in ctx.params.get("discard_messages", ()):
-        return VolumePlan(name, is_empty=True, deletes_topics=True)
+    if _is_discarded(ctx):
+        return _plan_discard(members, name, None)
     repair = (
         f"To return to the earlier volume, run the ``recover`` playbook with ``pc_volumes={earlier}``."
         if earlier
@@ -89,6 +133,21 @@ def plan_volume(ctx: ModuleContext, members: Members, name: str, broker: Broker 
         f"{repair} To run the broker without those messages, set ``pc_discard_messages`` to"
         f" broker-{BROKER_ID}.",
     )
+
+
+def _is_discarded(ctx: ModuleContext) -> bool:
+    return f"broker-{BROKER_ID}" in ctx.params.get("discard_messages", ())
+
+
+def _plan_discard(members: Members, name: str, unusable_pvc: Object | None) -> VolumePlan:
+    if absent := sorted(set(members.pod_by_id.values()) - set(members.mqtt.pods)):
+        raise Refused(
+            "no_answer",
+            f"Cannot discard the broker's messages while pod {absent[0]} is down, because the server deletes"
+            " topics only while all members run.",
+            "Repair the members first. The ``status`` playbook says how.",
+        )
+    return VolumePlan(name, is_empty=True, deletes_topics=True, unusable_pvc=unusable_pvc)
 
 
 def check_not_lost(ctx: ModuleContext, broker: Broker) -> list[Reason]:

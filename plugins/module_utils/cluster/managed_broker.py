@@ -67,6 +67,11 @@ class Broker:
         return pod is not None and pod.ready and not pod.terminating
 
     @property
+    def node_name(self) -> str:
+        """The pod's node; empty if there is no scheduled pod."""
+        return str(self.pod["spec"].get("nodeName", "")) if self.pod else ""
+
+    @property
     def process_id(self) -> str:
         """An ID that changes with every start of the server."""
         return str(get_container_status(self.pod or {}, CONTAINER).get("containerID", ""))
@@ -82,6 +87,11 @@ class Broker:
     def is_restart_due(self) -> bool:
         """Whether an operation has stopped the broker or has yet to restart it."""
         return broker_names.RESTART_ANNOTATION in self.annotations
+
+    @property
+    def needs_offset_check(self) -> bool:
+        """Whether a playbook must compare the consumer offsets with the volume before clients connect."""
+        return broker_names.OFFSETS_ANNOTATION in self.annotations
 
     @property
     def has_run(self) -> bool:

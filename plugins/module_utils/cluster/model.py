@@ -104,6 +104,7 @@ class Pvc:
     conditions: t.Mapping[str, str] = field(default_factory=dict)  # type -> message, for true conditions
     resize_status: str = ""  # from status.allocatedResourceStatuses
     mounts: tuple[PvcMount, ...] = ()
+    holders: tuple[str, ...] = ()  # see ``pvc_holders``; only an observation of the members sets this
     # None if the volume has not been measured yet. A Reason explains why the usage could not be read.
     usage: VolumeUsage | Reason | None = None
     event_message: str = ""  # message of the latest event about the PVC, if events were read

@@ -29,6 +29,7 @@ from .held_logs import compute_room_by_group
 from .members import find_member, find_orphaned_pods
 from .model import Member, Observation, Pod, Pvc, PvcMount, Reason, StatefulSetView, VolumeUsage
 from .policy_reader import diagnose_silent_members
+from .pvc_holders import find_holders
 from .related_objects import (
     CrashLogCache,
     NodeReader,
@@ -248,6 +249,8 @@ class Observer:
         mounts = cluster_views.find_pvc_mounts(pod_list.items, statefulset)
         raw_pvcs = get_value_unless_failed(related.pvcs.result())
         pvcs = _parse_member_pvcs(raw_pvcs or [], ordinals_by_pvc, mounts, node_reader.collect_volume_usage())
+        holders = find_holders(pod_list.items)
+        pvcs = {ordinal: replace(pvc, holders=holders.get(pvc.name, ())) for ordinal, pvc in pvcs.items()}
         if self.measure:
             pvcs = self._mark_unmeasurable_pvcs(pool, pvcs)
 

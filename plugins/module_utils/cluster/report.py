@@ -56,23 +56,38 @@ def build_health_result(observation: Observation, health: Health) -> dict[str, t
 def format_member_lines(observation: Observation, health: Health) -> list[str]:
     """Return one progress line per member. The lines omit values that change constantly, such as the age."""
     return [
-        f"{_format_member_name(member, observation)}  {_format_pod_state(member)}"
+        f"{_format_member_name(member, observation)}  {_format_pod_state(member.pod)}"
         f"{_format_raft_role(member, health)}"
         for member in observation.members
     ]
 
 
-def build_status_screen(observation: Observation, health: Health) -> list[dict[str, str]]:
-    """Return the lines of the status screen: a summary, a table of members, and findings with their hints."""
-    heading, *rows = _format_member_table(observation, health)
+class BrokerView(t.NamedTuple):
+    """What the status screen shows of the managed broker."""
+
+    pod_name: str
+    pod: Pod | None
+    is_serving: bool
+    lines: t.Sequence[str] = ()  # what clients get
+
+
+def build_status_screen(
+    observation: Observation, health: Health, broker: BrokerView | None = None
+) -> list[dict[str, str]]:
+    """Return the lines of the status screen: a summary, a table of servers, and findings with their hints."""
+    heading, *rows = _format_server_table(observation, health, broker)
+    broker_state = "good" if broker and broker.is_serving else "bad"
     lines = [
         (format_health_summary(observation, health), "good" if health.healthy else "bad"),
+        *((text, broker_state) for text in (broker.lines if broker else ())),
         (heading, "note"),
     ]
 
     unhealthy_ordinals = {reason.member for reason in health.reasons}
     for member, row in zip(observation.members, rows):
         lines.append((row, "bad" if member.ordinal in unhealthy_ordinals else "good"))
+    if broker:
+        lines.append((rows[-1], broker_state))
 
     for text in format_reasons_with_hints(health.reasons):
         is_hint = text.startswith(" ")
@@ -91,8 +106,8 @@ def build_status_screen(observation: Observation, health: Health) -> list[dict[s
     return [{"text": sanitize_line(text), "state": state} for text, state in lines]
 
 
-def _format_member_table(observation: Observation, health: Health) -> list[str]:
-    """Return a heading line followed by one line per member."""
+def _format_server_table(observation: Observation, health: Health, broker: BrokerView | None) -> list[str]:
+    """Return a heading line, one line per member, and the broker's line."""
     # If the server's raft snapshots are complete, the lag already shows whether a member has all records.
     show_content = (
         observation.content_comparisons is not None
@@ -122,9 +137,21 @@ def _format_member_table(observation: Observation, health: Health) -> list[str]:
                 ),
                 "-" if row["disk"] is None else f"{row['disk']['free_percent']:.0f}% free",
                 str(row["restarts"]),
-                _format_pod_state(member),
+                _format_pod_state(member.pod),
             ]
         )
+    if broker:
+        row = _build_pod_result(broker.pod, observation)
+        cells = {
+            "NAME": broker.pod_name,
+            "READY": "yes" if row["ready"] else "no",
+            "AGE": row["age"],
+            "VERSION": row["version"],
+            "ROLE": "Broker",
+            "RESTARTS": str(row["restarts"]),
+            "STATE": _format_pod_state(broker.pod),
+        }
+        rows.append([cells.get(column) or "-" for column in heading])
     return align_columns(rows)
 
 
@@ -298,14 +325,14 @@ def _format_member_name(member: Member, observation: Observation) -> str:
     return f"{observation.sts.name}-{member.ordinal}" if observation.sts else str(member.ordinal)
 
 
-def _format_pod_state(member: Member) -> str:
-    if member.pod is None:
+def _format_pod_state(pod: Pod | None) -> str:
+    if pod is None:
         return "pod not created yet"
-    if member.pod.terminating:
+    if pod.terminating:
         return "Terminating"
-    if member.pod.ready:
+    if pod.ready:
         return "Ready"
-    return f"{member.pod.phase}{f' ({member.pod.message})' if member.pod.message else ''}, not Ready"
+    return f"{pod.phase}{f' ({pod.message})' if pod.message else ''}, not Ready"
 
 
 def _format_raft_role(member: Member, health: Health) -> str:

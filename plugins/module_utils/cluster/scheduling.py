@@ -40,6 +40,17 @@ def is_out_of_service(node: Object | None) -> bool:
     )
 
 
+def is_kubelet_silent(node: Object) -> bool:
+    """Return whether the kubelet has stopped reporting. A running kubelet sets Ready to True or False."""
+    conditions = node["status"].get("conditions") or ()
+    return any((each["type"], each["status"]) == ("Ready", "Unknown") for each in conditions)
+
+
+def has_node_in_service(volume: Object, nodes: t.Iterable[Object]) -> bool:
+    """Return whether any node that can mount the PersistentVolume is not known to be powered off."""
+    return any(can_mount_volume(node, volume) and not is_out_of_service(node) for node in nodes)
+
+
 def _tolerates_taint(toleration: Object, taint: Object) -> bool:
     if toleration.get("effect") and toleration["effect"] != taint["effect"]:
         return False

@@ -7,6 +7,7 @@ An item that fails is recorded and does not affect the other items.
 
 from __future__ import annotations
 
+import contextlib
 import io
 import os
 import tarfile
@@ -17,10 +18,12 @@ from concurrent.futures import ThreadPoolExecutor
 
 from ..aliases import Object
 from ..cluster import evaluation, history, report
+from ..cluster.broker_outage import build_view, find_outage
+from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.observe import Observer
 from ..cluster.raft import HealthLimits
 from ..context import ModuleContext
-from ..errors import BadInput, Unreachable
+from ..errors import BadInput, PcError, Unreachable
 from ..local_files import open_atomically
 from ..untrusted import parse_json
 from . import selection
@@ -73,7 +76,10 @@ def collect_bundle_items(ctx: ModuleContext, client: CliClient, tail: int) -> Co
             or []
         )
 
-        cluster = selection.build_cluster_identity(ctx.name, statefulsets)
+        clusters = [selection.build_cluster_identity(ctx.name, statefulsets)]
+        if broker := _find_broker(ctx):
+            found = collected.collect_item("objects/broker.json", _fetch_statefulset, client, broker.name)
+            clusters.append(selection.build_cluster_identity(broker.name, found or []))
         futures = {
             kind: pool.submit(
                 collected.collect_item,
@@ -81,7 +87,7 @@ def collect_bundle_items(ctx: ModuleContext, client: CliClient, tail: int) -> Co
                 _fetch_cluster_objects,
                 client,
                 kind,
-                cluster,
+                clusters,
             )
             for kind in selection.COLLECTED_KINDS
         }
@@ -121,11 +127,13 @@ def _fetch_statefulset(client: CliClient, name: str) -> list[Object]:
     return statefulsets
 
 
-def _fetch_cluster_objects(client: CliClient, kind: str, cluster: selection.ClusterIdentity) -> list[Object]:
+def _fetch_cluster_objects(
+    client: CliClient, kind: str, clusters: list[selection.ClusterIdentity]
+) -> list[Object]:
     return [
         obj
         for obj in client.get_objects(selection.get_qualified_resource_name(kind))
-        if selection.belongs_to_cluster(kind, obj, cluster)
+        if any(selection.belongs_to_cluster(kind, obj, each) for each in clusters)
     ]
 
 
@@ -136,14 +144,26 @@ def _fetch_container_log(client: CliClient, log: selection.ContainerLog, tail: i
     return client.run_command("logs", f"pod/{log.pod}", *flags)
 
 
+def _find_broker(ctx: ModuleContext) -> Broker | None:
+    with contextlib.suppress(PcError):
+        return find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    return None
+
+
 def _build_health_report(ctx: ModuleContext) -> Object:
     observation = Observer(ctx.kube, ctx.namespace, ctx.name, ctx.profile).observe()
     limits = HealthLimits(MAX_LAG, ctx.profile.quorum_ack_stale_ms, MIN_FREE_PERCENT)
-    health = evaluation.evaluate_health(observation, limits)
+    health, view = evaluation.evaluate_health(observation, limits), None
+    if broker := _find_broker(ctx):
+        outage = find_outage(ctx.kube, broker) if observation.sts and observation.sts.replicas else None
+        health, view = (
+            evaluation.add_health_problems(health, [outage] if outage else []),
+            build_view(broker, not outage),
+        )
 
     return {
         "summary": report.format_health_summary(observation, health),
-        "screen": [line["text"] for line in report.build_status_screen(observation, health)],
+        "screen": [line["text"] for line in report.build_status_screen(observation, health, view)],
         **report.build_health_result(observation, health),
     }
 

@@ -92,7 +92,7 @@ def belongs_to_cluster(kind: str, obj: Object, cluster: ClusterIdentity) -> bool
     if kind == "Pod":
         return is_owned or matches_selector({"matchLabels": cluster.pod_labels}, labels)
 
-    has_name_prefix = meta["name"].startswith(f"{cluster.name}-")
+    has_name_prefix = f"{meta['name']}-".startswith(f"{cluster.name}-")
     return has_name_prefix and labels.get("component", cluster.name) == cluster.name
 
 

@@ -348,12 +348,13 @@ class Kube:
                 raise
         return self.apply(obj, dry_run, force=True)
 
-    def create(self, obj: dict[str, t.Any], dry_run: bool = False) -> dict[str, t.Any]:
+    def create(self, obj: Object, dry_run: bool = False, has_defaults: bool = False) -> Object:
         """Create an object that has a ``name`` or a ``generateName``, and return it.
 
+        :param has_defaults: the caller has added the common labels and pod settings.
         :raises Conflict: the object already exists.
         """
-        obj = self.inject_defaults(obj)
+        obj = obj if has_defaults else self.inject_defaults(obj)
         meta = obj["metadata"]
         path = rest.build_api_path(
             obj["kind"], meta.get("namespace", ""), query=_build_write_query_params(dry_run)
@@ -384,15 +385,23 @@ class Kube:
         )
 
     def delete(
-        self, obj: dict[str, t.Any], dry_run: bool = False, orphan: bool = False, if_unchanged: bool = False
+        self,
+        obj: dict[str, t.Any],
+        dry_run: bool = False,
+        orphan: bool = False,
+        if_unchanged: bool = False,
+        force: bool = False,
     ) -> None:
         """Delete an object, with its UID as a precondition. An object that is already gone is not an error.
 
         :param orphan: keep the object's dependents, and also make its resourceVersion a precondition.
         :param if_unchanged: also make the object's resourceVersion a precondition.
+        :param force: remove a pod without waiting for its kubelet.
         """
         meta = obj["metadata"]
         body: dict[str, t.Any] = {"preconditions": {"uid": meta["uid"]}, "propagationPolicy": "Background"}
+        if force:
+            body["gracePeriodSeconds"] = 0
         if orphan or if_unchanged:
             body["preconditions"]["resourceVersion"] = meta["resourceVersion"]
         if orphan:

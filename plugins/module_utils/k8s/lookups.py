@@ -87,10 +87,21 @@ def drop_node_size_error_if_autoscaled(kube: Kube, refusals: list[Refused]) -> l
     other_refusals = [refusal for refusal in refusals if refusal.reason != "node_too_small"]
     if len(other_refusals) == len(refusals):
         return refusals
+    return other_refusals if has_node_autoscaler(kube) else refusals
+
+
+def has_node_autoscaler(kube: Kube) -> bool:
+    """Return whether the cluster has an autoscaler that is known to create nodes of any size."""
     with contextlib.suppress(Forbidden):
-        if any(map(kube.has_api_group, NODE_AUTOSCALER_API_GROUPS)):
-            return other_refusals
-    return refusals
+        return any(map(kube.has_api_group, NODE_AUTOSCALER_API_GROUPS))
+    return False
+
+
+def try_read_volume(kube: Kube, name: str) -> Object | None:
+    """Return a PersistentVolume; None if the name is empty, or if the volume is gone or may not be read."""
+    with contextlib.suppress(Forbidden):
+        return kube.get("PersistentVolume", name) if name else None
+    return None
 
 
 def list_object_events(kube: Kube, namespace: str, uid: str) -> list[Object]:

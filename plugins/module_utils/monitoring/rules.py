@@ -209,6 +209,15 @@ def _list_data_alerts(target: Target) -> t.Iterator[Alert]:
         _unless(f"max({several}) > 0", hibernating),
         "more than one broker is registered, so clients can receive other clients' messages.",
     )
+    if target.broker_pvc:
+        ready = target.select_broker("kube_statefulset_status_replicas_ready")
+        yield Alert(
+            "BrokerDown",
+            "critical",
+            "3m",  # an old broker can need two minutes to restart
+            _unless(f"max({ready}) == 0", hibernating, _query_operation_running(target)),
+            "the broker is not Ready, so MQTT clients cannot connect.",
+        )
     stalled = f"min({target.query_status('messages_flow')}) == 0"
     yield Alert(
         "MessagesNotFlowing",

@@ -17,6 +17,7 @@ from ..cluster import names
 from ..cluster.content import find_members_with_unverified_records, find_record_differences, has_all_records
 from ..cluster.evaluation import remove_health_problems
 from ..cluster.model import Health, Member, Observation, Reason
+from ..cluster.pvc_holders import explain_holders
 from ..cluster.raft import (
     HealthLimits,
     compute_lag,
@@ -167,7 +168,7 @@ def find_replacement_blockers(
         blockers += health.reasons[:1]
 
     blockers += [
-        *_check_read_only_pvc_mounts(membership.member, observation),
+        *_check_pods_that_hold_pvc(membership.member, observation),
         *_check_voter_configuration(membership, health),
     ]
     if keeps_vote:
@@ -189,8 +190,8 @@ def is_stopped_by_fence_playbook(member: Member, observation: Observation) -> bo
     return record is not None and record.ordinal == member.ordinal
 
 
-def _check_read_only_pvc_mounts(member: Member, observation: Observation) -> t.Iterator[Reason]:
-    """Yield a reason for each other pod that mounts the member's PVC read-only.
+def _check_pods_that_hold_pvc(member: Member, observation: Observation) -> t.Iterator[Reason]:
+    """Yield a reason for each other pod that mounts the member's PVC read-only, or has finished.
 
     Such a pod cannot damage the data, but it prevents Kubernetes from deleting the PVC.
     """
@@ -201,6 +202,8 @@ def _check_read_only_pvc_mounts(member: Member, observation: Observation) -> t.I
                 f"Cannot delete the PVC of member {member.ordinal} while pod {mount.pod} mounts it read-only."
             )
             yield Reason("claim_shared", message, member.ordinal)
+    if member.pvc and (finished := set(member.pvc.holders) - {mount.pod for mount in member.pvc.mounts}):
+        yield explain_holders(member.pvc.name, sorted(finished), member.ordinal)
 
 
 def _check_voter_configuration(membership: RaftMembership, health: Health) -> t.Iterator[Reason]:

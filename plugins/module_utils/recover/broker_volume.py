@@ -99,7 +99,7 @@ class _Repair:
         """Dry-run the writes that follow the broker's stop."""
         ctx = self._ctx
         if self._pvc:
-            pvc_writes.delete_pvc(ctx.kube, self._pvc, dry_run=True)
+            pvc_writes.check_replaceable(ctx.kube, [self._pvc])
         if rebind.new_volume:
             pvc = plan_pvc_for_volume(ctx, self.name, rebind.new_volume)
             self._patch_volume(rebind.new_volume, build_reclaim_policy_patch("Retain"), dry_run=True)

@@ -19,7 +19,7 @@ from ..backup.plan import BackupOptions
 from ..backup.run import build_backup_run
 from ..backup.store import BackupStore
 from ..broker import lifecycle
-from ..cluster import names, shard_loss
+from ..cluster import broker_outage, names, shard_loss
 from ..cluster.managed_broker import find_managed_broker, request_restart
 from ..cluster.model import Reason
 from ..cluster.observe import COMPARE_IF_LOG_PURGED
@@ -109,12 +109,21 @@ def recover_cluster(ctx: ModuleContext) -> Object:
             result = lifecycle.finish_restart(effective_ctx, result)
             if not effective_ctx.check_mode:
                 lift_block_of_killed_run(effective_ctx, "recover")
+            if not result["changed"] and not result["plan"]:
+                _raise_if_broker_is_down(effective_ctx, result)
 
     if effective_ctx.check_mode and result["plan"]:
         summary = f"Nothing was changed. Set pc_confirm={ctx.name} to carry out this plan."
         ctx.progress.log(summary)
         result |= {"changed": ctx.check_mode, "state": "planned", "summary": summary, "then": []}
     return {**RESULT_DEFAULTS, **result}
+
+
+def _raise_if_broker_is_down(ctx: ModuleContext, result: Object) -> None:
+    """Raise Refused with the broker's cause and repair, if the members need no recovery but MQTT is down."""
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    if broker and (outage := broker_outage.find_outage(ctx.kube, broker)):
+        raise Refused(outage.code, f"{result['summary']} {outage.message}".strip(), outage.hint)
 
 
 def _recover_members_and_broker_pvc(ctx: ModuleContext, options: RecoverOptions, may_copy: bool) -> Object:

@@ -106,8 +106,7 @@ class _VolumeSwitch:
             reasons.append(pvc_findings.build_unfinished_replacement_finding(replacement))
         reasons += self._check_members(chosen)
         raise_first([reason.to_error() for reason in reasons])
-        for pvc in self._list_old_pvcs():
-            pvc_writes.delete_pvc(self._run.kube, pvc, dry_run=True)
+        pvc_writes.check_replaceable(self._run.kube, self._list_old_pvcs())
 
     def _check_members(self, chosen: t.Container[str]) -> t.Iterator[Reason]:
         """Yield a reason if a pod cannot be stopped, or a member that keeps its volume is not dependable."""

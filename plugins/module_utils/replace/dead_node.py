@@ -1,11 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Chooses the actions that move a member off a node that the user has confirmed is powered off. Pure.
-
-Kubernetes cannot distinguish a powered-off node from one that is cut off from the network, so it never
-releases the node's pods and volumes. The out-of-service taint tells Kubernetes that the node is off. On a
-node that is still running, the taint would make the same member run twice.
-"""
+"""Chooses the actions that move a member off a node that the user has confirmed is powered off. Pure."""
 
 from __future__ import annotations
 
@@ -17,16 +12,12 @@ from ..cluster import content, members, names, scheduling
 from ..cluster.model import Health, Member, Observation, Pod, Reason
 from ..cluster.raft import HealthLimits
 from ..cluster.scheduling import is_out_of_service
+from ..nodes import power_off
 from ..nodes.drain import NodeLayout
+from ..nodes.power_off import REQUIRED_SILENCE_SECONDS
 from ..operation import model
 from ..operation.model import Hold, Stability, Wait
 from ..timing import Timing
-
-REQUIRED_SILENCE_SECONDS = 15.0  # how long to wait for a sign of life from the node, or for an autoscaler
-# With these errors the API server never contacted the member, so the lack of a response proves nothing.
-INCONCLUSIVE_ERROR_CODES = ("forbidden", "unreachable")
-# Only a running node can refuse a connection or send a malformed response.
-NODE_ALIVE_ERROR_CODES = ("port_closed", "garbled")
 
 
 @dataclass(frozen=True)
@@ -94,45 +85,14 @@ def _check_node_is_off(state: DeadNodeState, options: DeadNodeOptions) -> Reason
     member = members.find_member(state.observation, options.ordinal)
     if member is None:
         return Reason("ordinal_unknown", f"The cluster has no member with ordinal {options.ordinal}.")
-    if node and _is_kubelet_reporting(node):
-        message = f"Cannot treat node {options.node} as powered off: its kubelet is still reporting status."
-        return Reason("node_alive", message, member.ordinal)
-
-    members_on_node = [
-        other for other in state.observation.members if other.pod and other.pod.node == options.node
-    ]
-    for resident in members_on_node:
-        if _is_member_responding(resident):
-            message = (
-                f"Cannot treat node {options.node} as powered off: member {resident.ordinal} on that node"
-                " is still responding."
-            )
-            return Reason("node_alive", message, resident.ordinal)
-        if resident.raft_error.reason in INCONCLUSIVE_ERROR_CODES and not is_out_of_service(node):
-            return Reason(resident.raft_error.reason, resident.raft_error.detail, resident.ordinal)
-    if member not in members_on_node and not is_out_of_service(node):
+    residents = power_off.list_members_on_node(state.observation.members, options.node)
+    if reason := power_off.find_sign_of_life(options.node, node, residents, member.ordinal):
+        return reason
+    if all(each.ordinal != member.ordinal for each in residents) and not is_out_of_service(node):
         return Reason(
             "not_its_node", f"Member {member.ordinal} is not on node {options.node}.", member.ordinal
         )
     return None
-
-
-def _is_kubelet_reporting(node: Object) -> bool:
-    """Return whether the node's kubelet is still reporting status.
-
-    A Ready condition of False comes from a running kubelet. Only Unknown means that the kubelet is silent.
-    """
-    conditions = {
-        condition["type"]: condition["status"] for condition in node["status"].get("conditions") or ()
-    }
-    return conditions.get("Ready") != "Unknown"
-
-
-def _is_member_responding(member: Member) -> bool:
-    return member.raft is not None or any(
-        probe.ok or probe.reason in NODE_ALIVE_ERROR_CODES
-        for probe in (member.ready, member.alive, member.raft_error)
-    )
 
 
 def can_keep_volume(state: DeadNodeState, options: DeadNodeOptions) -> bool:
@@ -229,11 +189,7 @@ def decide_next_evacuation_action(
     node = state.topology.nodes.get(options.node)
     if node and not is_out_of_service(node):
         if state.silent_seconds < REQUIRED_SILENCE_SECONDS:
-            message = (
-                f"Node {options.node} gets the out-of-service taint only after it has shown no activity for"
-                f" {REQUIRED_SILENCE_SECONDS:.0f} s, to confirm that it is powered off."
-            )
-            return Wait((Reason("node_not_ready", message),))
+            return Wait((Reason("node_not_ready", power_off.describe_silence_wait(options.node)),))
         return model.check_for_stall(
             state.stability.stall, options.step_timeout + REQUIRED_SILENCE_SECONDS
         ) or TaintNode(node)

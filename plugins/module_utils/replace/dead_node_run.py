@@ -11,9 +11,10 @@ from dataclasses import replace
 from ..aliases import Object
 from ..cluster.evaluation import evaluate_health
 from ..cluster.model import Observation
-from ..cluster.scheduling import OUT_OF_SERVICE_TAINT, is_out_of_service
+from ..cluster.scheduling import is_out_of_service
 from ..context import ModuleContext
 from ..k8s.client import require_statefulset
+from ..nodes import power_off
 from ..nodes.observe import read_node_layout
 from ..operation import model
 from ..operation.model import Stability, Wait
@@ -25,7 +26,6 @@ from . import dead_node
 from .dead_node import DeadNodeOptions, DeadNodeState, Done, EvictPod, TaintNode
 
 RECEIPT_NAME = "node_off"
-SHUTDOWN_TAINT = {"key": OUT_OF_SERVICE_TAINT, "value": "nodeshutdown", "effect": "NoExecute"}
 
 
 class NodeEvacuation(Operation[DeadNodeState]):
@@ -96,10 +96,7 @@ class NodeEvacuation(Operation[DeadNodeState]):
 
         :raises Conflict: the node has changed since it was read, for example because it is running again.
         """
-        patch = {
-            "metadata": {} if dry_run else {"resourceVersion": node["metadata"]["resourceVersion"]},
-            "spec": {"taints": [*(node["spec"].get("taints") or ()), SHUTDOWN_TAINT]},
-        }
+        patch = power_off.build_taint_patch(node, dry_run)
         self.ctx.kube.merge_patch("Node", "", self.options.node, patch, dry_run)
 
     def wait_for_next_iteration(self, iteration: Iteration[DeadNodeState]) -> Iteration[DeadNodeState]:
@@ -149,11 +146,7 @@ class _EvacuationProcedure(Procedure[DeadNodeState]):
         options = evacuation.options
         self._node_name = options.node
         self._member_name = f"{evacuation.ctx.name}-{options.ordinal}"
-        command = f"kubectl taint node {options.node} {OUT_OF_SERVICE_TAINT}-"
-        self._taint_reminder = (
-            f"Node {options.node} keeps the out-of-service taint. After the node has been restarted, run"
-            f" ``{command}`` to remove the taint."
-        )
+        self._taint_reminder = power_off.describe_taint_removal(options.node)
 
     def plan(self) -> Plan:
         """Return the steps that move the member, after checking that the node is really powered off.

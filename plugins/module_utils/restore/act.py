@@ -13,6 +13,7 @@ from ..aliases import Object
 from ..broker import lifecycle
 from ..cluster import names
 from ..cluster.managed_broker import find_managed_broker
+from ..cluster.scheduling import has_node_in_service
 from ..deploy.address_repair import AddressRepair
 from ..errors import Conflict, Forbidden, PcError, raise_first
 from ..k8s.api_server_peers import ApiServerSource
@@ -186,11 +187,12 @@ class RestoreExecutor:
         """Return a node affinity that selects the nodes which can mount the member's original volume.
 
         The affinity puts the restored volume in the same place, so the members stay spread as before. Return
-        an empty dict if every node can mount the original volume.
+        an empty dict if every node can mount the original volume, or if all nodes that can are off.
         """
         volume = self.observer.raw_objects.volumes.get(volume_name, {})
         node_selector = volume.get("spec", {}).get("nodeAffinity", {}).get("required")
-        if not node_selector:
+        nodes = try_list_nodes(self.kube) if node_selector else None
+        if not node_selector or (nodes and not has_node_in_service(volume, nodes)):
             return {}
         return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": node_selector}}
 

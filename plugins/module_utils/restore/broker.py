@@ -7,10 +7,10 @@ from __future__ import annotations
 from ..aliases import Object
 from ..backup import manifests
 from ..broker import exposure, findings, lifecycle, volume
+from ..broker.deployment import deploy_broker
 from ..broker.login import plan_login
 from ..broker.members import Members, read_members
 from ..broker.render import BrokerObjects
-from ..broker.run import deploy_broker
 from ..cluster import broker_names
 from ..cluster.broker_names import BrokerSettings
 from ..cluster.managed_broker import Broker, find_managed_broker, read_broker, read_settings

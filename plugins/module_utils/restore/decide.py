@@ -9,7 +9,7 @@ A restore has these steps:
 3. Restore the backup to a new volume for each member, through a temporary staging PVC, and verify every
    file. The original members keep serving.
 4. Stop the managed broker, block clients and stop the original members.
-5. Recreate each member's PVC, bound to its restored volume.
+5. Recreate the members' PVCs in parallel, each bound to its restored volume.
 6. Recreate missing objects, such as the StatefulSet, from the backup manifest.
 7. Start the restored members and verify them.
 8. Unblock clients. Until this step, the restore can be rolled back.
@@ -190,6 +190,8 @@ def _decide_how_to_stop_old_members(
         )
         hint = "Run the ``status`` playbook, which names each member that still needs a repair."
         return Hold.from_reasons(Reason("quorum_lives", message, hint=hint))
+    if state.obstacles and not journal.stopped:
+        return Hold(state.obstacles)
     if state.is_broker_running:
         return StopBroker()
     if (
@@ -217,12 +219,17 @@ def _decide_how_to_replace_all_pvcs(
 ) -> Action | None:
     """Return the next action that switches the members' PVCs to the restored volumes; None when done.
 
-    After all PVCs are switched, the original volumes are labelled as retained.
+    Kubernetes can take 15 seconds to bind a PVC, so no PVC waits for another. After all PVCs are switched,
+    the original volumes are labelled as retained.
     """
-    for ordinal, volume_name in journal.new.items():
-        action = _decide_how_to_replace_member_pvc(state, journal, options, ordinal, volume_name)
-        if action is not None:
-            return action
+    actions = [
+        action
+        for ordinal, volume_name in journal.new.items()
+        if (action := _decide_how_to_replace_member_pvc(state, journal, options, ordinal, volume_name))
+        is not None
+    ]
+    if actions:
+        return next((action for action in actions if not isinstance(action, Wait)), actions[0])
 
     for ordinal, original in journal.old.items():
         if original.volume in state.volumes and original.volume not in state.retained_volumes:

@@ -56,6 +56,7 @@ class RestoreState:
     volumes: t.Mapping[str, PersistentVolumeView] = field(default_factory=dict)
     pod_names: tuple[str, ...] = ()  # the StatefulSet's pods
     pods_by_pvc: t.Mapping[str, tuple[str, ...]] = field(default_factory=dict)  # the pods that mount each PVC
+    obstacles: tuple[Reason, ...] = ()  # why the PVCs could not be switched after the servers have stopped
     attached_volumes: frozenset[str] = frozenset()  # volumes that have a VolumeAttachment
     retained_volumes: frozenset[str] = frozenset()  # original volumes that are annotated as retained
     disposable_volumes: frozenset[str] = frozenset()  # contain only backup data, and may be deleted
@@ -177,6 +178,8 @@ def decide_how_to_stop_members(state: RestoreState, options: RestoreRunOptions) 
         pvc_name, pod_names = min(state.pods_by_pvc.items())
         message = f"PVC {pvc_name} is still mounted by pod {', '.join(pod_names)}."
         return wait_with_timeout(state, options, Reason("claim_mounted", message))
+    if state.obstacles:
+        return wait_with_timeout(state, options, *state.obstacles)
     if state.attached_volumes:
         message = f"PersistentVolume {min(state.attached_volumes)} is still attached to a node."
         return wait_with_timeout(state, options, Reason("volume_attached", message))

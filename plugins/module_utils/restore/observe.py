@@ -11,9 +11,9 @@ from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..backup import manifests
-from ..cluster import evaluation, views
+from ..cluster import broker_outage, evaluation, pvc_holders, views
 from ..cluster import names as cluster_names
-from ..cluster.managed_broker import find_managed_broker
+from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.model import Pod, Reason
 from ..cluster.names import RESTORE_LABEL
 from ..cluster.observe import Observer
@@ -268,6 +268,7 @@ class RestoreObserver:
         broker = find_managed_broker(self.kube, journal.namespace, journal.name) if journal.broker else None
         state = replace(
             state,
+            obstacles=self._find_obstacles(journal, objects_by_kind["Pod"], broker),
             is_broker_running=bool(broker and (broker.pod or broker.statefulset["spec"]["replicas"])),
             pvcs=pvcs,
             volumes={name: parse_persistent_volume(volume) for name, volume in cluster_volumes.items()},
@@ -290,6 +291,18 @@ class RestoreObserver:
             is_journal_current=self.copy_cluster_state_into_journal(journal) == journal,
         )
         return self._add_member_state(state, journal)
+
+    def list_obstacles(self, journal: RestoreJournal) -> tuple[Reason, ...]:
+        """Return why the PVCs of a planned restore could not be switched."""
+        broker = find_managed_broker(self.kube, journal.namespace, journal.name) if journal.broker else None
+        return self._find_obstacles(journal, self.kube.list_objects("Pod", journal.namespace).items, broker)
+
+    def _find_obstacles(
+        self, journal: RestoreJournal, pods: list[Object], broker: Broker | None
+    ) -> tuple[Reason, ...]:
+        dead_node = broker_outage.check_node(self.kube, broker) if broker else None
+        held = pvc_holders.check_deletable(pods, map(journal.member_pvc_name, journal.volume_ordinals))
+        return (*filter(None, [dead_node]), *held)
 
     def _add_member_state(self, state: RestoreState, journal: RestoreJournal) -> RestoreState:
         """Query the members, and return a copy of the state that includes their status.

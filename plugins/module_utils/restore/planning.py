@@ -303,6 +303,8 @@ def _build_plan_from_cluster_state(
             stored_backup=backup,
         )
 
+    if not journal.stopped:
+        raise_first([reason.to_error() for reason in observer.list_obstacles(journal)])
     last_log_indexes = verify.read_highest_log_indexes(observation) if observation else journal.newest
     lost_log_entries = restore_plan.list_lost_log_entries(manifest, last_log_indexes)
     resumed_stage = restore_plan.describe_restore_stage(journal) if journal is stored_journal else ""

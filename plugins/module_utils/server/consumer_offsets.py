@@ -12,6 +12,7 @@ from .mqtt_records import Subscription
 from .protocol import GrpcCall, MalformedReply, encode_message_field, encode_string_field, encode_uint_field
 from .shards import ByteReader, decode_protobuf_fields
 
+SHARE_PREFIX = "$share/"
 LIST_SHARE_GROUPS = GrpcCall(
     records.RECORD_KINDS[records.SHARE_GROUPS].list_method_path, protocol.encode_frame(b"")
 )
@@ -68,6 +69,8 @@ def decode_share_group(record: bytes) -> Group:
 def list_groups(subscription: Subscription, topics: t.AbstractSet[str]) -> list[Group]:
     """Return a subscription's consumer groups: one for each topic that its filter matches."""
     text = subscription.topic_filter
+    if text.startswith(SHARE_PREFIX):  # one group reads all topics
+        return [Group(subscription.tenant, text.removeprefix(SHARE_PREFIX))]
     candidates = topics if "+" in text or "#" in text else topics & {text}
     tenant, client_id = subscription.tenant, subscription.client_id
     return [build_group(tenant, client_id, text, topic) for topic in candidates if _matches(text, topic)]

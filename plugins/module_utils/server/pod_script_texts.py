@@ -36,7 +36,7 @@ done
 }
 list_records() {
 local timeout_seconds=240
-for_each_record "$2" < <(print_frame | post "meta.service.$1" "$leader" | to_hex)
+for_each_record "$2" < <(print_frame "${@:3}" | post "meta.service.$1" "$leader" | to_hex)
 }
 read_record_number() {
 local bytes=${record:3*$1:24}
@@ -61,6 +61,71 @@ size=${batch_sizes[index]}
 printf -v header '\\x%02x' 0 $((size >> 24)) $((size >> 16 & 255)) $((size >> 8 & 255)) $((size & 255))
 printf %b "$header" "${batches[index]}" | post broker.BrokerService/UpdateCache "127.0.0.1:$port" |
 grep -aq 'grpc-status: *0' || return
+done
+}
+""",
+    "call-batch.sh": r"""
+append_bytes() {
+local length header
+printf -v _ %s%n "$2" length
+((length /= 3))
+printf -v header ' %02x' $(($1 * 8 + 2)) \
+$((length % 128 + 128)) $((length / 128 % 128 + 128)) $((length >> 14))
+message+=$header$2
+}
+append_number() {
+local value=$2 bytes=($(($1 * 8))) field
+for (( ; value >= 128; value >>= 7)); do bytes+=($((value % 128 + 128))); done
+printf -v field ' %02x' "${bytes[@]}" "$value"
+message+=$field
+}
+take_bytes() {
+(($1)) || { bytes= && return; }
+(($1 > 0 && $1 < 1048576)) && fill_buffer "$1" || return
+bytes=${buffer:0:3*$1} buffer=${buffer:3*$1}
+((remaining -= $1, 1))
+}
+take_number() {
+local bits bytes
+for ((number = bits = 0; bits < 63; bits += 7)); do
+take_bytes 1 || return
+((number |= (16#${bytes:1} & 127) << bits, 16#${bytes:1} < 128)) && return
+done
+return 1
+}
+take_fields() {
+local end=$((remaining - $1)) tag bytes
+fields=()
+while ((remaining > end)); do
+take_number && tag=$number && take_number || return
+case $((tag & 7)) in
+0) fields[tag >> 3]=$number ;;
+2) take_bytes "$number" && fields[tag >> 3]=$bytes || return ;;
+*) return 1 ;;
+esac
+done
+}
+read_reply() {
+local remaining bytes
+take_bytes 5 && [[ $bytes = " 00"* ]] && remaining=$((16#${bytes// /})) && "$@" || return
+take_bytes 5 && [[ $bytes = " 80"* ]] && take_bytes $((16#${bytes// /} & 65535)) &&
+[[ $bytes = *" 73 74 61 74 75 73 3a 30"* ]] # "status:0"
+}
+call_each() {
+local first index=0 length header arguments buffer
+while [[ ${requests[index]} ]]; do
+first=$index arguments=() buffer=
+for (( ; index < first + 200; index++)); do
+[[ ${requests[index]} ]] || break
+printf -v _ %s%n "${requests[index]}" length
+printf -v header ' %02x' 0 0 $((length / 3 >> 16)) $((length / 3 >> 8 & 255)) $((length / 3 & 255))
+printf %b "${header// /\\x}${requests[index]// /\\x}" >"$folder/$((index - first))" || return
+arguments+=(--next -gs -m 240 --connect-timeout 2 --noproxy '*' -H content-type:application/grpc-web)
+arguments+=(--data-binary "@$folder/$((index - first))" "$2/$1")
+done
+for ((length = index, index = first; index < length; index++)); do
+read_reply "$3" "$index" || return
+done < <(curl -q --fail-early "${arguments[@]:1}" | to_hex)
 done
 }
 """,
@@ -204,6 +269,7 @@ sleep 0.1
 done
 list_from_leader data_0 ListSession add_session
 list_from_leader metadata_0 ListSubscribe add_subscription
+((skipped)) && echo "subscriptions: skipped $skipped record(s) of 1 MiB or more" 2>/dev/null >>/proc/1/fd/1
 read -r -t 20 < <(exec 2>/dev/null && send_batches && echo)
 (($? != 1)) || fail "no_answer: the broker has not accepted the stored subscriptions"
 """,
@@ -350,6 +416,70 @@ for group in $groups; do
 done
 fi
 exec "$@"
+""",
+    "lost-writes.sh": r"""
+source broker-cache.sh
+source offset-check.sh
+mqtt_port=$3 data=$4
+shift 4
+folder=/dev/shm/lost-writes.$HOSTNAME
+token=start-$EPOCHREALTIME
+exec 3<> <(:) # a read from this pipe only waits
+pause() {
+read -r -t "$1" -u 3
+}
+wait_for_members() {
+local attempts=0
+until "$@"; do
+((++attempts % 100 == 5)) && echo "lost writes: no_leader: the broker starts when a quorum of members answers"
+pause 0.2
+done
+}
+has_all_writes() {
+local file previous
+for file in "$folder/token" "$data/.clean-stop"; do
+read -r -n 64 previous 2>/dev/null <"$file" && [[ $previous = start-?* ]] &&
+read_key placement-center-broker-start "$leader" | grep -aqF -e "$previous" && return
+done
+}
+store_token() {
+local message='' text
+text=$(printf placement-center-broker-start | to_hex) && append_bytes 1 "$text"
+text=$(printf %s "$token" | to_hex) && append_bytes 2 "$text"
+requests=("$message")
+find_leader metadata_0 && call_each meta.service.common.MetaServiceService/Set "$leader" true
+}
+sync_volume() {
+local file changed=() files=("$data"/_rocksdb/*.log)
+if [[ ! -e ${files[0]} ]]; then # a release with other files
+sync -f "$data"
+return
+fi
+: >"$folder/stamp$((1 - turn))"
+for file in "${files[@]}"; do [[ $folder/stamp$turn -nt $file ]] || changed+=("$file"); done
+[[ -z ${changed[0]} ]] || sync -d "${changed[@]}" || return
+turn=$((1 - turn))
+}
+keep_syncing() {
+local turn=0 has_served
+rm -f "$folder"/stamp?
+while :; do
+pause 1
+if is_port_open "$mqtt_port"; then
+has_served=1 && sync_volume
+elif sync_volume && [[ $has_served ]]; then
+echo "$token" >"$data/.clean-stop" && has_served=
+fi
+done
+}
+if mkdir -p "$folder"; then
+wait_for_members find_leader metadata_0
+has_all_writes || check_offsets "$@"
+wait_for_members store_token
+echo "$token" >"$folder/token"
+keep_syncing </dev/null 2>/dev/null &
+fi
+exec "$@" 3<&-
 """,
     "member-alive.sh": r"""
 source grpc.sh
@@ -533,6 +663,133 @@ position=$end
 done
 }
 """,
+    "offset-check.sh": r"""
+source call-batch.sh
+declare -A segments=() topics=() ends=() first_levels=() is_requested=()
+requests=() tenants=() groups=() has_topic_suffix=() moves=() fields=()
+private_port=$((port + 4000))
+read_record_string() {
+skip_strings $(($1 + 1)) && text=${record:3*(position - number):3*number}
+}
+add_segment() {
+local record=$1 text layout='^( 00){4} 01( 00){7}.{24} 65( 00){7}'
+read_record_string 0 && [[ $text && ${record:3*position:84} =~ $layout ]] && segments[$text]=$2
+}
+add_shard() {
+local record=$1 text name
+read_record_string 1 && name=$text && [[ $name && ${segments[$name]} ]] && read_record_string 2 || return
+[[ ${record:3*position+60:12} = " 02 00 00 00" ]] || return
+topics[$name]=$text
+first_levels[level${text%% 2f*}]=
+add_to_batch 9 "$2" # the resource type Shard
+}
+read_shards() {
+segments=() topics=() count=0 batches=() batch_sizes=()
+find_leader metadata_0 &&
+list_records journal.EngineService/ListSegment add_segment 32 255 255 255 255 255 255 255 255 255 1 &&
+list_records journal.EngineService/ListShard add_shard
+}
+store_end() {
+take_fields "$remaining" || return
+[[ ${fields[4]} != 1 || ${fields[1]} = *[^0-9]* ]] || ends[${names[$1]}]=${fields[1]:-0}
+}
+read_ends() {
+local names=("$@") name message
+requests=()
+for name; do message= && append_bytes 1 "$name" && requests+=("$message"); done
+call_each broker.BrokerService/QueryReplicaLeo "127.0.0.1:$private_port" store_end
+}
+prepare_empty_shards() {
+local name empty=() size count=0 batches=() batch_sizes=()
+for name in "${!topics[@]}"; do
+[[ ${ends[$name]:-0} = 0 ]] || continue
+empty+=("$name")
+printf -v _ %s%n "${segments[$name]}" size
+size=$((size / 3 + 1)) add_to_batch 10 "${segments[$name]}" # the resource type Segment
+done
+port=$private_port send_batches && read_ends "${empty[@]}"
+}
+read_volume() {
+ROBUST_MQ_SERVER_META_ADDRS='{1="127.0.0.1:1"}' ROBUST_MQ_SERVER_GRPC_PORT=$private_port "$@" &
+local server=$!
+until is_port_open "$private_port" && port=$private_port send_batches && ends=() &&
+read_ends "${!topics[@]}" && prepare_empty_shards; do
+if ! kill -0 "$server" 2>/dev/null; then
+wait "$server"
+exit
+fi
+pause 0.1
+done
+{ kill -KILL "$server" && wait "$server"; } 2>/dev/null
+}
+request_offsets() {
+local message=
+[[ $1 && $2 && -z ${is_requested[$1,$2,$3]} ]] || return
+is_requested[$1,$2,$3]=1
+append_bytes 1 "$1" && append_bytes 2 "$2"
+requests+=("$message") tenants+=("$1") groups+=("${3:-$2}") has_topic_suffix+=("${3:+1}")
+}
+add_subscription() {
+local record=$1 text tenant client level start
+read_record_string 0 && tenant=$text && read_record_string 1 && client=$text && read_record_string 2 || return
+start=" 64 69 72 65 63 74 6c 79 5f 73 75 62 5f$client 5f$text 5f"
+case $text in
+" 24 73 68 61 72 65 2f"*) request_offsets "$tenant" "${text:21}" ;;
+" 23" | " 2b") # "#" or "+"
+for level in "${!first_levels[@]}"; do request_offsets "$tenant" "$start${level#level}" "$start"; done
+;;
+*" 2f 23" | *" 2b"* | " 24"*" 2f"*) request_offsets "$tenant" "${start% 2f*}" "$start" ;;
+*) request_offsets "$tenant" "$start$text" ;;
+esac
+}
+add_connector() {
+local record=$1 text tenant
+read_record_string 0 && tenant=$text && read_record_string 1 && request_offsets "$tenant" "$text"
+}
+plan_move() {
+local shard=${fields[2]} message='' offset
+append_bytes 2 "$shard" && append_number 3 "${ends[$shard]}" && append_bytes 4 "${topics[$shard]}"
+[[ ${fields[5]} =~ ^[0-9]+$ ]] && append_number 5 "${fields[5]}"
+append_number 6 "${fields[3]}" && offset=$message message=
+append_bytes 1 "${groups[$1]}${has_topic_suffix[$1]:+${topics[$shard]}}"
+append_bytes 2 "$offset" && append_bytes 3 "${tenants[$1]}" && offset=$message message=
+append_bytes 2 "$offset" && moves+=("$message")
+}
+compare_offsets() {
+local end
+while ((remaining > 0)); do
+take_number && take_number && take_fields "$number" || return
+end=${ends[${fields[2]:-none}]}
+[[ $end && ${fields[3]} =~ ^[0-9]+$ ]] && ((fields[3] > end)) && plan_move "$1"
+done
+return 0
+}
+count_move() {
+take_fields "$remaining" || return
+[[ ${fields[1]} != 1 ]] || ((++moved))
+}
+move_offsets() {
+requests=() tenants=() groups=() has_topic_suffix=() moves=() is_requested=()
+find_leader metadata_0 && list_records mqtt.MqttService/ListSubscribe add_subscription &&
+list_records mqtt.MqttService/ListConnectors add_connector && find_leader offset_0 &&
+call_each meta.service.common.MetaServiceService/GetOffsetData "$leader" compare_offsets &&
+requests=("${moves[@]}") &&
+call_each meta.service.common.MetaServiceService/SaveOffsetData "$leader" count_move
+}
+check_offsets() {
+local moved=0
+wait_for_members read_shards
+((count)) || return
+if read_status "$leader" | grep -q offset_1; then
+echo "lost writes: the consumer offsets are not checked, because they are in several raft groups"
+return
+fi
+echo "lost writes: the last stop was not clean, so the consumer offsets are compared with the volume"
+read_volume "$@"
+wait_for_members move_offsets
+echo "lost writes: moved $moved consumer offset(s) back to the last stored message"
+}
+""",
     "record-stream.sh": r"""
 to_hex() {
 od -An -v -tx1 -w256
@@ -545,11 +802,24 @@ read -r -N 769 line # without -N, Bash reads a pipe one byte at a time
 buffer+=${line%$'\n'}
 done
 }
+discard_bytes() {
+local missing
+printf -v _ %s%n "$buffer" missing
+for ((missing = $1 - missing / 3; missing > 0; missing -= 256)); do
+read -r -N 769 buffer || [[ $buffer ]] || return
+done
+buffer=${buffer%$'\n'} && buffer=${buffer:768+3*missing}
+}
 for_each_record() {
 local buffer size field
 while fill_buffer 5; do
 size=$((16#${buffer:4:2}${buffer:7:2}${buffer:10:2}${buffer:13:2}))
-((size < 1048576)) && fill_buffer $((size + 5)) || return
+if ((size >= 1048576)); then
+[[ ${buffer:1:2} = 00 ]] && discard_bytes $((size + 5)) || return
+((++skipped))
+continue
+fi
+fill_buffer $((size + 5)) || return
 if [[ ${buffer:1:2} = 80 ]]; then
 [[ $buffer = *" 73 74 61 74 75 73 3a 30"* ]] # "status:0"
 return

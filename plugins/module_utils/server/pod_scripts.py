@@ -26,11 +26,12 @@ IMAGE_TEST_COMMAND = (
 LOG_HOLD, ENGINE_ROLE, VOLUME_GUARD = "log-hold", "engine-role", "volume-guard"
 MEMBER_READY, MEMBER_ALIVE = "member-ready", "member-alive"
 LOAD_SUBSCRIPTIONS, BROKER_ALIVE = "load-subscriptions", "broker-alive"
-MESSAGE_RETENTION = "message-retention"
+MESSAGE_RETENTION, LOST_WRITES = "message-retention", "lost-writes"
 _PROBE_SCRIPTS = (MEMBER_READY, MEMBER_ALIVE, LOAD_SUBSCRIPTIONS, BROKER_ALIVE)
+START_KEY = "placement-center-broker-start"  # the raft key with the token of ``lost-writes.sh``
 EMPTY_VOLUME_EXIT_CODE = 78  # of the volume guard
 # Pod templates and backups contain these commands, so a script's number of arguments must never change.
-_ARGUMENT_COUNTS = {LOG_HOLD: 5, ENGINE_ROLE: 1, VOLUME_GUARD: 2, MESSAGE_RETENTION: 3}
+_ARGUMENT_COUNTS = {LOG_HOLD: 5, ENGINE_ROLE: 1, VOLUME_GUARD: 2, MESSAGE_RETENTION: 3, LOST_WRITES: 4}
 
 Scripts = dict[str, list[str]]  # a script's name -> its words in the command
 

@@ -10,6 +10,7 @@ import typing as t
 from dataclasses import replace
 
 from ..cluster import evaluation, held_logs, report, shard_loss
+from ..cluster.broker_outage import build_view
 from ..cluster.custom_checks import CustomChecks
 from ..cluster.findings import list_client_stall_warnings, tolerate_missing_volume_stats
 from ..cluster.managed_broker import find_managed_broker
@@ -210,7 +211,7 @@ def _explain_and_report(
         "broker_statistics": None,
         "memory": [],
     }
-    managed_broker = None
+    managed_broker = broker_view = None
     if statefulset and has_message_storage(observer.profile) and (params["protection"] or params["probe"]):
         from ..volumes.broker_pvc_act import check_broker_pvc
         from .mqtt_service import check_mqtt_service  # a plain health check does not load this code
@@ -230,8 +231,10 @@ def _explain_and_report(
             observation.addresses.uses_services,
             preserved_settings.get_effective_settings(observer.profile, config),
         )
-        # Only a user's own broker needs the connection settings.
-        notes = mqtt.describe() if managed_broker else [*mqtt.describe(), *notes]
+        if managed_broker:  # only a user's own broker needs the connection settings
+            broker_view, notes = build_view(managed_broker, not mqtt.problems, mqtt.describe()), []
+        else:
+            notes = [*mqtt.describe(), *notes]
     if params["protection"] and not _is_api_unusable(observation):
         from .capacity import check_capacity
         from .protection_reader import read_protection  # loads the backup package
@@ -248,7 +251,7 @@ def _explain_and_report(
         notes = [*protection.screen_lines, *notes]
     for warning in warnings:
         health = evaluation.add_health_warning(health, warning)
-    return _build_result_or_fail(wait_result, health, details, notes, params)
+    return _build_result_or_fail(wait_result, health, details, notes, params, broker_view)
 
 
 def _is_api_unusable(observation: Observation) -> bool:
@@ -308,6 +311,7 @@ def _build_result_or_fail(
     details: dict[str, t.Any],
     notes: list[str],
     params: dict[str, t.Any],
+    broker: report.BrokerView | None = None,
 ) -> dict[str, t.Any]:
     """Return the module's result.
 
@@ -323,7 +327,7 @@ def _build_result_or_fail(
         "quorum_at_risk": not health.groups
         or any(not each.is_safe and each.code == "would_break_quorum" for each in health.restart_safety),
         "summary": report.format_health_summary(observation, health),
-        "screen": [*report.build_status_screen(observation, health), *note_lines],
+        "screen": [*report.build_status_screen(observation, health, broker), *note_lines],
         "waited_seconds": round(wait_result.elapsed_seconds, 1),
         **report.build_health_result(observation, health),
     }

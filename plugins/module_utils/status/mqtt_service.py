@@ -11,7 +11,8 @@ from ..aliases import Object
 from ..broker import findings, shared_subscriptions
 from ..broker.members import Members, build_members
 from ..broker.volume import check_not_lost
-from ..cluster import broker_names, views
+from ..cluster import broker_names
+from ..cluster.broker_outage import find_outage
 from ..cluster.managed_broker import Broker
 from ..cluster.model import Observation, Reason
 from ..cluster.observe import Observer
@@ -75,15 +76,33 @@ def check_mqtt_service(
     :param broker: the managed broker; None if the cluster has none.
     """
     members = build_members(observer, observation, statefulset)
-    mqtt, warnings = members.mqtt, []
-    if broker:
-        if losses := check_not_lost(ctx, broker):
-            return MqttStatus([], losses, False)
-        if not broker.is_ready and statefulset["spec"]["replicas"]:
-            return MqttStatus([], [_explain_outage(broker)], False)
-        warnings += findings.check_managed_broker(broker, statefulset, observer.profile)
-    if not mqtt.pods:  # the health checks say why
-        return MqttStatus(warnings, [])
+    if broker is None:
+        return _check_through_members(ctx, observation, members, None)
+    if losses := check_not_lost(ctx, broker):
+        return MqttStatus([], losses, False)
+    outage = find_outage(ctx.kube, broker) if statefulset["spec"]["replicas"] else None
+    if outage and not broker.is_ready:
+        return MqttStatus([], [outage], False)
+
+    warnings = findings.check_managed_broker(broker, statefulset, observer.profile)
+    problems = [outage] if outage else []
+    if broker.is_ready and members.mqtt.pods and (finding := findings.check_offsets(members, broker)):
+        (warnings if finding.code == "unknown_fact" else problems).append(finding)
+    status = _check_through_members(ctx, observation, members, broker)
+    return status._replace(
+        warnings=warnings + status.warnings,
+        problems=problems + status.problems,
+        messages_flow=False if problems else status.messages_flow,
+    )
+
+
+def _check_through_members(
+    ctx: ModuleContext, observation: Observation, members: Members, broker: Broker | None
+) -> MqttStatus:
+    """Return the findings that need the members' records. If no member answers, the health checks say why."""
+    mqtt, warnings = members.mqtt, list[Reason]()
+    if not mqtt.pods:
+        return MqttStatus([], [])
     try:
         warnings += findings.check_broker_count(mqtt)
         warnings += findings.check_published_password(mqtt)
@@ -112,6 +131,7 @@ def _check_broker_settings(ctx: ModuleContext, members: Members, broker: Broker)
     config = read_broker_config(ctx, broker.name)
     return [
         *findings.check_new_defaults(members.container, broker, config),
+        *findings.check_power_loss_protection(members, broker),
         *findings.check_placement(members, config),
         *shared_subscriptions.check(members.mqtt),
     ]
@@ -134,7 +154,7 @@ def _add_broker_checks(
     return status._replace(
         warnings=status.warnings + check.warnings,
         problems=status.problems + check.problems,
-        messages_flow=False if check.problems or not broker.has_subscriptions else status.messages_flow,
+        messages_flow=False if check.problems else status.messages_flow,
         details=details,
     )
 
@@ -169,15 +189,6 @@ def _explain_unknown_count(broker: Broker) -> Reason:
     )
     hint = f"The broker's NetworkPolicy admits only a port-forward to its metrics. {PORT_FORWARD_HINT}"
     return Reason("unknown_fact", text, hint=hint)
-
-
-def _explain_outage(broker: Broker) -> Reason:
-    cause = (
-        views.parse_pod(broker.pod, broker_names.CONTAINER).message if broker.pod else "It does not exist."
-    )
-    text = f"MQTT clients cannot connect, because pod {broker_names.get_pod_name(broker.name)} is not ready."
-    hint = "Run the ``broker`` playbook, which starts the broker or says why it cannot start."
-    return Reason("clients_stalled", f"{text} {cause}".strip(), hint=hint)
 
 
 def _watch_probe(probe: ClientProbe) -> Reason | None:

@@ -40,6 +40,9 @@ PROTECTIONS = {
     pod_scripts.VOLUME_GUARD: Protection(
         "the check for an empty broker volume", "messages_at_risk", ALLOW_UNKNOWN
     ),
+    pod_scripts.LOST_WRITES: Protection(
+        "the broker's protection against a power loss", "messages_at_risk", ALLOW_UNKNOWN
+    ),
     pod_scripts.MESSAGE_RETENTION: Protection(
         "the shortened message retention",
         "messages_at_risk",

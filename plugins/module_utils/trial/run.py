@@ -14,7 +14,7 @@ from ..errors import Forbidden, InvalidObject, Refused, end_sentence
 from ..operation import helper_pods
 from ..operation.run_context import RunContext
 from ..server.pod_script_texts import TEXT_BY_FILE
-from ..server.pod_scripts import LOG_HOLD
+from ..server.pod_scripts import LOG_HOLD, LOST_WRITES
 from ..wait import Waiter
 from . import data_checks, rules, samples, script_checks
 from .image_check import LACKS_PROGRAMS, ImageTest, inspect_image
@@ -130,10 +130,15 @@ class ImageTrial:
             return test_without(
                 dict.fromkeys(rules.PROTECTIONS, f"it turned out that the image {LACKS_PROGRAMS}")
             )
-        try:
-            return test_without({})
-        except CheckFailed as error:  # no other script can block a server
-            return test_without({LOG_HOLD: f"with the log hold, {error}"})
+        failures: dict[str, str] = {}
+        while True:
+            try:
+                return test_without(failures)
+            except CheckFailed as error:  # only these two scripts can block a server
+                script = LOST_WRITES if isinstance(error, script_checks.BrokerBlocked) else LOG_HOLD
+                if script in failures:
+                    raise
+                failures[script] = f"with {rules.PROTECTIONS[script].name}, {error}"
 
     @contextlib.contextmanager
     def _create_servers(self, purpose: str) -> t.Iterator[Servers]:

@@ -34,6 +34,11 @@ class Sample(t.NamedTuple):
         return f"trial/{self.session}"
 
     @property
+    def group(self) -> consumer_offsets.Group:
+        """The consumer group of the session's subscription."""
+        return consumer_offsets.build_group(TENANT, self.session, self.topic, self.topic)
+
+    @property
     def retained_topic(self) -> str:
         """A topic with a retained message."""
         return f"trial-retained/{self.session}"
@@ -62,7 +67,7 @@ def store(servers: Servers) -> Sample:
         "a new client could not send and receive messages", lambda: _store_session(servers, login)
     )
     with contextlib.suppress(CheckFailed):  # another release may name the consumer groups differently
-        servers.expect("no offset was stored", lambda: _has_offset(servers, sample), COMMIT_SECONDS)
+        servers.expect("no offset was stored", lambda: read_offsets(servers, sample), COMMIT_SECONDS)
     return sample
 
 
@@ -137,7 +142,9 @@ def _read_retained(servers: Servers, sample: Sample) -> bool:
         return connection.read_retained(sample.retained_topic) == RETAINED
 
 
-def _has_offset(servers: Servers, sample: Sample) -> bool:
-    group = consumer_offsets.build_group(TENANT, sample.session, sample.topic, sample.topic)
-    offsets = servers.build_client().read_list(group.build_read_request(), consumer_offsets.decode_offset)
-    return any(offset.position for offset in offsets)
+def read_offsets(servers: Servers, sample: Sample) -> list[consumer_offsets.Offset]:
+    """Return the offsets that the sample's subscription has committed."""
+    offsets = servers.build_client().read_list(
+        sample.group.build_read_request(), consumer_offsets.decode_offset
+    )
+    return [offset for offset in offsets if offset.position]

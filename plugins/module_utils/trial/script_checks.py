@@ -20,10 +20,12 @@ from ..server.pod_scripts import (
     ENGINE_ROLE,
     LOAD_SUBSCRIPTIONS,
     LOG_HOLD,
+    LOST_WRITES,
     MEMBER_ALIVE,
     MEMBER_READY,
     MESSAGE_RETENTION,
     SHELL,
+    START_KEY,
     VOLUME_GUARD,
     build_probe,
     build_words,
@@ -40,6 +42,11 @@ HELD_ENTRIES = 520  # the log hold asks the other members after 500 entries
 PARALLEL_WRITES = 20  # more would time out on a busy node
 HOLD_SECONDS = 7  # after this time, the log hold has asked them and acted
 RETENTION_SECONDS = 7777
+LOST_POSITION = 1000
+
+
+class BrokerBlocked(CheckFailed):
+    """The members have started, and the broker has not."""
 
 
 def find_failures(
@@ -63,7 +70,8 @@ def find_failures(
     for member_id in MEMBER_IDS:
         servers.add(member_id, image, _build_member_fields(profile, member_id, scripts))
         servers.wait_until_started(member_id)
-    servers.add(BROKER_ID, image, _build_broker_fields(profile) if scripts else {})
+    servers.add(BROKER_ID, image, _build_broker_fields(profile, scripts) if scripts else {})
+    _wait_for_broker(servers)
     sample = samples.store(servers)
     check(MEMBER_READY, lambda: _check_probe(servers, ABSENT))
     check(MEMBER_ALIVE, lambda: _check_probe(servers, FOLLOWER))
@@ -72,10 +80,13 @@ def find_failures(
 
     _write(servers, engine_role.build_key_request(profile, is_on_broker=True))
     _write(servers, retention.build_write_request(profile, RETENTION_SECONDS))
+    skipping = _simulate_lost_writes(servers)
     servers.switch_image(other_name, *servers.pods)
     servers.wait_until_started(*servers.member_ids)
+    _wait_for_broker(servers)
     if not check(LOAD_SUBSCRIPTIONS, lambda: _check_subscriptions(servers, sample)):
         samples.check_messages(servers, sample)
+    check(LOST_WRITES, lambda: _check_offset_moved(servers, skipping))
     check(ENGINE_ROLE, lambda: _check_placement(servers))
     check(MESSAGE_RETENTION, lambda: _check_retention(servers))
     return failures
@@ -104,11 +115,17 @@ def _build_member_fields(profile: Profile, member_id: int, scripts: t.Collection
     return fields
 
 
-def _build_broker_fields(profile: Profile) -> Object:
+def _build_broker_fields(profile: Profile, scripts: t.Collection[str]) -> Object:
     arguments = list_cache_script_arguments(profile)
     guard = build_words(VOLUME_GUARD, profile.data_dir, profile.config_dir)  # any existing path is a permit
+    lost_writes = build_words(LOST_WRITES, *arguments, profile.data_dir) if LOST_WRITES in scripts else []
     return {
-        "command": [*guard, *build_words(MESSAGE_RETENTION, *arguments), *profile.build_command()],
+        "command": [
+            *guard,
+            *build_words(MESSAGE_RETENTION, *arguments),
+            *lost_writes,
+            *profile.build_command(),
+        ],
         "startupProbe": build_probe(LOAD_SUBSCRIPTIONS, *arguments) | PROBE_TIMING,
         "readinessProbe": build_probe(BROKER_ALIVE, profile.grpc_port) | PROBE_TIMING | {"periodSeconds": 5},
     }
@@ -152,6 +169,38 @@ def _check_log_hold(servers: Servers) -> None:
         raise CheckFailed("the raft log was not kept for a member that was down")
     servers.expect(
         "the raft log was kept although no member needed it", lambda: read_leader().snapshot != before
+    )
+
+
+def _wait_for_broker(servers: Servers) -> None:
+    """Wait until the broker accepts a client, whatever its probes say."""
+
+    def log_in() -> bool:
+        with servers.connect(servers.superuser):
+            return True
+
+    try:
+        servers.expect("the broker accepted no client", log_in)
+    except CheckFailed as error:
+        raise BrokerBlocked(str(error)) from error
+
+
+def _simulate_lost_writes(servers: Servers) -> samples.Sample:
+    """Return a sample whose offset is past the end. The broker's next start does not count as clean."""
+    sample = samples.store(servers)
+    for offset in samples.read_offsets(servers, sample):
+        _write(servers, sample.group.build_move_request(offset, LOST_POSITION))
+    _write(
+        servers, GrpcCall(f"{servers.profile.kv_service}/Set", protocol.encode_kv_set_request(START_KEY, "-"))
+    )
+    return sample
+
+
+def _check_offset_moved(servers: Servers, sample: samples.Sample) -> None:
+    servers.expect(
+        "an offset past the end of its topic was not moved back to that end",
+        lambda: any(0 < each.position < LOST_POSITION for each in samples.read_offsets(servers, sample)),
+        samples.COMMIT_SECONDS,
     )
 
 

@@ -107,6 +107,8 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
         raise_first(change.check_raft_group_counts())
         plan["notes"] += resize_run.describe_resize_plan(ctx, statefulset, new_template)
         _check_preconditions(ctx, request, draft, observation, health)
+        fit = stage.plan_fit_check(ctx, observation, health, staged)
+        plan["notes"] += fit.describe()
         ctx.warnings.extend(change.open_engine_port(dry_run=True))
         if plan["order"] == "leader_last":
             options = replace(request.options, leader_last=True)
@@ -115,7 +117,9 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
             ctx.progress.log(line)
         warn_before_stopping(ctx, observation)
         if not ctx.check_mode:
-            _pull_image_and_write_template(ctx, request, observation, staged, draft.config_maps, change)
+            with run_with_lease(ctx, "stage") as run:
+                fit.carry_out(run)
+                _pull_image_and_write_template(ctx, request, observation, staged, draft.config_maps, change)
     else:
         _prepare_to_resume(ctx, request, draft, observation)
     return {
@@ -232,19 +236,18 @@ def _pull_image_and_write_template(
         staged.patched_statefulset["spec"]["template"]["spec"], ctx.profile.container_name
     )["image"]
     pods = [member.pod for member in observation.members if member.pod and member.pod.node]
-    with run_with_lease(ctx, "stage"):
-        if request.bring_image:
-            pre_pull_image(
-                ctx.kube,
-                ctx.profile,
-                staged.patched_statefulset,
-                image,
-                {pod.node for pod in pods},
-                request.image_timeout,
-                ctx.progress.log,
-                {pod.node for pod in pods if pod.image == image},
-            )
-        change.open_engine_port(dry_run=False)
-        # Write the ConfigMaps first, so that no revision ever refers to a ConfigMap that does not exist.
-        stage.apply_config_maps(ctx.kube, config_maps, request.force)
-        stage.write_pod_template(ctx.kube, staged)
+    if request.bring_image:
+        pre_pull_image(
+            ctx.kube,
+            ctx.profile,
+            staged.patched_statefulset,
+            image,
+            {pod.node for pod in pods},
+            request.image_timeout,
+            ctx.progress.log,
+            {pod.node for pod in pods if pod.image == image},
+        )
+    change.open_engine_port(dry_run=False)
+    # Write the ConfigMaps first, so that no revision ever refers to a ConfigMap that does not exist.
+    stage.apply_config_maps(ctx.kube, config_maps, request.force)
+    stage.write_pod_template(ctx.kube, staged)

@@ -9,6 +9,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import names
+from ..cluster.pvc_holders import check_deletable
 from ..errors import Conflict, Refused, retry_on_conflict
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.objects import get_desired_ordinals, get_owner_uids
@@ -71,6 +72,16 @@ def delete_pvc(kube: Kube, pvc: Object, dry_run: bool = False) -> None:
     if not dry_run:
         discard_volume_being_provisioned(kube, pvc)
     kube.delete({**pvc, "kind": PVC_KIND}, dry_run)
+
+
+def check_replaceable(kube: Kube, pvcs: t.Sequence[Object]) -> None:
+    """Raise PcError if these PVCs could not be deleted after their servers have stopped."""
+    if pvcs:
+        pods = kube.list_objects("Pod", pvcs[0]["metadata"]["namespace"]).items
+        for reason in check_deletable(pods, (pvc["metadata"]["name"] for pvc in pvcs)):
+            raise reason.to_error()
+    for pvc in pvcs:
+        delete_pvc(kube, pvc, dry_run=True)
 
 
 def set_pvc_retention_to_retain(

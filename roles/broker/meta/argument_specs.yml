@@ -90,6 +90,12 @@ argument_specs:
         type: path
         version_added: 0.5.0
       broker_discard_messages:
-        description: The brokers that the action C(remove) removes, such as C(broker-102). Their messages are lost.
+        description: >-
+          The brokers that the action C(remove) removes, such as C(broker-102). Their messages are lost. Otherwise, C(broker-101)
+          accepts the loss of the broker's volume.
         type: list
         elements: str
+      broker_node_off:
+        description: The name of the broker's node, as confirmation that the node is powered off. The broker then starts on another node.
+        type: str
+        version_added: 0.5.0

@@ -32,4 +32,5 @@
     config: "{{ broker_config | default(omit) }}"
     signing_key_file: "{{ broker_signing_key_file | default(omit) }}"
     discard_messages: "{{ broker_discard_messages | default(omit) }}"
+    node_off: "{{ broker_node_off | default(omit) }}"
   register: broker_result

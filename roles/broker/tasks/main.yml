@@ -5,7 +5,9 @@
   block:
     - name: Select the tasks of the action
       ansible.builtin.include_tasks:
-        file: "{{ 'deploy' if broker_action | default('') | robustmq.placement_center.given('deploy') | lower == 'deploy' else 'operate' }}.yml"
+        file: >-
+          {{ 'deploy' if broker_action | default('') | robustmq.placement_center.given('deploy') | lower == 'deploy'
+             and not broker_node_off | default('') | robustmq.placement_center.given('') else 'operate' }}.yml
   always:
     - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:

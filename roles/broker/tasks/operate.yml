@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-# These tasks read neither the users nor the broker's settings, so a restart works without the vault file.
+# These tasks read neither the users nor the broker's settings, so a repair works without the vault file.
 - name: Mark the result of the MQTT users as skipped
   ansible.builtin.set_fact:
     broker_users_result: {changed: false, skipped: true}
@@ -16,4 +16,5 @@
     action: "{{ broker_action }}"
     allow_unknown_version: "{{ broker_allow_unknown_version }}"
     discard_messages: "{{ broker_discard_messages | default(omit) }}"
+    node_off: "{{ broker_node_off | default(omit) }}"
   register: broker_result

@@ -138,16 +138,23 @@ pub async fn create_nats_subscriptions(app: Arc<App>, request: RecordList) -> Re
     Ok(Empty {})
 }
 
-/// `SaveOffsetData`, always unconditional.
+/// `SaveOffsetData`. An offset with an expected value is skipped if another value is stored.
 pub async fn save_offsets(app: Arc<App>, request: SaveOffsetsRequest) -> Result<ExistsReply, Status> {
-    let mut rows = Vec::new();
+    let (mut rows, mut is_complete) = (Vec::new(), true);
     for group in request.groups {
-        for offset in group.offsets {
+        for mut offset in group.offsets {
             let name = format!("{}/{}/{}", group.tenant, group.group, offset.shard);
+            if let Some(expected) = offset.expected.take() {
+                let stored = Kind::OFFSET.get(&app, &name)?.unwrap_or_default();
+                if StoredOffset::decode(stored.as_slice()).map_err(internal_error)?.offset != expected {
+                    is_complete = false;
+                    continue;
+                }
+            }
             rows.push(Kind::OFFSET.row(&name, &offset.encode_to_vec()));
         }
     }
-    Kind::OFFSET.write(&app, rows).await.map(|()| ExistsReply { flag: true })
+    Kind::OFFSET.write(&app, rows).await.map(|()| ExistsReply { flag: is_complete })
 }
 
 /// `GetOffsetData`. It matches by prefix, as RobustMQ does: group `a` also returns the offsets of group `a/b`.

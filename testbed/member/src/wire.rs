@@ -263,6 +263,9 @@ pub struct StoredOffset {
     pub topic: String,
     #[prost(uint32, tag = "5")]
     pub partition: u32,
+    /// Only in a write: the offset that must be stored.
+    #[prost(uint64, optional, tag = "6")]
+    pub expected: Option<u64>,
 }
 
 /// The offsets that one consumer group commits.

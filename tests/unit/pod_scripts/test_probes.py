@@ -3,84 +3,30 @@
 """The scripts that call a server, with replies that no working server gives. Cluster tests have real ones."""
 
 import contextlib
-import http.server
-import json
 import os
 import pathlib
 import signal
 import struct
 import subprocess
-import threading
 import uuid
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import (
     pod_scripts,
-    protocol,
     shards,
 )
 
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.broker_records import NO, YES, encode_bincode
 
-TRAILER = b"\x80\0\0\0\x0fgrpc-status:0\r\n"
-HANGS, ENDLESS = "hangs", "endless"
-
-
-class Handler(http.server.BaseHTTPRequestHandler):
-    def do_POST(self):
-        method = self.path.rpartition("/")[2]
-        self.server.requests.append((method, self.rfile.read(int(self.headers["content-length"]))))
-        reply = self.server.replies.get(method, TRAILER)
-        if reply == HANGS:
-            self.rfile.read()
-            return
-        self.send_response(200)
-        self.end_headers()
-        with contextlib.suppress(OSError):
-            while reply == ENDLESS:
-                self.wfile.write(b"x" * 65536)
-            self.wfile.write(reply)
-
-
-@pytest.fixture
-def servers():
-    """Yield three HTTP servers by member id."""
-    made = {node: http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) for node in (1, 2, 3)}
-    for server in made.values():
-        server.replies, server.requests = {}, []
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-    for node in made:
-        set_status(made, node)
-    yield made
-    for server in made.values():
-        server.shutdown()
-        server.server_close()
-
-
-def set_status(servers, node, index=10, state="Ok", voters=(1, 2, 3)):
-    nodes = {each: {"node_id": each, "rpc_addr": f"127.0.0.1:{servers[each].server_port}"} for each in voters}
-    metrics = {
-        "running_state": {state: None},
-        "id": node,
-        "last_applied": {"leader_id": {"term": 1}, "index": index},
-        "current_leader": 1,
-        "membership_config": {"membership": {"nodes": nodes}},
-    }
-    status = json.dumps(dict.fromkeys(("data_0", "metadata_0"), metrics), separators=(",", ":"))
-    servers[node].replies["ClusterStatus"] = build_stream([status.encode()])
-
-
-def build_stream(records):
-    return (
-        b"".join(protocol.encode_frame(protocol.encode_message_field(1, each)) for each in records) + TRAILER
-    )
+from .fake_members import ENDLESS, HANGS, build_stream, set_status
 
 
 def run_probe(name, *arguments):
     """Return the reason code of a failure, or "" if the probe passes."""
     environment = {"PATH": os.environ["PATH"], "HOSTNAME": uuid.uuid4().hex}
     command = pod_scripts.build_words(name, *arguments)
+    command[2] = command[2].replace("/proc/1/fd/1", "/dev/null")  # in a pod, that is the server's log
     run = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=120, check=False)
     for marker in pathlib.Path("/dev/shm").glob(f"*{environment['HOSTNAME']}*"):
         marker.unlink()
@@ -161,6 +107,18 @@ def test_only_the_subscriptions_of_current_persistent_sessions_are_loaded(server
 def test_an_incomplete_list_loads_nothing_and_is_read_again(servers, tmp_path, reply):
     servers[1].replies["ListSubscribe"] = reply
     assert load_subscriptions(servers[1], tmp_path) == ("no_leader", b"")
+
+
+@pytest.mark.parametrize("size", [2**20 - 4, 2**20, 2**20 + 77, 3 * 2**20])
+def test_a_subscription_of_a_mebibyte_is_skipped_and_the_others_are_loaded(servers, tmp_path, size):
+    first, last = (encode_bincode("default", "client", topic, 100) for topic in ("first", "last"))
+    huge = encode_bincode("default", "client", "x" * (size - 45), 100)
+    servers[1].replies |= {
+        "ListSession": build_stream([encode_bincode("default", "client", 60, NO, NO, 100)]),
+        "ListSubscribe": build_stream([first, huge, huge, last, huge]),
+    }
+    result, sent = load_subscriptions(servers[1], tmp_path)
+    assert (result, first in sent, last in sent, huge in sent) == ("", True, True, False)
 
 
 WEEK_SECONDS = 604800

@@ -11,8 +11,9 @@ use tonic::Status;
 
 use super::connection::Client;
 use crate::app::App;
-use crate::engine::model::Shard;
-use crate::records::{decode, encode, now};
+use crate::calls::internal_error;
+use crate::engine::model::{Segment, Shard};
+use crate::records::{Kind, decode, encode, now};
 use crate::tenant;
 use crate::wire::{CreateSessionsRequest, Empty, NamedRecord, TenantRecord};
 
@@ -114,7 +115,7 @@ pub struct CacheUpdates {
 
 #[derive(Clone, PartialEq, prost::Message)]
 struct CacheUpdate {
-    /// 2 for a subscription, 9 for a shard.
+    /// 2 for a subscription, 9 for a shard, 10 for a segment.
     #[prost(int32, tag = "3")]
     resource_type: i32,
     #[prost(bytes = "vec", tag = "4")]
@@ -122,6 +123,7 @@ struct CacheUpdate {
 }
 
 /// `UpdateCache`, which adds stored subscriptions to their sessions, and records the retention of shards.
+/// As in RobustMQ, a segment that the broker has not loaded yet empties its shard.
 pub async fn update_cache(app: Arc<App>, request: CacheUpdates) -> Result<Empty, Status> {
     for update in request.records.iter().filter(|update| update.resource_type == 2) {
         let (_, id, filter, _, level): (String, String, String, u64, u8) = decode(&update.data)?;
@@ -132,6 +134,14 @@ pub async fn update_cache(app: Arc<App>, request: CacheUpdates) -> Result<Empty,
     for update in request.records.iter().filter(|update| update.resource_type == 9) {
         let shard: Shard = decode(&update.data)?;
         app.engine.retention_seconds.lock().unwrap().insert(shard.name, shard.config.retention.seconds);
+    }
+    for update in request.records.iter().filter(|update| update.resource_type == 10) {
+        let Segment { shard, .. } = decode(&update.data)?;
+        let is_known = app.engine.retention_seconds.lock().unwrap().contains_key(&shard);
+        if let (Some(cache), true, None) = (&app.cache, is_known, Kind::SEGMENT.get(&app, &shard)?) {
+            app.engine.messages.update(&shard, |_| Vec::new()).await.map_err(internal_error)?;
+            cache.insert(Kind::SEGMENT.row(&shard, &update.data));
+        }
     }
     Ok(Empty {})
 }

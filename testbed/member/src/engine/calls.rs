@@ -34,8 +34,13 @@ pub async fn list_segments(app: Arc<App>, request: ListShardsRequest) -> Result<
 }
 
 /// `QueryReplicaLeo`: how many messages of a shard this member has. A replica that lost its data reports 0.
+/// A broker that has reached no member knows only the shards that `UpdateCache` has given it.
 pub async fn query_leo(app: Arc<App>, request: LeoRequest) -> Result<LeoReply, Status> {
-    let Some(segment) = records::find::<Segment>(&app, &request.shard)? else { return Ok(LeoReply::default()) };
+    let segment = records::find::<Segment>(&app, &request.shard)?;
+    if segment.is_none() && !app.engine.retention_seconds.lock().unwrap().contains_key(&request.shard) {
+        return Ok(LeoReply::default());
+    }
+    let segment = segment.unwrap_or_default();
     let end_offset = app.engine.messages.read(&request.shard).map_err(internal_error)?.len() as u64;
     let available = end_offset > 0 || segment.has_replica(app.settings.id) || segment.leader == app.settings.id;
     Ok(LeoReply { end_offset, leader_epoch: segment.leader_epoch, start_offset: 0, available })

@@ -5,7 +5,11 @@
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import os
+import pathlib
+import signal
+import struct
 import time
 import typing as t
 
@@ -13,6 +17,9 @@ from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
 from tests.integration.support.members.member_processes import find_server_pid_in_pod
+
+# The ioctl with which ext4 and xfs simulate a power loss.
+SHUT_DOWN_FILE_SYSTEM, WITHOUT_FLUSH = 0x8004587D, struct.pack("I", 2)
 
 
 def read_container(cluster: Cluster, pod: str) -> Object:
@@ -52,21 +59,52 @@ def delete_pods(cluster: Cluster, *pods: str) -> None:
 
 
 @contextlib.contextmanager
-def keep_members_dead(cluster: Cluster, *ordinals: int) -> t.Iterator[None]:
-    """Kill members with SIGKILL and delete their pods. No pod can be created until the block ends."""
+def block_new_pods(cluster: Cluster, statefulset: str = NAME) -> t.Iterator[None]:
+    """Let no pod be created in the namespace until the block ends."""
     scope = ("-n", cluster.namespace)
     kubectl("create", "quota", "no-pods", "--hard=pods=0", *scope)
     try:
         wait_until(lambda: cluster.get("quota", "no-pods").get("status"))
-        for ordinal in ordinals:
-            faults.kill_member(cluster, ordinal)
-            kubectl("delete", "pod", f"{NAME}-{ordinal}", *scope, "--now", "--wait=false")
         yield
     finally:
         kubectl("delete", "quota", "no-pods", *scope)
         time.sleep(1)  # the API server caches quotas
         for annotation in ("retry=now", "retry-"):  # ends the controller's back-off
-            kubectl("annotate", "statefulset", NAME, annotation, *scope)
+            kubectl("annotate", "statefulset", statefulset, annotation, *scope)
+
+
+@contextlib.contextmanager
+def keep_members_dead(cluster: Cluster, *ordinals: int) -> t.Iterator[None]:
+    """Kill members with SIGKILL and delete their pods. No pod can be created until the block ends."""
+    with block_new_pods(cluster):
+        for ordinal in ordinals:
+            faults.kill_member(cluster, ordinal)
+            kubectl("delete", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace, "--now", "--wait=false")
+        yield
+
+
+@contextlib.contextmanager
+def cut_power(cluster: Cluster, pod: str) -> t.Iterator[float]:
+    """Drop the unsynced writes to a pod's volume, kill its server, and yield the monotonic time of that.
+
+    After the block, a new pod mounts the volume again and becomes Ready.
+    """
+    pid = find_server_pid_in_pod(cluster, pod)
+    assert pid, f"pod {pod} has no server process"
+    with expect_restart(cluster, pod), block_new_pods(cluster, pod.rpartition("-")[0]):
+        volume = os.open(f"/proc/{pid}/root/robustmq/data", os.O_RDONLY)
+        number = os.fstat(volume).st_dev
+        device = pathlib.Path(f"/sys/dev/block/{os.major(number)}:{os.minor(number)}").resolve().name
+        os.kill(pid, signal.SIGSTOP)
+        cut_at = time.monotonic()
+        fcntl.ioctl(volume, SHUT_DOWN_FILE_SYSTEM, WITHOUT_FLUSH)
+        os.close(volume)
+        os.kill(pid, signal.SIGKILL)
+        kubectl("delete", "pod", pod, "-n", cluster.namespace, "--now")
+        wait_until(
+            lambda: not any(pathlib.Path("/sys/fs").glob(f"*/{device}")), message="the volume stays mounted"
+        )
+        yield cut_at
 
 
 def wait_for_probe_message(cluster: Cluster, pod: str, text: str) -> None:

@@ -282,8 +282,7 @@ FAILURES: list[tuple[str, int, str, str, str]] = [
     (
         "the object storage is full",
         1,
-        "Save(<data/1>) returned error, retrying after 1s: Storage backend has reached its minimum free"
-        " drive threshold.",
+        "Save(<data/1>) returned error, retrying after 1s: Storage backend has reached its minimum free drive threshold.",
         "repository_full",
         "minimum free drive",
     ),

@@ -1,0 +1,270 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Creates or updates the broker's objects, and starts its pod if that is needed."""
+
+from __future__ import annotations
+
+from ..aliases import Object, Options
+from ..cluster import broker_names, sizing
+from ..cluster.broker_names import BrokerSettings
+from ..cluster.broker_outage import read_volume
+from ..cluster.history import has_unfinished_rollout
+from ..cluster.managed_broker import Broker, read_broker
+from ..cluster.model import Reason
+from ..cluster.server_files import ServerFiles
+from ..context import ModuleContext
+from ..deploy import (
+    active_config,
+    apply,
+    message_placement,
+    preserved_settings,
+)
+from ..deploy.plan import ObjectChange
+from ..deploy.redacted_diff import build_diff
+from ..errors import report_changed_on_error
+from ..nodes.fit import Successor
+from ..nodes.placeholders import FitCheck
+from ..operation.run_context import RunContext
+from ..server.mqtt_records import PUBLISHED_LOGIN
+from ..trial.image_check import list_running_images
+from ..trial.run import ImageTrial
+from ..volumes.broker_pvc_act import describe_missing_guard, read_view
+from . import (
+    exposure,
+    findings,
+    last_working,
+    lifecycle,
+    plan,
+    resize,
+    shared_subscriptions,
+)
+from .config import list_undeclared_settings
+from .growth import plan_growth
+from .growth_rules import get_known_size
+from .image_change import approve_image, list_broker_protections
+from .login import plan_login
+from .members import Members
+from .placement import plan_placement
+from .precautions import Precautions, plan_precautions
+from .retention import plan_retention
+from .summary import describe_connection, label_steps
+from .volume import VolumePlan, plan_volume, raise_if_terminating
+
+
+def deploy_broker(
+    run: RunContext,
+    members: Members,
+    settings: BrokerSettings,
+    overrides: Options,
+    adopt: bool = False,
+    size: str = "",
+    is_restore: bool = False,
+    may_resize: bool = True,
+) -> Object:
+    """Create or update the broker, wait until it serves, and return the keys for the result.
+
+    :param is_restore: there are no variables for the broker, and no running broker to protect.
+    :param may_resize: new resources may be applied to the running pod.
+    """
+    ctx, name = run.ctx, settings.name
+    current = read_broker(ctx.kube, ctx.namespace, name)
+    login = plan_login(members)
+    if any(user.username == PUBLISHED_LOGIN.username for user in login.users_to_set):
+        for reason in findings.check_published_password(members.mqtt):  # clients may use that password
+            raise reason.to_error()
+    changes = plan.plan_objects(
+        members, settings, login.login, overrides, adopt, size, _choose_image(ctx, members, current)
+    )
+    differing = [change for change in changes if change.action != "unchanged"]
+    is_on_broker = message_placement.is_wanted(
+        members.spec.profile, members.statefulset, _get_config(changes)
+    )
+    roles = plan_placement(members, is_on_broker)
+    retention = plan_retention(ctx, members, current, is_on_broker)
+    volume = plan_volume(ctx, members, name, current)
+    growth = plan_growth(ctx, name, current, size)
+    desired = Broker(changes[-1].dry_run_result, None)
+    must_restart = bool(volume.describe()) or growth.needs_restart or retention.needs_script
+    pod_plan = resize.plan_pod(ctx, current, desired, may_resize and not must_restart)
+    needs_start = must_restart or pod_plan.needs_start
+    if needs_start:
+        raise_if_terminating(ctx, name)
+    precautions = (
+        Precautions(current, desired)
+        if is_restore
+        else _check_settings(ctx, members, current, changes, needs_start)
+    )
+    trial_lines: list[str] = []
+    if needs_start and not is_restore:
+        members, trial_lines = try_image(run, members, current, desired, retention.seconds)
+    fit = plan_fit_check(ctx, members, current if needs_start else None, desired)
+    lines = [
+        *trial_lines,
+        *fit.describe(),
+        *precautions.describe(),
+        *login.describe(),
+        *roles.lines,
+        *shared_subscriptions.describe_repair(ctx, members),
+        *volume.describe(),
+        *growth.lines,
+        *retention.describe(),
+        *describe_missing_guard(ctx, members.statefulset),
+        *(f"{each.action} {each.desired['kind']} {each.desired['metadata']['name']}" for each in differing),
+        *pod_plan.lines,
+        *(_describe_pod_change(current, needs_start) if current else ()),
+    ]
+    if run.announce_plan(lines):
+        if current and pod_plan.is_in_place and not resize.resize_pod(run, current, desired):
+            return deploy_broker(run, members, settings, overrides, adopt, size, is_restore, may_resize=False)
+        prepared = lifecycle.prepare_start(run, members, desired, volume) if needs_start else None
+        fit.carry_out(run)
+        precautions.carry_out(run, members, has_bash=bool(prepared and prepared.scripts))
+        with report_changed_on_error(changed=True):
+            login.carry_out(members)
+            roles.carry_out(run, members)
+            shared_subscriptions.reserve_for_new_broker(run, members)
+            if prepared:
+                growth.grow_before_start(run)
+                _keep_stopped(changes[-1], volume)
+                with lifecycle.scale_up_on_error(run, members, prepared):
+                    apply.apply_changes(ctx.kube, differing, force=True)
+                    volume.carry_out(ctx)
+                lifecycle.start(run, members, prepared)
+            elif current and pod_plan.is_in_place:
+                resize.write_objects(run, current, changes)
+                lifecycle.finish_start(run, members, name)
+            else:
+                apply.apply_changes(ctx.kube, differing, force=True)
+                lifecycle.finish_start(run, members, name)
+            retention.carry_out(members)
+            lines += growth.finish(run)
+
+    warnings = exposure.check_plaintext(settings) + _check_sizes(ctx, members, desired, size)
+    if ctx.check_mode:
+        warnings += exposure.check_new_node_ports(changes[0].current, changes[0].desired)
+    ctx.warnings.extend(sizing.format_warnings(warnings))
+    connection, summary = describe_connection(ctx, settings, login.login.username)
+    return {
+        "plan": lines,
+        "diff": [build_diff(change.current, change.dry_run_result) for change in differing],
+        "connection": connection,
+        "summary": label_steps(ctx, lines) if ctx.check_mode else summary + retention.summarize(),
+    }
+
+
+def plan_fit_check(ctx: ModuleContext, members: Members, current: Broker | None, desired: Broker) -> FitCheck:
+    """Return the check that a node can run the new pod. It is empty unless a working pod is to be stopped."""
+    successors = []
+    if current and current.pod and current.is_ready:
+        successors.append(Successor(current.pod, desired.template, read_volume(ctx.kube, current)))
+    return FitCheck(ctx, members.statefulset, successors, sizing.BROKER.resources_variable)
+
+
+def _choose_image(ctx: ModuleContext, members: Members, current: Broker | None) -> str:
+    """Return the members' image, unless they may still be rolled back to the image that the broker runs."""
+    image = str(members.container["image"])
+    if current and current.container["image"] != image and has_unfinished_rollout(members.statefulset):
+        image = current.container["image"]
+        ctx.warnings.append(
+            f"broker_outdated: The broker keeps image {image}, because an update of the members is"
+            " unfinished. Finish or roll back that update, and run the broker playbook again."
+        )
+    return image
+
+
+def try_image(
+    run: RunContext, members: Members, current: Broker | None, desired: Broker, retention_seconds: int
+) -> tuple[Members, list[str]]:
+    """Test the image of a broker that is to start. Return the members with the result, and the plan lines."""
+    image, running = desired.container["image"], {}
+    if current:
+        old = current.container["image"]
+        if old == image and not current.is_ready:  # a trial would prolong the outage
+            return members, []
+        running = list_running_images(filter(None, [current.pod]), broker_names.CONTAINER) or {old: old}
+    if not members.image_facts.list_trials(image, running):
+        return members, []
+    trial = ImageTrial(run, members.image_facts, members.statefulset, image, running)
+    protections = list_broker_protections(current, retention_seconds)
+    statefulset, lines = approve_image(trial, members.statefulset, protections)
+    return members._replace(statefulset=statefulset), lines
+
+
+def _check_sizes(ctx: ModuleContext, members: Members, broker: Broker, size: str) -> list[Reason]:
+    pvc, profile = read_view(ctx, broker.name), members.spec.profile
+    size = size or (pvc.requested_size if pvc else get_known_size(broker.statefulset))
+    return [
+        *sizing.check_memory(sizing.BROKER, profile, broker.container),
+        *sizing.check_volume(sizing.BROKER, profile, size),
+    ]
+
+
+def find_tls_secret(ctx: ModuleContext, broker: Broker, changes: list[ObjectChange]) -> Object | None:
+    """Return the broker's TLS Secret, which may be among the objects that are still to be created."""
+    name = last_working.get_mounted_tls_secret(broker.template)
+    planned = (each.desired for each in changes if each.desired["metadata"]["name"] == name)
+    return ctx.kube.get("Secret", name, ctx.namespace) or next(planned, None)
+
+
+def _warn_about_undeclared_settings(
+    ctx: ModuleContext, members: Members, config: str, overrides: Options
+) -> None:
+    profile = members.spec.profile
+    member_config = active_config.read_pod_template_config(ctx.kube, profile, members.statefulset)
+    member_settings = preserved_settings.get_effective_settings(profile, member_config)
+    if paths := list_undeclared_settings(members.spec, member_settings, config, overrides):
+        ctx.warnings.append(
+            f"The broker keeps settings that pc_broker_config does not name: {', '.join(paths)}. Add each"
+            " setting to that variable: with its value to keep it, or with null to return to the default."
+        )
+
+
+def _check_settings(
+    ctx: ModuleContext,
+    members: Members,
+    current: Broker | None,
+    changes: list[ObjectChange],
+    needs_start: bool,
+) -> Precautions:
+    """Check the user's new settings as far as that is possible without a pod, and plan their trial."""
+    desired, config = Broker(changes[-1].dry_run_result, None), _get_config(changes)
+    if current is None or current.container.get("resources") != desired.container["resources"]:
+        plan.check_requests_fit_on_a_node(ctx.kube, desired.container["resources"])
+    files = ServerFiles.from_tls_secret(config, find_tls_secret(ctx, desired, changes))
+    precautions = plan_precautions(ctx, current, desired, files, needs_start)
+    if ctx.params["action"] == "deploy":
+        _warn_about_undeclared_settings(ctx, members, config, ctx.params["config"])
+    return precautions
+
+
+def _get_config(changes: list[ObjectChange]) -> str:
+    config_map = next(each.desired for each in changes if each.desired["kind"] == "ConfigMap")
+    return str(config_map["data"][broker_names.CONFIG_FILE])
+
+
+def _keep_stopped(change: ObjectChange, volume: VolumePlan) -> None:
+    """Change the StatefulSet to be written, so that only ``lifecycle.start`` creates its pod."""
+    change.desired["spec"]["replicas"] = 0
+    annotations = change.desired["metadata"]["annotations"]
+    annotations[broker_names.RESTART_ANNOTATION] = ""
+    is_unchecked = change.current is None or Broker(change.current, None).needs_offset_check
+    if is_unchecked and not volume.is_empty:
+        annotations[broker_names.OFFSETS_ANNOTATION] = ""
+
+
+def _describe_pod_change(current: Broker, needs_start: bool) -> list[str]:
+    if needs_start:
+        return [
+            lifecycle.describe_restart(current.name)
+            if current.pod
+            else f"start pod {broker_names.get_pod_name(current.name)}"
+        ]
+    if current.is_ready and current.has_subscriptions:
+        is_unfinished = broker_names.RESIZE_ANNOTATION in current.annotations
+        return [f"return StatefulSet {current.name} to rolling updates"] if is_unfinished else []
+    return [
+        (
+            "restore the subscriptions of persistent MQTT sessions in broker pod"
+            f" {broker_names.get_pod_name(current.name)}"
+        )
+    ]

@@ -1,0 +1,81 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Words the summary of the ``broker`` playbook: the steps, and how clients connect."""
+
+from __future__ import annotations
+
+from ..aliases import Object
+from ..cluster import broker_names
+from ..cluster.broker_names import BrokerSettings
+from ..context import ModuleContext
+from ..server.listeners import MQTT, MQTTS
+from . import (
+    exposure,
+    plan,
+)
+
+
+def label_steps(ctx: ModuleContext, lines: list[str]) -> list[str]:
+    """Return the plan's lines for the summary, each marked as planned or as done."""
+    return [f"{'plan' if ctx.check_mode else 'done'}: {line}" for line in lines]
+
+
+def describe_connection(
+    ctx: ModuleContext, settings: BrokerSettings, username: str
+) -> tuple[Object, list[str]]:
+    name = settings.name
+    host = f"{name}.{ctx.namespace}.svc"
+    tls_secret = settings.tls_secret or plan.get_default_tls_secret(name)
+    ports = {each: port["port"] for each, port in exposure.find_exposed_listeners(settings).items()}
+    urls = [
+        f"{each.name}://{host}:{port}{'/mqtt' if each.is_websocket else ''}" for each, port in ports.items()
+    ]
+    connection = {
+        "host": host,
+        "port": ports.get(MQTT),
+        "tls_port": ports.get(MQTTS),
+        "username": username,
+        "secret_name": broker_names.get_login_secret_name(ctx.name),
+    }
+    if not ports:
+        return connection, ["No MQTT listener is exposed. Set the key listeners in ``pc_broker_expose``."]
+    forwarded_port = ports.get(MQTT) or max(ports.values())  # a low port would need root
+    summary = [
+        f"MQTT clients connect to {' or '.join(urls)} (the certificate is in Secret {tls_secret}).",
+        *_describe_outside_access(ctx.kube.get("Service", name, ctx.namespace)),
+        *describe_login(ctx, username),
+        "To connect from this machine, run:",
+        f"``kubectl port-forward service/{name} {forwarded_port} -n {ctx.namespace}``",
+    ]
+    if tls_secret != plan.get_default_tls_secret(name):
+        summary.insert(
+            1, "TLS clients must connect to a host name or IP address that this certificate names."
+        )
+    elif settings.service_type != "ClusterIP":
+        summary.insert(
+            2,
+            "Devices outside Kubernetes need a certificate that names this address, in pc_broker_tls_secret.",
+        )
+    return connection, summary
+
+
+def _describe_outside_access(service: Object | None) -> list[str]:
+    if service is None or service["spec"]["type"] == "ClusterIP":
+        return []
+    if service["spec"]["type"] == "NodePort":
+        ports = ", ".join(
+            f"{port['nodePort']} ({port.get('name', port['port'])})" for port in service["spec"]["ports"]
+        )
+        return [f"From outside Kubernetes, MQTT clients connect to any node, on port {ports}."]
+    addresses = [
+        each.get("hostname") or each["ip"] for each in service["status"]["loadBalancer"].get("ingress", ())
+    ]
+    return [f"The load balancer's address is {', '.join(addresses) or 'not assigned yet'}."]
+
+
+def describe_login(ctx: ModuleContext, username: str) -> list[str]:
+    secret = broker_names.get_login_secret_name(ctx.name)
+    return [
+        f"The MQTT superuser is {username}. This command prints its password:",
+        f"``kubectl get secret {secret} -n {ctx.namespace} -o jsonpath='{{.data.password}}' | base64 -d``",
+    ]

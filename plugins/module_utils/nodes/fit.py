@@ -1,0 +1,109 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decides what must be shown before a working pod is stopped: that a node can run its successor. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+from fractions import Fraction
+
+from ..aliases import Object
+from ..cluster import scheduling
+from ..cluster.scheduling import REQUIRED_AFFINITY_FIELD
+from ..k8s.quantities import parse_quantity
+
+Requests: t.TypeAlias = dict[str, Fraction]
+
+
+class Successor(t.NamedTuple):
+    """A running pod, and the pod template that is to replace it."""
+
+    pod: Object
+    template: Object
+    volume: Object | None = None  # the PersistentVolume; None if unknown
+    peer_nodes: t.Sequence[str] = ()
+
+    @property
+    def node_name(self) -> str:
+        """The running pod's node."""
+        return str(self.pod["spec"]["nodeName"])
+
+
+class Placeholder(t.NamedTuple):
+    """A pod that the scheduler must be able to place."""
+
+    pod_names: tuple[str, ...]  # the pods that it stands for
+    template: Object  # has the node selector, the tolerations and the priority
+    requests: Requests
+    node_terms: list[Object]  # the required node affinity; empty for any node
+
+    def build_scheduling_fields(self) -> Object:
+        """Return the fields of the pod spec that choose a node."""
+        spec = self.template["spec"]
+        fields = {key: spec.get(key) for key in ("nodeSelector", "tolerations", "priorityClassName")}
+        required = {REQUIRED_AFFINITY_FIELD: {"nodeSelectorTerms": self.node_terms}}
+        return {**fields, "affinity": {"nodeAffinity": required} if self.node_terms else None}
+
+
+def sum_requests(pod: Object) -> Requests:
+    """Return the requests of a pod or a pod template. A missing request defaults to the limit."""
+    total: Requests = {}
+    for container in pod["spec"]["containers"]:
+        resources = container.get("resources") or {}
+        for name, value in {**resources.get("limits", {}), **resources.get("requests", {})}.items():
+            total[name] = total.get(name, 0) + parse_quantity(value)
+    return total
+
+
+def list_candidate_nodes(successor: Successor, nodes: t.Iterable[Object]) -> list[str]:
+    """Return the nodes that the new pod's rules and volume allow, whatever their free capacity."""
+    return scheduling.list_schedulable_nodes(
+        successor.template, successor.volume, nodes, successor.peer_nodes
+    )
+
+
+def plan_growth_in_place(successors: t.Sequence[Successor]) -> Placeholder | None:
+    """Return the placeholder for what these pods of one node need beyond what they free; None for nothing."""
+    first, growth = successors[0], Requests()
+    for each in successors:
+        old = sum_requests(each.pod)
+        for name, value in sum_requests(each.template).items():
+            growth[name] = growth.get(name, 0) + max(Fraction(0), value - old.get(name, 0))
+    on_node = {"matchFields": [{"key": "metadata.name", "operator": "In", "values": [first.node_name]}]}
+    names = tuple(each.pod["metadata"]["name"] for each in successors)
+    terms = _combine_terms(_get_required_terms(first.template), [on_node])
+    return Placeholder(names, first.template, growth, terms) if any(growth.values()) else None
+
+
+def plan_move(successor: Successor) -> Placeholder:
+    """Return the placeholder for a new pod on any node that can mount its volume."""
+    affinity = (successor.volume or {}).get("spec", {}).get("nodeAffinity") or {}
+    volume_terms = (affinity.get("required") or {}).get("nodeSelectorTerms") or []
+    terms = _combine_terms(_get_required_terms(successor.template), volume_terms)
+    name = successor.pod["metadata"]["name"]
+    return Placeholder((name,), successor.template, sum_requests(successor.template), terms)
+
+
+def explain_missing_node(successor: Successor) -> str:
+    """Return a sentence that says that no node matches the new pod."""
+    location = scheduling.describe_volume_location(successor.volume)
+    return (
+        "No schedulable node matches its node selector, affinity, tolerations and spread rules, and can"
+        f" mount its volume.{f' The volume needs a node {location}.' if location else ''}"
+    )
+
+
+def _get_required_terms(template: Object) -> list[Object]:
+    affinity = (template["spec"].get("affinity") or {}).get("nodeAffinity") or {}
+    return list((affinity.get(REQUIRED_AFFINITY_FIELD) or {}).get("nodeSelectorTerms") or ())
+
+
+def _combine_terms(first: list[Object], second: list[Object]) -> list[Object]:
+    """Return the node selector terms that match the nodes which both lists match."""
+    if not (first and second):
+        return first or second
+    return [
+        {key: [*one.get(key, ()), *other.get(key, ())] for key in one.keys() | other.keys()}
+        for one in first
+        for other in second
+    ]

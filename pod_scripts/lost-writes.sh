@@ -1,0 +1,84 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+#
+# Starts the broker, limits what a power loss takes, and keeps subscribers from skipping messages after a loss.
+#
+# The server acknowledges a message before it is on disk, and never syncs. This script syncs every second.
+#
+# Each start stores a new token in raft. The volume has all writes if the next start finds that token in the pod's
+# memory (only the container has restarted), or on the volume (the server has stopped, and the files were synced).
+# Otherwise the offsets are checked first. That includes a volume that was restored from a snapshot.
+
+source broker-cache.sh
+source offset-check.sh
+
+mqtt_port=$3 data=$4
+shift 4
+folder=/dev/shm/lost-writes.$HOSTNAME
+token=start-$EPOCHREALTIME
+exec 3<> <(:) # a read from this pipe only waits
+
+pause() {
+  read -r -t "$1" -u 3
+}
+
+# Repeats a command until it succeeds. The server could not start without a quorum either.
+wait_for_members() {
+  local attempts=0
+  until "$@"; do
+    ((++attempts % 100 == 5)) && echo "lost writes: no_leader: the broker starts when a quorum of members answers"
+    pause 0.2
+  done
+}
+
+has_all_writes() {
+  local file previous
+  for file in "$folder/token" "$data/.clean-stop"; do
+    read -r -n 64 previous 2>/dev/null <"$file" && [[ $previous = start-?* ]] &&
+      read_key placement-center-broker-start "$leader" | grep -aqF -e "$previous" && return
+  done
+}
+
+store_token() {
+  local message='' text
+  text=$(printf placement-center-broker-start | to_hex) && append_bytes 1 "$text"
+  text=$(printf %s "$token" | to_hex) && append_bytes 2 "$text"
+  requests=("$message")
+  find_leader metadata_0 && call_each meta.service.common.MetaServiceService/Set "$leader" true
+}
+
+# Syncs the write-ahead files that have changed. An old server has up to a hundred others.
+sync_volume() {
+  local file changed=() files=("$data"/_rocksdb/*.log)
+  if [[ ! -e ${files[0]} ]]; then # a release with other files
+    sync -f "$data"
+    return
+  fi
+  : >"$folder/stamp$((1 - turn))"
+  for file in "${files[@]}"; do [[ $folder/stamp$turn -nt $file ]] || changed+=("$file"); done
+  [[ -z ${changed[0]} ]] || sync -d "${changed[@]}" || return
+  turn=$((1 - turn))
+}
+
+# The server closes its MQTT port and stops delivering as soon as it gets SIGTERM.
+keep_syncing() {
+  local turn=0 has_served
+  rm -f "$folder"/stamp?
+  while :; do
+    pause 1
+    if is_port_open "$mqtt_port"; then
+      has_served=1 && sync_volume
+    elif sync_volume && [[ $has_served ]]; then
+      echo "$token" >"$data/.clean-stop" && has_served=
+    fi
+  done
+}
+
+if mkdir -p "$folder"; then
+  wait_for_members find_leader metadata_0
+  has_all_writes || check_offsets "$@"
+  wait_for_members store_token
+  echo "$token" >"$folder/token"
+  keep_syncing </dev/null 2>/dev/null &
+fi
+exec "$@" 3<&-

@@ -1,0 +1,80 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Measures what a power loss of the broker's node costs a publisher and a persistent subscriber."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+import typing as t
+import uuid
+
+from tests.integration.support.background import Background
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members import unplanned
+
+from .broker import POD, Broker
+from .mqtt import Connection
+
+NEW_MESSAGES, PAUSE_SECONDS = 150, 0.05
+
+
+class PowerLoss(t.NamedTuple):
+    """The result of one power loss."""
+
+    topic: str
+    acknowledged: int
+    lost: int
+    lost_seconds: float  # from the acknowledgement of the first lost message to the power loss
+    skipped: int  # of the new messages
+
+    def __str__(self) -> str:
+        return (
+            f"{self.lost} of {self.acknowledged} acknowledged messages lost, those of the last"
+            f" {self.lost_seconds:.1f} s; {self.skipped} of {NEW_MESSAGES} new messages skipped"
+        )
+
+
+class _Publisher(Background):
+    """Publishes numbered messages until the connection fails."""
+
+    def __init__(self, connection: Connection, topic: str) -> None:
+        super().__init__()
+        self._connection, self._topic = connection, topic
+        self.times: list[float] = []  # of the acknowledgements
+
+    def run(self) -> None:
+        with contextlib.suppress(Exception):
+            while not self.stop_event.wait(PAUSE_SECONDS):
+                if self._connection.publish(self._topic, str(len(self.times))) != 0:
+                    return
+                self.times.append(time.monotonic())
+
+
+def measure_power_loss(broker: Broker, after_seconds: float) -> PowerLoss:
+    """Publish to a new topic for this long, cut the power, and publish again."""
+    name = uuid.uuid4().hex[:8]
+    topic = f"power/{name}"
+    with contextlib.ExitStack() as stack:
+        stack.enter_context(broker.connect(name, keep_session=True)).subscribe(topic)
+        publisher = stack.enter_context(_Publisher(stack.enter_context(broker.connect()), topic))
+        wait_until(lambda: publisher.times, pause=0.01)
+        time.sleep(after_seconds)
+        with unplanned.cut_power(broker.cluster, POD) as cut_at:
+            stack.close()
+    new = {f"new-{number}" for number in range(NEW_MESSAGES)}
+    with broker.connect(name, resume=True) as subscriber, broker.connect() as client:
+        for payload in sorted(new):
+            client.publish_until_accepted(topic, payload)
+        skipped = new - read_payloads(subscriber, new)
+        client.subscribe(topic)  # a new subscription starts at the oldest message
+        stored = read_payloads(client, new)
+    lost = [when for number, when in enumerate(publisher.times) if str(number) not in stored]
+    return PowerLoss(topic, len(publisher.times), len(lost), cut_at - min(lost, default=cut_at), len(skipped))
+
+
+def read_payloads(client: Connection, expected: set[str]) -> set[str]:
+    """Return what a client has received, after waiting up to a minute for the expected payloads."""
+    with contextlib.suppress(AssertionError):
+        wait_until(lambda: expected <= {each.payload for each in client.received}, seconds=60)
+    return {each.payload for each in client.received}

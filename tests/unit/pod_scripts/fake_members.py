@@ -1,0 +1,65 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""HTTP servers that give the pod scripts prepared gRPC-Web replies."""
+
+import contextlib
+import http.server
+import json
+import threading
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import protocol
+
+TRAILER = b"\x80\0\0\0\x0fgrpc-status:0\r\n"
+HANGS, ENDLESS = "hangs", "endless"
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        method = self.path.rpartition("/")[2]
+        body = self.rfile.read(int(self.headers["content-length"]))
+        self.server.requests.append((method, body))
+        reply = self.server.replies.get(method, TRAILER)
+        reply = reply(body) if callable(reply) else reply
+        if reply == HANGS:
+            self.rfile.read()
+            return
+        self.send_response(200)
+        self.end_headers()
+        with contextlib.suppress(OSError):
+            while reply == ENDLESS:
+                self.wfile.write(b"x" * 65536)
+            self.wfile.write(reply)
+
+    def log_message(self, *_arguments):
+        pass
+
+
+@contextlib.contextmanager
+def run_server(port=0):
+    """Yield a server whose ``replies`` are bytes, or functions of the request, by method."""
+    with http.server.ThreadingHTTPServer(("127.0.0.1", port), Handler) as server:
+        server.replies, server.requests = {}, []
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        try:
+            yield server
+        finally:
+            server.shutdown()
+
+
+def set_status(servers, node, index=10, state="Ok", voters=(1, 2, 3)):
+    nodes = {each: {"node_id": each, "rpc_addr": f"127.0.0.1:{servers[each].server_port}"} for each in voters}
+    metrics = {
+        "running_state": {state: None},
+        "id": node,
+        "last_applied": {"leader_id": {"term": 1}, "index": index},
+        "current_leader": 1,
+        "membership_config": {"membership": {"nodes": nodes}},
+    }
+    status = json.dumps(dict.fromkeys(("data_0", "metadata_0", "offset_0"), metrics), separators=(",", ":"))
+    servers[node].replies["ClusterStatus"] = build_stream([status.encode()])
+
+
+def build_stream(records):
+    return (
+        b"".join(protocol.encode_frame(protocol.encode_message_field(1, each)) for each in records) + TRAILER
+    )

@@ -1,0 +1,264 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The script that syncs the broker's volume and corrects offsets, against prepared replies."""
+
+import contextlib
+import os
+import pathlib
+import shutil
+import signal
+import socket
+import struct
+import subprocess
+import uuid
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import pod_scripts
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.protocol import encode_frame
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import (
+    decode_protobuf_fields,
+    list_records,
+)
+
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.broker_records import encode_bincode
+from tests.integration.support.members.messages import encode_field
+
+from .fake_members import TRAILER, build_stream, run_server, set_status
+
+PRIVATE_PORT_OFFSET = 4000
+SEGMENT = 10
+
+
+def build_reply(message=b""):
+    return encode_frame(message) + TRAILER
+
+
+class World:
+    """A member's records, and a broker's volume. Each topic's shard has the topic's name."""
+
+    def __init__(self, member, broker, folder):
+        self.member, self.folder, self.hostname = member, folder, uuid.uuid4().hex
+        self.ends, self.nodes, self.offsets, self.subscriptions, self.connectors = {}, {}, {}, [], []
+        self.token, self.emptied, self.is_loaded = b"", [], True
+        self.broker = broker
+        self.mqtt = socket.create_server(("127.0.0.1", 0))
+        (folder / "data/_rocksdb").mkdir(parents=True)
+        (folder / "config").write_text(f'meta_addrs = {{ 1 = "127.0.0.1:{member.server_port}" }}')
+        member.replies |= {
+            "ListSegment": lambda _body: build_stream(map(self.build_segment, self.ends)),
+            "ListShard": lambda _body: build_stream(
+                encode_bincode("uid", topic, topic, struct.pack("<6I", 0, 0, 0, 0, 1, 2))
+                for topic in self.ends
+            ),
+            "ListSubscribe": lambda _body: build_stream(
+                encode_bincode("default", *each, 1) for each in self.subscriptions
+            ),
+            "ListConnectors": lambda _body: build_stream(
+                encode_bincode("default", each) for each in self.connectors
+            ),
+            "GetOffsetData": self.read_offsets,
+            "SaveOffsetData": self.save_offset,
+            "Get": lambda _body: build_reply(encode_field(1, self.token)),
+            "Set": self.store_token,
+        }
+        broker.replies |= {"QueryReplicaLeo": self.read_end, "UpdateCache": self.update_cache}
+
+    def build_segment(self, topic):
+        nodes = self.nodes.get(topic, [101])
+        return encode_bincode(
+            topic, bytes(4), len(nodes), *(each for node in nodes for each in (0, node, ""))
+        )
+
+    def store_token(self, body):
+        fields = decode_protobuf_fields(body[5:])
+        assert fields[1].decode() == pod_scripts.START_KEY
+        self.token = fields[2]
+        return build_reply()
+
+    def read_offsets(self, body):
+        prefix = decode_protobuf_fields(body[5:])[2].decode() + "/"
+        return build_reply(
+            b"".join(
+                encode_field(1, encode_field(2, topic) + encode_field(3, position) + encode_field(4, topic))
+                for (group, topic), position in self.offsets.items()
+                if f"{group}/".startswith(prefix)
+            )
+        )
+
+    def save_offset(self, body):
+        entry = decode_protobuf_fields(decode_protobuf_fields(body[5:])[2])
+        offset = decode_protobuf_fields(entry[2])
+        key = entry[1].decode(), offset[2].decode()
+        if is_expected := self.offsets.get(key) == offset[6] and entry[3] == b"default":
+            self.offsets[key] = offset[3]
+        return build_reply(encode_field(1, int(is_expected)))
+
+    def read_end(self, body):
+        end = self.ends[decode_protobuf_fields(body[5:])[1].decode()]
+        is_known = end is not None and self.is_loaded
+        return build_reply(encode_field(1, end) + encode_field(4, 1) if is_known else b"")
+
+    def update_cache(self, body):
+        for fields in map(decode_protobuf_fields, list_records([body[5:]])):
+            if fields[3] == SEGMENT and self.is_loaded:
+                topic = next(each for each in self.ends if self.build_segment(each) == fields[4])
+                self.ends[topic] = 0
+                self.emptied.append(topic)
+        return build_reply()
+
+    def subscribe(self, client, topic_filter, position, *topics):
+        self.subscriptions.append((client, topic_filter))
+        for topic in topics or [topic_filter]:
+            shared = topic_filter.startswith("$share/") and topic_filter.removeprefix("$share/")
+            self.offsets[shared or f"directly_sub_{client}_{topic_filter}_{topic}", topic] = position
+
+    @contextlib.contextmanager
+    def start(self, server="exec sleep 600"):
+        """Run the script, and yield its process. The file ``starts`` lists the starts of the server."""
+        arguments = (
+            self.folder / "config",
+            self.member.server_port,
+            self.mqtt.getsockname()[1],
+            self.folder / "data",
+        )
+        command = ["sh", "-c", f'echo "port=$ROBUST_MQ_SERVER_GRPC_PORT" >>{self.folder}/starts; {server}']
+        (self.folder / "starts").write_text("")
+        (self.folder / "sync").write_text(f'#!/bin/sh\necho "$*" >>{self.folder}/synced\n')
+        (self.folder / "sync").chmod(0o755)
+        with subprocess.Popen(
+            [*pod_scripts.build_words(pod_scripts.LOST_WRITES, *arguments), *command],
+            env={"PATH": f"{self.folder}:{os.environ['PATH']}", "HOSTNAME": self.hostname},
+            stderr=subprocess.PIPE,
+            start_new_session=True,
+        ) as process:
+            try:
+                yield process
+            finally:
+                with contextlib.suppress(ProcessLookupError):
+                    os.killpg(process.pid, signal.SIGKILL)
+            assert not process.stderr.read()
+
+    def wait_for_start(self):
+        """Return whether the offsets were checked before the server's real start."""
+        starts = wait_until(lambda: self.read_lines("starts"), lambda lines: "port=" in lines, 240)
+        return len(starts) > 1
+
+    def restart(self):
+        with self.start():
+            return self.wait_for_start()
+
+    def replace_pod(self):
+        shutil.rmtree(f"/dev/shm/lost-writes.{self.hostname}", ignore_errors=True)
+
+    def read_lines(self, name):
+        path = pathlib.Path(self.folder, name)
+        return path.read_text().splitlines() if path.exists() else []
+
+
+@pytest.fixture
+def world(tmp_path):
+    with contextlib.ExitStack() as stack:
+        broker = stack.enter_context(run_server())
+        while True:
+            with contextlib.suppress(OSError):  # that port is in use
+                member = stack.enter_context(run_server(broker.server_port - PRIVATE_PORT_OFFSET))
+                break
+            broker = stack.enter_context(run_server())
+        set_status({1: member}, 1, voters=[1])
+        world = World(member, broker, tmp_path)
+        stack.callback(world.replace_pod)
+        stack.enter_context(world.mqtt)
+        yield world
+
+
+def test_every_kind_of_offset_past_the_end_moves_to_the_end_and_no_other_offset_changes(world):
+    odd = "'\"$(id) a[`id`] \\x00 %s ü\n"
+    topics = ["plant/1", "plant/2/x", "flat", "/rooted", odd, "t" * 20000]
+    world.ends = dict.fromkeys(topics, 300)
+    for topic in topics:
+        world.subscribe(odd, topic, 2**33)
+    world.subscribe("all", "#", 301, *topics)
+    world.subscribe("level", "+", 301, "flat")
+    world.subscribe("a/b", "plant/#", 301, "plant/1", "plant/2/x")
+    world.subscribe("a/b", "plant/+/x", 302, "plant/2/x")
+    world.subscribe("plus", "+/1", 301, "plant/1")
+    world.subscribe("alone", "$exclusive/rooted", 301, "/rooted")
+    world.subscribe("worker", "$share/group/plant/#", 301, "plant/1", "plant/2/x")
+    world.connectors.append("archive")
+    world.offsets["archive", "flat"] = 301
+    expected = dict.fromkeys(world.offsets, 300)
+
+    world.ends |= {"member": 1, "replicated": 1}
+    world.nodes = {"member": [2], "replicated": [101, 2]}
+    world.subscribe("a/b", "plant/1", 299)
+    world.subscribe("current", "#", 300, "flat", "member", "replicated", "deleted")
+    expected = world.offsets | expected
+    assert world.restart()
+    assert (world.offsets, world.emptied) == (expected, [])
+
+
+def test_a_topic_that_is_missing_on_the_volume_is_prepared_and_read_from_its_start(world):
+    world.ends = {"lost": None, "kept": 5}
+    world.subscribe("client", "#", 5, "lost", "kept")
+    world.restart()
+    assert (list(world.offsets.values()), world.emptied) == ([0, 5], ["lost"])
+
+
+def test_an_end_that_the_server_has_not_loaded_moves_no_offset(world):
+    world.ends, world.is_loaded = {"topic": 9}, False
+    world.subscribe("client", "topic", 5)
+    assert world.restart() and list(world.offsets.values()) == [5]
+
+
+def test_twenty_thousand_offsets_are_checked(world):
+    world.ends = {f"plant/{number}": 7 for number in range(1000)}
+    for client in range(20):
+        world.subscribe(f"client-{client}", "plant/#", 7 + (client == 13), *world.ends)
+    world.restart()
+    assert (len(world.offsets), set(world.offsets.values())) == (20000, {7})
+
+
+@pytest.mark.parametrize("method", ["ClusterStatus", "ListShard", "GetOffsetData", "SaveOffsetData", "Set"])
+def test_the_broker_waits_without_exiting_while_a_call_to_the_members_fails(world, method):
+    world.ends = {"topic": 3}
+    world.subscribe("client", "topic", 5)
+    working, world.member.replies[method] = world.member.replies[method], b""
+    with world.start() as process:
+        wait_until(lambda: [each for each, _body in world.member.requests].count(method) > 2)
+        assert process.poll() is None and "port=" not in world.read_lines("starts")
+        world.member.replies[method] = working
+        assert world.wait_for_start() and list(world.offsets.values()) == [3]
+
+
+def test_only_a_start_after_possibly_lost_writes_checks_the_offsets(world):
+    world.ends = {"topic": 3}
+    assert world.restart()
+    assert not world.restart(), "the container has crashed, and the pod still has its page cache"
+    world.replace_pod()
+    with world.start():
+        assert world.wait_for_start(), "the pod has ended without a clean stop"
+        world.mqtt.accept()[0].close()
+        world.mqtt.shutdown(socket.SHUT_RDWR)
+        wait_until(lambda: world.read_lines("data/.clean-stop"))
+    world.replace_pod()
+    assert not world.restart(), "the server has stopped cleanly"
+    world.replace_pod()
+    assert world.restart(), "the volume's record is from an earlier start, as in a restored snapshot"
+
+
+def test_only_changed_write_ahead_files_are_synced(world):
+    old, current = (world.folder / f"data/_rocksdb/00000{number}.log" for number in (1, 2))
+    for path in (old, current):
+        path.touch()
+    with world.start():
+        wait_until(lambda: world.read_lines("synced") == [f"-d {old} {current}"])
+        current.write_text("message")
+        wait_until(lambda: world.read_lines("synced")[1:2] == [f"-d {current}"])
+
+
+def test_the_exit_code_of_a_server_that_fails_during_the_check_is_the_containers(world):
+    world.ends = {"topic": 3}
+    world.broker.replies["UpdateCache"] = b""
+    with world.start(server="exit 101") as process:
+        assert process.wait(60) == 101
