@@ -3,7 +3,9 @@
 #
 # Sends many small gRPC requests over one connection, and decodes the protobuf replies.
 #
-# Messages are in the form of record-stream.sh. The caller sets "folder", in which the requests become files.
+# Messages are in the form of record-stream.sh.
+
+folder=/dev/shm/lost-writes.$HOSTNAME # curl reads the requests from files
 
 # Appends a protobuf field to "message". Arguments: the field's number and its bytes, fewer than 2 MiB.
 append_bytes() {
@@ -17,9 +19,9 @@ append_bytes() {
 
 # Appends a protobuf field to "message". Arguments: the field's number and its value.
 append_number() {
-  local value=$2 bytes=($(($1 * 8))) field
-  for (( ; value >= 128; value >>= 7)); do bytes+=($((value % 128 + 128))); done
-  printf -v field ' %02x' "${bytes[@]}" "$value"
+  local value=$2 codes=($(($1 * 8))) field
+  for (( ; value >= 128; value >>= 7)); do codes+=($((value % 128 + 128))); done
+  printf -v field ' %02x' "${codes[@]}" "$value"
   message+=$field
 }
 
@@ -41,12 +43,12 @@ take_number() {
   return 1
 }
 
-# Moves this many bytes from the reply to the array "fields", by field number.
+# Moves this many bytes from the reply to the array "fields", by field number. No field may repeat.
 take_fields() {
   local end=$((remaining - $1)) tag bytes
   fields=()
   while ((remaining > end)); do
-    take_number && tag=$number && take_number || return
+    take_number && tag=$number && take_number && [[ -z ${fields[tag >> 3]} ]] || return
     case $((tag & 7)) in
       0) fields[tag >> 3]=$number ;;
       2) take_bytes "$number" && fields[tag >> 3]=$bytes || return ;;

@@ -9,12 +9,10 @@
 # memory (only the container has restarted), or on the volume (the server has stopped, and the files were synced).
 # Otherwise the offsets are checked first. That includes a volume that was restored from a snapshot.
 
-source broker-cache.sh
 source offset-check.sh
 
 mqtt_port=$3 data=$4
 shift 4
-folder=/dev/shm/lost-writes.$HOSTNAME
 token=start-$EPOCHREALTIME
 exec 3<> <(:) # a read from this pipe only waits
 

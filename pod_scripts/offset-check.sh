@@ -6,10 +6,11 @@
 # The offsets are in raft, and survive when the broker's volume loses writes. A subscriber would then skip new
 # messages until its shard has reached the offset again. This covers the shards that only the broker stores.
 
+source broker-cache.sh
 source call-batch.sh
 
 declare -A segments=() topics=() ends=() first_levels=() is_requested=()
-requests=() tenants=() groups=() has_topic_suffix=() moves=() fields=()
+requests=() tenants=() groups=() has_topic_suffix=() moves=()
 private_port=$((port + 4000))
 
 # Sets "text" to a string of the record. Argument: the number of strings before it.

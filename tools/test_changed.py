@@ -24,6 +24,8 @@ TESTS_BY_PACKAGE = {
     "broker": ("broker", f"{NODES}/test_dead_broker.py"),
     "cluster": ("health", CORE),
     "copies": ("backup", "replace", "restore"),
+    "definition": ("deploy", "broker", "log_hold", CORE),
+    "destroy": ("deploy", "broker"),
     "deploy": ("deploy", "broker", "log_hold"),
     "evidence": ("evidence",),
     "expand": ("expand",),

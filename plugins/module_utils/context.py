@@ -63,7 +63,7 @@ class ModuleContext:
     @cached_property
     def progress(self) -> Progress:
         """The writer for progress lines."""
-        return Progress(self.params.get("progress_file"))
+        return Progress(self.params.get("progress_file"), self.check_mode)
 
     @cached_property
     def kube(self) -> Kube:

@@ -14,6 +14,7 @@ import typing as t
 from .aliases import PROGRESS_LOCK_SUFFIX
 from .redact import sanitize_line
 
+PLAN_LABEL, STEP_LABEL = "plan: ", "step: "
 _PREFIX = contextvars.ContextVar("prefix", default="")
 
 
@@ -30,7 +31,8 @@ def prefix_lines(subject: str) -> t.Iterator[None]:
 class Progress:
     """Appends progress lines to a file. Without a path, it writes nothing."""
 
-    def __init__(self, path: str | None) -> None:
+    def __init__(self, path: str | None, is_dry_run: bool = False) -> None:
+        self._is_dry_run = is_dry_run
         self._path = path
         self._previous_lines: list[str] = []
         self._lock_fd: int | None = None
@@ -47,6 +49,8 @@ class Progress:
 
     def log(self, line: str) -> None:
         """Append one line that reports a step or a change."""
+        if not self._is_dry_run and line.startswith(PLAN_LABEL):  # these steps are about to be taken
+            line = STEP_LABEL + line.removeprefix(PLAN_LABEL)
         line = _PREFIX.get() + line
         self.last_line, self.last_line_at = line, time.monotonic()
         self.append(line)

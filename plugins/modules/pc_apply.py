@@ -127,6 +127,11 @@ summary:
   description: One-line summary of the changes.
   type: str
   returned: success
+managed_broker:
+  description: Whether the cluster has a broker that M(robustmq.placement_center.pc_broker) manages.
+  type: bool
+  returned: success
+  version_added: 0.5.0
 broker_lacks_probes:
   description: Whether the members have the probes V(raft), while the managed broker needs a restart to get
     its probes. M(robustmq.placement_center.pc_broker) does that with the action C(add_probes).
@@ -193,7 +198,7 @@ refusals:
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.run import (
     deploy,
 )

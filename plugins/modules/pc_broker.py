@@ -45,12 +45,22 @@ options:
     type: str
     choices: [ClusterIP, NodePort, LoadBalancer]
   expose:
-    description: >-
-      The Service's C(listeners), C(annotations) and C(source_ranges). C(listeners) maps any of C(mqtt),
-      C(mqtts), C(ws) and C(wss) to an optional C(port) and C(node_port), and closes the other listeners.
-      An unset key keeps its current value. A new broker exposes C(mqtt) and C(mqtts).
+    description: How the broker's Service exposes the broker. An unset key keeps its current value.
     type: dict
     version_added: "0.4.0"
+    suboptions:
+      listeners:
+        description: >-
+          Maps any of C(mqtt), C(mqtts), C(ws) and C(wss) to an optional C(port) and C(node_port). A present
+          key opens its listener, and the other listeners close. A new broker exposes C(mqtt) and C(mqtts).
+        type: dict
+      annotations:
+        description: Annotations of the Service. V(null) removes an annotation.
+        type: dict
+      source_ranges:
+        description: The CIDRs from which a load balancer accepts clients. An empty list allows all sources.
+        type: list
+        elements: str
   resources:
     description: >-
       Requests and limits of the broker's container. If unset, the broker keeps its values. A new broker
@@ -167,7 +177,14 @@ SPEC: dict[str, t.Any] = {
     "action": {"type": "str", "choices": list(ACTIONS), "default": "deploy"},
     "tls_secret": {"type": "str", "no_log": False},  # the Secret's name, not its content
     "service_type": {"type": "str", "choices": list(SERVICE_TYPES)},
-    "expose": {"type": "dict"},
+    "expose": {
+        "type": "dict",
+        "options": {
+            "listeners": {"type": "dict"},  # with suboptions, Ansible would add and so open every listener
+            "annotations": {"type": "dict"},
+            "source_ranges": {"type": "list", "elements": "str"},
+        },
+    },
     "resources": {"type": "dict"},
     "storage_size": {"type": "str"},
     "message_retention": {"type": "str"},

@@ -105,9 +105,7 @@ reason:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.destroy_run import (
-    destroy_cluster,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.destroy.destroy import destroy_cluster
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC: dict[str, t.Any] = {

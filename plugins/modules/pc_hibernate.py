@@ -88,7 +88,7 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     LABELS_SPEC,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.sleep_run import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.hibernate_run import (
     hibernate_or_wake,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run

@@ -94,7 +94,9 @@ reason:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.users import apply_users
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.users.users_run import (
+    apply_users,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     LABELS_SPEC,
 )

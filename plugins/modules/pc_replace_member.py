@@ -216,12 +216,13 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
     GATHER_SPEC,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.replace_run import (
-    run_replacement,
+    run_after_moving_leaders_if_needed,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import seed
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.replace_member import (
+    run_replacement,
+)
 
 SPEC: dict[str, t.Any] = {
     "ordinal": {"type": "int", "required": True},
@@ -236,7 +237,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(run_replacement, SPEC)
+    run(lambda ctx: run_replacement(ctx, run_after_moving_leaders_if_needed), SPEC)
 
 
 if __name__ == "__main__":

@@ -12,13 +12,13 @@ renamed_files:
 # The code works without these rights.
 optional:
   - rights: ["deploy: namespace list cronjobs.batch", "deploy: namespace patch cronjobs.batch"]
-    without: destroy leaves the schedules running, as before (deploy/schedules.py).
+    without: destroy leaves the schedules running, as before (definition/schedules.py).
   - rights: ["observe: namespace get configmaps"]
     without: >-
-      Health checks do not report a missing ConfigMap (cluster/observe.py), and settings count as unknown (deploy/active_config.py).
+      Health checks do not report a missing ConfigMap (cluster/observe.py), and settings count as unknown (definition/active_config.py).
       replace_member does not check for an unfinished restore (operation/lease.py).
   - rights: ["observe: namespace get networkpolicies.networking.k8s.io"]
-    without: status reports the labels that a broker needs as unknown (deploy/active_config.py).
+    without: status reports the labels that a broker needs as unknown (definition/active_config.py).
   - rights:
       - "backup: namespace list limitranges"
       - "restore: namespace list limitranges"
@@ -47,7 +47,7 @@ optional:
   - rights: ["deploy: namespace list networkpolicies.networking.k8s.io"]
     without: deploy does not check whether other NetworkPolicies separate the members (deploy/apply.py).
   - rights: ["deploy: namespace list volumesnapshots.snapshot.storage.k8s.io"]
-    without: destroy does not look for VolumeSnapshots that an interrupted replacement has left (deploy/destroy.py).
+    without: destroy does not look for VolumeSnapshots that an interrupted replacement has left (destroy/cluster_objects.py).
   - rights:
       - "deploy: namespace create leases.coordination.k8s.io"
       - "deploy: namespace get leases.coordination.k8s.io"
@@ -88,7 +88,7 @@ optional:
   - rights:
       - "upgrade: namespace get networkpolicies.networking.k8s.io"
       - "upgrade: namespace patch networkpolicies.networking.k8s.io"
-    without: If the engine port changes, upgrade warns that deploy must open the new port (deploy/active_config.py).
+    without: If the engine port changes, upgrade warns that deploy must open the new port (definition/active_config.py).
   - rights: ["upgrade: namespace patch persistentvolumeclaims"]
     without: upgrade does not record the new image on the PVCs, and reports that (volumes/data_annotations_act.py).
   - rights:
@@ -140,11 +140,11 @@ optional:
   - rights: ["broker: *"]
     without: Only a managed broker needs these rights, and no earlier release created one.
   - rights: ["broker: namespace create persistentvolumeclaims"]
-    without: Kubernetes creates the PVC for the broker's earlier volume from the volumeClaimTemplate, as before, with a warning (broker/volume.py).
+    without: Kubernetes creates the PVC for the broker's earlier volume from the volumeClaimTemplate, as before, with a warning (broker/storage/volume.py).
   - rights: ["broker: namespace create pods"]
-    without: New settings are not tested on a trial server, with a warning (broker/trial.py). A failed start is still undone.
+    without: New settings are not tested on a trial server, with a warning (broker/runtime/trial.py). A failed start is still undone.
   - rights: ["broker: namespace patch pods", "broker: namespace patch pods/resize"]
-    without: New resources restart the broker, as before, and the plan names the missing right (broker/resize.py).
+    without: New resources restart the broker, as before, and the plan names the missing right (broker/runtime/resize.py).
   - rights: ["client-probe: *"]
     without: A rolling update runs as before, and warns that MQTT clients are not measured (upgrade/client_gate.py).
   - rights: ["image-trial: *"]
@@ -163,4 +163,4 @@ required:
   - rights: ["administrator: *"]
     without: >-
       With the profile v0_4, deploy fails before any write for a new cluster or a changed configuration, because the members would otherwise get the
-      server's publicly known administrator password. An unchanged cluster of release a44cf7e2 can be deployed again (deploy/admin_secret.py).
+      server's publicly known administrator password. An unchanged cluster of release a44cf7e2 can be deployed again (definition/admin_secret.py).

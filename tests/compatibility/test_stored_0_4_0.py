@@ -6,14 +6,15 @@ import copy
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import exposure, growth_rules
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.listeners import exposure
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.storage import growth_rules
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     history,
     managed_broker,
     names,
     views,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import probes, script_setup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import probes, script_setup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults, pod_scripts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES

@@ -11,7 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
     managed_broker,
     names,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import script_setup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import script_setup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults, pod_scripts

@@ -20,7 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
     views,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import ClusterSpec
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand import plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import (

@@ -16,8 +16,8 @@ import typing as t
 import pytest
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import admin_credentials
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.probes import PROBE_PRESETS
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import admin_credentials
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.probes import PROBE_PRESETS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
     KUBECTL_COMMAND_PATTERN,
 )
@@ -236,8 +236,8 @@ def test_only_the_listed_other_messages_name_a_command_that_deletes_or_reverts()
     paths = [each.path.partition("/")[2] for each in ALL_TEXTS if has_risky_command(each.text)]
     assert [path for path in paths if path != "reasons.py"] == [
         "deploy/startup/bootstrap_run.py",  # the first start never finished
-        "deploy/storage/leftover_volumes.py",  # start without the earlier volumes
-        "membership/destroy_run.py",  # a warning, which offers no command
+        "definition/leftover_volumes.py",  # start without the earlier volumes
+        "destroy/destroy.py",  # a warning, which offers no command
         "restore/backup_source.py",  # no member has stopped yet
         "server/versions.py",  # a downgrade
         "upgrade/checks.py",  # the first start never finished

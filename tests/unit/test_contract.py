@@ -25,7 +25,9 @@ from ansible_collections.robustmq.placement_center.plugins.doc_fragments import 
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils import connection, context, reasons
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import mover_output
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import PUBLISHED_IMAGE
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import (
+    PUBLISHED_IMAGE,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import pod_diagnosis
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import (
     HEALTH_PERMISSIONS,

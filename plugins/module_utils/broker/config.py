@@ -9,9 +9,9 @@ import typing as t
 
 from ..aliases import Object, Options
 from ..cluster.server_files import TLS_DIR
-from ..deploy import config
-from ..deploy.admin_credentials import MQTT_PASSWORD_PATH
-from ..deploy.settings import ClusterSpec
+from ..definition import config
+from ..definition.admin_credentials import MQTT_PASSWORD_PATH
+from ..definition.settings import ClusterSpec
 from ..errors import BadInput, Refused
 from ..server import defaults, toml
 from ..server.config_keys import KEYS_BY_PROFILE

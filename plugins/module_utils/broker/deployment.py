@@ -13,14 +13,10 @@ from ..cluster.managed_broker import Broker, read_broker
 from ..cluster.model import Reason
 from ..cluster.server_files import ServerFiles
 from ..context import ModuleContext
-from ..deploy import (
-    active_config,
-    apply,
-    message_placement,
-    preserved_settings,
-)
-from ..deploy.plan import ObjectChange
-from ..deploy.redacted_diff import build_diff
+from ..definition import active_config, message_placement, preserved_settings
+from ..definition.changes import ObjectChange
+from ..definition.redacted_diff import build_diff
+from ..definition.writes import apply_changes
 from ..errors import report_changed_on_error
 from ..nodes.fit import Successor
 from ..nodes.placeholders import FitCheck
@@ -29,26 +25,21 @@ from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..trial.image_check import list_running_images
 from ..trial.run import ImageTrial
 from ..volumes.broker_pvc_act import describe_missing_guard, read_view
-from . import (
-    exposure,
-    findings,
-    last_working,
-    lifecycle,
-    plan,
-    resize,
-    shared_subscriptions,
-)
+from . import findings, plan
 from .config import list_undeclared_settings
-from .growth import plan_growth
-from .growth_rules import get_known_size
-from .image_change import approve_image, list_broker_protections
-from .login import plan_login
+from .listeners import exposure
 from .members import Members
-from .placement import plan_placement
-from .precautions import Precautions, plan_precautions
-from .retention import plan_retention
+from .messages import shared_subscriptions
+from .messages.placement import plan_placement
+from .messages.retention import plan_retention
+from .runtime import last_working, lifecycle, resize
+from .runtime.image_change import approve_image, list_broker_protections
+from .runtime.precautions import Precautions, plan_precautions
+from .storage.growth import plan_growth
+from .storage.growth_rules import get_known_size
+from .storage.volume import VolumePlan, plan_volume, raise_if_terminating
 from .summary import describe_connection, label_steps
-from .volume import VolumePlan, plan_volume, raise_if_terminating
+from .users.login import plan_login
 
 
 def deploy_broker(
@@ -127,14 +118,14 @@ def deploy_broker(
                 growth.grow_before_start(run)
                 _keep_stopped(changes[-1], volume)
                 with lifecycle.scale_up_on_error(run, members, prepared):
-                    apply.apply_changes(ctx.kube, differing, force=True)
+                    apply_changes(ctx.kube, differing, force=True)
                     volume.carry_out(ctx)
                 lifecycle.start(run, members, prepared)
             elif current and pod_plan.is_in_place:
                 resize.write_objects(run, current, changes)
                 lifecycle.finish_start(run, members, name)
             else:
-                apply.apply_changes(ctx.kube, differing, force=True)
+                apply_changes(ctx.kube, differing, force=True)
                 lifecycle.finish_start(run, members, name)
             retention.carry_out(members)
             lines += growth.finish(run)

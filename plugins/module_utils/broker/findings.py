@@ -10,8 +10,8 @@ from ..cluster.history import has_unfinished_rollout
 from ..cluster.managed_broker import Broker, find_managed_broker
 from ..cluster.model import Reason
 from ..context import ModuleContext
-from ..deploy import message_placement
-from ..deploy.probes import has_script_probes
+from ..definition import message_placement
+from ..definition.probes import has_script_probes
 from ..errors import PcError, Refused
 from ..server import access_rules, engine_role, pod_scripts
 from ..server.mqtt_calls import MqttClient
@@ -20,11 +20,11 @@ from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOST_WRITES
 from ..server.profiles import Profile, find_server_container
 from ..server.protocol import MalformedReply
 from ..server.shards import format_topics, has_message_storage
-from . import placement_findings
 from .config import list_missing_defaults
 from .members import Members
-from .offsets import sample_topics_past_end
-from .topics import list_shards
+from .messages import placement_findings
+from .messages.offsets import sample_topics_past_end
+from .messages.topics import list_shards
 
 RESTART_HINT = (
     "Run the ``broker`` playbook with ``pc_broker_action=restart``, which disconnects all MQTT clients."

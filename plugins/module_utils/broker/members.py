@@ -12,7 +12,7 @@ from ..cluster.image_facts import ImageFacts
 from ..cluster.model import Observation
 from ..cluster.observe import Observer
 from ..context import ModuleContext
-from ..deploy.settings import ClusterSpec
+from ..definition.settings import ClusterSpec
 from ..errors import Refused
 from ..k8s.client import require_statefulset
 from ..server.mqtt_calls import MqttClient

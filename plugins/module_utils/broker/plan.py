@@ -13,17 +13,20 @@ from ..aliases import Object, Options
 from ..cluster import broker_names, broker_service, certificate, node_search, sizing
 from ..cluster.broker_names import BROKER_ID, BrokerSettings, is_managed
 from ..cluster.managed_broker import Broker
-from ..deploy import active_config, admin_credentials, convergence, network, preserved_settings
-from ..deploy.plan import ObjectChange, check_resource_requests_fit_on_a_node
+from ..definition import active_config, admin_credentials, network, preserved_settings
+from ..definition.changes import ObjectChange
+from ..definition.writes import patch_object
 from ..errors import Forbidden, Refused, raise_first
 from ..k8s.client import Kube
 from ..k8s.lookups import drop_node_size_error_if_autoscaled
 from ..k8s.selectors import matches_selector
+from ..nodes.fit import check_resource_requests_fit_on_a_node
 from ..server import toml, versions
 from ..server.mqtt_records import Login
 from ..server.pod_scripts import get_scripts, set_scripts
-from . import config, exposure
-from .expose_option import parse_expose_option
+from . import config
+from .listeners import exposure
+from .listeners.expose_option import parse_expose_option
 from .members import Members
 from .render import BrokerObjects
 
@@ -176,7 +179,7 @@ def _dry_run_service_patch(kube: Kube, desired: Object, current: Object) -> Obje
     fields = {broker_service.SOURCE_RANGES: [], **broker_service.extract_fields(desired)}
     planned = broker_service.replace_fields(current, desired["spec"]["type"], fields)
     planned["spec"]["selector"] = desired["spec"]["selector"]
-    convergence.patch_object(kube, current, planned, dry_run=True)
+    patch_object(kube, current, planned, dry_run=True)
     return ObjectChange(desired, current, planned, needs_apply=False)
 
 

@@ -20,8 +20,9 @@ from ..server.shard_calls import read_shards
 from ..server.shards import RegisteredBroker
 from ..volumes.pvc_writes import PVC_KIND, delete_pvc
 from ..wait import Waiter
-from . import lifecycle, placement, topics
 from .members import Members
+from .messages import placement, topics
+from .runtime import lifecycle
 
 
 def find_objects(ctx: ModuleContext) -> list[Object]:

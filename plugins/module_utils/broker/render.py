@@ -13,15 +13,15 @@ from ..aliases import Object
 from ..cluster import broker_names, broker_service, names, object_defaults, sizing
 from ..cluster.broker_names import BROKER_ID, BROKER_LABEL, BrokerSettings
 from ..cluster.server_files import TLS_DIR
-from ..deploy import admin_credentials, network
-from ..deploy.config import render_logger_config
-from ..deploy.settings import ClusterSpec
+from ..definition import admin_credentials, network
+from ..definition.config import render_logger_config
+from ..definition.settings import ClusterSpec
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT
 from ..operation.pod_specs import extract_inherited_fields
 from ..server.listeners import parse_pod_ports
 from ..server.profiles import find_server_container
-from . import exposure, ingress_rules
 from .config import ENGINE_PORT, MQTT_PORTS, SECRET_KEY_BY_PATH
+from .listeners import exposure, ingress_rules
 
 
 def compute_digest(config: str, certificate: str) -> str:

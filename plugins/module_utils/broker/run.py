@@ -12,35 +12,25 @@ from ..cluster import broker_names, certificate, sizing
 from ..cluster.managed_broker import Broker, find_managed_broker, read_broker, read_settings
 from ..cluster.model import Reason
 from ..context import ModuleContext
-from ..deploy import (
-    active_config,
-    node_address,
-    restart_protection,
-)
+from ..definition import active_config, node_address, restart_protection
 from ..errors import BadInput, Refused, report_changed_on_error
 from ..k8s.option_validation import validate_resources
 from ..nodes import power_off
 from ..operation.run_context import RunContext
 from ..server.pod_scripts import LOST_WRITES, get_scripts
 from ..server.retention import DEFAULT_SECONDS
-from . import (
-    dead_node,
-    findings,
-    last_working,
-    lifecycle,
-    plan,
-    removal,
-    shared_subscriptions,
-)
+from . import findings, plan, removal
 from .config import find_missing_defaults
 from .deployment import deploy_broker, find_tls_secret, plan_fit_check, try_image
-from .growth import parse_size
-from .login import plan_login
 from .members import Members, read_members
-from .precautions import plan_precautions
+from .messages import shared_subscriptions
+from .messages.topic_move import move_topics
+from .runtime import dead_node, last_working, lifecycle
+from .runtime.precautions import plan_precautions
+from .storage.growth import parse_size
+from .storage.volume import plan_volume
 from .summary import describe_login, label_steps
-from .topic_move import move_topics
-from .volume import plan_volume
+from .users.login import plan_login
 
 UNREAD_VARIABLES_NOTE = "The declared MQTT users and the broker's settings were neither read nor changed."
 

@@ -9,10 +9,8 @@ from ..cluster import broker_names
 from ..cluster.broker_names import BrokerSettings
 from ..context import ModuleContext
 from ..server.listeners import MQTT, MQTTS
-from . import (
-    exposure,
-    plan,
-)
+from . import plan
+from .listeners import exposure
 
 
 def label_steps(ctx: ModuleContext, lines: list[str]) -> list[str]:

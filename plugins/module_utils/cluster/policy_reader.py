@@ -11,7 +11,7 @@ from ..aliases import Object
 from ..errors import PcError
 from ..k8s.client import Kube
 from ..k8s.lookups import list_api_server_cidrs
-from . import blocked_proxy
+from . import blocked_proxy, names
 from .blocked_proxy import PolicyFacts
 from .model import Member, Node, Observation, Reason
 
@@ -75,3 +75,13 @@ def _read_facts(kube: Kube, statefulset: Object, is_blocked: bool) -> PolicyFact
         with contextlib.suppress(PcError):
             facts = facts._replace(endpoint_cidrs=list_api_server_cidrs(kube))
     return facts
+
+
+def find_monitoring_policy(kube: Kube, namespace: str, name: str) -> list[Object]:
+    """Return the scraper's NetworkPolicy in a list, which is empty if the cluster has no such policy.
+
+    Delete it with the members' policy: alone, it would block raft and the brokers. Its owner reference is not
+    enough for that, because tools such as Velero drop the reference.
+    """
+    policy = kube.get("NetworkPolicy", f"{name}-{names.MONITORING_POLICY_SUFFIX}", namespace)
+    return [policy] if policy and names.is_monitoring_object(policy, name) else []

@@ -1,3 +1,3 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Implementation of the ``deploy`` and ``destroy`` playbooks."""
+"""The playbook ``deploy``."""

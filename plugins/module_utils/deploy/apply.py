@@ -7,13 +7,30 @@ from __future__ import annotations
 import typing as t
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
-from functools import partial
 
 from ..aliases import Object, Options
 from ..cluster import members as cluster_members
 from ..cluster import names, object_defaults, sizing
 from ..cluster.broker_names import get_login_secret_name
 from ..cluster.views import is_blocking_evictions
+from ..definition import (
+    active_config,
+    admin_credentials,
+    admin_secret,
+    admission_checks,
+    field_ownership,
+    leftover_volumes,
+    network,
+    preserved_settings,
+    probes,
+    render,
+    script_setup,
+)
+from ..definition import config as deploy_config
+from ..definition.changes import ObjectChange, is_externally_created
+from ..definition.preserved_settings import ActiveConfigs
+from ..definition.settings import ClusterSpec
+from ..definition.storage_class import keep_existing_parameters
 from ..errors import Forbidden, Refused, raise_first
 from ..k8s.api_server_peers import ApiServerSource, parse_configured_sources
 from ..k8s.client import Kube
@@ -21,33 +38,12 @@ from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..k8s.lookups import discover_api_server_sources, read_cluster_domain
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.permissions import ADMIN_SECRET_PERMISSIONS, HEALTH_PERMISSIONS, PVC_GUARD_PERMISSION, Permission
-from ..k8s.preconditions import write_unless_edited
 from ..nodes import spread
 from ..nodes.observe import try_list_nodes
 from ..volumes.broker_pvc import filter_broker_pvcs
-from . import (
-    active_config,
-    admin_credentials,
-    admin_secret,
-    admission_checks,
-    config_plan,
-    convergence,
-    existing_objects,
-    field_ownership,
-    network,
-    plan,
-    preserved_settings,
-    probes,
-    render,
-    script_setup,
-)
-from . import config as deploy_config
-from .plan import DeployFacts, ObjectChange
-from .preserved_settings import ActiveConfigs
-from .settings import ClusterSpec
-from .startup import bootstrap, member_startup
-from .storage import leftover_volumes, unused_volumes
-from .storage.storage_class import keep_existing_parameters
+from . import config_plan, convergence, existing_objects, plan
+from .plan import DeployFacts
+from .startup import bootstrap, member_startup, unused_volumes
 
 
 def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> DeployFacts:
@@ -372,24 +368,6 @@ def keep_pod_template_if_options_unchanged(
     return [settled_change if change is sts_change else change for change in changes], leftovers
 
 
-def apply_changes(kube: Kube, changes: list[ObjectChange], force: bool) -> None:
-    """Write the objects that differ. An update fails if its object was edited after the plan was made."""
-    for change in changes:
-        if change.action == "unchanged":
-            continue
-        obj = change.desired
-        if obj["kind"] == "Secret" and change.current is None:
-            kube.create(obj)
-        elif change.current is None:
-            kube.apply(obj, force=force)
-        else:
-            written = change.current
-            if change.needs_apply:
-                written = write_unless_edited(kube, written, obj, partial(kube.apply, force=force))
-            if change.needs_patch or not change.needs_apply:
-                convergence.patch_object(kube, written, change.dry_run_result)
-
-
 def plan_pvc_finalizer_changes(
     kube: Kube, cluster: ClusterSpec, enabled: bool, facts: DeployFacts
 ) -> list[ObjectChange]:
@@ -506,7 +484,7 @@ def _are_pvcs_untouched_by_server(
         pods = kube.list_objects("Pod", cluster.namespace).items
     except Forbidden:
         return False
-    return not plan.is_externally_created(statefulset) and unused_volumes.are_pvcs_untouched_by_server(
+    return not is_externally_created(statefulset) and unused_volumes.are_pvcs_untouched_by_server(
         [pvcs[name] for name in pvc_names & pvcs.keys()], pods
     )
 

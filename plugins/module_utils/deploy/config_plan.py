@@ -8,6 +8,10 @@ import typing as t
 from dataclasses import replace
 
 from ..aliases import Object, Options
+from ..definition import admin_credentials, network, node_address, preserved_settings, render
+from ..definition import config as deploy_config
+from ..definition.preserved_settings import ConfigFiles, MemberConfig
+from ..definition.settings import ClusterSpec
 from ..errors import Refused
 from ..k8s.option_validation import stringify_values
 from ..server import defaults, toml
@@ -15,11 +19,8 @@ from ..server.defaults import Settings
 from ..server.profiles import PROFILES, Profile, Version
 from ..server.shards import has_message_storage
 from ..volumes import data_annotations
-from . import admin_credentials, network, node_address, plan, preserved_settings, render
-from . import config as deploy_config
+from . import plan
 from .plan import DeployFacts
-from .preserved_settings import ConfigFiles, MemberConfig
-from .settings import ClusterSpec
 
 
 def resolve_mounted_config(

@@ -7,22 +7,21 @@ from __future__ import annotations
 import contextlib
 import typing as t
 from dataclasses import replace
-from functools import partial
 
 from ..aliases import Object, Options
 from ..cluster import object_defaults
 from ..cluster.names import DECLARED_FIELDS_ANNOTATION, LEFTOVER_FIELDS_ANNOTATION, get_operation_lease_name
+from ..cluster.policy_reader import find_monitoring_policy
 from ..cluster.views import is_blocking_evictions
+from ..definition import field_ownership, template_fields
+from ..definition.changes import ObjectChange
+from ..definition.settings import ClusterSpec
+from ..definition.template_fields import format_path
+from ..definition.writes import patch_object
 from ..errors import Forbidden
 from ..k8s.client import Kube
 from ..k8s.http.rest import FIELD_MANAGER
 from ..k8s.objects import build_merge_patch, replace_pod_template
-from ..k8s.preconditions import write_unless_edited
-from . import field_ownership, template_fields
-from .destroy import find_monitoring_policy
-from .plan import ObjectChange
-from .settings import ClusterSpec
-from .template_fields import format_path
 
 # The API server validates the fields of these sections together. A probe has only one handler, for example.
 INTERDEPENDENT_SECTIONS = ("resources", "lifecycle", *template_fields.PROBE_SECTIONS)
@@ -201,18 +200,6 @@ def _can_delete(obj: Object, cluster: ClusterSpec) -> bool:
     managers = {manager for manager, _operation in field_ownership.list_field_owners(obj, ("spec",))}
     has_own_labels = cluster.labels.items() <= (obj["metadata"].get("labels") or {}).items()
     return managers == {FIELD_MANAGER} and has_own_labels and not is_blocking_evictions(obj)
-
-
-def patch_object(kube: Kube, current: Object, planned: Object, dry_run: bool = False) -> None:
-    """Give an object the planned labels, annotations and spec, except for a pod template."""
-    meta = current["metadata"]
-    patch = object_defaults.build_metadata_patch(current, planned) or {}
-    old_spec, new_spec = ({**obj.get("spec", {}), "template": None} for obj in (current, planned))
-    if current["kind"] in ("StatefulSet", "Service") and old_spec != new_spec:
-        patch["spec"] = build_merge_patch(old_spec, new_spec)
-    if patch:
-        write = partial(kube.merge_patch, current["kind"], meta["namespace"], meta["name"], dry_run=dry_run)
-        write_unless_edited(kube, current, patch, write)
 
 
 def _patch_metadata(change: ObjectChange, metadata: Object) -> ObjectChange:

@@ -5,12 +5,13 @@
 from __future__ import annotations
 
 from ..context import ModuleContext
+from ..definition import member_dns, member_services, preserved_settings
+from ..definition.member_services import AddressPlan
+from ..definition.settings import ClusterSpec
 from ..errors import BadInput, Refused, raise_first
 from ..k8s.tested_versions import parse_kubernetes_version
-from . import config_plan, member_dns, member_services, plan, preserved_settings
-from .member_services import AddressPlan
+from . import config_plan, plan
 from .plan import DeployFacts
-from .settings import ClusterSpec
 
 
 def plan_addresses(ctx: ModuleContext, cluster: ClusterSpec, facts: DeployFacts) -> AddressPlan:

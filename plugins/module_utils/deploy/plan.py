@@ -19,6 +19,19 @@ from ..cluster.names import (
     format_pvc_name,
     get_bootstrap_replica_count,
 )
+from ..definition import field_ownership, leftover_volumes, storage_class
+from ..definition.admin_credentials import AdminSecret
+from ..definition.changes import (
+    ObjectChange,
+    build_permission_error,
+    is_externally_created,
+    iter_changed_paths,
+)
+from ..definition.ebs_parameters import ALL_EBS_PROVISIONERS, AUTO_MODE_DRIVER, EBS_DRIVER
+from ..definition.leftover_volumes import LeftoverVolume
+from ..definition.member_services import AddressPlan
+from ..definition.preserved_settings import ActiveConfigs
+from ..definition.settings import ClusterSpec
 from ..errors import Refused, end_sentence
 from ..k8s.api_server_peers import ApiServerSource
 from ..k8s.http import rest
@@ -26,19 +39,13 @@ from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_
 from ..k8s.objects import get_desired_ordinals, strip_server_fields
 from ..k8s.quantities import parse_quantity
 from ..nodes import spread
+from ..nodes.fit import check_resource_requests_fit_on_a_node
 from ..reasons import get_hint
 from ..server import versions
 from ..server.profiles import find_server_container
 from ..volumes import data_annotations
 from ..volumes.data_annotations import DataAnnotation
-from . import existing_objects, field_ownership
-from .admin_credentials import AdminSecret
-from .member_services import AddressPlan
-from .preserved_settings import ActiveConfigs
-from .settings import ClusterSpec
-from .storage import leftover_volumes, storage_class
-from .storage.ebs_parameters import ALL_EBS_PROVISIONERS, AUTO_MODE_DRIVER, EBS_DRIVER
-from .storage.leftover_volumes import LeftoverVolume
+from . import existing_objects
 
 NO_ACTIVE_CONFIGS = ActiveConfigs()
 
@@ -93,28 +100,6 @@ class DeployFacts:
         bind to the recreated PVC.
         """
         return leftover_volumes.list_reusable_pvcs(cluster, self.pvcs, self.leftover_volumes)
-
-
-@dataclass(frozen=True)
-class ObjectChange:
-    """The planned change to one object: the desired object, the current one, and the dry run's result."""
-
-    desired: Object
-    current: Object | None
-    dry_run_result: Object
-    needs_apply: bool = True  # False if applying ``desired`` is unnecessary, or would change too much
-    needs_patch: bool = False  # the result has metadata that an apply alone does not achieve
-
-    @property
-    def action(self) -> str:
-        """Return ``create``, ``change`` or ``unchanged``."""
-        if self.current is None:
-            return "create"
-        return (
-            "unchanged"
-            if strip_server_fields(self.current) == strip_server_fields(self.dry_run_result)
-            else "change"
-        )
 
 
 def choose_provisioner(requested: str, facts: DeployFacts) -> str:
@@ -281,15 +266,6 @@ def list_unused_pvc_warnings(cluster: ClusterSpec, facts: DeployFacts) -> list[s
         for name in unused
         if name in facts.pvcs
     ]
-
-
-def build_permission_error(permission: str) -> Refused:
-    """Return the error for a missing permission, which is given as verb, resource and scope."""
-    return Refused(
-        "forbidden",
-        f"This account is not allowed to {permission}.",
-        "Grant this permission to the account that the playbook uses.",
-    )
 
 
 def _check_namespace_not_terminating(facts: DeployFacts) -> t.Iterator[Refused]:
@@ -506,69 +482,7 @@ def choose_spread_constraints(
     )
 
 
-def check_resource_requests_fit_on_a_node(
-    requests: t.Mapping[str, t.Any],
-    all_nodes: t.Iterable[Object],
-    pod_count: int = 1,
-    server: sizing.Server = sizing.MEMBER,
-) -> t.Iterator[Refused]:
-    """Yield an error for each resource request that the nodes could not satisfy, even if they were empty."""
-    nodes = [node for node in all_nodes if not node["spec"].get("unschedulable")]
-    if not nodes:
-        return
-    for resource, value in requests.items():
-        sizes, needed = (
-            [node["status"]["allocatable"].get(resource, "0") for node in nodes],
-            parse_quantity(value),
-        )
-        fitting = sum(parse_quantity(size) // needed for size in sizes) if needed else pod_count
-        if fitting < pod_count:
-            text = (
-                f"{server.subject.capitalize()} requests {value} of {resource}, but the largest of the"
-                f" {len(nodes)} schedulable nodes has only {max(sizes, key=parse_quantity)} allocatable."
-            )
-            if fitting:
-                text += f" Only {fitting} of the {pod_count} members would fit."
-            hint = f"Lower the requests in ``{server.resources_variable}``, or add a larger node."
-            yield Refused("node_too_small", text, hint)
-
-
-def iter_changed_paths(path: str, old: object, new: object) -> t.Iterator[str]:
-    """Yield the paths at which two nested structures differ, such as ``spec.containers[0].image``."""
-    if isinstance(old, dict) and isinstance(new, dict):
-        for key in sorted(old.keys() | new.keys()):
-            child_path = f"{path}.{key}" if path else key
-            yield from iter_changed_paths(child_path, old.get(key), new.get(key))
-        return
-
-    if isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
-        for index, (before, after) in enumerate(zip(old, new)):
-            yield from iter_changed_paths(f"{path}[{index}]", before, after)
-        return
-
-    if old != new:
-        yield path
-
-
 MAX_FIELDS_SHOWN = 6  # per object, in messages
-
-
-def is_externally_created(statefulset: Object | None) -> bool:
-    """Return whether the StatefulSet exists and was created by another tool.
-
-    It counts as this collection's if ``managedFields`` shows that the collection used server-side apply on
-    it, or owns its selector. The selector identifies a StatefulSet that a restore created without apply.
-    Owning other fields is not enough, because an upgrade also patches StatefulSets of other tools.
-    """
-    if statefulset is None:
-        return False
-    for entry in statefulset.get("metadata", {}).get("managedFields", []):
-        if entry.get("manager") != rest.FIELD_MANAGER:
-            continue
-        owns_selector = "f:selector" in entry.get("fieldsV1", {}).get("f:spec", {})
-        if owns_selector or entry.get("operation") == "Apply":
-            return False
-    return True
 
 
 def must_keep_existing_pod_template(cluster: ClusterSpec, facts: DeployFacts) -> bool:

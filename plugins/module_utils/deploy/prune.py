@@ -9,12 +9,12 @@ import typing as t
 from ..aliases import Object
 from ..cluster import history, names
 from ..context import ModuleContext
+from ..definition import config
+from ..definition.settings import ClusterSpec
 from ..errors import Conflict, Forbidden, Refused
 from ..k8s.client import Kube
 from ..k8s.pod_references import KindAndName
 from ..operation.run_context import run_with_lease
-from . import config
-from .settings import ClusterSpec
 
 
 def find_unused_config_copies(

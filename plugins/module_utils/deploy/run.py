@@ -16,43 +16,42 @@ from ..cluster.observe import COMPARE_IF_LOG_PURGED
 from ..cluster.views import is_blocking_evictions
 from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages_option
-from ..errors import Forbidden, raise_first, report_changed_on_error
-from ..k8s.client import require_statefulset
-from ..k8s.lookups import drop_node_size_error_if_autoscaled
-from ..k8s.openshift import wait_for_uid_range
-from ..k8s.tested_versions import warn_if_kubernetes_too_old
-from ..nodes.observe import check_network_policy_enforcement
-from ..operation.message_watch import warn_before_stopping
-from ..operation.run_context import RunContext, lift_block_of_killed_run
-from ..server.shards import has_message_storage
-from ..trial.records import save_records
-from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act
-from ..volumes.pvc_record import PvcRecordUpdateResult
-from ..volumes.pvc_writes import record_guard_choice
-from . import (
+from ..definition import (
     active_config,
     admin_credentials,
     admission_checks,
-    apply,
     broker_access,
-    config_plan,
-    convergence,
-    existing_objects,
     field_ownership,
     manual_scaling,
-    member_services_run,
     message_placement,
-    plan,
-    prune,
     redacted_diff,
     render,
     restart_protection,
     schedules,
     script_setup,
     settings,
+    storage_class,
 )
+from ..definition.changes import ObjectChange, is_externally_created
+from ..definition.writes import apply_changes
+from ..errors import Forbidden, raise_first, report_changed_on_error
+from ..k8s.client import require_statefulset
+from ..k8s.lookups import drop_node_size_error_if_autoscaled
+from ..k8s.openshift import wait_for_uid_range
+from ..k8s.tested_versions import warn_if_kubernetes_too_old
+from ..nodes.observe import check_network_policy_enforcement
+from ..nodes.placeholders import plan_member_check
+from ..operation import resize_rules
+from ..operation.message_watch import warn_before_stopping
+from ..operation.run_context import RunContext, lift_block_of_killed_run
+from ..server.profiles import find_server_container
+from ..server.shards import has_message_storage
+from ..trial.records import save_records
+from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act
+from ..volumes.pvc_record import PvcRecordUpdateResult
+from ..volumes.pvc_writes import record_guard_choice
+from . import apply, config_plan, convergence, existing_objects, member_services_run, plan, prune
 from .startup import bootstrap, bootstrap_run, member_startup
-from .storage import storage_class
 
 MEMBER_RETURN_SECONDS = 90.0  # for a member that a killed run left stopped to start and catch up
 
@@ -63,8 +62,8 @@ class DeployPlan:
 
     cluster: settings.ClusterSpec
     facts: plan.DeployFacts
-    changes: list[plan.ObjectChange]
-    pvc_guard_changes: list[plan.ObjectChange]  # guard finalizers to add to PVCs or remove from them
+    changes: list[ObjectChange]
+    pvc_guard_changes: list[ObjectChange]  # guard finalizers to add to PVCs or remove from them
     force_conflicts: bool  # take over fields that other field managers own
     leftover_fields: list[str] = field(default_factory=list)  # in the pod template, from an earlier release
     disabled_objects: list[Object] = field(default_factory=list)  # to delete, as the options turn them off
@@ -77,17 +76,17 @@ class DeployPlan:
         return not facts.orphaned_pods and (facts.statefulset is None or facts.is_first_start_unfinished)
 
     @property
-    def statefulset_change(self) -> plan.ObjectChange:
+    def statefulset_change(self) -> ObjectChange:
         """The change to the StatefulSet, which every plan with the option ``statefulset`` has."""
         return next(each for each in self.changes if each.desired["kind"] == "StatefulSet")
 
     @property
-    def template_change(self) -> plan.ObjectChange | None:
+    def template_change(self) -> ObjectChange | None:
         """Return the StatefulSet's change if its pod template differs; otherwise None."""
         return plan.find_pod_template_change(self.changes)
 
     @property
-    def deferred_template_change(self) -> plan.ObjectChange | None:
+    def deferred_template_change(self) -> ObjectChange | None:
         """Return the pod template change if it needs a rolling update; otherwise None.
 
         This module does not write such a change. The members are updated later, with health checks.
@@ -111,6 +110,8 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
     ):
         started = _should_continue_bootstrap(ctx, deploy_plan) and bootstrap_run.start_members(ctx)
     result = _finish_deployment_and_build_result(ctx, deploy_plan, revive_actions)
+    if ctx.check_mode and (change := deploy_plan.deferred_template_change) and change.current:
+        result["summary"] += f" {_describe_update(ctx, change.current, change.dry_run_result)}"
     result["warnings"] += _lift_eviction_block(ctx, deploy_plan)
     if result["broker_lacks_probes"]:
         result["warnings"].append(
@@ -125,6 +126,25 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
             f"{each.code}: {each.message}" for each in schedules.warn_about_suspended_schedules(ctx)
         ]
     return {**result, "changed": result["changed"] or started}
+
+
+def _describe_update(ctx: ModuleContext, current: Object, planned: Object) -> str:
+    """Return what a real run does to the members, or raise Refused if no node matches their new pods."""
+    old, new = (each["spec"]["template"] for each in (current, planned))
+    plan_member_check(ctx, current, new).describe()
+    if resize_rules.is_resource_only_change(old, new) and not resize_rules.explain_why_resize_needs_restart(
+        old, new
+    ):
+        return (
+            "The members would be resized in place where Kubernetes can, and otherwise restart one at a time."
+        )
+    old_image, image = (
+        find_server_container(each["spec"], ctx.profile.container_name)["image"] for each in (old, new)
+    )
+    facts = ImageFacts.from_statefulset(ctx.profile, current)
+    is_tested = facts.assume_passed(image, {old_image} - {image}) == facts
+    trial = "" if is_tested else f"Image {image} would first be tested in a trial. "
+    return f"{trial}The members would restart one at a time, because their pod template changes."
 
 
 def _lift_eviction_block(ctx: ModuleContext, deploy_plan: DeployPlan) -> list[str]:
@@ -224,7 +244,7 @@ def _list_size_warnings(deploy_plan: DeployPlan) -> list[str]:
 
 def _dry_run_in_new_namespace(
     ctx: ModuleContext, deploy_plan: DeployPlan, objects: list[dict[str, t.Any]]
-) -> list[plan.ObjectChange]:
+) -> list[ObjectChange]:
     """Dry-run the objects in the namespace that was just created, and return the planned changes.
 
     On OpenShift the members' default user is known only now, so the objects are built again.
@@ -250,7 +270,7 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
     staged_change = deploy_plan.deferred_template_change
     changes = [change for change in deploy_plan.changes if change is not staged_change]
     sts_changes = [change for change in changes if change.desired["kind"] == "StatefulSet"]
-    apply.apply_changes(
+    apply_changes(
         ctx.kube, [change for change in changes if change not in sts_changes], deploy_plan.force_conflicts
     )
     for obj in deploy_plan.disabled_objects:
@@ -269,7 +289,7 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
     if sts_changes and deploy_plan.is_first_start:  # for a running cluster, staging the template does this
         _test_image_and_write_statefulset(ctx, deploy_plan, sts_changes[0])
     else:
-        apply.apply_changes(ctx.kube, sts_changes, deploy_plan.force_conflicts)
+        apply_changes(ctx.kube, sts_changes, deploy_plan.force_conflicts)
     if staged_change:
         message_placement.prepare_switch(ctx, cluster, staged_change)
     if (
@@ -282,7 +302,7 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
         ctx.kube.merge_patch("StatefulSet", ctx.namespace, ctx.name, patch)  # the other changes are staged
 
 
-def _test_first_image(ctx: ModuleContext, deploy_plan: DeployPlan, change: plan.ObjectChange) -> ImageFacts:
+def _test_first_image(ctx: ModuleContext, deploy_plan: DeployPlan, change: ObjectChange) -> ImageFacts:
     """Return what the image of a new StatefulSet can do."""
     cluster, image = deploy_plan.cluster, ctx.params["statefulset"]["image"]
     facts = ImageFacts.from_statefulset(cluster.profile, change.current or change.desired)
@@ -300,17 +320,17 @@ def _test_first_image(ctx: ModuleContext, deploy_plan: DeployPlan, change: plan.
 
 
 def _test_image_and_write_statefulset(
-    ctx: ModuleContext, deploy_plan: DeployPlan, change: plan.ObjectChange
+    ctx: ModuleContext, deploy_plan: DeployPlan, change: ObjectChange
 ) -> None:
     facts = _test_first_image(ctx, deploy_plan, change)
     current = change.current["spec"]["template"] if change.current else None
     deploy_plan.warnings += script_setup.remove_if_unusable(ctx, facts, change.desired, current)
-    apply.apply_changes(ctx.kube, [change], deploy_plan.force_conflicts)
+    apply_changes(ctx.kube, [change], deploy_plan.force_conflicts)
     if facts.records:
         save_records(ctx, facts, require_statefulset(ctx.kube, ctx.namespace, ctx.name))
 
 
-def _will_restart_broker(ctx: ModuleContext, deploy_plan: DeployPlan, change: plan.ObjectChange) -> bool:
+def _will_restart_broker(ctx: ModuleContext, deploy_plan: DeployPlan, change: ObjectChange) -> bool:
     """Return whether the broker gets its probes after this change of the members' StatefulSet."""
     facts = ImageFacts.from_statefulset(deploy_plan.cluster.profile, change.dry_run_result)
     if deploy_plan.template_change:
@@ -412,6 +432,11 @@ def _finish_deployment_and_build_result(
             if each.desired["kind"] == "StatefulSet"
         ),
         "broker": _build_broker_connection_info(ctx, deploy_plan) if sts_options else None,
+        "managed_broker": bool(
+            sts_options
+            and has_message_storage(cluster.profile)
+            and find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+        ),
         "unguarded": apply.list_pvcs_not_yet_created(cluster, facts)
         if sts_options and sts_options["guard_claims"]
         else [],
@@ -527,7 +552,7 @@ def _prune_unused_config_copies(
     ctx: ModuleContext,
     cluster: settings.ClusterSpec,
     facts: plan.DeployFacts,
-    changes: list[plan.ObjectChange],
+    changes: list[ObjectChange],
     template: dict[str, t.Any],
 ) -> list[dict[str, str]]:
     """Delete the ConfigMap and Secret copies that no revision references, and return the actions.
@@ -589,7 +614,7 @@ def _check_preconditions_and_dry_run(
     changes = apply.dry_run_objects(
         ctx.kube, cluster, plan.build_objects_for_adoption(objects, statefulset), facts, force=True
     )
-    if not params["adopt"] and not plan.is_externally_created(statefulset):
+    if not params["adopt"] and not is_externally_created(statefulset):
         raise_first([existing_objects.build_raft_id_mismatch_error(cluster.profile)])
     if not params["adopt"]:
         template = next(obj["spec"]["template"] for obj in objects if obj["kind"] == "StatefulSet")

@@ -5,11 +5,11 @@
 from __future__ import annotations
 
 from ..aliases import Object
-from ..broker import lifecycle
-from ..broker.growth import GrowthPlan, parse_size, plan_growth
 from ..broker.members import read_members
-from ..broker.pod import require_broker
-from ..broker.volume import check_not_lost
+from ..broker.runtime import lifecycle
+from ..broker.runtime.pod import require_broker
+from ..broker.storage.growth import GrowthPlan, parse_size, plan_growth
+from ..broker.storage.volume import check_not_lost
 from ..cluster.managed_broker import find_managed_broker
 from ..context import ModuleContext
 from ..errors import Forbidden, Refused, raise_first, report_changed_on_error

@@ -12,7 +12,7 @@ from ..cluster.model import Reason
 from ..cluster.shard_loss import MessageLoss
 from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages_option
-from ..deploy import admission_checks
+from ..definition import admission_checks
 from ..errors import Refused, end_sentence, report_changed_on_error
 from ..k8s.client import require_statefulset
 from ..operation.pod_specs import list_pods_left_unscheduled

@@ -16,8 +16,8 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..cluster import members, names, views
 from ..cluster.model import Reason
-from ..deploy import config, render
-from ..deploy.settings import ClusterSpec
+from ..definition import config, render
+from ..definition.settings import ClusterSpec
 from ..operation import steps
 from ..operation.steps import Action, Patch, StepState
 

@@ -12,14 +12,14 @@ import typing as t
 from ..aliases import Object
 from ..cluster import names
 from ..copies.verification import CopyContents, VolumeCopyVerifier
-from ..deploy import config
+from ..definition import config
 from ..errors import Refused, TimedOut, end_sentence
 from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..operation.run_context import RunContext
 from ..operation.state_annotations import HibernationRecord
 from ..operation.steps import PVC_KIND, StepState
 from ..wait import describe_wait
-from . import sleep
+from . import hibernate
 
 
 def check_restored_volumes(run: RunContext, state: StepState, ordinals: t.Iterable[int]) -> None:
@@ -27,7 +27,7 @@ def check_restored_volumes(run: RunContext, state: StepState, ordinals: t.Iterab
 
     :raises Refused: a volume cannot be opened, or is missing entries.
     """
-    record = t.cast(HibernationRecord, sleep.read_hibernation_record(state))
+    record = t.cast(HibernationRecord, hibernate.read_hibernation_record(state))
     try:
         for ordinal in ordinals:
             _delete_temporary_objects(run)

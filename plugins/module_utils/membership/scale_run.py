@@ -9,7 +9,7 @@ import typing as t
 
 from ..aliases import Object
 from ..broker.findings import add_warning_if_outdated
-from ..broker.shared_subscriptions import repair_after_membership_change
+from ..broker.messages.shared_subscriptions import repair_after_membership_change
 from ..cluster import content, names, shard_loss
 from ..cluster.model import Member, Reason
 from ..cluster.names import ReplacementRecord
@@ -20,10 +20,10 @@ from ..context import ModuleContext
 from ..copies.seed_options import build_volume_copier, parse_discard_messages_option
 from ..copies.snapshot_clone import VolumeCopier
 from ..copies.storage_speed import StorageSpeed
-from ..deploy import admission_checks
-from ..deploy.address_repair import AddressRepair
-from ..deploy.manual_scaling import detect_manual_scaling
-from ..deploy.settings import require_odd_replicas
+from ..definition import admission_checks
+from ..definition.address_repair import AddressRepair
+from ..definition.manual_scaling import detect_manual_scaling
+from ..definition.settings import require_odd_replicas
 from ..errors import Conflict, FieldConflict, PcError, end_sentence, raise_first, retry_on_conflict
 from ..k8s.client import require_statefulset
 from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas

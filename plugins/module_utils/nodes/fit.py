@@ -8,8 +8,9 @@ import typing as t
 from fractions import Fraction
 
 from ..aliases import Object
-from ..cluster import scheduling
+from ..cluster import scheduling, sizing
 from ..cluster.scheduling import REQUIRED_AFFINITY_FIELD
+from ..errors import Refused
 from ..k8s.quantities import parse_quantity
 
 Requests: t.TypeAlias = dict[str, Fraction]
@@ -82,6 +83,33 @@ def plan_move(successor: Successor) -> Placeholder:
     terms = _combine_terms(_get_required_terms(successor.template), volume_terms)
     name = successor.pod["metadata"]["name"]
     return Placeholder((name,), successor.template, sum_requests(successor.template), terms)
+
+
+def check_resource_requests_fit_on_a_node(
+    requests: t.Mapping[str, t.Any],
+    all_nodes: t.Iterable[Object],
+    pod_count: int = 1,
+    server: sizing.Server = sizing.MEMBER,
+) -> t.Iterator[Refused]:
+    """Yield an error for each resource request that the nodes could not satisfy, even if they were empty."""
+    nodes = [node for node in all_nodes if not node["spec"].get("unschedulable")]
+    if not nodes:
+        return
+    for resource, value in requests.items():
+        sizes, needed = (
+            [node["status"]["allocatable"].get(resource, "0") for node in nodes],
+            parse_quantity(value),
+        )
+        fitting = sum(parse_quantity(size) // needed for size in sizes) if needed else pod_count
+        if fitting < pod_count:
+            text = (
+                f"{server.subject.capitalize()} requests {value} of {resource}, but the largest of the"
+                f" {len(nodes)} schedulable nodes has only {max(sizes, key=parse_quantity)} allocatable."
+            )
+            if fitting:
+                text += f" Only {fitting} of the {pod_count} members would fit."
+            hint = f"Lower the requests in ``{server.resources_variable}``, or add a larger node."
+            yield Refused("node_too_small", text, hint)
 
 
 def explain_missing_node(successor: Successor) -> str:

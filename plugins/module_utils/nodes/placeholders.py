@@ -14,11 +14,12 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import node_search, views
-from ..cluster.names import TRIAL_ROLE
+from ..cluster.names import TRIAL_ROLE, find_data_pvc_template, format_pvc_name
 from ..cluster.related_objects import NODE_SCALE_UP_TIMEOUT_SECONDS, add_autoscaler_status
 from ..context import ModuleContext
 from ..errors import Forbidden, InvalidObject, Refused, end_sentence
-from ..k8s.lookups import has_node_autoscaler
+from ..k8s.lookups import has_node_autoscaler, try_read_volume
+from ..k8s.objects import get_true_condition_types
 from ..operation import helper_pods, pod_specs
 from ..operation.run_context import RunContext
 from ..wait import describe_wait
@@ -143,3 +144,23 @@ class FitCheck:
             " volume."
         )
         return Refused("nowhere_to_go", text, hint)
+
+
+def plan_member_check(ctx: ModuleContext, statefulset: Object, template: Object) -> FitCheck:
+    """Return the check for a new template of the members. A repair of members that are down must not wait."""
+    pods = list(views.find_owned_pods(ctx.kube.list_objects("Pod", ctx.namespace).items, statefulset).items())
+    is_working = all("Ready" in get_true_condition_types(pod) for _ordinal, pod in pods)
+    pvcs = ctx.kube.list_objects("PersistentVolumeClaim", ctx.namespace).items if is_working else []
+    volumes = {pvc["metadata"]["name"]: pvc["spec"].get("volumeName", "") for pvc in pvcs}
+    pvc_template = find_data_pvc_template(statefulset)
+    successors = [
+        Successor(
+            pod,
+            template,
+            try_read_volume(ctx.kube, volumes.get(format_pvc_name(ctx.name, ordinal, pvc_template), "")),
+            [peer["spec"]["nodeName"] for other, peer in pods if other != ordinal],
+        )
+        for ordinal, pod in pods
+        if is_working
+    ]
+    return FitCheck(ctx, statefulset, successors, "pc_resources")

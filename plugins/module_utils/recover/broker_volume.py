@@ -8,8 +8,8 @@ import time
 import typing as t
 
 from ..aliases import Object
-from ..broker import lifecycle
 from ..broker.members import read_members
+from ..broker.runtime import lifecycle
 from ..cluster import broker_names, managed_broker
 from ..cluster.broker_names import REBIND_ANNOTATION
 from ..context import ModuleContext

@@ -9,7 +9,7 @@ import typing as t
 from ..cluster import members, names, pvc_findings
 from ..cluster.model import Reason
 from ..k8s.storage.volume_specs import build_pv_reservation_patch, build_reclaim_policy_patch
-from ..membership import sleep
+from ..membership import hibernate
 from ..operation import steps
 from ..operation.model import Hold
 from ..operation.steps import Action, Create, Delete, Done, Patch, StepState
@@ -64,7 +64,7 @@ def decide_next_recovery_action(
             state,
             "stopping all members by scaling the StatefulSet to 0",
             {},
-            **sleep.build_ordinal_range_spec(damage.ordinals.start, 0),
+            **hibernate.build_ordinal_range_spec(damage.ordinals.start, 0),
         )
     if actions := [action for action in _list_steps_for_pvcs(state, damage) if action]:
         return actions[0]
@@ -72,7 +72,7 @@ def decide_next_recovery_action(
         return Done("Every volume that was not lost is bound to its member's PVC.")
     return (
         _decide_how_to_start_surviving_members(state, damage)
-        or sleep.restore_client_access(state)
+        or hibernate.restore_client_access(state)
         or _decide_how_to_record_pvcs(state, damage)
         or Done("A majority of the members has elected a leader and accepts writes.")
     )
@@ -237,7 +237,7 @@ def _decide_how_to_start_surviving_members(state: StepState, damage: VolumeLossA
     if [member.ordinal for member in state.observation.members] != list(
         ordinals
     ) or names.HIBERNATION_ANNOTATION in state.sts.annotations:
-        scale_spec = sleep.build_ordinal_range_spec(ordinals.start, len(ordinals))
+        scale_spec = hibernate.build_ordinal_range_spec(ordinals.start, len(ordinals))
         return steps.build_statefulset_patch(
             state,
             f"scaling the StatefulSet back to {len(ordinals)} members",

@@ -16,7 +16,7 @@ from ..aliases import Object
 from ..cluster import content, members, names, pvc_findings
 from ..cluster.model import Member, Pvc, Reason
 from ..cluster.names import WHEN_SCALED_IN
-from ..membership import peers, sleep
+from ..membership import hibernate, peers
 from ..operation import steps
 from ..operation.steps import StepState
 from ..volumes import data_annotations, member_pvcs
@@ -55,7 +55,7 @@ def find_member_ordinals(state: StepState, requested_replicas: int | None) -> ra
 
     :param requested_replicas: the member count that the user set; None to infer it from the cluster.
     """
-    if hibernation_record := sleep.read_hibernation_record(state):
+    if hibernation_record := hibernate.read_hibernation_record(state):
         return hibernation_record.ordinals
     count = (
         requested_replicas
@@ -277,7 +277,7 @@ def check_preconditions(state: StepState, damage: VolumeLossAssessment) -> t.Ite
     """
     affected = {*damage.lost_members, *damage.released_volumes}
     for reason in members.check_unfinished_operations(state.sts.annotations):
-        if reason.code != "asleep" or affected <= set(sleep.list_members_on_restored_volumes(state)):
+        if reason.code != "asleep" or affected <= set(hibernate.list_members_on_restored_volumes(state)):
             yield replace(reason, hint=RESTORED_HINT) if affected and reason.code == "asleep" else reason
     for ordinal in sorted(affected):
         pvc = state.find_pvc(ordinal)
@@ -468,7 +468,7 @@ def format_plan_lines(state: StepState, damage: VolumeLossAssessment) -> list[st
         )
         return [*lines, f"{minority_line}; that copy may be missing the latest writes"] if lines else []
 
-    if sleep.restore_client_access(state):
+    if hibernate.restore_client_access(state):
         lines.append("client access is restored")
     for ordinal, cause in damage.lost_members.items():
         lines.append(f"{state.get_pod_name(ordinal)}  gets a new volume: {cause}")

@@ -8,7 +8,7 @@ import typing as t
 
 from ..aliases import Options
 from ..cluster.names import AUTO_PROFILE
-from ..deploy.settings import require_odd_replicas
+from ..definition.settings import require_odd_replicas
 
 
 class RecoverOptions(t.NamedTuple):

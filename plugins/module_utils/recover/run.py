@@ -18,7 +18,7 @@ from ..backup.manifests import SURVIVOR_KEY
 from ..backup.plan import BackupOptions
 from ..backup.run import build_backup_run
 from ..backup.store import BackupStore
-from ..broker import lifecycle
+from ..broker.runtime import lifecycle
 from ..cluster import broker_outage, names, shard_loss
 from ..cluster.managed_broker import find_managed_broker, request_restart
 from ..cluster.model import Reason
@@ -26,9 +26,9 @@ from ..cluster.observe import COMPARE_IF_LOG_PURGED
 from ..cluster.shard_survey import read_shards_with_offsets
 from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages_option
-from ..deploy import settings
-from ..deploy.active_config import has_shard_failover
-from ..deploy.address_repair import AddressRepair
+from ..definition import settings
+from ..definition.active_config import has_shard_failover
+from ..definition.address_repair import AddressRepair
 from ..errors import Forbidden, Refused, raise_first, report_changed_on_error
 from ..expand import decide
 from ..k8s import option_validation
@@ -36,7 +36,7 @@ from ..k8s.client import require_statefulset
 from ..k8s.namespaces import is_namespace_terminating
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import parse_quantity
-from ..membership import peers, sleep
+from ..membership import hibernate, peers
 from ..membership.gather_run import run_after_moving_leaders_if_needed
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.run_context import lift_block_of_killed_run
@@ -327,7 +327,7 @@ class Recovery(StepwiseOperation):
             return [scaling.reason.to_error()]
 
         reasons = unrecorded_volumes.check_majority_uses_recorded_volumes(state, damage, intact_ordinals)
-        if sleep.list_members_on_restored_volumes(state):
+        if hibernate.list_members_on_restored_volumes(state):
             return []  # the preconditions refer to the wake playbook
         if (refusals := [reason.to_error() for reason in reasons]) or damage.has_surviving_majority:
             return refusals

@@ -14,7 +14,7 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..backup.manifests import STATEFULSET_LABEL
-from ..broker import lifecycle
+from ..broker.runtime import lifecycle
 from ..cluster import members, names, pvc_findings, views
 from ..cluster.evaluation import evaluate_health
 from ..cluster.managed_broker import find_managed_broker

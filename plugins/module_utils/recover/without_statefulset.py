@@ -11,8 +11,7 @@ from dataclasses import replace
 from ..aliases import Object
 from ..cluster import members, names, shard_loss
 from ..context import ModuleContext
-from ..deploy import settings
-from ..deploy.storage import leftover_volumes
+from ..definition import leftover_volumes, settings
 from ..errors import Refused, raise_first, report_changed_on_error
 from ..k8s.option_validation import validate_size
 from ..k8s.quantities import parse_quantity

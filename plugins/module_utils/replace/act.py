@@ -29,7 +29,7 @@ from ..copies.pod_blocker import PodSchedulingBlocker
 from ..copies.snapshot_clone import ClonedVolume, VolumeCopier
 from ..copies.storage_speed import StorageSpeed
 from ..copies.verification import UNSYNCED_DISK_CODES
-from ..deploy.active_config import has_shard_failover
+from ..definition.active_config import has_shard_failover
 from ..errors import Conflict, PcError, Refused, Unreachable, call_or_return_failure, raise_first
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.storage.pvc_deletion import discard_volume_being_provisioned, has_newly_provisioned_volume

@@ -18,7 +18,7 @@ from ..cluster.observe import Observer
 from ..cluster.shard_loss import MessageLoss
 from ..context import ModuleContext
 from ..copies.seed_options import build_volume_copier, parse_discard_messages_option
-from ..deploy import destroy
+from ..destroy import cluster_objects
 from ..errors import Refused, raise_first, report_changed_on_error
 from ..operation import raft_membership
 from ..operation.copy_estimates import NOT_MEASURED_MESSAGE
@@ -273,7 +273,7 @@ def _find_earlier_retained_volumes(
     current_volume = member.pvc.volume if member and member.pvc else ""
     template = sts.pvc_template if sts else names.DEFAULT_PVC_TEMPLATE
     member_pvc_name = names.format_pvc_name(ctx.name, options.ordinal, template)
-    pvc_by_volume = destroy.find_retained_volumes(ctx.kube, ctx.namespace, ctx.name, (template,))
+    pvc_by_volume = cluster_objects.find_retained_volumes(ctx.kube, ctx.namespace, ctx.name, (template,))
     old_volumes = [
         volume
         for volume, pvc_name in pvc_by_volume.items()

@@ -10,11 +10,11 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..broker import lifecycle
+from ..broker.runtime import lifecycle
 from ..cluster import names
 from ..cluster.managed_broker import find_managed_broker
 from ..cluster.scheduling import has_node_in_service
-from ..deploy.address_repair import AddressRepair
+from ..definition.address_repair import AddressRepair
 from ..errors import Conflict, Forbidden, PcError, raise_first
 from ..k8s.api_server_peers import ApiServerSource
 from ..k8s.client import Kube

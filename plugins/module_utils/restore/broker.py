@@ -6,17 +6,20 @@ from __future__ import annotations
 
 from ..aliases import Object
 from ..backup import manifests
-from ..broker import exposure, findings, lifecycle, volume
+from ..broker import findings
 from ..broker.deployment import deploy_broker
-from ..broker.login import plan_login
+from ..broker.listeners import exposure
 from ..broker.members import Members, read_members
 from ..broker.render import BrokerObjects
+from ..broker.runtime import lifecycle
+from ..broker.storage import volume
+from ..broker.users.login import plan_login
 from ..cluster import broker_names
 from ..cluster.broker_names import BrokerSettings
 from ..cluster.managed_broker import Broker, find_managed_broker, read_broker, read_settings
 from ..cluster.model import Reason
 from ..context import ModuleContext
-from ..deploy import admin_credentials
+from ..definition import admin_credentials
 from ..errors import Forbidden, InvalidObject, Refused, end_sentence
 from ..k8s.quantities import parse_quantity
 from ..operation.run_context import RunContext

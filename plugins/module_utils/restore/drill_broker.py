@@ -12,7 +12,7 @@ from ..cluster import broker_names, sizing
 from ..cluster.broker_names import BROKER_ID, BrokerSettings
 from ..cluster.names import POD_NAME_LABEL
 from ..copies.isolation import parse_ip_address
-from ..deploy.preserved_settings import parse_config
+from ..definition.preserved_settings import parse_config
 from ..server import defaults, shards
 from ..server.mqtt_records import TENANT, build_request, decode_topic
 from ..server.profiles import Profile

@@ -12,8 +12,8 @@ import typing as t
 from ..aliases import Object
 from ..copies import jobs, verification
 from ..copies.jobs import DataMoverConfig
-from ..deploy import admin_secret
-from ..deploy.settings import ClusterSpec
+from ..definition import admin_secret
+from ..definition.settings import ClusterSpec
 from ..errors import Conflict, Forbidden, InvalidObject, Refused
 from ..k8s.client import Kube
 from ..k8s.namespace_limits import is_quota_error

@@ -18,8 +18,8 @@ from ..cluster.model import Reason
 from ..cluster.observe import Observer
 from ..cluster.raft import HealthLimits
 from ..copies.verification import read_api_server_peers
-from ..deploy import admin_secret
-from ..deploy.settings import ClusterSpec
+from ..definition import admin_secret
+from ..definition.settings import ClusterSpec
 from ..errors import Forbidden, InvalidObject, PcError, Refused, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.openshift import fit_statefulset_to_namespace

@@ -11,7 +11,7 @@ from ..backup import catalog, gaps, manifests
 from ..backup.store import BackupStore
 from ..cluster.names import get_drill_lease_scope
 from ..context import ModuleContext
-from ..deploy.settings import validate_image
+from ..definition.settings import validate_image
 from ..errors import raise_first
 from ..operation.last_runs import run_and_record_result
 from ..operation.lease import check_for_unfinished_restore

@@ -13,8 +13,8 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import names
-from ..deploy import network
-from ..deploy.settings import ClusterSpec
+from ..definition import network
+from ..definition.settings import ClusterSpec
 from ..errors import Refused
 from ..k8s.api_server_peers import ApiServerSource, add_current_sources
 from ..k8s.pod_references import find_configmap_and_secret_references

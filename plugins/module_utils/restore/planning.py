@@ -16,8 +16,8 @@ from ..cluster.broker_names import BROKER_ID
 from ..cluster.model import Observation, Reason
 from ..cluster.observe import Observer
 from ..context import ModuleContext
-from ..deploy import admin_secret, schedules, settings
-from ..deploy.address_repair import AddressRepair
+from ..definition import admin_secret, schedules, settings
+from ..definition.address_repair import AddressRepair
 from ..errors import BadInput, Refused, raise_first
 from ..k8s.objects import replace_pod_template
 from ..k8s.openshift import fit_statefulset_to_namespace
@@ -203,7 +203,8 @@ def _warn_about_kept_volumes(
     """Return a warning if the cluster's last volumes still exist, because using them would lose no data."""
     if plan.confirmed or plan.journal.stopped or plan.is_already_restored:
         return []
-    volumes = list_latest_kept_volumes(read_cluster_volumes(ctx, statefulset).values())
+    broker_name = plan.journal.broker.get("name", "")
+    volumes = list_latest_kept_volumes(read_cluster_volumes(ctx, statefulset, broker_name).values())
     message = (
         "These PersistentVolumes of deleted PVCs still exist, and may contain newer data than the backup:"
         f" {', '.join(volumes)}. To use the members' volumes instead of the backup, run the recover playbook"

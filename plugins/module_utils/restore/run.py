@@ -11,11 +11,11 @@ from dataclasses import replace
 from ..aliases import Object
 from ..backup import manifests
 from ..backup.store import BackupStore
-from ..broker import lifecycle
+from ..broker.runtime import lifecycle
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..copies.job_runner import JobRunner
-from ..deploy.address_repair import AddressRepair
+from ..definition.address_repair import AddressRepair
 from ..errors import Conflict, PcError, Refused, end_sentence, report_changed_on_error
 from ..k8s.lookups import list_api_server_cidrs_if_allowed
 from ..operation.reconcile import LoopResult

@@ -15,8 +15,8 @@ from ..cluster.model import Reason
 from ..cluster.object_defaults import OBJECT_DEFAULTS_SPEC
 from ..cluster.scrapers import choose_scrapers
 from ..context import ModuleContext
-from ..deploy.redacted_diff import build_diff
-from ..deploy.schedules import is_suspended_by_destroy, set_suspended
+from ..definition.redacted_diff import build_diff
+from ..definition.schedules import is_suspended_by_destroy, set_suspended
 from ..errors import BadInput, Forbidden, InvalidObject, Refused, report_changed_on_error
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.objects import get_owner_uids, strip_server_fields

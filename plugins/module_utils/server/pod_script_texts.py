@@ -65,6 +65,7 @@ done
 }
 """,
     "call-batch.sh": r"""
+folder=/dev/shm/lost-writes.$HOSTNAME # curl reads the requests from files
 append_bytes() {
 local length header
 printf -v _ %s%n "$2" length
@@ -74,9 +75,9 @@ $((length % 128 + 128)) $((length / 128 % 128 + 128)) $((length >> 14))
 message+=$header$2
 }
 append_number() {
-local value=$2 bytes=($(($1 * 8))) field
-for (( ; value >= 128; value >>= 7)); do bytes+=($((value % 128 + 128))); done
-printf -v field ' %02x' "${bytes[@]}" "$value"
+local value=$2 codes=($(($1 * 8))) field
+for (( ; value >= 128; value >>= 7)); do codes+=($((value % 128 + 128))); done
+printf -v field ' %02x' "${codes[@]}" "$value"
 message+=$field
 }
 take_bytes() {
@@ -97,7 +98,7 @@ take_fields() {
 local end=$((remaining - $1)) tag bytes
 fields=()
 while ((remaining > end)); do
-take_number && tag=$number && take_number || return
+take_number && tag=$number && take_number && [[ -z ${fields[tag >> 3]} ]] || return
 case $((tag & 7)) in
 0) fields[tag >> 3]=$number ;;
 2) take_bytes "$number" && fields[tag >> 3]=$bytes || return ;;
@@ -418,11 +419,9 @@ fi
 exec "$@"
 """,
     "lost-writes.sh": r"""
-source broker-cache.sh
 source offset-check.sh
 mqtt_port=$3 data=$4
 shift 4
-folder=/dev/shm/lost-writes.$HOSTNAME
 token=start-$EPOCHREALTIME
 exec 3<> <(:) # a read from this pipe only waits
 pause() {
@@ -664,9 +663,10 @@ done
 }
 """,
     "offset-check.sh": r"""
+source broker-cache.sh
 source call-batch.sh
 declare -A segments=() topics=() ends=() first_levels=() is_requested=()
-requests=() tenants=() groups=() has_topic_suffix=() moves=() fields=()
+requests=() tenants=() groups=() has_topic_suffix=() moves=()
 private_port=$((port + 4000))
 read_record_string() {
 skip_strings $(($1 + 1)) && text=${record:3*(position - number):3*number}

@@ -12,7 +12,7 @@ from ..cluster import names
 from ..cluster.advice import adapt_hints_to_cluster
 from ..cluster.model import Health, Observation, Reason
 from ..context import ModuleContext
-from ..deploy.manual_scaling import detect_manual_scaling
+from ..definition.manual_scaling import detect_manual_scaling
 from ..errors import PcError
 from ..k8s.namespaces import is_namespace_terminating
 

@@ -21,8 +21,8 @@ from ..cluster.pvc_findings import DEFAULT_MIN_FREE_PERCENT
 from ..cluster.raft import MAX_LAG_SPEC, HealthLimits
 from ..cluster.shard_survey import read_shards_with_offsets
 from ..context import ModuleContext
-from ..deploy import message_placement, node_address, preserved_settings, restart_protection
-from ..deploy.active_config import read_broker_connection_info, read_pod_template_config
+from ..definition import message_placement, node_address, preserved_settings, restart_protection
+from ..definition.active_config import read_broker_connection_info, read_pod_template_config
 from ..errors import BadInput, PcError, Refused
 from ..redact import sanitize_line
 from ..server.profiles import PROFILES

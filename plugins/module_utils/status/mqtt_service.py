@@ -8,16 +8,17 @@ import time
 import typing as t
 
 from ..aliases import Object
-from ..broker import findings, shared_subscriptions
+from ..broker import findings
 from ..broker.members import Members, build_members
-from ..broker.volume import check_not_lost
+from ..broker.messages import shared_subscriptions
+from ..broker.storage.volume import check_not_lost
 from ..cluster import broker_names
 from ..cluster.broker_outage import find_outage
 from ..cluster.managed_broker import Broker
 from ..cluster.model import Observation, Reason
 from ..cluster.observe import Observer
 from ..context import ModuleContext
-from ..deploy.message_placement import read_broker_config
+from ..definition.message_placement import read_broker_config
 from ..errors import PcError
 from ..operation import message_risk, message_watch
 from ..operation.clients.model import NoBrokerRegistered, ProbeDisconnected, ProbeUnusable

@@ -8,7 +8,7 @@ import typing as t
 
 from ..aliases import Object
 from ..broker.members import read_members
-from ..broker.retention import read_stored_seconds
+from ..broker.messages.retention import read_stored_seconds
 from ..cluster import views
 from ..cluster.image_facts import ImageFacts
 from ..cluster.managed_broker import find_managed_broker
@@ -61,7 +61,7 @@ def try_image(
         ]
     )
     # Imported here, so that a run with a known release loads neither the trial nor the backup package.
-    from ..broker.image_change import approve_image, list_broker_protections
+    from ..broker.runtime.image_change import approve_image, list_broker_protections
     from ..trial.run import ImageTrial
 
     protections = [each for each in pod_scripts.list_names(new) if each in pod_scripts.list_names(old)]

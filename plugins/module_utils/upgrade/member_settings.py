@@ -11,8 +11,9 @@ from ..aliases import Object
 from ..cluster import history, object_defaults
 from ..cluster.names import DECLARED_FIELDS_ANNOTATION
 from ..cluster.object_defaults import ObjectDefaults
-from ..deploy import field_ownership, plan, template_fields
-from ..deploy.template_fields import FieldPath, format_path, get_field, set_field
+from ..definition import field_ownership, template_fields
+from ..definition.changes import is_externally_created
+from ..definition.template_fields import FieldPath, format_path, get_field, set_field
 from ..errors import Refused
 from ..k8s.http.rest import FIELD_MANAGER
 from ..operation.resize_rules import is_resource_only_change
@@ -107,9 +108,7 @@ def _check_settings_can_be_applied(statefulset: Object, requested: Object, templ
     )
     name = statefulset["metadata"]["name"]
     selector_owners = field_ownership.list_field_owners(statefulset, ("spec", "selector"))
-    if plan.is_externally_created(statefulset) or any(
-        owner != FIELD_MANAGER for owner, _op in selector_owners
-    ):
+    if is_externally_created(statefulset) or any(owner != FIELD_MANAGER for owner, _op in selector_owners):
         return (
             f"These settings apply only to this collection's helper pods, not to the members: {fields}."
             f" Another tool created StatefulSet {name}, so use that tool to add the settings to the members'"

@@ -11,7 +11,8 @@ from ..broker.findings import add_warning_if_outdated
 from ..cluster import history, views
 from ..cluster.model import Observation
 from ..context import ModuleContext
-from ..deploy import active_config, plan, settings
+from ..definition import active_config, settings
+from ..definition.changes import iter_changed_paths
 from ..errors import FieldConflict, raise_first
 from ..k8s.client import require_statefulset
 from ..operation.lease import check_for_unfinished_restore
@@ -71,7 +72,7 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
         "warnings": warnings + change.open_engine_port(dry_run=True),
         "revision": target["metadata"]["name"],
         "changes": sorted(
-            plan.iter_changed_paths(
+            iter_changed_paths(
                 "", statefulset["spec"]["template"], staged.patched_statefulset["spec"]["template"]
             )
         ),

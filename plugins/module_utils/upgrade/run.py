@@ -13,7 +13,7 @@ from ..cluster.members import check_no_update_in_progress, list_outdated_members
 from ..cluster.model import Observation, Reason
 from ..cluster.names import STAGED_ANNOTATION
 from ..context import ModuleContext
-from ..deploy.active_config import close_unused_engine_ports
+from ..definition.active_config import close_unused_engine_ports
 from ..errors import BadInput, raise_first
 from ..k8s.client import require_statefulset
 from ..operation import model

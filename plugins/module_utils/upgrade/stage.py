@@ -14,19 +14,17 @@ from ..cluster.members import check_unfinished_operations
 from ..cluster.model import Health, Observation
 from ..cluster.names import STAGED_ANNOTATION
 from ..context import ModuleContext
-from ..deploy import admission_checks
-from ..deploy.config import find_unsupported_key, parse_peer_addresses
-from ..deploy.plan import check_resource_requests_fit_on_a_node
-from ..deploy.preserved_settings import MemberConfig
-from ..deploy.render import build_config_maps
-from ..deploy.settings import ClusterSpec
+from ..definition import admission_checks
+from ..definition.config import find_unsupported_key, parse_peer_addresses
+from ..definition.preserved_settings import MemberConfig
+from ..definition.render import build_config_maps
+from ..definition.settings import ClusterSpec
 from ..errors import Refused
 from ..k8s.client import Kube, check_configmaps_and_secrets_exist
-from ..k8s.lookups import drop_node_size_error_if_autoscaled, try_read_volume
+from ..k8s.lookups import drop_node_size_error_if_autoscaled
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.statefulset_patch import patch_unless_edited
-from ..nodes.fit import Successor
-from ..nodes.placeholders import FitCheck
+from ..nodes.fit import check_resource_requests_fit_on_a_node
 from ..server import versions
 from ..server.profiles import Profile
 from ..wait import Clock, wait_until_stable
@@ -132,26 +130,6 @@ def check_preconditions(
         *checks.check_update_can_start(observation, health, staged.statefulset, container["image"]),
     ]
     return drop_node_size_error_if_autoscaled(kube, refusals)
-
-
-def plan_fit_check(
-    ctx: ModuleContext, observation: Observation, health: Health, staged: StagedTemplate
-) -> FitCheck:
-    """Return the check that nodes can run the members' new pods. A repair stops no working pod."""
-    statefulset, template = staged.statefulset, staged.patched_statefulset["spec"]["template"]
-    pods = views.find_owned_pods(ctx.kube.list_objects("Pod", ctx.namespace).items, statefulset)
-    nodes = {ordinal: pod["spec"]["nodeName"] for ordinal, pod in pods.items() if pod["spec"].get("nodeName")}
-    successors = [
-        Successor(
-            pods[member.ordinal],
-            template,
-            try_read_volume(ctx.kube, member.pvc.volume if member.pvc else ""),
-            [node for ordinal, node in nodes.items() if ordinal != member.ordinal],
-        )
-        for member in observation.members
-        if member.ordinal in nodes and not checks.must_repair_first(observation, health)
-    ]
-    return FitCheck(ctx, statefulset, successors, "pc_resources")
 
 
 def check_staged_storage_format(ctx: ModuleContext, statefulset: Object) -> list[Refused]:

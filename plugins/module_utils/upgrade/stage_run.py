@@ -14,12 +14,13 @@ from ..cluster.advice import adapt_hints_to_cluster
 from ..cluster.image_facts import ImageFacts
 from ..cluster.model import Health, Observation
 from ..context import ModuleContext
-from ..deploy import active_config, config, probes, script_setup, settings
-from ..deploy import plan as deploy_plan
-from ..deploy.manual_scaling import detect_manual_scaling
+from ..definition import active_config, config, probes, script_setup, settings
+from ..definition.changes import iter_changed_paths
+from ..definition.manual_scaling import detect_manual_scaling
 from ..errors import raise_first
 from ..k8s.client import require_statefulset
 from ..k8s.objects import replace_pod_template
+from ..nodes.placeholders import plan_member_check
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.message_watch import warn_before_stopping
 from ..operation.restart_costs import read_restart_costs
@@ -107,7 +108,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
         raise_first(change.check_raft_group_counts())
         plan["notes"] += resize_run.describe_resize_plan(ctx, statefulset, new_template)
         _check_preconditions(ctx, request, draft, observation, health)
-        fit = stage.plan_fit_check(ctx, observation, health, staged)
+        fit = plan_member_check(ctx, statefulset, new_template)
         plan["notes"] += fit.describe()
         ctx.warnings.extend(change.open_engine_port(dry_run=True))
         if plan["order"] == "leader_last":
@@ -126,7 +127,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
         "changed": staged.changed or bool(draft.rebuilt_config_maps),
         "staged": views.hash_pod_template(new_template),
         "previous": upgrade_template.get_previous_revision(statefulset),
-        "changes": sorted(deploy_plan.iter_changed_paths("", old_template, new_template)),
+        "changes": sorted(iter_changed_paths("", old_template, new_template)),
         "plan": plan,
     }
 

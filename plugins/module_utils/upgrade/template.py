@@ -19,11 +19,16 @@ from ..cluster.names import (
     STAGED_ANNOTATION,
     STATE_ANNOTATION,
 )
-from ..deploy import config, field_ownership, render
-from ..deploy.admin_credentials import MQTT_PASSWORD_PATH, is_mqtt_password_variable
-from ..deploy.preserved_settings import MemberConfig
-from ..deploy.probes import adapt_readiness_probe_to_version, build_probes, fill_in_preset, keep_script_texts
-from ..deploy.settings import ClusterSpec
+from ..definition import config, field_ownership, render
+from ..definition.admin_credentials import MQTT_PASSWORD_PATH, is_mqtt_password_variable
+from ..definition.preserved_settings import MemberConfig
+from ..definition.probes import (
+    adapt_readiness_probe_to_version,
+    build_probes,
+    fill_in_preset,
+    keep_script_texts,
+)
+from ..definition.settings import ClusterSpec
 from ..k8s.objects import build_merge_patch
 from ..k8s.option_validation import stringify_values, validate_resources
 from ..server import defaults, toml, versions

@@ -11,9 +11,12 @@ from ..context import ModuleContext
 from .kept import ClusterVolume, index_cluster_volumes
 
 
-def read_cluster_volumes(ctx: ModuleContext, statefulset: Object | None) -> dict[str, ClusterVolume]:
+def read_cluster_volumes(
+    ctx: ModuleContext, statefulset: Object | None, broker_name: str = ""
+) -> dict[str, ClusterVolume]:
     """Return the volumes by name.
 
+    :param broker_name: the name that the broker had, in case its StatefulSet is gone.
     :raises Forbidden: the account may not list PersistentVolumes.
     """
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
@@ -22,5 +25,5 @@ def read_cluster_volumes(ctx: ModuleContext, statefulset: Object | None) -> dict
         ctx.namespace,
         ctx.name,
         names.find_data_pvc_template(statefulset) if statefulset else names.DEFAULT_PVC_TEMPLATE,
-        broker.name if broker else broker_names.list_possible_names(ctx.name)[0],
+        broker.name if broker else broker_name or broker_names.list_possible_names(ctx.name)[0],
     )

@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import (
     STATEFULSET_SPEC,
 )
 

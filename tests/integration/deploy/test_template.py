@@ -11,7 +11,7 @@ import json
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import (
     config,
     network,
     render,

@@ -7,8 +7,8 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.apply import apply_changes
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import ObjectChange
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.changes import ObjectChange
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.writes import apply_changes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.statefulset_patch import (

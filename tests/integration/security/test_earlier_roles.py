@@ -9,7 +9,7 @@ import json
 import types
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import last_working
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.runtime import last_working
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import run_summary
 

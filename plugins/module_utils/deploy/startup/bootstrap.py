@@ -25,10 +25,10 @@ from ...cluster import members
 from ...cluster.model import GroupHealth, Health, Member, Observation, Reason
 from ...cluster.names import BOOTSTRAP_ANNOTATION, JOIN_GUARD_PEER_ID, get_bootstrap_replica_count
 from ...cluster.raft import has_quorum
+from ...definition import config
+from ...definition.preserved_settings import ConfigFiles, parse_config
 from ...server import toml, versions
 from ...server.profiles import Profile
-from .. import config
-from ..preserved_settings import ConfigFiles, parse_config
 
 UNFINISHED_JOIN_CODES = ("voter_missing", "not_voter", "membership_changing")
 

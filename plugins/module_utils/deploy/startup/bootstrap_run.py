@@ -12,15 +12,15 @@ from ...aliases import Object
 from ...cluster import evaluation, names, report
 from ...cluster.model import Health, Observation, Reason, StatefulSetView
 from ...context import ModuleContext
+from ...definition import render, settings
+from ...definition.preserved_settings import ConfigFiles
+from ...definition.settings import ClusterSpec
 from ...errors import Conflict, PcError, Refused, Unreachable, retry_on_conflict
 from ...k8s.client import Kube
 from ...server import calls, protocol
 from ...server.profiles import Profile
 from ...timing import STEP_TIMEOUT_SECONDS, STUCK_TIMEOUT_SPEC
 from ...wait import Clock, StuckDetector, describe_wait_by_reasons, wait_until_stable
-from .. import render, settings
-from ..preserved_settings import ConfigFiles
-from ..settings import ClusterSpec
 from . import bootstrap
 from .bootstrap import Action, FinishBootstrap, FinishJoin, Scale, Wait
 

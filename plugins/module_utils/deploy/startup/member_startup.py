@@ -26,6 +26,9 @@ from ...cluster.names import (
     parse_pvc_ordinal,
 )
 from ...context import ModuleContext
+from ...definition import settings
+from ...definition.changes import ObjectChange, iter_changed_paths
+from ...definition.settings import ClusterSpec
 from ...errors import Conflict, Refused, TimedOut
 from ...k8s.client import Kube
 from ...k8s.objects import get_true_condition_types
@@ -34,10 +37,8 @@ from ...server import versions
 from ...server.profiles import PROFILES, Profile, find_server_container
 from ...volumes import data_annotations
 from ...wait import describe_wait, poll_until_timeout
-from .. import settings
-from ..plan import MAX_FIELDS_SHOWN, DeployFacts, ObjectChange, iter_changed_paths
-from ..settings import ClusterSpec
-from ..storage import unused_volumes
+from ..plan import MAX_FIELDS_SHOWN, DeployFacts
+from . import unused_volumes
 
 CONTROLLER_TIMEOUT_SECONDS = 30.0
 NULL_VALUES = (None,)  # some API servers write an unset timestamp as null

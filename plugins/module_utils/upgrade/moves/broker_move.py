@@ -7,8 +7,9 @@ from __future__ import annotations
 import time
 
 from ...aliases import Object
-from ...broker import lifecycle, volume
 from ...broker.members import read_members
+from ...broker.runtime import lifecycle
+from ...broker.storage import volume
 from ...cluster import node_search, scheduling
 from ...cluster.managed_broker import Broker, find_managed_broker, read_pvc
 from ...context import ModuleContext

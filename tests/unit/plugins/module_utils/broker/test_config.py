@@ -8,10 +8,8 @@ import base64
 import json
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import (
-    config,
-    trial,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import config
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.runtime import trial
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import certificate
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.server_exit import (
@@ -21,7 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     ServerFiles,
     encode,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import ClusterSpec
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.trial import objects

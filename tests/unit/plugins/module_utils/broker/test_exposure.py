@@ -3,7 +3,7 @@
 """Which listeners the broker exposes, and what ``status`` reports about their certificate."""
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.listeners import (
     expose_option,
     exposure,
 )

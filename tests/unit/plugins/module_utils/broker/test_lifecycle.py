@@ -8,10 +8,11 @@ import itertools
 from unittest import mock
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import lifecycle, offsets
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.members import Members
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.messages import offsets
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.runtime import lifecycle
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import (
     PUBLISHED_IMAGE,
     ClusterSpec,
 )

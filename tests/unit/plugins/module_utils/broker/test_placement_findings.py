@@ -4,7 +4,9 @@
 
 from __future__ import annotations
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import placement_findings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.messages import (
+    placement_findings,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.engine_role import (
     SYSTEM_TOPICS,
 )

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.retention import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.messages.retention import (
     decide_retention,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker

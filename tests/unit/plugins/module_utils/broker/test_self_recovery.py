@@ -7,7 +7,7 @@ from __future__ import annotations
 import itertools
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.broker import self_recovery
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.runtime import self_recovery
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.image_facts import ImageFacts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 

@@ -15,13 +15,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     check_no_controller_owner,
     choose_profile,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import render
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import render
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.support.messages import mentions
 
-from ..deploy.test_render import DEFAULTS, build_cluster_spec
+from ..definition.test_render import DEFAULTS, build_cluster_spec
 
 Object = dict[str, t.Any]
 OLD_BINARY, NEW_BINARY = "/robustmq/libs/placement-center", "/robustmq/libs/broker-server"

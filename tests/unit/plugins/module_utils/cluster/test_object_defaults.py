@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
 from ansible_collections.robustmq.placement_center.plugins.module_utils.connection import AUTH_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import admission_checks
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import admission_checks
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES

@@ -10,7 +10,7 @@ import json
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import history, names, views
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import peers, sleep
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import hibernate, peers
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.stage import StagedTemplate
@@ -81,7 +81,7 @@ def test_a_cluster_that_hibernated_on_1_33_wakes():
         1, 2, stored, ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": 5000}] * 3
     )
     assert "foreign_change" not in describe(
-        sleep.choose_action_to_wake_cluster(
+        hibernate.choose_action_to_wake_cluster(
             build_step_state(
                 sts_annotations={
                     names.HIBERNATION_ANNOTATION: state_annotations.serialize_record_for_annotation(record)

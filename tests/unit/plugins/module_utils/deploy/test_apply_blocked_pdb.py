@@ -6,9 +6,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import apply, render
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import render
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import ClusterSpec
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import apply
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import DeployFacts
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import disruption_budget
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 

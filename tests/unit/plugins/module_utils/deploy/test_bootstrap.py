@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     BOOTSTRAP_ANNOTATION,
     get_bootstrap_replica_count,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import config, render
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import config, render
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.startup import bootstrap
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.startup.bootstrap import (
     FinishBootstrap,
@@ -34,7 +34,7 @@ from ..cluster.test_evaluation import (
     build_observed_member,
     load_recorded_observation,
 )
-from .test_render import DEFAULTS, build_cluster_spec
+from ..definition.test_render import DEFAULTS, build_cluster_spec
 
 FIRST_MEMBER = load_recorded_observation("1-first-alone").members[0]
 TWO_MEMBERS = load_recorded_observation("two-of-three-joined").members[:2]

@@ -9,10 +9,8 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import KEY_PREFIX
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
-    existing_objects,
-    settings,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import existing_objects
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import (
     OPENSHIFT_UID_RANGE_ANNOTATION,
 )

@@ -11,21 +11,19 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     AUTO_PROFILE,
     FIRST_POD_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import (
     broker_access,
     config,
     network,
     render,
+    storage_class,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.preserved_settings import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.preserved_settings import (
     MemberConfig,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.startup import (
     bootstrap,
     member_startup,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.storage import (
-    storage_class,
     unused_volumes,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
@@ -33,7 +31,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
     DATA_ANNOTATION_KEY,
 )
 
-from .test_render import DEFAULTS, build_cluster_spec
+from ..definition.test_render import DEFAULTS, build_cluster_spec
 
 PUBLISHED_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
 DIGEST = "@sha256:" + "a" * 64

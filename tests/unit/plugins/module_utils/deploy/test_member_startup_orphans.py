@@ -12,11 +12,9 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.members import (
     find_orphaned_pods,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import settings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import (
-    DeployFacts,
-    ObjectChange,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.changes import ObjectChange
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import DeployFacts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.startup import member_startup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES

@@ -8,8 +8,8 @@ import json
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import settings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import ObjectChange
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.changes import ObjectChange
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.startup import member_startup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_annotations import (

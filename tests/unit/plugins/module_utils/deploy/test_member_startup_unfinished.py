@@ -10,7 +10,8 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     PVC_RECORD_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import plan, settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.startup import member_startup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 

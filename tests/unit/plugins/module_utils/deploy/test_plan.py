@@ -12,11 +12,10 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     PROFILE_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import plan, settings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import (
-    DeployFacts,
-    ObjectChange,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.changes import ObjectChange
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import plan
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import DeployFacts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.support.messages import mentions

@@ -8,8 +8,11 @@ import copy
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.changes import (
+    ObjectChange,
+    is_externally_created,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import plan
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import ObjectChange
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
 
 from tests.support.messages import mentions
@@ -48,11 +51,11 @@ OWN_APPLY_ENTRY = {"manager": rest.FIELD_MANAGER, "operation": "Apply"}
 def test_statefulset_is_external_unless_this_collection_created_or_applied_it(
     managers: tuple[dict[str, t.Any], ...], expected: bool
 ) -> None:
-    assert plan.is_externally_created(build_statefulset_managed_by(*managers)) is expected
+    assert is_externally_created(build_statefulset_managed_by(*managers)) is expected
 
 
 def test_missing_statefulset_is_not_external() -> None:
-    assert not plan.is_externally_created(None)
+    assert not is_externally_created(None)
 
 
 def test_adoption_keeps_the_pod_template_update_strategy_and_config_map() -> None:

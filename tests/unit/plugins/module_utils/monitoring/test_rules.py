@@ -387,6 +387,17 @@ def test_the_broker_alerts_on_memory_and_a_day_before_its_volume_is_full(tmp_pat
     assert_alerts_fire(changes, "DiskFilling MemoryHigh", tmp_path, target)
 
 
+@pytest.mark.parametrize(
+    "changes, expected",
+    [({}, "BrokerDown"), ({REPLICAS: always(0), READY: always(0)}, ""), (hold_lease("restore", MINUTES), "")],
+    ids=["outage", "hibernation", "restore"],
+)
+def test_an_unready_broker_alerts_without_a_status_run_unless_that_is_planned(changes, expected, tmp_path):
+    ready = {format_series("kube_statefulset_status_replicas_ready", statefulset="pc-broker"): during(0, 1)}
+    target = dataclasses.replace(TARGET, broker_pvc="data-pc-broker-101")
+    assert_alerts_fire(changes | ready, expected, tmp_path, target)
+
+
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_exactly_the_expected_alerts_fire(scenario: str, tmp_path: pathlib.Path) -> None:
     assert_alerts_fire(*SCENARIOS[scenario], tmp_path)

@@ -10,9 +10,9 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     PVC_RECORD_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import destroy
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import ClusterSpec
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.storage import leftover_volumes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import leftover_volumes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import ClusterSpec
+from ansible_collections.robustmq.placement_center.plugins.module_utils.destroy import cluster_objects
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.recover import (
     named_volumes,
@@ -69,7 +69,7 @@ class Storage:
             {"metadata": self.volumes[name]["spec"]["claimRef"], "spec": {"volumeName": name}}
             for name in names
         ]
-        return destroy.record_volumes_used_together(self, "ns", pvcs, False)
+        return cluster_objects.record_volumes_used_together(self, "ns", pvcs, False)
 
     def select(self, *names):
         volumes = kept.index_cluster_volumes(self.volumes.values(), "ns", "pc", "data", "broker")

@@ -35,9 +35,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.replace_run import (
-    run_replacement,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     Hold,
@@ -75,6 +72,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
     LoggedProgress,
     build_progress_lines,
     summarize_raft_groups,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.replace_member import (
+    run_replacement,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import (
     ProbeResult,

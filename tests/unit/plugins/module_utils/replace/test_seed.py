@@ -21,7 +21,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     PHASE_SEEDED,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import replace_run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import downtime_estimates
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     MAX_PLAN_ATTEMPTS,
@@ -29,7 +28,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
     ignore_unfinished_operation_problems,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import seed
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import replace_member, seed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     Action,
     CopyVolume,
@@ -324,10 +323,10 @@ def test_seed_from_implies_a_copy_and_conflicts_with_join_or_the_target_ordinal(
 ) -> None:
     params = {"fill": fill, "seed_from": source, "ordinal": 1}
     if expected:
-        assert replace_run._choose_how_to_populate_volume(params) == expected
+        assert replace_member._choose_how_to_populate_volume(params) == expected
         return
     with pytest.raises(BadInput, match="seed_from"):
-        replace_run._choose_how_to_populate_volume(params)
+        replace_member._choose_how_to_populate_volume(params)
 
 
 @pytest.mark.parametrize("source, copied", [(None, 2), (0, 0), (2, 2)])

@@ -14,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     STAGED_ANNOTATION,
     STATE_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import ClusterSpec
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import (
     template as upgrade_template,

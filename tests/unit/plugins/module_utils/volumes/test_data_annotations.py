@@ -13,8 +13,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     PROFILE_ANNOTATION,
     PVC_RECORD_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import ClusterSpec
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.storage import leftover_volumes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import leftover_volumes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES

@@ -1,0 +1,138 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks and repairs the assignment of shared subscriptions to the managed broker.
+
+A failure is only a warning, because it must not keep the broker from serving its other clients.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import secrets
+import typing as t
+
+from ...aliases import Object
+from ...cluster.broker_names import BROKER_ID
+from ...cluster.managed_broker import find_managed_broker
+from ...cluster.model import Reason
+from ...context import ModuleContext
+from ...errors import PcError, Refused
+from ...operation.run_context import RunContext
+from ...server import shards
+from ...server.mqtt_calls import MqttClient
+from ...server.protocol import GrpcCall
+from ...server.records import PLACEHOLDER_GROUP_PREFIX
+from ...server.share_groups import LOW_CAPACITY, GroupPlan, build_group_request, decode_group, plan_groups
+from ..bulk_writes import write_all
+from ..members import Members, read_members
+
+RAFT_GROUP = "data_0"
+CATCH_UP_SECONDS = 20.0  # short, because the broker can be restarted while a member is down
+MAX_ROUNDS = 8  # a repair needs two, unless clients create groups meanwhile
+LATER_REPAIR_LINE = "afterwards, reserve the broker for shared subscriptions again if that is necessary"
+
+
+def check(mqtt: MqttClient) -> list[Reason]:
+    """Return the warnings about shared subscriptions that get no messages, now or soon."""
+    texts = []
+    for plan in _read_plans(mqtt):
+        if plan.unserved:
+            texts.append(
+                "These shared subscriptions get no messages, because they are assigned to a member or to no"
+                f" node: {plan.format_unserved()}."
+            )
+        if plan.capacity < LOW_CAPACITY:
+            texts.append(
+                f"The broker is reserved for {plan.capacity} more shared subscriptions{plan.tenant_suffix}."
+                " RobustMQ assigns most further ones to members, which deliver no messages."
+            )
+    return [Reason("share_groups_at_risk", " ".join(texts))] if texts else []
+
+
+def describe_repair(ctx: ModuleContext, members: Members) -> list[str]:
+    """Return the plan's lines for ``repair``."""
+    with _warn_on_error(ctx):
+        return [line for plan in _read_plans(members.mqtt) for line in plan.describe()]
+    return []
+
+
+def reserve_for_new_broker(run: RunContext, members: Members) -> None:
+    """Create the placeholders before the broker registers, so that the broker gets none of them."""
+    with _warn_on_error(run.ctx):
+        if not members.mqtt.list_brokers():
+            _write(run, members, _build_placeholders(_read_plans(members.mqtt)))
+    run.waiter.check()
+
+
+def repair(run: RunContext, members: Members) -> None:
+    """Assign all shared subscriptions to the registered broker, and reserve the broker for new ones."""
+    with _warn_on_error(run.ctx):
+        if not any(_repair_once(run, members) for _round in range(MAX_ROUNDS)):
+            raise Refused("share_groups_at_risk", "RobustMQ keeps assigning them to members.")
+    run.waiter.check()
+
+
+def repair_after_membership_change(ctx: ModuleContext, result: Object) -> Object:
+    """Run ``repair`` if it is needed, and return the operation's result.
+
+    A new member has no placeholders, and the server gives those of a removed member to the broker.
+    """
+    if result.get("state") not in ("done", "planned") or not shards.has_message_storage(ctx.profile):
+        return result
+    with _warn_on_error(ctx), RunContext(ctx, "broker") as run:
+        if find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
+            if ctx.check_mode and result["changed"]:  # the steps depend on the members after the change
+                run.announce_plan([LATER_REPAIR_LINE])
+                return result
+            members = read_members(ctx, must_be_healthy=False)
+            lines = describe_repair(ctx, members) if members.mqtt.list_brokers() else []
+            result = {**result, "changed": result["changed"] or bool(lines)}
+            if run.announce_plan(lines):
+                repair(run, members)
+    return result
+
+
+def _read_plans(mqtt: MqttClient) -> list[GroupPlan]:
+    """Return no plans while another broker is registered, because that broker may serve the groups."""
+    if any(broker.id != BROKER_ID for broker in mqtt.list_brokers()):
+        return []
+    subscriptions = mqtt.list_subscriptions()  # first, because a group is older than its subscriptions
+    groups = mqtt.read_list(build_group_request("List"), decode_group)
+    nodes = set(mqtt.read_list(shards.LIST_NODES, shards.decode_node_id))
+    return plan_groups(groups, subscriptions, nodes, BROKER_ID)
+
+
+def _repair_once(run: RunContext, members: Members) -> bool:
+    """Make the next writes. Return True if there were none left."""
+    plans = _read_plans(members.mqtt)
+    if placeholders := _build_placeholders(plans):
+        _write(run, members, placeholders)
+        return False
+    for plan in plans:
+        _write(run, members, [build_group_request("Delete", plan.tenant, name) for name in plan.to_delete])
+        _write(run, members, [build_group_request("Create", plan.tenant, name) for name in plan.unserved])
+    return not any(plan.describe() for plan in plans)
+
+
+def _build_placeholders(plans: list[GroupPlan]) -> list[GrpcCall]:
+    return [
+        build_group_request("Create", plan.tenant, PLACEHOLDER_GROUP_PREFIX + secrets.token_hex(6))
+        for plan in plans
+        for _number in range(plan.placeholders_to_create)
+    ]
+
+
+def _write(run: RunContext, members: Members, calls: list[GrpcCall]) -> None:
+    waiter = dataclasses.replace(run.waiter, timeout_seconds=CATCH_UP_SECONDS)
+    write_all(members, waiter, RAFT_GROUP, MqttClient.write, calls)
+
+
+@contextlib.contextmanager
+def _warn_on_error(ctx: ModuleContext) -> t.Iterator[None]:
+    try:
+        yield
+    except PcError as error:
+        ctx.warnings.append(
+            f"share_groups_at_risk: Cannot assign shared subscriptions to the broker. {error}"
+        )

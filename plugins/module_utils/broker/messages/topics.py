@@ -1,0 +1,79 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lists and deletes topics by the nodes that store them."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...errors import Refused, TimedOut
+from ...server import mqtt_records
+from ...server.mqtt_calls import MqttClient
+from ...server.mqtt_records import Topic
+from ...server.shard_calls import read_all_shards
+from ...server.shards import Shard, build_unregister_node_request, format_topics
+from ...wait import Waiter, describe_wait
+from ..members import Members
+
+POLL_SECONDS = 0.5
+
+
+def list_shards(mqtt: MqttClient) -> list[Shard]:
+    """Return all shards, including those of the client probe.
+
+    :raises Refused: no member lists them.
+    """
+    for pod in mqtt.pods:
+        if (listed := read_all_shards(mqtt.kube, mqtt.namespace, pod, mqtt.profile)) is not None:
+            return listed
+    raise Refused(
+        "unknown_fact", "Cannot tell where topics are stored: no member returned the list of message shards."
+    )
+
+
+def list_topics_stored_only_on(members: Members, node_ids: t.AbstractSet[int]) -> list[Topic]:
+    """Return the topics that no other node stores, except those that are being deleted."""
+    nodes_by_topic_id: dict[str, set[int]] = {}
+    for shard in list_shards(members.mqtt):
+        nodes_by_topic_id.setdefault(_get_topic_id(shard), set()).update(shard.replicas)
+    topic_ids = {topic_id for topic_id, nodes in nodes_by_topic_id.items() if nodes and nodes <= node_ids}
+    return [topic for topic in _list_topics(members) if topic.id in topic_ids and not topic.is_being_deleted]
+
+
+def delete_topics(members: Members, topics: t.Iterable[Topic]) -> None:
+    """Start to delete these topics. The server finishes only while all registered nodes run."""
+    for topic in topics:
+        members.mqtt.write(mqtt_records.build_request("DeleteTopic", topic.tenant, topic.name))
+
+
+def unregister_with_topics(members: Members, node_ids: t.AbstractSet[int]) -> None:
+    """Unregister stopped brokers. Delete the topics that only they store, which would refuse messages."""
+    delete_topics(members, list_topics_stored_only_on(members, node_ids))
+    for node_id in node_ids:
+        members.mqtt.write(build_unregister_node_request(node_id))
+
+
+def wait_for_deletions(members: Members, waiter: Waiter) -> None:
+    """Wait until no topic is being deleted. A starting broker would not create such a topic again."""
+    finished: set[Topic] = set()
+    for _attempt in waiter.poll(POLL_SECONDS):
+        with_shards = set(map(_get_topic_id, list_shards(members.mqtt)))
+        pending = [topic for topic in _list_topics(members) if topic.is_being_deleted]
+        if not pending:
+            return
+        # The server deletes a topic's record before its shards, but only if one member leads both raft
+        # groups. Otherwise a second request deletes the record.
+        stuck = {topic for topic in pending if topic.id not in with_shards} - finished
+        delete_topics(members, stuck)
+        finished |= stuck
+        text = f"The members are still deleting these topics: {format_topics(each.name for each in pending)}."
+        describe_wait(text)
+    raise TimedOut(text, "Make sure that all members run, then run the playbook again.")
+
+
+def _list_topics(members: Members) -> list[Topic]:
+    return members.mqtt.read_list(mqtt_records.build_request("ListTopic"), mqtt_records.decode_topic)
+
+
+def _get_topic_id(shard: Shard) -> str:
+    return shard.name.rpartition("-")[0]

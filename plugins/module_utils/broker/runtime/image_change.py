@@ -1,0 +1,47 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tests a new image for the members or the broker, and refuses it if the cluster would lose something."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...aliases import Object
+from ...backup.freshness import check_recent_backup
+from ...cluster.managed_broker import Broker
+from ...errors import Refused, raise_first
+from ...server import pod_scripts, retention
+from ...trial import rules
+from ...trial.records import save_records
+from ...trial.run import ImageTrial
+
+FRESH_BACKUP_HOURS = 1
+
+
+def list_broker_protections(broker: Broker | None, retention_seconds: int) -> list[str]:
+    """Return the broker's scripts that have an effect."""
+    idle = pod_scripts.MESSAGE_RETENTION if retention_seconds == retention.DEFAULT_SECONDS else ""
+    return [name for name in pod_scripts.list_names(broker.container) if name != idle] if broker else []
+
+
+def approve_image(
+    trial: ImageTrial, members: Object, protections: t.Iterable[str]
+) -> tuple[Object, list[str]]:
+    """Carry out a trial. Return the members' StatefulSet with its result, and the lines for the plan.
+
+    :param protections: the scripts that the cluster runs, and is to keep.
+    :raises Refused: the cluster must not get this image.
+    """
+    ctx, image, running = trial.run.ctx, trial.image, trial.running_images
+    allows_unknown = ctx.params["allow_unknown_version"]
+    try:
+        lines = trial.carry_out(is_required=not allows_unknown and bool(running.keys() - {image}))
+    finally:
+        members = save_records(ctx, trial.facts, members)
+    raise_first([error for old in running for error in trial.facts.check_trial(old, image)])
+    raise_first(rules.check_protections(trial.facts, image, protections, allows_unknown))
+    if text := rules.explain_missing_rollback(trial.facts, image, running):
+        for error in check_recent_backup(ctx, ctx.params.get("backup_max_age") or FRESH_BACKUP_HOURS):
+            raise Refused(error.reason, f"{text} {error}")
+        ctx.warnings.append(f"storage_format_moved: {text}")
+    return members, lines

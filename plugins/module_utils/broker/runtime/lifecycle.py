@@ -1,0 +1,302 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Stops and starts the managed broker for every playbook.
+
+A start has two steps. ``prepare_start`` makes all checks and reads that are possible while the old pod still
+serves. ``start`` needs its result. An annotation records that a restart is due, so that the next run finishes
+a killed run's restart.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import datetime
+import typing as t
+
+from ...aliases import Object
+from ...cluster import broker_names, views
+from ...cluster.broker_names import BROKER_ID, CONTAINER, OFFSETS_ANNOTATION, RESTART_ANNOTATION
+from ...cluster.managed_broker import (
+    Broker,
+    find_managed_broker,
+    patch_statefulset,
+    read_broker,
+    request_restart,
+)
+from ...cluster.server_exit import MEMORY_HINT
+from ...context import ModuleContext
+from ...definition import message_placement
+from ...errors import Forbidden, PcError, Refused, end_sentence, report_changed_on_error
+from ...k8s.client import Kube
+from ...operation.pod_termination import wait_until_pods_are_gone
+from ...operation.run_context import RunContext, run_with_lease
+from ...server import pod_scripts
+from ...server.listeners import list_cache_script_arguments
+from ...server.pod_scripts import LOST_WRITES, MESSAGE_RETENTION, VOLUME_GUARD
+from ...server.protocol import GrpcCall
+from ...trial.image_check import explain_unusable_image, find_working_image
+from ...volumes import broker_pvc_act
+from ...wait import Waiter
+from ..members import Members, read_members
+from ..messages import placement, retention, shared_subscriptions
+from ..messages.offsets import plan_rewinds
+from ..messages.topics import unregister_with_topics, wait_for_deletions
+from ..storage import volume
+from ..storage.growth_rules import build_size_record
+from . import last_working, pod, resize
+
+
+class PreparedStart(t.NamedTuple):
+    """What ``start`` needs."""
+
+    name: str
+    scripts: pod_scripts.Scripts
+    rewinds: list[GrpcCall]
+    volume_plan: volume.VolumePlan
+
+
+def describe_restart(name: str, verb: str = "restart") -> str:
+    """Return the plan line for a restart or stop of the broker."""
+    return f"{verb} pod {broker_names.get_pod_name(name)}, which disconnects all MQTT clients"
+
+
+def stop(kube: Kube, broker: Broker, waiter: Waiter, replaces_data: bool = False) -> None:
+    """Stop the broker until ``start`` is called.
+
+    :param replaces_data: the broker or the members will get other volumes.
+    :raises Refused: the pod is on a silent node, so it could not stop.
+    """
+    pod.raise_if_node_is_silent(kube, broker)
+    if replaces_data:
+        request_offset_check(kube, broker)
+    request_restart(kube, broker, replicas=0)
+    wait_until_pods_are_gone(kube, broker.statefulset, waiter)
+
+
+def request_offset_check(kube: Kube, broker: Broker) -> None:
+    """Have the next start by a playbook compare all consumer offsets with the broker's volume."""
+    patch_statefulset(kube, broker, {OFFSETS_ANNOTATION: ""}, {})
+
+
+def prepare_start(
+    run: RunContext, members: Members, broker: Broker, volume_plan: volume.VolumePlan | None = None
+) -> PreparedStart:
+    """Check that the broker can start, and read what its start needs. This leaves the broker as it is.
+
+    :param volume_plan: without one, the broker must still have its volume.
+    :raises Refused: a check or a read has failed.
+    """
+    pod.raise_if_node_is_silent(run.kube, read_broker(run.kube, run.ctx.namespace, broker.name))
+    volume.raise_if_terminating(run.ctx, broker.name)
+    if volume_plan is None:
+        volume.raise_if_lost(run.ctx, broker)
+    pods = {node: name for node, name in members.pod_by_id.items() if name in members.mqtt.pods}
+    return PreparedStart(
+        broker.name,
+        _choose_scripts(run.ctx, members, broker),
+        plan_rewinds(run, members, pods),
+        volume_plan or volume.VolumePlan(broker.name),
+    )
+
+
+def start(run: RunContext, members: Members, prepared: PreparedStart) -> None:
+    """Stop the broker if it runs, correct the consumer offsets, and start the broker.
+
+    :raises Refused: the broker does not start. If its settings were new, it has its last working ones again.
+    """
+    broker, failure = pod.require_broker(run, prepared.name), None
+    with _report_outage_on_error(), scale_up_on_error(run, members, prepared):
+        saved = run.waiter.retry(lambda: last_working.read(run.ctx, broker))
+        files = run.waiter.retry(lambda: last_working.read_files(run.ctx, broker))
+        fallback = None if saved == (files, broker.template) else saved
+        stop(run.kube, broker, run.waiter)
+        _rewind(run, members, prepared.rewinds)
+        prepared.volume_plan.delete_unusable_pvc(run)
+        if prepared.volume_plan.deletes_topics:
+            unregister_with_topics(members, {BROKER_ID})
+        if prepared.volume_plan.is_empty:
+            wait_for_deletions(members, run.waiter)
+            retention.create_permanent_topics(members)
+        try:
+            running = _start_pod(run, members, broker, prepared.scripts, can_undo=bool(fallback))
+        except pod.StartFailed as error:
+            if fallback is None:
+                raise
+            running, files, failure = _undo(run, members, broker.name, fallback, error), fallback.files, error
+    last_working.save(run.ctx, running, files)
+    finish_start(run, members, broker.name)
+    if failure:
+        hint = "Correct the variables or the TLS Secret, and run the ``broker`` playbook again."
+        raise Refused(
+            failure.reason,
+            f"{failure} The broker serves again, with its last working settings and certificate.",
+            MEMORY_HINT if failure.hint == MEMORY_HINT else hint,
+            {"changed": True},
+        )
+
+
+def finish_start(run: RunContext, members: Members, name: str) -> None:
+    """Wait for a broker that is already starting, and give it the stored subscriptions."""
+    broker = pod.wait_until_ready(run, name)
+    resize.restore_update_strategy(run, broker)
+    volume.record_use(run.ctx, name)
+    if not broker.has_subscriptions:
+        _announce_subscriptions(run, members, broker)
+    shared_subscriptions.repair(run, members)
+    annotations = {broker_names.SUBSCRIBED_ANNOTATION: broker.process_id, RESTART_ANNOTATION: None}
+    broker_pvc_act.add_guard(run.ctx, members.statefulset)
+    size = build_size_record(broker_pvc_act.read_view(run.ctx, name))
+    patch_statefulset(run.kube, broker, {**annotations, **size, broker_names.REBIND_ANNOTATION: None}, {})
+
+
+def restart(
+    run: RunContext, members: Members, broker: Broker, volume_plan: volume.VolumePlan | None = None
+) -> None:
+    """Restart or start the broker with its current settings.
+
+    :param volume_plan: without one, the broker must still have its volume.
+    """
+    with contextlib.nullcontext() if broker.is_ready else _report_outage_on_error():
+        prepared = prepare_start(run, members, broker, volume_plan)
+        config = message_placement.read_broker_config(run.ctx, broker.name)
+        is_wanted = message_placement.is_wanted(members.spec.profile, members.statefulset, config)
+        # A restored backup can be older than the cluster's switch.
+        placement.plan_placement(members, is_wanted).carry_out(run, members)
+        if volume_plan:
+            volume_plan.carry_out(run.ctx)
+    start(run, members, prepared)
+
+
+def replace_pod(run: RunContext, members: Members, broker: Broker) -> None:
+    """Replace the pod as an eviction does, so that the broker also returns if this run is killed."""
+    request_restart(run.kube, broker)
+    with _report_outage_on_error():
+        finish_start(run, members, broker.name)
+
+
+def finish_restart(ctx: ModuleContext, result: Object) -> Object:
+    """Start the managed broker if that is due, and return an operation's result with this step added."""
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    if broker is None or not broker.is_restart_due:
+        return result
+    line = f"start pod {broker_names.get_pod_name(broker.name)}"
+    if not ctx.check_mode:
+        with report_changed_on_error(changed=True), run_with_lease(ctx, "broker") as run:
+            run.log(line)
+            restart(run, read_members(ctx, must_be_healthy=False), broker)
+    return {**result, "changed": True, "plan": [*result.get("plan", ()), line]}
+
+
+@contextlib.contextmanager
+def scale_up_on_error(run: RunContext, members: Members, prepared: PreparedStart) -> t.Iterator[None]:
+    """Let Kubernetes start the broker if the block fails. The restart stays due for the next run."""
+    try:
+        yield
+    except PcError:
+        with contextlib.suppress(PcError):
+            broker = read_broker(run.kube, run.ctx.namespace, prepared.name) if run.has_lease else None
+            if broker and (not broker.statefulset["spec"]["replicas"] or pod.has_closed_ports(broker)):
+                pod.scale_up(run, members, broker, prepared.scripts, admits_clients=True)
+        raise
+
+
+@contextlib.contextmanager
+def _report_outage_on_error() -> t.Iterator[None]:
+    try:
+        yield
+    except PcError as error:
+        error.args = (
+            f"{end_sentence(str(error))} MQTT clients cannot connect until the broker has started.",
+        )
+        raise
+
+
+def _start_pod(
+    run: RunContext, members: Members, broker: Broker, scripts: pod_scripts.Scripts, can_undo: bool
+) -> Broker:
+    if broker.needs_offset_check:
+        _rewind_to_own_volume(run, members, broker, scripts)
+    pod.scale_up(run, members, broker, scripts, admits_clients=True)
+    return pod.wait_until_ready(run, broker.name, can_undo)
+
+
+def _undo(
+    run: RunContext, members: Members, name: str, saved: last_working.LastWorking, failure: Refused
+) -> Broker:
+    """Replace a pod that does not start with one that has the last working settings."""
+    run.log(f"returning to the last working settings and certificate. {failure}")
+    try:
+        stop(run.kube, pod.require_broker(run, name), run.waiter)
+        broker = last_working.put_back(run.ctx, pod.require_broker(run, name), saved)
+        return _start_pod(run, members, broker, pod_scripts.get_scripts(broker.container), can_undo=False)
+    except PcError as error:
+        error.args = (f"{failure} The return to the last working settings failed too: {error}",)
+        raise
+
+
+def _choose_scripts(ctx: ModuleContext, members: Members, broker: Broker) -> pod_scripts.Scripts:
+    """Return the scripts that precede the server, unless the broker's image cannot run them."""
+    profile, image = members.spec.profile, broker.container["image"]
+    working = find_working_image(broker.container, members.container)
+    if cause := explain_unusable_image(ctx, profile, members.statefulset, image, working):
+        ctx.warnings.append(
+            "messages_at_risk: If the broker's PVC is deleted, Kubernetes can start the broker on an empty"
+            f" volume, and only the status playbook reports that. After a crash, persistent sessions get no"
+            f" messages until you run the broker playbook. Cause: {cause}"
+        )
+        return {}
+    permit = f"{profile.config_dir}/{broker_names.PERMIT_FILE}"
+    arguments = {
+        VOLUME_GUARD: (profile.data_dir, permit),
+        MESSAGE_RETENTION: list_cache_script_arguments(profile),
+        # This one is last, because it runs the rest of the command twice.
+        LOST_WRITES: (*list_cache_script_arguments(profile), profile.data_dir),
+    }
+    return {
+        name: pod_scripts.build_words(name, *words)
+        for name, words in arguments.items()
+        if not members.image_facts.explain_unusable_script(image, name)
+    }
+
+
+def _rewind_to_own_volume(
+    run: RunContext, members: Members, broker: Broker, scripts: pod_scripts.Scripts
+) -> None:
+    """Correct the offsets of the broker's shards, whose ends only a running broker can report."""
+    if members.mqtt.list_subscriptions():
+        run.log("starting the broker without clients, to compare its volume with the consumer offsets")
+        others = {name: words for name, words in scripts.items() if name != LOST_WRITES}
+        pod.scale_up(run, members, broker, others, admits_clients=False)
+        running, rewinds = pod.wait_until_ready(run, broker.name), []
+        try:
+            rewinds = plan_rewinds(run, members, {BROKER_ID: broker_names.get_pod_name(broker.name)})
+        except (Forbidden, Refused) as error:  # the broker's NetworkPolicy leaves only a port-forward
+            run.waiter.check()
+            run.ctx.warnings.append(
+                "unknown_fact: Persistent MQTT sessions may skip new messages."
+                f" {end_sentence(str(error))} This check needs the"
+                " Role in docs/permissions/port-forward.yml."
+            )
+        stop(run.kube, running, run.waiter)
+        _rewind(run, members, rewinds)
+    patch_statefulset(run.kube, broker, {OFFSETS_ANNOTATION: None}, {})
+
+
+def _rewind(run: RunContext, members: Members, writes: list[GrpcCall]) -> None:
+    for write in writes:
+        run.waiter.check()
+        members.mqtt.write(write)
+    if writes:
+        run.log(f"moved {len(writes)} consumer offset(s) back to the last stored message")
+
+
+def _announce_subscriptions(run: RunContext, members: Members, broker: Broker) -> None:
+    """Send the subscriptions from before the server's start again, because the server does not load them."""
+    started_at = datetime.datetime.fromisoformat(views.parse_pod(broker.pod or {}, CONTAINER).started_at)
+    count = 0
+    for subscription in members.mqtt.list_subscriptions():
+        run.waiter.check()
+        if subscription.created_at <= started_at.timestamp():
+            count += members.mqtt.announce(subscription)
+    if count:
+        run.log(f"restored {count} subscription(s) of persistent MQTT sessions in the broker")

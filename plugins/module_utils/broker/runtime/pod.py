@@ -1,0 +1,172 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Starts the broker's pod, and waits for it. Only ``lifecycle`` may start it, after its checks."""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import time
+
+from ...cluster import broker_names, broker_outage, sizing, views
+from ...cluster.broker_names import CONTAINER, RESTART_ANNOTATION
+from ...cluster.managed_broker import Broker, patch_statefulset, read_broker
+from ...cluster.related_objects import add_autoscaler_status
+from ...cluster.server_exit import LOG_IN_STATUS, MEMORY_HINT, explain_exit
+from ...definition.message_placement import read_broker_config
+from ...errors import Conflict, Refused, end_sentence
+from ...k8s.client import Kube
+from ...k8s.event_messages import format_relevant_event
+from ...k8s.lookups import list_object_events
+from ...nodes.placeholders import AUTOSCALER_REACTION_SECONDS
+from ...operation import helper_pods
+from ...operation.pending_pods import choose_pending_timeout
+from ...operation.run_context import RunContext
+from ...server import listeners
+from ...server.pod_scripts import Scripts, set_scripts
+from ...server.profiles import find_server_container
+from ...timing import STUCK_TIMEOUT_SECONDS
+from ...wait import describe_wait
+from ..members import Members
+from ..storage.volume import raise_if_lost
+from . import self_recovery
+
+POLL_SECONDS = 0.5
+# The server opens its first port before it loads the key, and a busy kubelet reports an exit late.
+SETTLE_SECONDS = 15
+SETTLE_SECONDS_AFTER_CRASH = 45
+# A start that can be undone waits no longer than this. An autoscaler needs time to add a node.
+UNDO_SECONDS_BY_CODE = {"pod_crashing": STUCK_TIMEOUT_SECONDS, "pod_unschedulable": 180}
+
+
+class StartFailed(Refused):
+    """The broker's pod does not become Ready."""
+
+
+def require_broker(run: RunContext, name: str) -> Broker:
+    """Return the broker's current state, or raise Refused if its StatefulSet is gone."""
+    broker = run.waiter.retry(lambda: read_broker(run.kube, run.ctx.namespace, name))
+    if broker is None:
+        raise Refused("set_missing", f"StatefulSet {name} was deleted.", "Run the ``broker`` playbook.")
+    return broker
+
+
+def scale_up(
+    run: RunContext, members: Members, broker: Broker, scripts: Scripts, admits_clients: bool
+) -> None:
+    """Create the pod of a stopped broker.
+
+    :param admits_clients: if False, the server listens on other MQTT ports than the clients use.
+    """
+    template = copy.deepcopy(broker.statefulset["spec"]["template"])
+    container = find_server_container(template["spec"], CONTAINER)
+    set_scripts(container, scripts)
+    self_recovery.set_probes(members.image_facts, container, bool(scripts) and admits_clients)
+    self_recovery.prepare_for_evictions(template, members.statefulset["spec"]["selector"])
+    container.update(LOG_IN_STATUS)
+    overrides = listeners.build_closing_overrides(read_broker_config(run.ctx, broker.name))
+    closed = {members.spec.profile.build_env_var_name(key): value for key, value in overrides.items()}
+    container["env"] = [each for each in container["env"] if each["name"] not in closed]
+    container["env"] += sizing.list_missing_allocator_env(container)
+    if not admits_clients:
+        container["env"] += [{"name": name, "value": value} for name, value in closed.items()]
+    if probe := container.get("readinessProbe", {}).get("tcpSocket"):
+        probe["port"] = "mqtt" if admits_clients else listeners.MQTT.closed_port
+    patch_statefulset(run.kube, broker, {}, {"replicas": 1, "template": template})
+
+
+def wait_until_ready(run: RunContext, name: str, can_undo: bool = False) -> Broker:
+    """Wait until the broker runs its latest pod template and is Ready.
+
+    :param can_undo: the pod has new settings, so it must stay Ready briefly, and a failure counts sooner.
+    :raises StartFailed: the broker does not start.
+    """
+    kube, namespace, pod_name = run.kube, run.ctx.namespace, broker_names.get_pod_name(name)
+    started_at = time.monotonic()
+    for _attempt in run.waiter.poll(POLL_SECONDS):
+        broker = require_broker(run, name)
+        if broker.is_volume_empty:
+            raise_if_lost(run.ctx, broker)
+        cause = _replace_or_explain_pod(kube, broker)
+        if cause:
+            raise_if_node_is_silent(kube, broker)
+        if can_undo and not cause and not _is_stable(run, broker):
+            cause = "it did not stay Ready"
+        if not cause:
+            return broker
+        describe_wait(end_sentence(f"Pod {pod_name} is not ready: {cause}"))
+        limit_seconds = max(STUCK_TIMEOUT_SECONDS, choose_pending_timeout(cause))
+        if can_undo:
+            limit_seconds = UNDO_SECONDS_BY_CODE.get(cause.partition(":")[0], limit_seconds)
+        waited_seconds = time.monotonic() - started_at
+        if waited_seconds > AUTOSCALER_REACTION_SECONDS and not can_undo:
+            _raise_if_volume_is_unusable(kube, broker)
+        if waited_seconds > limit_seconds:
+            break
+    raise StartFailed(
+        "clients_stalled",
+        end_sentence(f"The broker in pod {pod_name} did not start: {cause}"),
+        MEMORY_HINT
+        if "OOMKilled" in cause
+        else f"Find the cause with ``kubectl logs {pod_name} -n {namespace}``, and correct it.",
+    )
+
+
+def has_closed_ports(broker: Broker) -> bool:
+    """Return whether the pod template is that of a start without clients."""
+    return bool(
+        broker.container.get("readinessProbe", {}).get("tcpSocket", {}).get("port")
+        == listeners.MQTT.closed_port
+    )
+
+
+def raise_if_node_is_silent(kube: Kube, broker: Broker | None) -> None:
+    """Raise Refused if the broker's pod can neither run nor stop."""
+    if broker and (reason := broker_outage.check_node(kube, broker)):
+        raise reason.to_error()
+
+
+def _raise_if_volume_is_unusable(kube: Kube, broker: Broker) -> None:
+    """Raise Refused if the Pending pod cannot get its volume, and no autoscaler is adding a node."""
+    if broker.pod is None or broker.pod["status"].get("phase") != "Pending":
+        return
+    pod = add_autoscaler_status(
+        kube, broker.pod["metadata"]["namespace"], views.parse_pod(broker.pod, CONTAINER)
+    )
+    if (pod.node or pod.problem_code) and (reason := broker_outage.explain_unusable_volume(kube, broker)):
+        raise reason.to_error()
+
+
+def _is_stable(run: RunContext, broker: Broker) -> bool:
+    """Watch a Ready broker for a while, and return whether its server has kept running."""
+    seconds = SETTLE_SECONDS_AFTER_CRASH if explain_exit(broker.pod or {}) else SETTLE_SECONDS
+    for _attempt in run.waiter.poll(POLL_SECONDS, seconds):
+        describe_wait(f"The broker is Ready, and must stay Ready for {seconds} s.")
+        latest = require_broker(run, broker.name)
+        if not latest.is_ready or latest.process_id != broker.process_id:
+            return False
+    return True
+
+
+def _replace_or_explain_pod(kube: Kube, broker: Broker) -> str:
+    """Delete an outdated pod. Return why the broker is not serving; empty if it is."""
+    metadata, status = broker.statefulset["metadata"], broker.statefulset.get("status", {})
+    if broker.pod is None or status.get("observedGeneration") != metadata["generation"]:
+        events = list_object_events(kube, metadata["namespace"], metadata["uid"])
+        warnings = [each for each in events if each.get("type") == "Warning"]
+        return format_relevant_event(warnings, metadata["uid"]) or "it does not exist yet"
+    pod = views.parse_pod(broker.pod, CONTAINER)
+    if pod.terminating:
+        return "it is terminating"
+    # The StatefulSet controller does not replace an outdated pod that is not Ready.
+    if pod.revision != status["updateRevision"] or pod.uid == broker.annotations.get(RESTART_ANNOTATION):
+        with contextlib.suppress(Conflict):
+            kube.delete({**broker.pod, "kind": "Pod"})
+        return "it is being replaced"
+    if pod.ready:
+        return ""
+    if pod.phase == "Pending":
+        return helper_pods.explain_failure(kube, broker.pod)
+    if last_exit := explain_exit(broker.pod):
+        return f"pod_crashing: {last_exit}" if pod.restart_count and not pod.container_running else last_exit
+    return f"{pod.problem_code}: {pod.message}" if pod.problem_code else "its MQTT port is not open"

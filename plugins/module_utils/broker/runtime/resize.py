@@ -1,0 +1,131 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Changes the CPU and memory of the running broker, so that no MQTT client is disconnected.
+
+The StatefulSet has the update strategy ``OnDelete`` from the change of its template until the pod has the
+label of the new revision. Otherwise the controller would replace the pod.
+"""
+
+from __future__ import annotations
+
+import time
+import typing as t
+from dataclasses import replace
+from functools import partial
+
+from ...aliases import Object
+from ...cluster import history
+from ...cluster.broker_names import RESIZE_ANNOTATION, get_pod_name
+from ...cluster.managed_broker import Broker, patch_statefulset
+from ...context import ModuleContext
+from ...definition.changes import ObjectChange
+from ...definition.writes import apply_changes
+from ...errors import Conflict, Forbidden, TimedOut, end_sentence
+from ...k8s.preconditions import write_unless_edited
+from ...operation import resize_rules
+from ...operation.pod_resize import explain_why_pods_cannot_resize, request_resize
+from ...operation.pod_specs import REVISION_LABEL
+from ...operation.run_context import RunContext
+from ...timing import STUCK_TIMEOUT_SECONDS
+from ...wait import describe_wait
+from . import last_working
+from .pod import POLL_SECONDS, require_broker
+
+
+class PodPlan(t.NamedTuple):
+    """How the broker's pod gets its desired template, with the plan lines about a resize."""
+
+    needs_start: bool = False
+    is_in_place: bool = False
+    lines: t.Sequence[str] = ()
+
+
+def plan_pod(ctx: ModuleContext, current: Broker | None, desired: Broker, may_resize: bool) -> PodPlan:
+    """Return whether the pod stays as it is, is resized, or is replaced."""
+    if current is None or current.is_restart_due or not current.statefulset["spec"]["replicas"]:
+        return PodPlan(needs_start=True)
+    if current.template == desired.template and current.statefulset["status"].get("updatedReplicas"):
+        return PodPlan()
+    running = _read_running_template(ctx, current) if may_resize and current.is_ready else None
+    if not (current.pod and running and resize_rules.is_resource_only_change(running, desired.template)):
+        return PodPlan(needs_start=True)
+
+    name = get_pod_name(current.name)
+    obstacle = resize_rules.explain_why_resize_needs_restart(running, desired.template)
+    if obstacle := obstacle or explain_why_pods_cannot_resize(ctx, [current.pod], desired.template):
+        return PodPlan(needs_start=True, lines=[f"do not resize pod {name} in place: {obstacle}"])
+    line = f"resize pod {name} in place, or restart it if its node lacks the capacity"
+    return PodPlan(is_in_place=True, lines=[line])
+
+
+def resize_pod(run: RunContext, broker: Broker, desired: Broker) -> bool:
+    """Give the running server the desired resources. Return False if the kubelet cannot do that."""
+    resources = desired.container["resources"]
+    deadline = time.monotonic() + STUCK_TIMEOUT_SECONDS
+    for _attempt in run.waiter.poll(POLL_SECONDS):
+        describe_wait(f"The kubelet has not resized pod {get_pod_name(broker.name)} yet.")
+        pod = require_broker(run, broker.name).pod
+        if pod is None:
+            break
+        objection = resize_rules.get_kubelet_objection(pod)
+        try:
+            if not resize_rules.has_resources(resize_rules.get_server_resources(pod), resources):
+                request_resize(run.ctx, pod, resources)
+            elif resize_rules.is_resized(pod, resources):
+                return True
+            elif objection and time.monotonic() > deadline:
+                request_resize(run.ctx, pod, resize_rules.get_actual_resources(pod))
+                run.log(f"The kubelet cannot resize the broker in place: {end_sentence(objection)}")
+                break
+        except Conflict:
+            continue
+    return False
+
+
+def write_objects(run: RunContext, broker: Broker, changes: list[ObjectChange]) -> None:
+    """Write a resized broker's objects, whose last one is the StatefulSet, and mark the pod as up to date."""
+    statefulset = broker.statefulset
+    if statefulset["spec"]["updateStrategy"]["type"] != "OnDelete":
+        patch = {
+            "metadata": {"annotations": {RESIZE_ANNOTATION: ""}},
+            "spec": {"updateStrategy": {"type": "OnDelete", "rollingUpdate": None}},
+        }
+        write = partial(run.kube.merge_patch, "StatefulSet", run.ctx.namespace, broker.name)
+        statefulset = write_unless_edited(run.kube, statefulset, patch, write)
+    apply_changes(run.kube, [*changes[:-1], replace(changes[-1], current=statefulset)], force=True)
+
+    for _attempt in run.waiter.poll(POLL_SECONDS):
+        describe_wait(f"The controller has not observed the new pod template of StatefulSet {broker.name}.")
+        latest = require_broker(run, broker.name).statefulset
+        if latest["status"].get("observedGeneration") == latest["metadata"]["generation"]:
+            break
+    else:
+        raise TimedOut(
+            f"The controller has not observed the new pod template of StatefulSet {broker.name}.",
+            "Run the ``broker`` playbook again.",
+        )
+    labels = {REVISION_LABEL: latest["status"]["updateRevision"]}
+    patch = {"metadata": {"uid": (broker.pod or {})["metadata"]["uid"], "labels": labels}}
+    pod = run.kube.merge_patch("Pod", run.ctx.namespace, get_pod_name(broker.name), patch)
+    if saved := last_working.read(run.ctx, broker):  # a failed start must not bring back the old limits
+        last_working.save(run.ctx, Broker(latest, pod), saved.files)
+
+
+def restore_update_strategy(run: RunContext, broker: Broker) -> None:
+    """End the strategy ``OnDelete`` of a resize. The broker's pod must be up to date."""
+    if RESIZE_ANNOTATION in broker.annotations:
+        strategy = {"type": "RollingUpdate", "rollingUpdate": {"partition": 0}}
+        patch_statefulset(run.kube, broker, {RESIZE_ANNOTATION: None}, {"updateStrategy": strategy})
+
+
+def _read_running_template(ctx: ModuleContext, broker: Broker) -> Object | None:
+    """Return the pod template from which the broker's pod was created; None if it cannot be read."""
+    name = (broker.pod or {}).get("metadata", {}).get("labels", {}).get(REVISION_LABEL)
+    try:
+        revisions = ctx.kube.list_objects("ControllerRevision", ctx.namespace).items
+    except Forbidden:
+        return None
+    for revision in history.list_owned_revisions(revisions, broker.statefulset):
+        if revision["metadata"]["name"] == name:
+            return history.get_revision_template(revision)
+    return None

@@ -1,0 +1,211 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keeps the broker from starting on an empty volume unnoticed."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+import typing as t
+from dataclasses import replace
+
+from ...aliases import Object
+from ...cluster import names
+from ...cluster.broker_names import BROKER_ID, BROKER_LABEL, PERMIT_FILE, get_pvc_name, is_managed
+from ...cluster.broker_outage import explain_unusable_volume
+from ...cluster.managed_broker import Broker, read_pvc
+from ...cluster.model import Reason
+from ...context import ModuleContext
+from ...definition import leftover_volumes
+from ...errors import Forbidden, Refused, retry_on_conflict
+from ...k8s.storage.volume_specs import build_reclaim_policy_patch
+from ...k8s.storage.volumes import (
+    ClaimRef,
+    make_claim_ref_matcher,
+    patch_pv_after_owner_check,
+    reserve_volume_again,
+)
+from ...operation.run_context import RunContext
+from ...server.shards import format_topics
+from ...volumes import pvc_writes, used_together
+from ...volumes.broker_pvc import report_loss
+from ...volumes.broker_pvc_act import plan_pvc_for_volume
+from ...volumes.kept import build_replacement_annotation
+from ...wait import describe_wait
+from ..members import Members
+from ..messages.topics import list_topics_stored_only_on
+
+POLL_SECONDS = 0.5
+
+
+class VolumePlan(t.NamedTuple):
+    """The volume on which the ``broker`` playbook starts the broker. By default, that is its PVC's volume."""
+
+    name: str  # the broker's
+    earlier_volume: str = ""  # the PersistentVolume that the missing PVC gets
+    is_empty: bool = False
+    # The server resets a shard at every start unless it has created that shard on this volume.
+    deletes_topics: bool = False
+    unusable_pvc: Object | None = None  # the PVC of a volume that no node can mount
+
+    def describe(self) -> list[str]:
+        """Return the plan lines."""
+        pvc = get_pvc_name(self.name)
+        if self.earlier_volume:
+            return [f"bind PVC {pvc} to its earlier PersistentVolume {self.earlier_volume}"]
+        if self.deletes_topics:
+            place = f"a new PVC {pvc}" if self.unusable_pvc else f"PVC {pvc}"
+            return [f"delete the broker's topics with their messages, and start it on {place}"]
+        return [f"start the broker without stored messages, on PVC {pvc}"] if self.is_empty else []
+
+    def carry_out(self, ctx: ModuleContext) -> None:
+        """Prepare the start. The broker's ConfigMap must exist."""
+        if self.earlier_volume:
+            pvc = ClaimRef(ctx.namespace, get_pvc_name(self.name))
+            reserve_volume_again(ctx.kube, self.earlier_volume, pvc, dry_run=False)
+            try:
+                ctx.kube.create(plan_pvc_for_volume(ctx, self.name, self.earlier_volume))
+            except Forbidden as error:
+                ctx.warnings.append(
+                    f"Kubernetes creates PVC {pvc.name} from the volumeClaimTemplate, so the PVC binds"
+                    f" {self.earlier_volume} only if that volume is large enough. {error}"
+                )
+        _set_permit(ctx, self.name, self.is_empty)
+
+    def delete_unusable_pvc(self, run: RunContext) -> None:
+        """Delete that PVC of the stopped broker, if there is one. Its volume is kept if the Role allows."""
+        if self.unusable_pvc is None:
+            return
+        kube, pvc = run.kube, ClaimRef(run.ctx.namespace, get_pvc_name(self.name))
+        now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(kube.now()))
+        patch = build_reclaim_policy_patch("Retain") | {
+            "metadata": {"annotations": build_replacement_annotation(now, pvc.namespace, pvc.name)}
+        }
+        volume = self.unusable_pvc["spec"]["volumeName"]
+        with contextlib.suppress(Forbidden):
+            retry_on_conflict(
+                lambda: patch_pv_after_owner_check(kube, volume, patch, make_claim_ref_matcher(pvc))
+            )
+        pvc_writes.delete_pvc(kube, self.unusable_pvc)
+        for _attempt in run.waiter.poll(POLL_SECONDS):
+            describe_wait(f"PVC {pvc.name} is still being deleted.")
+            if read_pvc(kube, pvc.namespace, self.name) is None:
+                return
+        raise Refused("claim_terminating", f"Kubernetes has not deleted PVC {pvc.name}.")
+
+
+def plan_volume(ctx: ModuleContext, members: Members, name: str, broker: Broker | None) -> VolumePlan:
+    """Return the volume for a new or existing broker.
+
+    :raises Refused: the messages of an earlier broker are gone, and the user has not accepted that.
+    """
+    pvc = read_pvc(ctx.kube, ctx.namespace, name)
+    loss = broker.explain_lost_volume(pvc) if broker else ""
+    if pvc and broker and not loss and _is_discarded(ctx) and not broker.is_ready:
+        if explain_unusable_volume(ctx.kube, broker):
+            pvc_writes.check_replaceable(ctx.kube, [pvc])
+            return _plan_discard(members, name, pvc)
+        ctx.warnings.append(
+            f"pc_discard_messages has no effect, because the broker can still use PVC {get_pvc_name(name)}."
+        )
+    if pvc and not loss and is_managed(pvc, ctx.name):
+        return VolumePlan(name)
+    topics = list_topics_stored_only_on(members, {BROKER_ID})
+    if not topics and all(each.id != BROKER_ID for each in members.mqtt.list_brokers()):
+        return VolumePlan(name, is_empty=True)  # no broker has started yet
+    if pvc and not loss:
+        return VolumePlan(name)
+
+    earlier = _find_earlier_volume(ctx, members, name, pvc["spec"].get("volumeName", "") if pvc else "")
+    if earlier and not pvc:
+        return VolumePlan(name, earlier)
+    if _is_discarded(ctx):
+        return _plan_discard(members, name, None)
+    repair = (
+        f"To return to the earlier volume, run the ``recover`` playbook with ``pc_volumes={earlier}``."
+        if earlier
+        else "No earlier PersistentVolume is left, or this account may not list it. Restore a backup."
+    )
+    raise Refused(
+        "messages_at_risk",
+        f"The broker has lost its MQTT messages: {loss or f'PVC {get_pvc_name(name)} is missing'}."
+        f" Topics of broker-{BROKER_ID}: {format_topics(each.name for each in topics) or 'none'}.",
+        f"{repair} To run the broker without those messages, set ``pc_discard_messages`` to"
+        f" broker-{BROKER_ID}.",
+    )
+
+
+def _is_discarded(ctx: ModuleContext) -> bool:
+    return f"broker-{BROKER_ID}" in ctx.params.get("discard_messages", ())
+
+
+def _plan_discard(members: Members, name: str, unusable_pvc: Object | None) -> VolumePlan:
+    if absent := sorted(set(members.pod_by_id.values()) - set(members.mqtt.pods)):
+        raise Refused(
+            "no_answer",
+            f"Cannot discard the broker's messages while pod {absent[0]} is down, because the server deletes"
+            " topics only while all members run.",
+            "Repair the members first. The ``status`` playbook says how.",
+        )
+    return VolumePlan(name, is_empty=True, deletes_topics=True, unusable_pvc=unusable_pvc)
+
+
+def check_not_lost(ctx: ModuleContext, broker: Broker) -> list[Reason]:
+    """Return a problem if the broker's PVC no longer has its messages."""
+    return report_loss(broker.explain_lost_volume(read_pvc(ctx.kube, ctx.namespace, broker.name)))
+
+
+def raise_if_lost(ctx: ModuleContext, broker: Broker) -> None:
+    """Raise Refused if the broker's PVC no longer has its messages."""
+    for reason in check_not_lost(ctx, broker):
+        raise reason.to_error()
+
+
+def raise_if_terminating(ctx: ModuleContext, name: str) -> None:
+    """Raise Refused if stopping the broker would complete the deletion of its PVC."""
+    pvc = read_pvc(ctx.kube, ctx.namespace, name)
+    if pvc and names.is_terminating(pvc):
+        raise Refused(
+            "claim_terminating",
+            f"Cannot restart the broker: PVC {get_pvc_name(name)} is Terminating, so no new pod can use it.",
+            "Run the ``recover`` playbook, which binds the PersistentVolume to a new PVC.",
+        )
+
+
+def record_use(ctx: ModuleContext, name: str) -> None:
+    """Record that the broker has started on its PVC, so that any other or an empty volume is refused."""
+    _set_permit(ctx, name, is_allowed=False)
+    pvc = read_pvc(ctx.kube, ctx.namespace, name)
+    if pvc and not is_managed(pvc, ctx.name):
+        metadata = {"uid": pvc["metadata"]["uid"], "labels": {BROKER_LABEL: ctx.name}}
+        ctx.kube.merge_patch(
+            "PersistentVolumeClaim", ctx.namespace, get_pvc_name(name), {"metadata": metadata}
+        )
+
+
+def _set_permit(ctx: ModuleContext, name: str, is_allowed: bool) -> None:
+    config_map = ctx.kube.get("ConfigMap", name, ctx.namespace)
+    if config_map and (PERMIT_FILE in config_map.get("data", {})) != is_allowed:
+        patch = {
+            "metadata": {"uid": config_map["metadata"]["uid"]},
+            "data": {PERMIT_FILE: "" if is_allowed else None},
+        }
+        ctx.kube.merge_patch("ConfigMap", ctx.namespace, name, patch)
+
+
+def _find_earlier_volume(ctx: ModuleContext, members: Members, name: str, current_volume: str) -> str:
+    spec = replace(
+        members.spec, name=name, replicas=1, profile=replace(members.spec.profile, first_ordinal=BROKER_ID)
+    )
+    with contextlib.suppress(Forbidden):
+        volumes = leftover_volumes.drop_replaced_volumes(
+            each
+            for each in ctx.kube.list_objects("PersistentVolume").items
+            if each["metadata"]["name"] != current_volume
+        )
+        volumes = used_together.prefer_volume_of_running_cluster(volumes, ctx.namespace, get_pvc_name(name))
+        for leftover in leftover_volumes.find_leftover_volumes(
+            spec, (), volumes, include_given_up=True
+        ).values():
+            return leftover.pv_name
+    return ""

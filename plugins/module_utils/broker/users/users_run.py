@@ -1,0 +1,104 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Implements the module ``pc_mqtt_users``."""
+
+from __future__ import annotations
+
+import contextlib
+import secrets
+
+from ...aliases import Object
+from ...cluster.managed_broker import find_managed_broker
+from ...context import ModuleContext
+from ...definition.admin_credentials import decode_secret_value
+from ...errors import PcError, Refused, report_changed_on_error
+from ...operation.run_context import RunContext
+from ...server.mqtt_calls import MqttClient
+from ...server.mqtt_records import TENANT, User, hash_password
+from ..bulk_writes import write_all
+from ..members import read_members
+from .declarations import DeclaredUser, build_error, parse_declaration, validate_text
+from .login import read_superuser_names
+from .user_plan import UserPlan, plan_users
+
+
+def apply_users(ctx: ModuleContext) -> Object:
+    """Store the declared users, and return the module's result."""
+    try:
+        return _apply_users(ctx)
+    except PcError as error:
+        if error.partial_result.get("changed") or not _is_broker_down(ctx):
+            raise
+        ctx.warnings.append(
+            f"{error.reason}: The declared MQTT users were not stored, so that the broker can be repaired"
+            f" first. {error.full_message}"
+        )
+    return _build_result(ctx, UserPlan([], [], [], []))
+
+
+def _is_broker_down(ctx: ModuleContext) -> bool:
+    with contextlib.suppress(PcError):
+        broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+        return broker is not None and broker.has_run and not (broker.is_ready and broker.has_subscriptions)
+    return False
+
+
+def _apply_users(ctx: ModuleContext) -> Object:
+    declaration = parse_declaration(ctx.params["users"])
+    with RunContext(ctx, "broker") as run:
+        run.raise_if_restore_unfinished()
+        members = read_members(ctx, must_be_healthy=False)
+        passwords = _read_passwords(ctx, declaration.users)
+        stored = {user.name: user for user in members.mqtt.list_users() if user.tenant == TENANT}
+        plan = plan_users(passwords, stored, read_superuser_names(members), declaration.remove_undeclared)
+
+        def store(mqtt: MqttClient, name: str) -> None:
+            salt, exists = secrets.token_hex(16), name in stored
+            is_superuser = exists and stored[name].is_superuser
+            mqtt.store_user(
+                User(TENANT, name, hash_password(passwords[name], salt), salt, is_superuser), exists
+            )
+
+        lines, raft_group = plan.describe(), members.spec.profile.kv_raft_group
+        if lines:
+            members = read_members(ctx)  # a member that is down could miss too many writes
+        if run.announce_plan(lines):
+            with report_changed_on_error(changed=True):
+                write_all(members, run.waiter, raft_group, store, plan.created + plan.updated)
+                write_all(members, run.waiter, raft_group, MqttClient.delete_user, plan.removed)
+    return _build_result(ctx, plan)
+
+
+def _build_result(ctx: ModuleContext, plan: UserPlan) -> Object:
+    lines = plan.describe()
+    return {
+        "changed": bool(lines),
+        "state": "planned" if ctx.check_mode else "done",
+        "plan": lines,
+        "summary": plan.summarize(),
+        "diff": [plan.build_diff()] if lines else [],
+        **plan._asdict(),
+    }
+
+
+def _read_passwords(ctx: ModuleContext, users: list[DeclaredUser]) -> dict[str, str]:
+    """Return the passwords by user name. Each Secret is read once."""
+    names = {user.secret for user in users if user.secret}
+    found = {name: ctx.kube.get("Secret", name, ctx.namespace) for name in names}
+    return {user.name: user.password or _decode_password(user, found[user.secret]) for user in users}
+
+
+def _decode_password(user: DeclaredUser, secret: Object | None) -> str:
+    if secret is None:  # a password may have been given as the Secret's name, so the name is not shown
+        raise build_error(
+            f"the Secret of user {user.name} does not exist in the cluster's namespace", "secret_missing"
+        )
+    if user.key not in (secret.get("data") or {}):
+        raise build_error(f"Secret {user.secret} has no key {user.key} for user {user.name}")
+    try:
+        password = decode_secret_value(secret, user.key)
+    except Refused as error:
+        if error.reason == "secret_line_end":
+            raise
+        raise Refused("bad_input", str(error), f"Correct the password in Secret {user.secret}.") from None
+    return validate_text(password, f"the password of user {user.name}")

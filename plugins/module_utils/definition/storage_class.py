@@ -1,0 +1,195 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Validate StorageClass parameters, and check that a StorageClass can be created or used. Does no I/O."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object, Options
+from ..errors import Refused
+from ..k8s.option_validation import stringify_values
+from . import ebs_parameters
+from .ebs_parameters import ALL_EBS_PROVISIONERS, AUTO_MODE_DRIVER, EBS_DRIVER, IN_TREE_PROVISIONER
+
+DEFAULT_CLASS_ANNOTATION = "storageclass.kubernetes.io/is-default-class"
+
+
+def parse_parameters(provisioner: str, configured: Options | None) -> dict[str, str]:
+    """Return the StorageClass parameters as strings. Parameters of the EBS drivers are also validated."""
+    if provisioner not in ALL_EBS_PROVISIONERS:
+        return stringify_values("storage.parameters", configured or {})
+    parameters = stringify_values(
+        "storage.parameters", ebs_parameters.DEFAULT_PARAMETERS if configured is None else configured
+    )
+    ebs_parameters.validate(provisioner, parameters)
+    return parameters
+
+
+def replace_parameters(storage_class: Object, parameters: t.Mapping[str, str]) -> Object:
+    """Return the StorageClass with these parameters, or without that field if there are none.
+
+    Kubernetes does not store an empty mapping. It rejects the next write of one as a change of the field.
+    """
+    other_fields = {key: value for key, value in storage_class.items() if key != "parameters"}
+    return {**other_fields, "parameters": parameters} if parameters else other_fields
+
+
+def get_csi_driver(provisioner: str) -> str:
+    """Return the CSI driver that serves a provisioner."""
+    return EBS_DRIVER if provisioner == IN_TREE_PROVISIONER else provisioner
+
+
+def keep_existing_parameters(
+    desired: Object, current: Object | None, options: Options, is_in_use: bool
+) -> Object:
+    """Return the StorageClass with its existing parameters if the same options have produced them.
+
+    The parameters are immutable, so they are kept if they differ only in spelling. The collection's first
+    release wrote booleans as ``True`` and ``False``. The EBS driver reads ``True`` as false, so such a class
+    is accepted only for a cluster that already uses it.
+
+    :param is_in_use: the cluster's StatefulSet exists.
+    """
+    if current is None or current["provisioner"] != desired["provisioner"]:
+        return desired
+    existing = current.get("parameters") or {}
+    # Earlier releases had no default parameters for this driver.
+    has_earlier_default = (
+        desired["provisioner"] == AUTO_MODE_DRIVER and options["parameters"] is None and not existing
+    )
+    is_same = _normalize_parameters(current) == _normalize_parameters(desired)
+    if has_earlier_default or (is_same and (is_in_use or not _describe_misread_booleans(current))):
+        return replace_parameters(desired, existing)
+    return desired
+
+
+def _normalize_parameters(storage_class: Object) -> dict[str, str]:
+    provisioner, parameters = storage_class["provisioner"], storage_class.get("parameters") or {}
+    if provisioner in ALL_EBS_PROVISIONERS:
+        parameters = ebs_parameters.normalize_keys(provisioner, parameters)
+    return {key: value.lower() if value in ("True", "False") else value for key, value in parameters.items()}
+
+
+def _describe_misread_booleans(storage_class: Object) -> str:
+    """Return what follows from parameters that the EBS driver reads as false; empty if there are none."""
+    if storage_class["provisioner"] not in ALL_EBS_PROVISIONERS:
+        return ""
+    parameters = ebs_parameters.normalize_keys(
+        storage_class["provisioner"], storage_class.get("parameters") or {}
+    )
+    keys = sorted(key for key in ebs_parameters.BOOLEAN_NAMES if parameters.get(key) == "True")
+    if not keys:
+        return ""
+    text = (
+        f'StorageClass {storage_class["metadata"]["name"]} has the value "True" for {", ".join(keys)}. An'
+        " earlier release of this collection wrote the value with that capital letter. The EBS driver reads"
+        ' every value other than "true" as false.'
+    )
+    if "encrypted" in keys:
+        text += " The volumes of this class are not encrypted, unless the AWS account encrypts by default."
+    return text
+
+
+def list_parameter_warnings(current: Object | None) -> list[str]:
+    """Return a warning if the driver misreads a parameter of the existing StorageClass."""
+    if current is None or not (text := _describe_misread_booleans(current)):
+        return []
+    return [f"{text} {_format_recreation_hint(current)}"]
+
+
+def _format_recreation_hint(storage_class: Object) -> str:
+    return (
+        "To correct the StorageClass for new volumes, run ``kubectl delete storageclass"
+        f" {storage_class['metadata']['name']}``, then run the playbook again to recreate it. Existing"
+        " volumes stay as they are."
+    )
+
+
+def format_available_classes_hint(classes: t.Sequence[Object] | None) -> str:
+    """Return a hint that lists the available StorageClasses and the variables that select one.
+
+    :param classes: the cluster's StorageClasses; None if they are unknown.
+    """
+    ordered = sorted(
+        classes or (),
+        key=lambda storage_class: (not _is_default_class(storage_class), storage_class["metadata"]["name"]),
+    )
+    name = ordered[0]["metadata"]["name"] if ordered else "NAME"
+    variables = f"-e pc_storage_class={name} -e pc_storage_class_managed=false"
+    if classes is None:
+        return f"This account cannot list StorageClasses. To use an existing one, add ``{variables}``."
+    if not ordered:
+        return (
+            "The Kubernetes cluster has no usable StorageClass. After you create one, select it with"
+            f" ``{variables}``."
+        )
+    listing = ", ".join(
+        f"{storage_class['metadata']['name']}"
+        f" ({storage_class['provisioner']}{', default' * _is_default_class(storage_class)})"
+        for storage_class in ordered
+    )
+    return f"Available StorageClasses: {listing}. Select one with ``{variables}``."
+
+
+def _is_default_class(storage_class: Object) -> bool:
+    return (storage_class["metadata"].get("annotations") or {}).get(DEFAULT_CLASS_ANNOTATION) == "true"
+
+
+def check_storage_class(
+    desired: Object,
+    current: Object | None,
+    drivers: t.Collection[str] | None,
+    classes: t.Sequence[Object] | None = None,
+) -> t.Iterator[Refused]:
+    """Yield the reasons why this StorageClass cannot be created or used.
+
+    :param drivers: the installed CSI drivers; None if the StorageClass does not need one.
+    :param classes: the cluster's StorageClasses; None if they are unknown.
+    """
+    name = desired["metadata"]["name"]
+    driver = get_csi_driver(desired["provisioner"])
+    # A different provisioner is reported below, as class_differs.
+    provisioner_differs = current is not None and current["provisioner"] != desired["provisioner"]
+    if drivers is not None and driver not in drivers and not provisioner_differs:
+        yield Refused(
+            "driver_missing",
+            f"StorageClass {name} needs CSI driver {driver}, which is not installed.",
+            _format_missing_driver_hint(driver, drivers, classes),
+        )
+
+    if current is None:
+        return
+    for key in ("provisioner", "parameters", "reclaimPolicy", "volumeBindingMode"):
+        if (current.get(key) or {}) != (desired.get(key) or {}):
+            text = (
+                f"Cannot change {key} of the existing StorageClass {name} from {current.get(key)!r} to"
+                f" {desired.get(key)!r}."
+            )
+            hint = (
+                "This field is immutable. Use the StorageClass as it is"
+                " (``pc_storage_class_managed=false``), or choose another name (``pc_storage_class``)."
+            )
+            if key == "parameters" and (misread := _describe_misread_booleans(current)):
+                text = f"{text} {misread}"
+                hint = f"{_format_recreation_hint(current)} Or choose another name (``pc_storage_class``)."
+            yield Refused("class_differs", text, hint)
+
+
+def _format_missing_driver_hint(
+    driver: str, installed: t.Collection[str], classes: t.Sequence[Object] | None
+) -> str:
+    missing = {driver, EBS_DRIVER, AUTO_MODE_DRIVER} - set(installed)
+    usable = classes and [
+        storage_class
+        for storage_class in classes
+        if get_csi_driver(storage_class["provisioner"]) not in missing
+    ]
+    hint = (
+        f"{format_available_classes_hint(usable)} Alternatively, install the missing CSI driver, or choose"
+        f" another driver with ``pc_storage_provisioner``. Installed CSI drivers:"
+        f" {', '.join(sorted(installed)) or 'none'}."
+    )
+    if driver in ALL_EBS_PROVISIONERS:  # without the check, the PVCs of an EBS class would never bind
+        return hint
+    return f"{hint} If {driver} is not a CSI driver, set ``pc_storage_require_driver=false``."

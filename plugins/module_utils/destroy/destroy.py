@@ -1,0 +1,102 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run the ``pc_destroy`` module: check the confirmation, take the Lease and delete the cluster."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..broker import removal
+from ..context import ModuleContext
+from ..definition import schedules
+from ..errors import BadInput, Forbidden
+from ..operation.run_context import RunContext
+from ..wait import Waiter
+from . import cluster_objects
+
+NAMED_KINDS = {"StatefulSet": "StatefulSet", "PersistentVolumeClaim": "PVC"}
+NO_LEASE_WARNING = (
+    "This account is not allowed to acquire the Lease that locks the cluster, so the destroy playbook did not"
+    " check whether another operation was running. The Role in docs/permissions/deploy.yml grants the missing"
+    " permission."
+)
+
+
+def destroy_cluster(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Delete the cluster and return the module result.
+
+    :raises BadInput: ``confirm`` is not the name of the cluster.
+    :raises Refused: another operation is running, or a restore is unfinished.
+    """
+    if ctx.params["confirm"] != ctx.name:
+        raise BadInput(
+            "confirm",
+            ctx.params["confirm"],
+            f"it must be the name of the cluster, {ctx.name}.",
+            "To destroy the cluster, set ``pc_confirm`` to its name. Add --check to see only the plan.",
+            "not_confirmed",
+        )
+    with RunContext(ctx, "destroy") as run:
+        run.raise_if_restore_unfinished()
+        resources = cluster_objects.find_cluster_resources(ctx.kube, ctx.namespace, ctx.name)
+        warnings = []
+        if not ctx.check_mode and (resources.objects or resources.temporary_copies):
+            try:
+                run.take_lease()
+            except Forbidden:  # the Role of an earlier release has no permissions on Leases
+                warnings.append(NO_LEASE_WARNING)
+            # Read again, because the previous owner of the Lease may have changed the cluster.
+            resources = cluster_objects.find_cluster_resources(ctx.kube, ctx.namespace, ctx.name)
+        broker_pvcs = removal.find_pvcs(ctx)
+        result = cluster_objects.delete_cluster_resources(ctx, resources, broker_pvcs)
+        result = _delete_broker(ctx, broker_pvcs, result)
+        summary = f"{_describe_deletions(result['actions'], ctx.check_mode)} {result['summary']}".strip()
+        warnings += result.get("warnings", ())
+        return _suspend_schedules(ctx, {**result, "summary": summary, "warnings": warnings})
+
+
+def _describe_deletions(actions: list[Object], is_dry_run: bool) -> str:
+    """Return a sentence that names the deleted StatefulSets and PVCs, and counts the other objects."""
+    deleted = [each for each in actions if each["action"] == "delete"]
+    parts = [f"{NAMED_KINDS[each['kind']]} {each['name']}" for each in deleted if each["kind"] in NAMED_KINDS]
+    if count := len(deleted) - len(parts):
+        parts.append(f"{count} {'other ' if parts else ''}object(s)")
+    return f"{'Would delete' if is_dry_run else 'Deleted'}: {', '.join(parts)}." if parts else ""
+
+
+def _suspend_schedules(ctx: ModuleContext, result: Object) -> Object:
+    """Suspend the cluster's CronJobs, and add that to the result."""
+    active = [each for each in schedules.list_cronjobs(ctx) if not each["spec"].get("suspend")]
+    if not active:
+        return result
+    try:
+        for cronjob in active:
+            schedules.set_suspended(ctx, cronjob, is_suspended=True)
+    except Forbidden as error:
+        return {
+            **result,
+            "warnings": [*result["warnings"], f"Could not suspend the cluster's CronJobs. {error}"],
+        }
+    return {
+        **result,
+        "changed": True,
+        "actions": [*result["actions"], *cluster_objects.build_action_entries("suspend", active)],
+        "summary": (
+            f"{result['summary']} The schedules stay suspended until the schedule playbook runs again."
+        ),
+    }
+
+
+def _delete_broker(ctx: ModuleContext, pvcs: list[Object], result: Object) -> Object:
+    """Delete the managed broker, and add that to the result. Its PVC goes or stays with the members' PVCs."""
+    deleted = [*removal.find_objects(ctx), *(pvcs if ctx.params["delete_claims"] else ())]
+    if not deleted:
+        return result
+    removal.delete_objects(ctx, deleted, Waiter(ctx.params["wait_timeout"]))
+    return {
+        **result,
+        "changed": True,
+        "actions": [*result["actions"], *cluster_objects.build_action_entries("delete", deleted)],
+        "summary": f"{result['summary']} Deleting the broker disconnects all MQTT clients; its Secrets stay.",
+    }

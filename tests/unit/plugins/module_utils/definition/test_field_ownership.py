@@ -1,0 +1,337 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which fields a deployment or an upgrade removes, adds or leaves alone."""
+
+from __future__ import annotations
+
+import copy
+import json
+import typing as t
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    DECLARED_FIELDS_ANNOTATION,
+    LEFTOVER_FIELDS_ANNOTATION,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.sizing import MEMBER
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import (
+    config,
+    field_ownership,
+    render,
+    settings,
+    template_fields,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.changes import ObjectChange
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.preserved_settings import (
+    ActiveConfigs,
+    MemberConfig,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
+    config_plan,
+    convergence,
+    existing_objects,
+    plan,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.rest import FIELD_MANAGER
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import member_settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import template as upgrade
+
+Object = dict[str, t.Any]
+CLUSTER = settings.ClusterSpec("n", "pc", 3, "cluster.local", PROFILES["v0_4"])
+OPTIONS: Object = {
+    **{name: spec.get("default") for name, spec in settings.STATEFULSET_SPEC.items()},
+    "image": "ghcr.io/robustmq/robustmq:v0.4.12",
+}
+OWNS_SELECTOR = {"f:spec": {"f:selector": {}}}
+ENV_X = {"f:env": {'k:{"name":"X"}': {".": {}, "f:name": {}, "f:value": {}}}}
+
+
+def build_statefulset(generation: int = config.LATEST_GENERATION, **options: t.Any) -> Object:
+    statefulset = render.build_statefulset(CLUSTER, {**OPTIONS, **options}, "pc-config", {}, generation)
+    statefulset["metadata"]["managedFields"] = [
+        {"manager": FIELD_MANAGER, "operation": "Apply", "fieldsV1": OWNS_SELECTOR}
+    ]
+    return statefulset
+
+
+def get_template(statefulset: Object) -> Object:
+    return t.cast(Object, statefulset["spec"]["template"])
+
+
+def add_owner(statefulset: Object, manager: str, template_entry: Object) -> Object:
+    entry = {
+        "manager": manager,
+        "operation": "Update",
+        "fieldsV1": {"f:spec": {"f:template": template_entry}},
+    }
+    statefulset["metadata"]["managedFields"].append(entry)
+    return statefulset
+
+
+def in_container(fields: Object) -> Object:
+    return {"f:spec": {"f:containers": {'k:{"name":"placement-center"}': fields}}}
+
+
+def plan_template_change(current: Object, **options: t.Any) -> tuple[bool, list[str]]:
+    """Return whether a deployment with these options changes the pod template, and the leftovers."""
+    latest, first = (build_statefulset(generation, **options) for generation in (2, 1))
+    change, leftovers = convergence.keep_template_unless_change_is_requested(
+        ObjectChange(latest, current, latest), get_template(latest), get_template(first)
+    )
+    return plan.find_pod_template_change([change]) is not None, leftovers
+
+
+HARD_SPREAD = 'k:{"topologyKey":"kubernetes.io/hostname","whenUnsatisfiable":"DoNotSchedule"}'
+OPTIONAL_FIELDS = {
+    "annotations.a.b/c": (
+        {"annotations": {"a.b/c": "1"}},
+        {"f:metadata": {"f:annotations": {"f:a.b/c": {}}}},
+    ),
+    "env.X": ({"env": {"X": "1"}}, in_container(ENV_X)),
+    "tolerations": ({"tolerations": [{"key": "a"}]}, {"f:spec": {"f:tolerations": {}}}),
+    "nodeSelector": ({"node_selector": {"a": "b"}}, {"f:spec": {"f:nodeSelector": {}}}),
+    "priorityClassName": ({"priority_class": "high"}, {"f:spec": {"f:priorityClassName": {}}}),
+    "imagePullSecrets.a": (
+        {"pull_secrets": ["a"]},
+        {"f:spec": {"f:imagePullSecrets": {'k:{"name":"a"}': {}}}},
+    ),
+    "lifecycle.preStop": (
+        {"pre_stop": {"sleep": {"seconds": 1}}},
+        in_container({"f:lifecycle": {"f:preStop": {"f:sleep": {}}}}),
+    ),
+    "resources.limits.x": (
+        {
+            "resources": {
+                **MEMBER.resources,
+                "limits": {**MEMBER.resources["limits"], "x": "1"},
+            }
+        },
+        in_container({"f:resources": {"f:limits": {"f:x": {}}}}),
+    ),
+}
+
+
+@pytest.mark.parametrize("name", OPTIONAL_FIELDS)
+def test_an_omitted_field_restarts_the_members_only_if_this_release_declared_it(name: str) -> None:
+    options, owned = OPTIONAL_FIELDS[name]
+    current = add_owner(build_statefulset(**options), FIELD_MANAGER, owned)
+    assert plan_template_change(current) == (False, [name])
+    assert plan_template_change(current, grace_period=5) == (True, [name])
+    assert plan_template_change(current, **options) == (False, [])
+    assert plan_template_change(field_ownership.record_declared_fields(current, None, "auto")) == (True, [])
+
+
+@pytest.mark.parametrize("name", OPTIONAL_FIELDS)
+def test_a_field_that_another_manager_also_owns_is_not_undeclared(name: str) -> None:
+    options, owned = OPTIONAL_FIELDS[name]
+    current = add_owner(add_owner(build_statefulset(**options), FIELD_MANAGER, owned), "kubectl-edit", owned)
+    assert field_ownership.find_undeclared_fields(current, get_template(build_statefulset())) == []
+
+
+def test_an_omitted_spread_option_undoes_only_a_hard_constraint_that_this_release_was_asked_for() -> None:
+    hard = build_statefulset(spread="DoNotSchedule")
+    for option, expected in (("DoNotSchedule", "ScheduleAnyway"), ("auto", "DoNotSchedule")):
+        facts = plan.DeployFacts({}, field_ownership.record_declared_fields(hard, None, option), None, None)
+        (constraint,) = plan.choose_spread_constraints(CLUSTER, hard, None, facts)
+        assert constraint["whenUnsatisfiable"] == expected
+
+    add_owner(hard, FIELD_MANAGER, {"f:spec": {"f:topologySpreadConstraints": {HARD_SPREAD: {}}}})
+    assert field_ownership.find_undeclared_fields(hard, get_template(build_statefulset())) == [
+        ("topologySpreadConstraints", "kubernetes.io/hostname/DoNotSchedule")
+    ]
+
+
+@pytest.mark.parametrize("text", ["", "{}", "[1, []]", "[" * 5000])
+def test_a_damaged_declared_fields_annotation_is_read_as_empty(text: str) -> None:
+    statefulset = {"metadata": {"annotations": {DECLARED_FIELDS_ANNOTATION: text}}}
+    assert field_ownership.read_field_names(statefulset, DECLARED_FIELDS_ANNOTATION) == set()
+
+
+def test_a_template_that_mixes_the_forms_of_several_releases_is_kept() -> None:
+    env = {"A": True, "B": True}
+    current = build_statefulset(config.FIRST_GENERATION, env=env)
+    assert plan_template_change(current, env=env) == (False, [])
+
+    variables = get_template(current)["spec"]["containers"][0]["env"]
+    variables.append({**variables.pop(0), "value": "true"})  # as an upgrade rewrites a variable
+    assert plan_template_change(current, env=env) == (False, [])
+    assert plan_template_change(current, env={"A": True, "B": False}) == (True, [])
+
+
+def test_probe_options_are_not_mistaken_for_the_first_releases_probes() -> None:
+    assert plan_template_change(
+        build_statefulset(config.FIRST_GENERATION), probes={"startup": {"periodSeconds": 2}}
+    )[0]
+    assert plan_template_change(build_statefulset(probes="tcp"), probes="basic")[0]
+
+
+def test_the_order_of_variables_matters_only_if_one_refers_to_another() -> None:
+    for value, expected in (("1", True), ("$(A)", False)):
+        first, second = (
+            get_template(build_statefulset(env=env))
+            for env in ({"A": "1", "B": value}, {"B": value, "A": "1"})
+        )
+        assert template_fields.is_equivalent(first, second) is expected
+
+
+@pytest.mark.parametrize("generation", [config.FIRST_GENERATION, config.LATEST_GENERATION])
+def test_an_upgrade_with_the_deployed_options_changes_nothing(generation: int) -> None:
+    options = {"env": {"DEBUG": True, "N": 1}, "probes": "basic", "image": OPTIONS["image"]}
+    template = get_template(build_statefulset(generation, **options))
+    assert (
+        upgrade.build_updated_template(CLUSTER, template, upgrade.TemplateOptions(**options), "") == template
+    )
+
+    values = {"runtime": {"server_worker_threads": 8}}
+    files = config.render_config_files(CLUSTER, values, "", None, generation)
+    assert upgrade.has_config_values(CLUSTER, files, values, "", None)
+    assert not upgrade.has_config_values(CLUSTER, files, {"runtime": {"server_worker_threads": 9}}, "", None)
+    assert not upgrade.has_config_values(CLUSTER, files, values, "debug", None)
+
+
+def test_an_upgrade_keeps_the_first_releases_probes_after_an_image_update_switched_the_handler() -> None:
+    old = get_template(
+        build_statefulset(config.FIRST_GENERATION, image="ghcr.io/robustmq/robustmq:v0.4.11", probes="tuned")
+    )
+    updated = upgrade.build_updated_template(
+        CLUSTER, old, upgrade.TemplateOptions(image=OPTIONS["image"]), ""
+    )
+    assert "httpGet" in updated["spec"]["containers"][0]["readinessProbe"]
+    assert (
+        upgrade.build_updated_template(CLUSTER, updated, upgrade.TemplateOptions(probes="tuned"), "")
+        == updated
+    )
+
+
+def plan_config(files: Object, values: Object, level: str) -> Object:
+    mounted = MemberConfig(render.build_versioned_config_map_name(CLUSTER, files), files, OPTIONS["image"])
+    facts = plan.DeployFacts(
+        {}, build_statefulset(), None, {"data": files}, active_configs=ActiveConfigs((mounted,))
+    )
+    options = {"values": values, "log_level": level, "versioned": True, "admin_secret": ""}
+    params = {"config": options, "statefulset": OPTIONS}
+    return t.cast(Object, config_plan.build_desired_config_maps(CLUSTER, params, facts)[-1]["data"])
+
+
+@pytest.mark.parametrize("level", ["", "debug"])
+def test_a_deployment_keeps_a_first_release_configuration_that_an_upgrade_has_changed(level: str) -> None:
+    values = {"runtime": {"server_worker_threads": 8}}
+    first = config.render_config_files(CLUSTER, {}, "", None, config.FIRST_GENERATION)
+    upgraded = upgrade.build_config_maps(CLUSTER, first, values, level, None)[-1]["data"]
+    assert plan_config(upgraded, values, level) == upgraded
+
+
+def test_a_log_level_takes_effect_on_a_first_release_configuration() -> None:
+    first = config.render_config_files(CLUSTER, {}, "", None, config.FIRST_GENERATION)
+    assert plan_config(first, {}, "") == first
+    assert "debug" in plan_config(first, {}, "debug")["logger.toml"]
+
+
+SETTINGS: Object = {
+    "labels": {"team": "blue"},
+    "annotations": {"note": True},
+    "node_selector": {"disk": "ssd"},
+    "tolerations": [{"key": "spot", "operator": "Exists", "effect": ""}],
+    "priority_class": "high",
+    "pull_secrets": ["registry"],
+}
+
+
+def complete_upgrade_template(
+    statefulset: Object, image: str = "", **params: t.Any
+) -> tuple[Object, list[str]]:
+    options = upgrade.TemplateOptions(image=image, **params)
+    requested = upgrade.build_updated_template(CLUSTER, get_template(statefulset), options, "")
+    return member_settings.complete_template(statefulset, requested, options)
+
+
+def test_an_upgrade_adds_member_settings_once_and_records_them() -> None:
+    current = field_ownership.record_declared_fields(build_statefulset(), None, "auto")
+    template, warnings = complete_upgrade_template(current, member_settings=SETTINGS)
+    patch = field_ownership.build_annotation_patch_for_update(current, template)
+    added = set(json.loads(patch[DECLARED_FIELDS_ANNOTATION] or "")) - field_ownership.read_field_names(
+        current, DECLARED_FIELDS_ANNOTATION
+    )
+    assert not warnings and added == {
+        *("labels.team", "annotations.note", "nodeSelector", "tolerations"),
+        *("priorityClassName", "imagePullSecrets.registry"),
+    }
+    current["spec"]["template"] = template
+    assert complete_upgrade_template(current, member_settings=SETTINGS) == (template, [])
+    with pytest.raises(BadInput):
+        complete_upgrade_template(current, member_settings={"labels": {"app": "other"}})
+
+
+def test_member_settings_alone_never_restart_members_that_an_earlier_release_deployed() -> None:
+    with pytest.raises(Refused) as refusal:
+        complete_upgrade_template(build_statefulset(), member_settings=SETTINGS)
+    assert refusal.value.reason == "template_changed" and "labels.team" in str(refusal.value)
+    template, _warnings = complete_upgrade_template(
+        build_statefulset(), "robustmq:v0.4.13", member_settings=SETTINGS
+    )
+    assert template["spec"]["priorityClassName"] == "high"
+
+
+def test_member_settings_stay_off_the_members_of_another_tool() -> None:
+    adopted = build_statefulset()
+    adopted["metadata"]["managedFields"].append({"manager": "helm", "fieldsV1": OWNS_SELECTOR})
+    template, (warning,) = complete_upgrade_template(adopted, member_settings=SETTINGS)
+    assert template == get_template(adopted) and "nodeSelector" in warning
+
+
+def test_an_upgrade_removes_reported_leftovers_only_if_it_restarts_the_members_anyway() -> None:
+    current = add_owner(build_statefulset(env={"X": "1"}), FIELD_MANAGER, in_container(ENV_X))
+    current["metadata"]["annotations"][LEFTOVER_FIELDS_ANNOTATION] = '["env.X"]'
+
+    def keeps_leftover(image: str = "", **params: t.Any) -> bool:
+        return (
+            template_fields.get_field(complete_upgrade_template(current, image, **params)[0], ("env", "X"))
+            is not None
+        )
+
+    assert keeps_leftover()
+    assert keeps_leftover(resources={"limits": {"memory": "2Gi"}})
+    assert keeps_leftover("robustmq:v0.4.13", env={"X": "1"})
+    assert not keeps_leftover("robustmq:v0.4.13")
+    patch = field_ownership.build_annotation_patch_for_update(
+        current, complete_upgrade_template(current, "robustmq:v0.4.13")[0]
+    )
+    assert patch == {LEFTOVER_FIELDS_ANNOTATION: None}
+
+
+def test_undeclared_labels_are_removed_unless_another_manager_owns_them() -> None:
+    def build_owner_entry(manager: str, *keys: str) -> Object:
+        return {
+            "manager": manager,
+            "fieldsV1": {"f:metadata": {"f:labels": {f"f:{key}": {} for key in keys}}},
+        }
+
+    owners = [
+        build_owner_entry(FIELD_MANAGER, "ours", "shared", "app"),
+        build_owner_entry("argocd", "shared"),
+    ]
+    service = {"metadata": {"labels": dict.fromkeys(("ours", "shared", "app"), "1"), "managedFields": owners}}
+    cleaned = field_ownership.remove_undeclared_metadata(service, service, {"labels.ours", "labels.shared"})
+    assert sorted(cleaned["metadata"]["labels"]) == ["app", "shared"]
+
+
+def test_a_storage_class_gets_no_labels_or_annotations() -> None:
+    storage_class = {"kind": "StorageClass", "metadata": {"name": "ssd"}}
+    defaults = object_defaults.parse_object_default_options(SETTINGS)
+    assert object_defaults.apply_defaults(copy.deepcopy(storage_class), defaults, "n") == storage_class
+
+
+def test_an_omitted_size_comes_from_the_statefulset_or_else_the_smallest_pvc() -> None:
+    pvcs = [{"spec": {"resources": {"requests": {"storage": size}}}} for size in ("10Gi", "2Gi")]
+    for given, statefulset, existing, expected in (
+        (None, build_statefulset(storage_size="1Gi"), pvcs, "1Gi"),
+        (None, None, pvcs, "2Gi"),
+        (None, None, [], None),
+        ("5Gi", build_statefulset(), pvcs, "5Gi"),
+    ):
+        options = {"storage_size": given}
+        existing_objects.keep_current_storage_size(options, statefulset, existing)
+        assert options["storage_size"] == expected

@@ -1,0 +1,102 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which scripts the members get."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import (
+    message_placement,
+    preserved_settings,
+    script_setup,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.pod_scripts import (
+    ENGINE_ROLE,
+    LOG_HOLD,
+    get_scripts,
+    get_server_command,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+
+V0_4, IMAGE, BOTH = PROFILES["v0_4"], "robustmq:v0.4.11", [LOG_HOLD, ENGINE_ROLE]
+
+
+def build_spec(scripts, current=None, image=IMAGE):
+    spec = {"containers": [{"name": V0_4.container_name, "image": image, "command": V0_4.build_command()}]}
+    script_setup.add_to_pod_spec(V0_4, spec, scripts, current)
+    return spec
+
+
+def choose(current, settings=(), **options):
+    return script_setup.choose_scripts(
+        V0_4,
+        {"image": IMAGE, "log_hold": None, "messages_on_broker": None, **options},
+        defaults.build_new_cluster_settings(V0_4) | dict(settings),
+        None if current is None else build_spec(current),
+    )
+
+
+@pytest.mark.parametrize(
+    "current, options, expected",
+    [
+        (None, {}, BOTH),
+        (None, {"image": "robustmq:nightly"}, BOTH),  # a trial decides later
+        (None, {"log_hold": False}, [ENGINE_ROLE]),
+        (None, {"messages_on_broker": False}, [LOG_HOLD]),
+        *((scripts, {}, scripts) for scripts in ([], [LOG_HOLD], [ENGINE_ROLE], BOTH)),
+        ([], {"messages_on_broker": True}, BOTH),
+        ([], {"messages_on_broker": True, "log_hold": False}, [ENGINE_ROLE]),
+        ([ENGINE_ROLE], {"messages_on_broker": True}, [ENGINE_ROLE]),
+        (BOTH, {"messages_on_broker": False}, [LOG_HOLD]),
+    ],
+)
+def test_a_new_cluster_gets_both_scripts_and_an_existing_one_only_on_request(current, options, expected):
+    assert choose(current, **options) == (expected, [])
+
+
+@pytest.mark.parametrize(
+    "obstacle",
+    [
+        {"image": "robustmq:v0.4.9"},
+        {"image": "robustmq:v0.4.7"},
+        {"settings": {defaults.TOPIC_REPLICAS_KEY: 3}},
+        {"settings": {defaults.NODE_TIMEOUT_KEY: 30_000}},
+    ],
+)
+def test_unsuitable_cluster_keeps_messages_on_members_and_a_request_gets_a_warning(obstacle):
+    assert choose(None, **obstacle) == ([] if obstacle.get("image") == "robustmq:v0.4.7" else [LOG_HOLD], [])
+    scripts, (warning,) = choose([], messages_on_broker=True, **obstacle)
+    assert not scripts and warning.startswith("messages_on_members:")
+
+
+def test_members_keep_an_earlier_script_text_until_they_restart_anyway():
+    current = build_spec([LOG_HOLD])
+    current["containers"][0]["command"][2] = "earlier"
+    assert build_spec([LOG_HOLD], current) == current
+    for spec in (build_spec(BOTH, current), build_spec([LOG_HOLD], current, "robustmq:v0.4.10")):
+        assert "earlier" not in get_scripts(spec["containers"][0])[LOG_HOLD]
+        assert get_server_command(spec["containers"][0]) == V0_4.build_command()
+
+
+@pytest.mark.parametrize("replicas", [1, 2])
+def test_a_broker_that_replicates_topics_needs_the_members(replicas):
+    members = {"spec": {"template": {"spec": build_spec(BOTH)}}}
+    config = f"{defaults.TOPIC_REPLICAS_KEY} = {replicas}"
+    assert message_placement.is_wanted(V0_4, members, config) == (replicas == 1)
+
+
+@pytest.mark.parametrize("metadata, scripts", [({}, BOTH), ({"uid": "of an early release"}, [LOG_HOLD])])
+def test_a_cluster_that_is_recovered_without_its_pvcs_gets_the_scripts(metadata, scripts):
+    settings = preserved_settings.read_settings_from_pvcs(V0_4, [{"metadata": metadata}], IMAGE)
+    assert choose(None, settings)[0] == scripts
+
+
+@pytest.mark.parametrize("replicas, scripts", [(1, BOTH), (2, [LOG_HOLD])])
+def test_an_upgrade_to_replicated_topics_lets_the_members_store_them(replicas, scripts):
+    spec = build_spec(BOTH)
+    text = f"{defaults.TOPIC_REPLICAS_KEY} = {replicas}\n{defaults.NODE_TIMEOUT_KEY} = {10**12}"
+    warnings = script_setup.remove_if_config_is_unsuitable(
+        V0_4, {"spec": spec}, [{"data": {V0_4.config_file: text}}]
+    )
+    assert list(get_scripts(spec["containers"][0])) == scripts and len(warnings) == replicas - 1
