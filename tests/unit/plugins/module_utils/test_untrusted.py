@@ -308,16 +308,18 @@ READERS = {
 }
 
 
-def call_reader(reader: str, content: bytes) -> None:
+def assert_no_crash(reader: str, content: bytes) -> None:
     read, _document, allowed_errors = READERS[reader]
-    with contextlib.suppress(*allowed_errors):
+    try:
         read(content)
+    except Exception as error:
+        assert isinstance(error, allowed_errors), f"the parser crashed on {content[:300]!r}"
 
 
 @pytest.mark.parametrize("reader", READERS)
 def test_no_parser_crashes_on_a_document_of_another_kind(reader: str) -> None:
     for content in DOCUMENTS.values():
-        call_reader(reader, json.dumps(content).encode())
+        assert_no_crash(reader, json.dumps(content).encode())
 
 
 @pytest.mark.parametrize("reader", READERS)
@@ -325,13 +327,13 @@ def test_no_parser_crashes_on_hostile_text(reader: str) -> None:
     for content in HOSTILE.values():
         if isinstance(content, str) and content.isascii():
             for text in (content, f'{{"id": {content}}}', f"[{content}]", f"a = {content}"):
-                call_reader(reader, text.encode())
+                assert_no_crash(reader, text.encode())
 
 
 @pytest.mark.parametrize("reader", READERS)
 @given(st.binary(max_size=200))
 def test_no_parser_crashes_on_random_bytes(reader: str, raw: bytes) -> None:
-    call_reader(reader, raw)
+    assert_no_crash(reader, raw)
 
 
 ODD_VALUES = [
@@ -374,7 +376,7 @@ def build_variants(document: str) -> list[bytes]:
 @pytest.mark.parametrize("reader", READERS)
 def test_no_parser_crashes_on_a_value_of_another_type(reader: str) -> None:
     for content in build_variants(READERS[reader].document):
-        call_reader(reader, content)
+        assert_no_crash(reader, content)
 
 
 @pytest.mark.parametrize("reader", READERS)
@@ -387,7 +389,7 @@ def test_no_parser_crashes_on_damaged_documents(reader: str) -> None:
         content, other = rng.choices(documents, k=2)
         at, size = rng.randrange(len(content)), rng.randrange(4)
         piece = rng.choice([rng.randbytes(size), other[at : at + size], b""])
-        call_reader(reader, content[:at] + piece + content[at + size :])
+        assert_no_crash(reader, content[:at] + piece + content[at + size :])
 
 
 def test_a_manifest_with_a_truncated_timestamp_is_malformed() -> None:

@@ -198,11 +198,9 @@ def test_decompressing_an_invalid_manifest_annotation_raises_value_error(text: s
 
 @given(st.binary(max_size=100))
 def test_decompressing_random_bytes_raises_nothing_but_value_error(blob: bytes) -> None:
-    for text in (base64.b64encode(blob).decode(), base64.b64encode(gzip.compress(blob)).decode()):
-        try:
-            manifests.decompress_annotation(text)
-        except ValueError:
-            continue
+    for content in (blob, gzip.compress(b"[" + blob)):  # the bracket rules out a JSON object
+        with pytest.raises(ValueError, match="backup manifest"):
+            manifests.decompress_annotation(base64.b64encode(content).decode())
 
 
 @given(st.integers(0, len(base64.b64decode(COMPRESSED)) - 1), st.integers(1, 255))

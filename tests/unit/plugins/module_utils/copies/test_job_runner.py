@@ -87,7 +87,10 @@ def test_image_without_the_restic_binary_fails_the_job_with_the_kubelets_message
 
 
 def test_job_deletion_does_not_wait_for_a_pod_that_the_job_does_not_own() -> None:
-    build_runner(FakeKube(build_pod("planted", "2026-12-01T00:00:01Z"))).delete_job_and_wait("list")
+    kube = FakeKube(build_pod("planted", "2026-12-01T00:00:01Z"))
+    kube.create({"metadata": {"name": "list"}})
+    build_runner(kube).delete_job_and_wait("list")
+    assert kube.job is None and len(kube.pods) == 1
 
 
 def build_mover_config(

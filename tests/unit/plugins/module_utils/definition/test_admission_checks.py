@@ -85,9 +85,9 @@ def test_statefulset_pod_and_pvc_are_dry_run_after_the_namespace_is_created() ->
     assert [step.desired for step in changes] == [STORAGE_CLASS, NAMESPACE, STATEFULSET]
 
 
-@pytest.mark.parametrize("request", ["apply_StatefulSet", "create_Pod", CREATE_PVC])
-def test_new_namespace_is_deleted_when_a_dry_run_in_it_is_rejected(request: str) -> None:
-    api = FakeKube(**{request: InvalidObject("a label owner is wanted")})
+@pytest.mark.parametrize("rejected", ["apply_StatefulSet", "create_Pod", CREATE_PVC])
+def test_new_namespace_is_deleted_when_a_dry_run_in_it_is_rejected(rejected: str) -> None:
+    api = FakeKube(**{rejected: InvalidObject("a label owner is wanted")})
     with pytest.raises(InvalidObject, match="owner"):
         create_namespace_and_dry_run(api)
     assert api.requests[0] == "CREATE_NAMESPACE" and api.requests[-1] == "DELETE_NAMESPACE"
@@ -158,7 +158,9 @@ def test_missing_permission_error_names_the_verb_resource_and_namespace() -> Non
 
 @pytest.mark.parametrize("error", [InvalidObject("the webhook does not support dry run"), Forbidden("no")])
 def test_pod_that_cannot_be_dry_run_does_not_count_as_rejected(error: PcError) -> None:
-    admission_checks.check_pod_and_pvc_admission(t.cast(t.Any, FakeKube(create_Pod=error)), [CHANGES[2]])
+    api = FakeKube(create_Pod=error)
+    admission_checks.check_pod_and_pvc_admission(t.cast(t.Any, api), [CHANGES[2]])
+    assert "create_Pod" in api.requests
 
 
 @pytest.mark.parametrize(

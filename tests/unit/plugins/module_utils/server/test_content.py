@@ -63,10 +63,13 @@ def test_record_list_decodes_the_same_for_any_chunk_size(values: list[str], size
 def test_decoding_arbitrary_bytes_as_a_record_list_raises_only_malformed_reply(
     reply: bytes, size: int
 ) -> None:
-    try:
-        decode(reply, size)
-    except MalformedReply:
-        pass
+    def try_decode(*chunk_size: int) -> object:
+        try:
+            return decode(reply, *chunk_size)
+        except MalformedReply:
+            return None
+
+    assert try_decode(size) == try_decode(), "the size of the chunks must not matter"
 
 
 MALFORMED_REPLIES = [

@@ -150,6 +150,8 @@ JSON_VALUES: st.SearchStrategy[t.Any] = st.recursive(
 @given(JSON_VALUES)
 def test_parsing_raft_metrics_of_any_json_shape_raises_only_malformed_reply(reply: t.Any) -> None:
     try:
-        metrics.parse_raft_status_reply(CONTRACT, 200, {}, encode_reply(json.dumps({"g": reply})))
-    except protocol.MalformedReply:
-        pass
+        groups = metrics.parse_raft_status_reply(CONTRACT, 200, {}, encode_reply(json.dumps({"g": reply})))
+    except protocol.MalformedReply as error:
+        assert str(error)
+    else:
+        assert list(groups) == ["g"] and isinstance(reply, dict)

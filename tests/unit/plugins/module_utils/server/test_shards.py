@@ -92,11 +92,11 @@ def test_decoding_a_damaged_shard_listing_raises_only_malformed_reply(position: 
         return data[:position] + junk + data[position + len(junk) :]
 
     with contextlib.suppress(MalformedReply):
-        shards.decode_shards([damage(encode_segment())], [])
+        assert len(shards.decode_shards([damage(encode_segment())], [])) <= 1
     with contextlib.suppress(MalformedReply):
-        shards.decode_shards([encode_segment()], [damage(encode_shard())])
+        assert len(shards.decode_shards([encode_segment()], [damage(encode_shard())])) == 1
     with contextlib.suppress(MalformedReply):
-        shards.decode_offsets([junk])
+        assert isinstance(shards.decode_offsets([junk]), OffsetRange | None)
 
 
 def test_grpc_stream_is_accepted_only_if_it_ends_with_success() -> None:
