@@ -20,7 +20,6 @@ from .conftest import RecordFigure
 
 SCRIPT = pathlib.Path(__file__).with_name("reproduce_empty_snapshot.py")
 TIMEOUT_SECONDS = 400  # the script times out by itself before that
-ATTEMPTS = 3  # on a busy machine, the server sometimes fails to start
 RESULT_LINE = re.compile(r"member (\d) has applied entry (\d+) and has (\d+) of (\d+) values")
 
 
@@ -46,11 +45,9 @@ def test_reproduction_script_shows_that_a_suspended_member_catches_up_without_th
     server.skip_unless_profile("v0_4", "only 0.4 installs snapshots without records")
     if not server.binary:
         pytest.skip("the server's binary is in an image")
-    for _attempt in range(ATTEMPTS):
-        if results := RESULT_LINE.findall(run_script(server.binary, tmp_path)):
-            break
-    members = {int(member): tuple(map(int, figures)) for member, *figures in results}
-    assert set(members) == {1, 2, 3}, f"the script printed no result in {ATTEMPTS} runs"
+    output = run_script(server.binary, tmp_path)
+    members = {int(member): tuple(map(int, figures)) for member, *figures in RESULT_LINE.findall(output)}
+    assert set(members) == {1, 2, 3}, output
     row("the third member", "applied entry {}, has {} of {}".format(*members[3]))
 
     applied, stored, written = members[1]
