@@ -58,12 +58,15 @@ PLAYBOOK_EFFECTS = {
         "restart": "Yes. Members restart one at a time.",
         "pause": "Only annotations on the StatefulSet.",
         "scale": "Yes. Members join or leave.",
-        "expand": "Yes. A member restarts only if its file system cannot grow while mounted.",
-        "drain": "Yes. Members restart one at a time.",
+        "expand": (
+            "Yes. A member restarts only if its file system cannot grow while mounted. The broker can"
+            " restart too, which disconnects all MQTT clients."
+        ),
+        "drain": "Yes. Members restart one at a time. Moving the broker disconnects all MQTT clients.",
         "broker": "Yes. A restart of the broker disconnects all MQTT clients.",
         "gather": "Yes. Writes stop during an election.",
-        "hibernate": "Yes. **All members stop.**",
-        "wake": "Yes. All members start.",
+        "hibernate": "Yes. **The broker and all members stop.**",
+        "wake": "Yes. All members and the broker start.",
         "destroy": "Yes. **The cluster is deleted.** You must confirm its name.",
     },
     "Back up and repair": {
@@ -74,8 +77,8 @@ PLAYBOOK_EFFECTS = {
         "drill": "Creates a test cluster and deletes it again. The members are not affected.",
         "schedule": "Creates CronJobs and their accounts. No member restarts.",
         "restore": (
-            "Yes. **All members stop, and data written after the backup is lost.** You must confirm the"
-            " cluster's name and the backup ID."
+            "Yes. **The broker and all members stop, and data written after the backup is lost.** You must"
+            " confirm the cluster's name and the backup ID."
         ),
         "replace_member": "Yes. One member gets a new volume.",
         "recover": "Yes. **Data can be lost.** You must confirm the cluster's name.",

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import dataclasses
+import datetime
 import itertools
 import pathlib
 import re
@@ -11,6 +13,7 @@ import re
 import pytest
 import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation, report
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
     strip_backticks,
 )
@@ -102,7 +105,7 @@ def test_every_link_to_a_file_has_its_target(page: pathlib.Path) -> None:
     assert [target for target in targets if not (page.parent / target).exists()] == []
 
 
-def test_the_commands_come_first_in_the_readme() -> None:
+def test_readme_shows_make_demo_and_make_test_in_its_first_40_lines() -> None:
     text = (ROOT / "README.md").read_text()
     beginning = "\n".join(text.splitlines()[:40])
     assert "$ make demo" in beginning and "$ make test" in beginning
@@ -168,10 +171,25 @@ def test_the_permissions_page_shows_the_comment_that_explains_each_file() -> Non
         assert separator == "#" and explanation.startswith("# "), path.name
 
 
+def load_realistic_observation(state: str) -> Observation:
+    """Load a recorded state, and give its pods the recorded release's image and an age of 12 days."""
+    observed = load_recorded_observation(state)
+    image, created_at = "ghcr.io/robustmq/robustmq:v0.4.11", "2026-01-01T00:00:00Z"
+    members = []
+    for member in observed.members:
+        assert member.pod
+        pod = dataclasses.replace(member.pod, image=image, created_at=created_at)
+        members.append(dataclasses.replace(member, pod=pod))
+    assert observed.sts
+    statefulset = dataclasses.replace(observed.sts, image=image)
+    now = datetime.datetime.fromisoformat(created_at) + datetime.timedelta(days=12)
+    return dataclasses.replace(observed, sts=statefulset, members=tuple(members), timestamp=now.timestamp())
+
+
 @pytest.mark.parametrize("name, state", SCREENS)
 def test_status_screen_in_the_docs_matches_the_printed_screen(name: str, state: str) -> None:
     block = re.search(rf":name: {name}\n\n((?:    .*\n)+)", (RST / "status.rst").read_text())
-    observed = load_recorded_observation(state)
+    observed = load_realistic_observation(state)
     printed = [
         strip_backticks(line["text"])
         for line in report.build_status_screen(observed, evaluation.evaluate_health(observed, LIMITS))

@@ -1371,7 +1371,7 @@ variables:
 
 roles:
   backup:
-    short_description: Back up the members' volumes and verify the copies
+    short_description: Back up the members' and the broker's volumes and verify the copies
     description:
       - >-
         No member is stopped unless the source is C(cold). You can interrupt the role at any time; the next run removes the leftovers.
@@ -1395,7 +1395,7 @@ roles:
         description: Seconds to wait until the pods are deleted.
         type: raw
   drain:
-    short_description: Move the members off some nodes, one at a time
+    short_description: Move the members and the broker off some nodes, one at a time
     description:
       - >-
         Members move to other nodes with the same health checks as in an update. The member that leads the most raft groups moves
@@ -1411,7 +1411,7 @@ roles:
         Changes nothing in the cluster. Items that cannot be collected are listed, and the rest is still collected. The result
         is in the variable evidence_archive. The outcome is in the custom statistic (an artifact in AWX) placement_center_evidence.
   expand:
-    short_description: Expand the members' PVCs online, one at a time
+    short_description: Expand the members' and the broker's PVCs online, one at a time
     description:
       - No pod restarts if the CSI driver can expand mounted volumes. If the role is interrupted, run it again to continue.
   fence:
@@ -1431,7 +1431,7 @@ roles:
     description:
       - A leader is stopped until the other members elect a new one. Its raft groups accept no writes during that time.
   hibernate:
-    short_description: Back up a healthy cluster and stop all its members
+    short_description: Back up a healthy cluster and stop its broker and all its members
     description:
       - The backup role creates the backup, and its variables apply.
   history:
@@ -1565,6 +1565,6 @@ roles:
         type: dict
         version_added: 0.2.0
   wake:
-    short_description: Start the members of a hibernated cluster
+    short_description: Start the members and the broker of a hibernated cluster
     description:
       - Clients are blocked until all members are running and their data has been compared.

@@ -4,7 +4,7 @@
 # make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
-    short_description: Back up the members' volumes and verify the copies
+    short_description: Back up the members' and the broker's volumes and verify the copies
     description:
       - >-
         No member is stopped unless the source is C(cold). You can interrupt the role at any time; the next run removes the leftovers.

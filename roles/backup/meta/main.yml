@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: Back up the members' volumes and verify the copies
+  description: Back up the members' and the broker's volumes and verify the copies
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
 dependencies:

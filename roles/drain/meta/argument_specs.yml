@@ -4,7 +4,7 @@
 # make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
-    short_description: Move the members off some nodes, one at a time
+    short_description: Move the members and the broker off some nodes, one at a time
     description:
       - >-
         Members move to other nodes with the same health checks as in an update. The member that leads the most raft groups moves

@@ -4,7 +4,7 @@
 # make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
-    short_description: Expand the members' PVCs online, one at a time
+    short_description: Expand the members' and the broker's PVCs online, one at a time
     description:
       - No pod restarts if the CSI driver can expand mounted volumes. If the role is interrupted, run it again to continue.
     options:

@@ -4,7 +4,7 @@
 # make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
-    short_description: Back up a healthy cluster and stop all its members
+    short_description: Back up a healthy cluster and stop its broker and all its members
     description:
       - The backup role creates the backup, and its variables apply.
     options:

@@ -4,7 +4,7 @@
 # make reference writes this file from tools/options/table.yml.
 argument_specs:
   main:
-    short_description: Start the members of a hibernated cluster
+    short_description: Start the members and the broker of a hibernated cluster
     description:
       - Clients are blocked until all members are running and their data has been compared.
     options:

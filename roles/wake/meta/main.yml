@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: Start the members of a hibernated cluster
+  description: Start the members and the broker of a hibernated cluster
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
 dependencies:
