@@ -54,6 +54,7 @@ class Kubeconfig(str):
         return CONTENT_PLACEHOLDER
 
 
+# With ``no_log`` instead, Ansible would search every returned user name for every password.
 class Unlogged(Kubeconfig):
     """An argument type that keeps a whole value out of logs and results, because it contains credentials."""
 

@@ -31,6 +31,7 @@ TARGET_VARIABLES = ("pc_namespace", "pc_name", "pc_kubeconfig", "pc_context", "p
 CONFIRMATIONS = frozenset(
     {"pc_confirm", "pc_confirm_backup", "pc_discard", "pc_discard_messages", "pc_node_off"}
 )
+# The next two sets name what to omit, because a missing variable does more harm than a needless one.
 # These variables confirm a risk, or choose what one run does. They never reach a different playbook.
 SINGLE_RUN_VARIABLES = frozenset(
     {*CONFIRMATIONS, "pc_force"}

@@ -4,6 +4,10 @@
 
 Ansible normally zips a module with every file that it imports, and the module compiles those files again in
 every task. That costs more than most tasks' own work.
+
+The module still gets its own process. In Ansible's worker it would ignore ``environment:`` and ``async``, and
+could reach the wrong cluster. The launch script is temporary, because a file in ``plugins/modules`` would be
+a public module.
 """
 
 from __future__ import annotations
@@ -91,6 +95,7 @@ def _locate_packages() -> dict[str, str]:
 
 def _choose_bytecode_folder() -> str | None:
     """Return a folder for the compiled files of a read-only collection; None if no such folder is needed."""
+    # Without such a folder, every task would compile the module again.
     is_precompiled = (PLUGINS_FOLDER / "modules" / "__pycache__").exists()
     if os.access(PLUGINS_FOLDER, os.W_OK) or is_precompiled or sys.dont_write_bytecode:
         return None

@@ -4,7 +4,8 @@
 
 Ansible shows nothing of a module until it ends. The module therefore appends lines to a file, and this action
 plugin prints each line as it arrives, in a terminal and in AWX. A module that runs on another host has no
-live progress.
+live progress. Splitting a wait into several tasks would cost a process start each time, and would interrupt
+the check that the cluster stays healthy.
 
 Ansible runs each task in its own session, so a module outlives a killed ansible-playbook. The module would
 continue unnoticed and block the next run. To prevent that, the plugin locks a second file for as long as

@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Writes a failed playbook's reason code and summary to the file that a scheduled Job's script reads."""
+"""Writes a failed playbook's reason code and summary to the file that a scheduled Job's script reads.
+
+The script needs the code to wait for another operation, or to skip the backup of a hibernated cluster.
+"""
 
 from __future__ import annotations
 

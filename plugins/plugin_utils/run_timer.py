@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measures the time from a host's first task to its summary.
 
-Ansible runs each task in its own process, so the start time is kept in Ansible's temporary folder.
+Ansible runs each task in its own process, so the start time is kept in Ansible's temporary folder. Modules
+cannot measure the time: a run has several, and can fail before the first.
 """
 
 from __future__ import annotations

@@ -134,7 +134,8 @@ def _find_last_log_index_bounds(
     """Return the lower and upper bound of the last log index of each raft group in a volume copy.
 
     The bounds are measured if a test server was started on the copy. Otherwise they are estimated from the
-    indexes that the member reported before and after it was copied.
+    indexes that the member reported before and after it was copied. The time of a copy does not show where
+    its log ends, because the server does not sync its log.
     """
     ordinal = volume.member.ordinal
     observed = captured.estimate_last_log_indexes(ordinal)

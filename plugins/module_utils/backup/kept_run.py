@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lists a cluster's backups and kept volumes, and deletes those that the user names."""
+"""Lists a cluster's backups and kept volumes, and deletes those that the user names.
+
+This is not part of ``destroy``, where an empty list of names would count as unset and delete the cluster.
+"""
 
 from __future__ import annotations
 

@@ -14,6 +14,9 @@ is safe if three conditions hold in every group:
 
 The backup meets the first two by copying leaders last. The restore meets the third by starting a bare
 majority that includes the longest log, and starting the other members once that majority has caught up.
+
+A volume group snapshot or a write pause would give copies from one moment. But few CSI drivers support group
+snapshots, and a scheduled backup must not pause writes.
 """
 
 from __future__ import annotations

@@ -4,7 +4,8 @@
 
 A *lineage* is a series of backups in which each one continues the previous one. A cluster that was recreated
 or restored starts a new lineage. Each manifest stores its lineage, because retention may delete the backup
-that showed the break.
+that showed the break. Neither a backup's size nor its time shows a break, so each backup writes its ID into
+the cluster's data, where the next backup looks for it.
 """
 
 from __future__ import annotations

@@ -272,7 +272,8 @@ class BackupStore:
     def list_leftover_objects(self, signing_keys: SigningKeys | None, backup_id: str = "") -> list[Object]:
         """Return the objects of unfinished backups and the temporary objects of finished backups.
 
-        The objects are in the order in which they can be deleted.
+        The objects are in the order in which they can be deleted. An unfinished backup is not resumed: a
+        new raft leader makes its copies unusable, and restic keeps what it has already stored.
 
         :param backup_id: limits the result to this backup; empty for all backups.
         """

@@ -13,7 +13,8 @@ from .names import KEY_PREFIX, format_pvc_name
 BROKER_ID = 101  # also the pod's ordinal; lower ids are reserved for members
 CONTAINER = DEFAULT_NAME = "broker"
 CONFIG_FILE = "server.toml"
-PERMIT_FILE = "allow-empty-volume"  # in the ConfigMap, while the broker may start on an empty volume
+# In the ConfigMap while the broker may start on an empty volume. Withdrawing a file restarts nothing.
+PERMIT_FILE = "allow-empty-volume"
 SERVICE_TYPES = ("ClusterIP", "NodePort", "LoadBalancer")
 
 BROKER_LABEL = f"{KEY_PREFIX}broker-of"  # the cluster's name
@@ -28,7 +29,10 @@ DIGEST_ANNOTATION = f"{KEY_PREFIX}broker-digest"  # on the pod: a hash of the co
 
 
 class BrokerSettings(t.NamedTuple):
-    """What a user can choose for the broker. Backup manifests store these fields by name."""
+    """What a user can choose for the broker. Backup manifests store these fields by name.
+
+    A backup stores these settings and not the broker's objects, so that a manifest cannot define its pod.
+    """
 
     name: str
     config: str = ""  # TOML

@@ -48,7 +48,7 @@ PROFILE_ANNOTATION = f"{KEY_PREFIX}profile"  # the server generation that the St
 # On the PVCs of a destroyed cluster: the settings that the cluster must keep when it is deployed again.
 SETTINGS_ANNOTATION = f"{KEY_PREFIX}settings"
 # JSON lists of pod template fields: those that the options have ever declared, and those that an earlier
-# release left behind. ``deploy/field_ownership`` explains them.
+# release left behind. ``definition/field_ownership`` explains them.
 DECLARED_FIELDS_ANNOTATION = f"{KEY_PREFIX}declared-fields"
 LEFTOVER_FIELDS_ANNOTATION = f"{KEY_PREFIX}leftover-fields"
 TRIAL_ANNOTATION_PREFIX = f"{KEY_PREFIX}trial-"  # followed by the checksum of an image trial's result

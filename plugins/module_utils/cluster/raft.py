@@ -64,6 +64,7 @@ def evaluate_group_health(
     :param ordinals: only used to name the members in messages.
     """
     ordinals = ordinals or {}
+    # Only a member's own answer counts, because followers keep naming a dead leader for an election timeout.
     claimed_leaders = [raft_id for raft_id, view in views.items() if view.state == "Leader"]
     deposed = _find_deposed_leaders(views, claimed_leaders, limits)
     leaders = [raft_id for raft_id in claimed_leaders if raft_id not in deposed]

@@ -29,6 +29,8 @@ class PodSchedulingBlocker:
     """Keeps two members stopped during a volume copy: the source of the copy and the member being replaced.
 
     It creates a blocker pod, whose anti-affinity prevents new pods of both members from being scheduled.
+    The kubelet ends that pod at a deadline. A scheduling gate would need a template change, and would keep
+    blocking writes after a killed run.
     """
 
     kube: Kube

@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measures how long a volume copy takes on this cluster's storage, while all members keep running."""
+"""Measures how long a volume copy takes on this cluster's storage, while all members keep running.
+
+A snapshot takes a second on some storage and minutes on EBS, so no fixed estimate fits.
+"""
 
 from __future__ import annotations
 

@@ -51,7 +51,10 @@ class Credentials:
 
     @property
     def mqtt_password(self) -> str:
-        """The MQTT superuser's first password. It is derived, so that a lost copy can be rebuilt."""
+        """The MQTT superuser's first password. It is derived, so that a lost copy can be rebuilt.
+
+        The password is stored in the immutable copy, which pods, restores and drills already handle.
+        """
         return hmac.new(self.jwt_secret.encode(), b"first MQTT password", hashlib.sha256).hexdigest()[:48]
 
 
@@ -272,7 +275,8 @@ def build_secret(cluster: ClusterSpec, name: str, values: t.Mapping[str, str]) -
 
 
 def build_mqtt_secret(cluster: ClusterSpec, login: Login) -> Object:
-    """Return the Secret from which users read the MQTT superuser's credentials. No pod references it."""
+    """Return the Secret from which users read the MQTT superuser's credentials."""
+    # No pod references this Secret, so a bad edit cannot stop a server.
     values = {"username": login.username, "password": login.password}
     return build_secret(cluster, get_login_secret_name(cluster.name), values)
 

@@ -3,7 +3,9 @@
 """Build the objects that give each member a fixed address, and decide whether to use them. Does no I/O.
 
 Each member has a ClusterIP Service. The headless Service has no selector, and its Endpoints map each pod's
-DNS name to that ClusterIP. The names are unchanged, so raft, backups and brokers need no new addresses.
+DNS name to that ClusterIP. The names are unchanged, so raft, backups and brokers need no new addresses. The
+server has no call that changes a member's address. With ``hostAliases``, the ClusterIPs would be part of
+every revision and backup, and brokers would not benefit.
 """
 
 from __future__ import annotations

@@ -6,6 +6,9 @@ RobustMQ 0.4 sends cache updates to the first address that it knows for a node, 
 address never learns of new topics. A DNS name avoids that, but exposes a second fault: a node that returns
 after its heartbeat timeout resets the shards that only it stores. DNS names are therefore used only if nodes
 do not time out, or if topics have several replicas.
+
+A name that resolves only once the storage engine runs would avoid the second fault. But readiness would then
+need a quorum, and ``OrderedReady`` creates the second pod only after the first is Ready.
 """
 
 from __future__ import annotations

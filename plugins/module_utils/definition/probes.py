@@ -19,7 +19,8 @@ PROBE_PRESETS: dict[str, dict[str, tuple[int, int, int, int, int]]] = {
     "update": {"readiness": (60, 10, 5, 1, 6), "liveness": (90, 30, 15, 1, 5)},
     # The startup probe already waits for the server, so the readiness probe needs no long initial delay.
     "quick": {"readiness": (1, 1, 3, 1, 10), "liveness": (90, 30, 15, 1, 5)},
-    # Scripts that read the raft status. They have their own, shorter timeouts.
+    # Scripts that read the raft status. They have their own, shorter timeouts. The readiness probe runs
+    # rarely and waits inside the script, because each run starts a process in the container.
     "raft": {"readiness": (0, 15, 60, 1, 2), "liveness": (0, 8, 15, 1, 2)},
 }
 SCRIPT_PRESET = "raft"
@@ -139,7 +140,7 @@ def build_probes(
         if timing is None and not fields:
             continue
         if kind == "liveness" and path is None:
-            continue  # a TCP probe also succeeds on a hung server, so it cannot trigger a restart
+            continue  # a TCP probe also succeeds on a hung server, and RobustMQ has no gRPC health service
         handler = tcp_handler if preset == "tcp" else build_probe_handler(profile, path)
         probes[f"{kind}Probe"] = {**handler, **dict(zip(_PROBE_TIMING_FIELDS, timing or ())), **fields}
     if preset == "quick" and profile.hang_probe_path and generation > FIRST_GENERATION:

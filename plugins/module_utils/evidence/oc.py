@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Runs ``oc`` or ``kubectl`` through openshift-client. No other file imports that library.
 
-Secrets are passed in a file, never on the command line.
+Readers of a bundle know the output of these tools. Secrets are passed in a file, never on the command line.
 """
 
 from __future__ import annotations

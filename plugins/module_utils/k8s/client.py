@@ -344,6 +344,8 @@ class Kube:
                 or {}
             )
         except FieldConflict as exc:
+            # The API server counts this collection's patches and its applies as two field owners, so an apply
+            # can conflict with an upgrade's patch.
             if force or not exc.is_own_manager:
                 raise
         return self.apply(obj, dry_run, force=True)

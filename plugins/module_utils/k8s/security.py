@@ -64,7 +64,8 @@ def fit_statefulset_to_project(statefulset: Object, namespace: Object | None) ->
 
     Use this for a pod template that was written for another namespace. A pod whose user changes always gets
     an fsGroup, so that the kubelet gives the new user access to the previous user's files. Outside OpenShift
-    the StatefulSet is returned unchanged.
+    the StatefulSet is returned unchanged. A dry run cannot show whether the earlier user is still allowed,
+    because OpenShift also considers the rights of the account that sends the dry run.
     """
     uids = read_uid_range(namespace)
     if not uids:

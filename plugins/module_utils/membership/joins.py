@@ -4,7 +4,7 @@
 
 A member that has left must never vote again with its old volume. Three rules ensure that:
 
-- Its PVC is deleted, so that no new pod mounts the volume.
+- Its PVC is deleted, so that no new pod mounts the volume. The StatefulSet controller would ignore a marker.
 - Its PersistentVolume is annotated as having left raft.
 - A new member that has data becomes a voter only if this scaling operation cloned that data for it.
 """

@@ -58,6 +58,10 @@ def estimate_replay_ms(volumes: t.Iterable[VolumeUsage]) -> int:
 
     These files are most of what a member's volume contains. The result is in whole seconds, so it is 0 for a
     young cluster.
+
+    Nothing can keep the files small. RocksDB deletes one only when all its column families were flushed, and
+    the server never asks for a flush. Filler writes cannot fill the column family ``storage``, in which each
+    member has a few records for every topic.
     """
     used_bytes = max(
         ((1 - FILE_SYSTEM_OVERHEAD_FRACTION) * each.capacity_bytes - each.free_bytes for each in volumes),

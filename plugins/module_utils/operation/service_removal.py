@@ -7,6 +7,9 @@ and the broker waits for 30 seconds. A Service without endpoints refuses, and th
 
 The pod's preStop handler keeps the member running until the removal has taken effect. Only terminating pods
 are changed, so a killed run cannot leave a member cut off.
+
+Kubernetes itself removes the pod too late. With ``publishNotReadyAddresses``, the endpoint stays ready until
+the pod's network is gone. Without that field, kube-proxy falls back to a terminating pod if no other exists.
 """
 
 from __future__ import annotations

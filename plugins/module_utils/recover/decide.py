@@ -163,6 +163,7 @@ def _decide_how_to_rebind_volume(
         description = f"{state.get_pod_name(ordinal)}  deleting the member's pod"
         return (
             (_wait_for_other_members(state, ordinal) if must_wait else None)
+            # The controller's next PVC then binds to this volume, so the other members need not stop.
             or (_decide_how_to_reserve_volume(state, ordinal) if damage.keeps_serving else None)
             or steps.plan_pod_or_pvc_deletion(state, state.find_pod(ordinal), description)
             or steps.plan_pvc_deletion(state, ordinal)

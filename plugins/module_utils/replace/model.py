@@ -97,7 +97,7 @@ class SaveReplacementRecord:
     """The action that stores the replacement's progress (``record``) in an annotation on the StatefulSet.
 
     A ``record`` of None removes the annotation. Each change also makes the StatefulSet controller reconcile
-    the StatefulSet again.
+    the StatefulSet again. The controller's back-off could otherwise delay the new pod by about 15 seconds.
     """
 
     record: ReplacementRecord | None

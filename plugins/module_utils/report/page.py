@@ -1,6 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Render a report as one self-contained HTML page."""
+"""Render a report as one self-contained HTML page.
+
+Anyone who can edit a receipt can put text on the page. So text is escaped and never goes into an attribute,
+and the Content Security Policy forbids scripts and requests.
+"""
 
 from __future__ import annotations
 

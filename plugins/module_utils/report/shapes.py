@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The shapes that charts are made of, text measurement, and the chart legend. Pure."""
+"""The shapes that charts are made of, text measurement, and the chart legend. Pure.
+
+The layout is separate from the SVG output, so that tests can inspect the shapes.
+"""
 
 from __future__ import annotations
 

@@ -23,6 +23,8 @@ SYSTEM_TOPICS = frozenset(
         "$agent-report-info",
         "$delay-queue-index",
         "$delay-queue-message",
+        # The data group's leader writes here before it sends some last wills. The broker can still store the
+        # topic: that write follows a call from the broker, and a member starts without the topic's node.
         "$delay-task-index",
         "$last-will-message",
         "$retain-message",

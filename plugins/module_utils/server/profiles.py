@@ -111,7 +111,8 @@ class Profile:
     logger_config_file: str
     has_per_target_log_levels: bool  # True: a log appender has one level per module; False: one for all
     writes_logs: bool  # False if the server never logs anything
-    # The preStop hook for a server that ignores SIGTERM. It needs a shell, which the image may not have.
+    # The preStop hook for a server that ignores SIGTERM. It needs a shell, which the image may not have. A
+    # sleep would not help raft: the leader keeps leading during the sleep, and is then down for just as long.
     pre_stop_command: tuple[str, ...]
     # Key of the administrator credentials -> the environment variable that overrides it in the configuration.
     # Empty if the server has no administrator.

@@ -75,6 +75,7 @@ class ListenerCheck:
         """Return the listeners to which any Service leads, including a Service that the user has added."""
         targets = {
             port.get("port")
+            # Unlike the Services, EndpointSlices need no further permission, and cover a user's own Service.
             for each in self.ctx.kube.list_objects("EndpointSlice", self.ctx.namespace).items
             if any(end.get("targetRef", {}).get("name") == self._pod for end in each.get("endpoints") or ())
             for port in each.get("ports") or ()

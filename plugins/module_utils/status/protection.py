@@ -29,7 +29,10 @@ class LastSuccesses(t.NamedTuple):
 
 
 def find_last_successes(backups: t.Sequence[StoredBackup], keys: SigningKeys | None) -> LastSuccesses:
-    """Return the newest usable backup and restore test. Without keys, signatures are not checked."""
+    """Return the newest usable backup and restore test. Without keys, signatures are not checked.
+
+    ``status`` needs no key, because an account that only observes should not be able to sign backups.
+    """
     usable = [backup for backup in backups if _is_usable(backup, keys)]
     newest = next(iter(lineage.sort_newest_first(usable)), None)
     restore_test_time = max((_get_restore_test_time(backup, keys) for backup in backups), default=0)

@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Selects the pods that a restart recreates. The rolling update treats these pods as outdated. Pure."""
+"""Selects the pods that a restart recreates. The rolling update treats these pods as outdated. Pure.
+
+Annotating the pod template, as ``kubectl rollout restart`` does, would add a revision.
+"""
 
 from __future__ import annotations
 

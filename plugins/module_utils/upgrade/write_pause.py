@@ -206,7 +206,8 @@ def _would_partition_update_only_member(
 ) -> bool:
     """Return whether setting the partition to ``member``'s ordinal would update only that member.
 
-    ``companion`` restarts at the same time and must keep its current revision.
+    ``companion`` restarts at the same time and must keep its current revision. Under ``OnDelete`` both pods
+    would get the new revision, which one member must try before a second member runs it.
     """
     if members.is_update_revision_current(sts) or companion.ordinal > member.ordinal:
         return False

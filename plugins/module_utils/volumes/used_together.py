@@ -3,6 +3,7 @@
 """Decides whether kept volumes belong to one cluster, or to several that had the same name. Pure.
 
 Before ``destroy`` deletes the PVCs, it lists all PVCs and their volumes in an annotation on each volume.
+Unlike a shared time or ID, a list also works if only some volumes got it.
 """
 
 from __future__ import annotations

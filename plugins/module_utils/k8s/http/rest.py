@@ -24,6 +24,7 @@ from ...errors import (
 from ...redact import format_safe_excerpt
 from ...untrusted import parse_json, parse_non_negative_int
 
+# Patches and applies share this name. Users have configured their GitOps tools with it, so it must stay.
 FIELD_MANAGER = "robustmq.placement_center"
 
 _ADMISSION_API_PREFIX = "apis/admissionregistration.k8s.io/v1"

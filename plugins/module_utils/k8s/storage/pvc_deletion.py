@@ -4,7 +4,8 @@
 
 A CSI provisioner finishes a volume that it has started, even if the PVC is deleted in the meantime. With the
 reclaim policy Retain, that volume stays forever, and nothing leads back to it. So a PVC is deleted only
-before its provisioning starts or after its provisioning ends.
+before its provisioning starts or after its provisioning ends. Searching for such volumes later would need
+permission to list all PersistentVolumes.
 """
 
 from __future__ import annotations

@@ -20,6 +20,7 @@ def build_reclaim_policy_patch(policy: str, resource_version: str = "") -> Objec
 
 def build_pv_reservation_patch(resource_version: str, namespace: str, pvc_name: str) -> Object:
     """Return a patch that reserves a PersistentVolume for any PVC with this namespace and name."""
+    # Without a UID, the PVC need not exist yet, and no other PVC can bind the volume meanwhile.
     reference = {
         "apiVersion": "v1",
         "kind": "PersistentVolumeClaim",

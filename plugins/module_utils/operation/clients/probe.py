@@ -1,6 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The background client that publishes to a topic on each storage node, and subscribes to those topics."""
+"""The background client that publishes to a topic on each storage node, and subscribes to those topics.
+
+A broker can stall while raft is healthy, and only a subscriber sees a late delivery. The client connects
+through a port-forward, which needs no helper image and no NetworkPolicy rule.
+"""
 
 from __future__ import annotations
 

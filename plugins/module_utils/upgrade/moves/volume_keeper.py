@@ -4,6 +4,7 @@
 
 Otherwise the kubelet gives the volume up with the old pod. The new pod then waits for the kubelet's next
 status report, which comes every 10 seconds, or even for the volume to be detached and attached again.
+Changing the image in the running pod would avoid that wait only for a new image, and not for every restart.
 """
 
 from __future__ import annotations
