@@ -32,7 +32,7 @@ remove_role() {
 }
 
 # Keeps removing the role for up to two seconds, or until the server has certainly registered. The engine's port
-# is too late as a signal: it opens only after the engine has checked all shards.
+# is too late as a signal: it opens only after the engine has checked all shards (2 s for 500 topics).
 follow_start() {
   local deadline=$((SECONDS + 2))
   until [[ $is_registered ]] || ((SECONDS >= deadline)); do

@@ -3,6 +3,7 @@
 #
 # The broker's startup probe. It gives the server the subscriptions of persistent sessions, which the server
 # stores in raft but does not load. Kubernetes repeats the probe until it passes, and only then admits clients.
+# The subscriptions go straight to the broker's cache, which needs no raft write for each of them.
 
 source broker-cache.sh
 

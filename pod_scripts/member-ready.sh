@@ -4,7 +4,6 @@
 # A member's readiness probe: raft runs, the volume is writable, and the member has caught up with its peers.
 #
 # The probe waits for a lagging member, so a long probe period delays no restart.
-# docs/design.md has the reasons for the exceptions.
 
 source grpc.sh
 source volume-state.sh

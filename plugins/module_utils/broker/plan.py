@@ -198,7 +198,8 @@ def _dry_run(kube: Kube, desired: Object, cluster_name: str, adopt: bool) -> Obj
         )
     if kind == "Service" and "ports" in desired["spec"]:
         return _dry_run_service_patch(kube, desired, current)
-    if kind == "StatefulSet":  # this field is immutable, and the members' volumes may have grown since
+    if kind == "StatefulSet":
+        # This field is immutable. The playbooks build the PVC from the volume, so any size and class binds.
         desired["spec"]["volumeClaimTemplates"] = current["spec"].get("volumeClaimTemplates")
         old, new = (Broker(each, None).container for each in (current, desired))
         if old["image"] == new["image"]:  # the scripts change only with a restart that happens anyway

@@ -3,7 +3,7 @@
 """Starts, restarts and watches the servers of a test cluster.
 
 A server gets another image through a patch of its pod. The kubelet then restarts the container, which keeps
-its address and its data folder.
+its address and its data folder. With one pod per server, ports, probes and scripts are those of production.
 """
 
 from __future__ import annotations

@@ -3,7 +3,8 @@
 """Saves the settings and the certificate with which the broker has served, and puts them back.
 
 The copy is a Secret, because a renewal overwrites the user's Secret. The copy only names the pod template's
-ControllerRevision, so the right to write Secrets is not enough to define a pod.
+ControllerRevision, so the right to write Secrets is not enough to define a pod. The broker mounts the copy
+only after a failed start, so any other restart loads a renewed certificate.
 """
 
 from __future__ import annotations

@@ -262,7 +262,10 @@ def _choose_scripts(ctx: ModuleContext, members: Members, broker: Broker) -> pod
 def _rewind_to_own_volume(
     run: RunContext, members: Members, broker: Broker, scripts: pod_scripts.Scripts
 ) -> None:
-    """Correct the offsets of the broker's shards, whose ends only a running broker can report."""
+    """Correct the offsets of the broker's shards, whose ends only a running broker can report.
+
+    Clients stay out, because a client's message would move a shard's end.
+    """
     if members.mqtt.list_subscriptions():
         run.log("starting the broker without clients, to compare its volume with the consumer offsets")
         others = {name: words for name, words in scripts.items() if name != LOST_WRITES}

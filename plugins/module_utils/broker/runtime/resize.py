@@ -3,7 +3,8 @@
 """Changes the CPU and memory of the running broker, so that no MQTT client is disconnected.
 
 The StatefulSet has the update strategy ``OnDelete`` from the change of its template until the pod has the
-label of the new revision. Otherwise the controller would replace the pod.
+label of the new revision. Otherwise the controller would replace the pod. With a ``partition`` instead, a pod
+that another playbook starts after a killed run would keep the old template forever.
 """
 
 from __future__ import annotations

@@ -27,7 +27,7 @@ POLL_SECONDS = 0.5
 PENDING_TIMEOUT_SECONDS = 120  # includes the image pull
 START_TIMEOUT_SECONDS = 120
 REQUESTS = {"cpu": "100m", "memory": "256Mi"}
-RAFT_MEMORY_BYTES = 256 << 20  # unlike the broker, the trial server also runs raft
+RAFT_MEMORY_BYTES = 256 << 20  # the trial server also runs raft, without which it would not load the TLS key
 # Sends an MQTT CONNECT without credentials, and expects any CONNACK.
 _CONNECT_COMMAND = (
     f"exec 3<>/dev/tcp/127.0.0.1/{MQTT_PORTS['mqtt']}"
