@@ -22,7 +22,7 @@ from ..k8s.lookups import has_node_autoscaler, try_read_volume
 from ..k8s.objects import get_true_condition_types
 from ..operation import helper_pods, pod_specs
 from ..operation.run_context import RunContext
-from ..wait import describe_wait
+from ..wait import Waiter, describe_wait
 from . import fit
 from .fit import Placeholder, Successor
 
@@ -99,7 +99,7 @@ class FitCheck:
         ctx = self._ctx
         pod, started_at, cause = self._create_pod(placeholder), time.monotonic(), ""
         selector = f"metadata.name={pod['metadata']['name']}"
-        for _attempt in run.waiter.poll(POLL_SECONDS):
+        for _attempt in Waiter(NODE_SCALE_UP_TIMEOUT_SECONDS, run.raise_if_run_must_stop).poll(POLL_SECONDS):
             describe_wait(f"No node has capacity for the new pod {placeholder.pod_names[0]} yet. {cause}")
             for pod in ctx.kube.list_objects("Pod", ctx.namespace, field_selector=selector).items:
                 view = add_autoscaler_status(ctx.kube, ctx.namespace, views.parse_pod(pod, CONTAINER))
@@ -107,8 +107,7 @@ class FitCheck:
                 return ""
             # The problem code is empty before the scheduler's first attempt, and while a node is being added.
             cause, is_rejected = view.message, bool(view.problem_code)
-            limit_seconds = wait_seconds if is_rejected else NODE_SCALE_UP_TIMEOUT_SECONDS
-            if time.monotonic() - started_at > limit_seconds:
+            if is_rejected and time.monotonic() - started_at > wait_seconds:
                 break
         ctx.kube.delete({**pod, "kind": "Pod"})
         return cause or "The scheduler has not placed a placeholder pod"

@@ -43,7 +43,7 @@ def move_offset_past_the_end(members):
 
 
 def assert_session_gets_only_a_new_message(broker, payload):
-    with broker.connect(SESSION, resume=True) as client:
+    with broker.connect(SESSION, resume=True, keep_session=True) as client:
         client.publish_until_accepted(TOPIC, payload)
         wait_for_payloads(client, [(TOPIC, payload)])
         assert "old" not in [each.payload for each in client.received]

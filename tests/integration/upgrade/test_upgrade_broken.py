@@ -113,6 +113,9 @@ def call_ignoring_failure(function: t.Callable[..., None], *arguments: t.Any) ->
 def test_each_broken_upgrade_stops_at_the_first_member_and_rolls_back(cluster: Cluster) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
+    # This quota rejects the placeholder pod, which would show in advance that the new pod does not fit.
+    quota = ("helpers", "--scopes=Terminating", "--hard=requests.memory=1Gi")
+    kubectl("create", "quota", *quota, "-n", cluster.namespace)
     for name, case in BROKEN_UPGRADES.items():
         try:
             check_upgrade_stops_and_rolls_back(cluster, case)
