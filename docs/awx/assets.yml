@@ -579,6 +579,11 @@ job_templates:
           - *broker_size
           - {<<: *adopt, question_description: Take over and restart a broker that this collection did not create. The default is false.}
           - *unknown_version
+          - &node_off
+            <<: *text
+            variable: pc_node_off
+            question_name: Powered-off node (pc_node_off)
+            question_description: The name of the server's dead node. Enter it only if you are sure that the node is powered off.
     natural_key: *broker
   - <<: *template
     name: placement-center hibernate
@@ -965,10 +970,7 @@ job_templates:
           - *name
           - *profile
           - {<<: *number, variable: pc_ordinal, question_name: Member (pc_ordinal), question_description: The member's ordinal., required: true, max: 8}
-          - <<: *text
-            variable: pc_node_off
-            question_name: Powered-off node (pc_node_off)
-            question_description: The name of the member's node. Enter it only if you are sure that the node is powered off.
+          - *node_off
           - <<: *text
             variable: pc_discard
             question_name: Pod whose volume to discard (pc_discard)

@@ -235,8 +235,8 @@ def test_only_the_listed_hints_offer_a_command_that_deletes_or_reverts() -> None
 def test_only_the_listed_other_messages_name_a_command_that_deletes_or_reverts():
     paths = [each.path.partition("/")[2] for each in ALL_TEXTS if has_risky_command(each.text)]
     assert [path for path in paths if path != "reasons.py"] == [
-        "deploy/startup/bootstrap_run.py",  # the first start never finished
         "definition/leftover_volumes.py",  # start without the earlier volumes
+        "deploy/startup/bootstrap_run.py",  # the first start never finished
         "destroy/destroy.py",  # a warning, which offers no command
         "restore/backup_source.py",  # no member has stopped yet
         "server/versions.py",  # a downgrade

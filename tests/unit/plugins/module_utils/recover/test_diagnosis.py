@@ -54,9 +54,15 @@ def build_terminating_pvcs(ordinal):
 
 BLOCKED_PVC = f"PersistentVolumeClaim data-pc-1 finalizers={names.REPLACING_FINALIZER}"
 CASES: dict[str, tuple[StepState, list[int], list[int], list[int], str]] = {
-    "a volume is gone": (build_down_state(gone=["data-pc-1", "pv-1"]), [], [1], [], f"Create {BLOCKED_PVC}"),
+    "a volume is gone": (
+        build_down_state(missing_objects=["data-pc-1", "pv-1"]),
+        [],
+        [1],
+        [],
+        f"Create {BLOCKED_PVC}",
+    ),
     "only the PVC is gone": (
-        build_down_state(gone=["data-pc-1"]),
+        build_down_state(missing_objects=["data-pc-1"]),
         [],
         [],
         [1],
@@ -71,7 +77,7 @@ CASES: dict[str, tuple[StepState, list[int], list[int], list[int], str]] = {
     ),
     "the lost member is blocked before another can start": (
         build_down_state(
-            gone=["data-pc-1", "pv-1"],
+            missing_objects=["data-pc-1", "pv-1"],
             more=[build_owned_object(PVC_KIND, "data-pc-2", spec={"volumeName": "pv-2"})],
         ),
         [],
@@ -170,7 +176,7 @@ def test_recovery_stops_when_the_requested_replica_count_differs_from_the_cluste
 
 
 def test_recovery_plan_that_only_rebinds_volumes_also_reports_the_loss_that_follows() -> None:
-    state = build_down_state(gone=["data-pc-3"])
+    state = build_down_state(missing_objects=["data-pc-3"])
     binding, loss = diagnosis.format_plan_lines(state, diagnosis.assess_volume_loss(state, ORDINALS, [1, 2]))
     assert mentions(binding, "pc-3", "pv-3") and mentions(loss, [3])
 

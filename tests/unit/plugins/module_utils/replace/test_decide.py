@@ -837,7 +837,7 @@ def test_discard_option_that_names_another_pod_is_rejected_before_any_api_reques
     params = {name: option.get("default") for name, option in pc_replace_member.SPEC.items()}
     ctx = ModuleContext({**params, "namespace": "n", "name": "pc", "ordinal": 1, "discard": "pc-0"}, False)
     with pytest.raises(BadInput, check=lambda error: mentions(error, "discard", "pc-0", "pc-1")) as refused:
-        run_replacement(ctx)
+        run_replacement(ctx, pc_replace_member.run_after_moving_leaders_if_needed)
     assert refused.value.reason == "not_confirmed"
 
 

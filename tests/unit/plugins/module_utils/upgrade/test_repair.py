@@ -91,7 +91,9 @@ CASES = {
     ),
     "the new template does not help": (
         build_staged_state(
-            set_new_revision(build_crashed_member(2)), set_new_revision(build_crashed_member(3)), waited=99
+            set_new_revision(build_crashed_member(2)),
+            set_new_revision(build_crashed_member(3)),
+            stalled_seconds=99,
         ),
         False,
         "Hold pod_crashing",
