@@ -20,6 +20,8 @@ use crate::users;
 
 const RETAINED_PREFIX: &str = "retained/";
 const ACKNOWLEDGEMENT_TIMEOUT: Duration = Duration::from_secs(5);
+/// RobustMQ acknowledges a subscription this long after it has sent a retained message.
+const RETAINED_SUBACK_DELAY: Duration = Duration::from_secs(20);
 
 /// The handle through which other tasks use a connection.
 pub struct Client {
@@ -135,11 +137,16 @@ async fn respond(broker: &Arc<Broker>, client: &Arc<Client>, request: Packet) ->
                     Err(_) => SubscribeReasonCode::UnspecifiedError,
                 });
             }
+            let response = v5::Suback::new(request.pid, codes).into();
             if has_retained {
-                // RobustMQ also acknowledges such a subscription long after it has sent the message.
-                tokio::time::sleep(std::time::Duration::from_secs(20)).await;
+                let outbox = client.outbox.clone();
+                tokio::spawn(async move {
+                    tokio::time::sleep(RETAINED_SUBACK_DELAY).await;
+                    let _ = outbox.send(response);
+                });
+                return Ok(());
             }
-            v5::Suback::new(request.pid, codes).into()
+            response
         }
         Packet::Unsubscribe(request) => {
             for filter in &request.topics {

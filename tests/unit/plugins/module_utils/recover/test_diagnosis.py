@@ -69,7 +69,7 @@ CASES: dict[str, tuple[StepState, list[int], list[int], list[int], str]] = {
         "Patch pv-1 name=data-pc-1 uid=None",
     ),
     "one PVC was recreated": (
-        build_down_state(more=build_recreated_pvcs(1)),
+        build_down_state(extra_objects=build_recreated_pvcs(1)),
         [],
         [1],
         [],
@@ -78,7 +78,7 @@ CASES: dict[str, tuple[StepState, list[int], list[int], list[int], str]] = {
     "the lost member is blocked before another can start": (
         build_down_state(
             missing_objects=["data-pc-1", "pv-1"],
-            more=[build_owned_object(PVC_KIND, "data-pc-2", spec={"volumeName": "pv-2"})],
+            extra_objects=[build_owned_object(PVC_KIND, "data-pc-2", spec={"volumeName": "pv-2"})],
         ),
         [],
         [1],
@@ -86,21 +86,21 @@ CASES: dict[str, tuple[StepState, list[int], list[int], list[int], str]] = {
         f"Create {BLOCKED_PVC}",
     ),
     "a lost member's PVC would vanish with its pod": (
-        build_down_state(more=build_terminating_pvcs(1)),
+        build_down_state(extra_objects=build_terminating_pvcs(1)),
         [1],
         [1],
         [],
         "Patch StatefulSet replicas=0",
     ),
     "a deleted PVC without a quorum": (
-        build_down_state(more=build_terminating_pvcs(1)),
+        build_down_state(extra_objects=build_terminating_pvcs(1)),
         [],
         [],
         [1],
         "Patch StatefulSet replicas=0",
     ),
     "two PVCs were recreated": (
-        build_down_state(more=build_recreated_pvcs(1, 2)),
+        build_down_state(extra_objects=build_recreated_pvcs(1, 2)),
         [],
         [],
         [1, 2],

@@ -109,7 +109,7 @@ CASES = {
         "Delete pc-2",
     ),
     "a volume is not the recorded one": (
-        build_staged_state(build_crashed_member(2), build_crashed_member(3), noted=OTHER_VOLUME),
+        build_staged_state(build_crashed_member(2), build_crashed_member(3), sts_annotations=OTHER_VOLUME),
         False,
         "Wait claim_unknown",
     ),
@@ -120,7 +120,9 @@ CASES = {
     ),
     "updates are paused": (
         build_staged_state(
-            build_crashed_member(2), build_crashed_member(3), noted={names.PAUSED_ANNOTATION: "true"}
+            build_crashed_member(2),
+            build_crashed_member(3),
+            sts_annotations={names.PAUSED_ANNOTATION: "true"},
         ),
         True,
         "Wait paused",
