@@ -31,7 +31,7 @@ def current():
 
 
 @pytest.mark.parametrize("release", VERSION_BY_COMMIT)
-def test_every_release_has_a_complete_snapshot(release, current):
+def test_every_release_has_a_recorded_public_interface_with_no_missing_or_empty_section(release, current):
     added_later = {"alerts", "metrics"} if VERSION_BY_COMMIT[release] == "0.1.0" else set()
     assert SNAPSHOTS[release].keys() == current.keys() - added_later
     assert all(SNAPSHOTS[release].values())
@@ -39,7 +39,7 @@ def test_every_release_has_a_complete_snapshot(release, current):
 
 
 @pytest.mark.parametrize("release, section", NAME_SECTIONS)
-def test_no_name_is_removed(release, section, current):
+def test_every_public_name_of_an_earlier_release_still_exists_in_the_collection(release, section, current):
     removed = sorted(SNAPSHOTS[release][section].keys() - current[section].keys() - NO_LONGER_NEEDED)
     assert not removed, f"{section} of release {release} no longer exist: {removed}"
 
@@ -52,7 +52,9 @@ def accepts_earlier_values(earlier, now):
 
 @each_release
 @pytest.mark.parametrize("section", OPTION_SECTIONS)
-def test_an_option_accepts_every_value_that_it_accepted_before(release, section, current):
+def test_plugin_and_role_options_still_accept_every_value_that_an_earlier_release_accepted(
+    release, section, current
+):
     narrowed = {
         name: (earlier, current[section][name])
         for name, earlier in SNAPSHOTS[release][section].items()
@@ -63,7 +65,7 @@ def test_an_option_accepts_every_value_that_it_accepted_before(release, section,
 
 @each_release
 @pytest.mark.parametrize("section", OPTION_SECTIONS)
-def test_no_new_option_is_required(release, section, current):
+def test_plugins_and_roles_of_an_earlier_release_have_gained_no_required_option(release, section, current):
     """An option of a new plugin or role, or a suboption of a new option, may be required."""
     earlier = SNAPSHOTS[release]
     existing = {*earlier["plugins"], *earlier["roles"], *earlier[section]}
@@ -108,7 +110,9 @@ def list_explained_rights():
 
 
 @each_release
-def test_every_new_right_is_explained(release, current):
+def test_every_rbac_permission_added_since_an_earlier_release_is_explained_in_new_rights_yml(
+    release, current
+):
     unexplained = sorted(list_new_rights(release, current) - list_explained_rights())
     assert not unexplained, (
         f"An account with the Roles of release {release} does not have these rights: {unexplained}."
@@ -116,6 +120,6 @@ def test_every_new_right_is_explained(release, current):
     )
 
 
-def test_every_explained_right_is_new(current):
+def test_new_rights_yml_lists_only_rbac_permissions_that_an_earlier_release_did_not_grant(current):
     new = {right for release in SNAPSHOTS for right in list_new_rights(release, current)}
     assert sorted(list_explained_rights() - new) == []

@@ -59,7 +59,9 @@ def assert_verified(backup, keys):
 
 @pytest.mark.parametrize("source", ["file", "Secret"])
 @pytest.mark.parametrize("release, name", CASES)
-def test_the_manifest_and_the_restore_test_verify(release, name, source, tmp_path):
+def test_backup_and_restore_test_signatures_of_an_earlier_release_verify_with_the_original_key(
+    release, name, source, tmp_path
+):
     store, path = build_store(key=read_content(release, name)), None
     if source == "file":
         (tmp_path / "key").write_bytes(read_content(release, name))
@@ -74,7 +76,7 @@ def test_the_manifest_and_the_restore_test_verify(release, name, source, tmp_pat
 
 
 @pytest.mark.parametrize("name", FILES[SECOND])
-def test_an_unfinished_journal_verifies(name):
+def test_unfinished_restore_journal_signed_by_an_earlier_release_passes_the_signature_check(name):
     config_map = find_config_maps(SECOND, "restore", "journal.json")[0]
     config_map["data"]["journal.hmac"] = FILES[SECOND][name]["journal.hmac"]
     keys = build_store(key=read_content(SECOND, name)).read_verification_keys(None)
@@ -85,12 +87,12 @@ def test_an_unfinished_journal_verifies(name):
 
 
 @pytest.mark.parametrize("name", sorted(FILES[FIRST].keys() - WITHOUT_WARNING - WITHOUT_USABLE_KEY))
-def test_only_the_key_itself_signs_a_new_backup(name):
+def test_new_backups_are_signed_with_the_bare_key_without_the_key_files_comments_or_encoding(name):
     assert build_store(key=read_content(FIRST, name)).read_signing_keys(None)[0] == KEY
 
 
 @pytest.mark.parametrize("name", sorted(WITHOUT_USABLE_KEY))
-def test_content_without_a_usable_key_signs_no_new_backup(name, tmp_path):
+def test_secret_or_file_without_a_usable_backup_signing_key_is_rejected(name, tmp_path):
     content, path = read_content(FIRST, name), tmp_path / "key"
     with pytest.raises(Refused, check=lambda error: error.reason == "signing_key_invalid"):
         build_store(key=content).read_signing_keys(None)
@@ -104,7 +106,7 @@ def test_content_without_a_usable_key_signs_no_new_backup(name, tmp_path):
 
 
 @pytest.mark.parametrize("release, name", CASES)
-def test_the_old_key_verifies_from_another_entry_of_the_secret(release, name):
+def test_old_backup_verifies_after_its_signing_key_moves_to_another_entry_of_the_secret(release, name):
     keys = build_store(key=NEW_KEY.encode(), old=read_content(release, name)).read_signing_keys(None)
     assert keys[0] == NEW_KEY.encode()
     assert_verified(load_backup(release, name), keys)
@@ -113,7 +115,7 @@ def test_the_old_key_verifies_from_another_entry_of_the_secret(release, name):
 @pytest.mark.parametrize(
     "release, name", [case for case in CASES if case[1] not in {"binary", *WITHOUT_USABLE_KEY}]
 )
-def test_the_old_key_verifies_after_a_new_first_line_was_added_and_the_file_saved_as_utf8(release, name):
+def test_old_backup_verifies_after_its_key_file_gets_a_new_first_key_and_is_saved_as_utf8(release, name):
     encoding = {"UTF-16": "utf-16", "a Windows umlaut in a comment": "cp1252"}.get(name, "utf-8-sig")
     text = read_content(release, name).decode(encoding).replace("\r\n", "\n")
     keys = build_store(key=f"{NEW_KEY}\n{text}".encode()).read_signing_keys(None)
@@ -121,12 +123,12 @@ def test_the_old_key_verifies_after_a_new_first_line_was_added_and_the_file_save
 
 
 @pytest.mark.parametrize("release, name", CASES)
-def test_another_key_does_not_verify(release, name):
+def test_backup_of_an_earlier_release_reports_signature_bad_when_checked_with_the_wrong_key(release, name):
     keys = build_store(key=f"# another comment of some length\n{NEW_KEY}\n".encode()).read_signing_keys(None)
     assert catalog.find_problem_code(load_backup(release, name), keys) == "signature_bad"
 
 
-def test_a_restore_test_that_a_comment_signed_is_reported_although_the_manifest_has_a_good_key():
+def test_warning_names_a_restore_test_signed_with_a_key_file_comment_even_if_the_backup_key_is_good():
     files = {**FILES[SECOND]["plain"], "proof.json": FILES[SECOND]["a comment"]["proof.json"]}
     data = find_config_maps(SECOND, "backup", "manifest.json")[-1]["data"]
     backup = manifests.parse_stored_backup({**data, **files}, "", "cluster")

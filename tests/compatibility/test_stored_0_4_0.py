@@ -38,7 +38,7 @@ def read_settings():
 
 
 @pytest.mark.parametrize("step, has_probes", [("deploy", False), ("raft_probes", True)])
-def test_members_keep_their_scripts_if_the_variables_are_unset(step, has_probes):
+def test_member_pod_scripts_of_release_0_4_0_stay_unchanged_if_no_script_variable_is_set(step, has_probes):
     stored = load(RELEASE, step, "StatefulSet", NAME)[-1]["spec"]["template"]["spec"]
     rendered, profile = copy.deepcopy(stored), PROFILES["v0_4"]
     server = rendered["containers"][0]
@@ -55,14 +55,14 @@ def test_members_keep_their_scripts_if_the_variables_are_unset(step, has_probes)
     assert rendered == stored
 
 
-def test_the_brokers_scripts_are_recognized():
+def test_volume_guard_and_probe_scripts_are_found_in_a_broker_statefulset_of_release_0_4_0():
     broker = managed_broker.Broker(load(RELEASE, "broker", "StatefulSet", "broker")[-1], None)
     assert broker.has_run and list(pod_scripts.get_scripts(broker.container)) == [pod_scripts.VOLUME_GUARD]
     assert pod_scripts.find_probe(broker.container, pod_scripts.LOAD_SUBSCRIPTIONS) == "startupProbe"
     assert pod_scripts.find_probe(broker.container, pod_scripts.BROKER_ALIVE) == "livenessProbe"
 
 
-def test_the_broker_has_its_listeners_and_settings():
+def test_ports_service_type_and_memory_limit_are_read_from_a_broker_of_release_0_4_0():
     settings = read_settings()
     listeners = exposure.find_exposed_listeners(settings)
     assert {each.name: port["port"] for each, port in listeners.items()} == {
@@ -75,14 +75,14 @@ def test_the_broker_has_its_listeners_and_settings():
     assert settings.resources["limits"] == {"memory": "1Gi"}
 
 
-def test_the_size_of_a_grown_volume_replaces_the_size_in_the_statefulset():
+def test_volume_size_read_from_a_broker_statefulset_of_0_4_0_is_the_new_size_after_an_expansion():
     statefulsets = [
         load(RELEASE, step, "StatefulSet", "broker")[-1] for step in ("broker", "broker_settings")
     ]
     assert list(map(growth_rules.get_known_size, statefulsets)) == ["1Gi", "1500Mi"]
 
 
-def test_a_backup_has_every_volume_and_the_brokers_service():
+def test_backup_manifest_of_release_0_4_0_loads_with_every_volume_and_the_broker_service_settings():
     manifest, _row = load_manifest(RELEASE, "backup")
     sources = [
         manifests.find_volume_for_member(manifest, each)["source"]["ordinal"] for each in (1, 2, 3, 101)
@@ -94,7 +94,9 @@ def test_a_backup_has_every_volume_and_the_brokers_service():
 @pytest.mark.parametrize(
     "step, state, is_unfinished", [("canary", "canary", True), ("rollback", "done", False)]
 )
-def test_the_state_of_an_upgrade(step, state, is_unfinished):
+def test_upgrade_state_stored_by_0_4_0_reads_as_unfinished_at_the_canary_and_done_after_rollback(
+    step, state, is_unfinished
+):
     statefulset = load(RELEASE, step, "StatefulSet", NAME)[-1]
     annotations = annotations_of(statefulset)
     assert annotations[names.STATE_ANNOTATION] == state
@@ -104,7 +106,7 @@ def test_the_state_of_an_upgrade(step, state, is_unfinished):
     assert (receipt.state, [each.ordinal for each in receipt.steps]) == (state, [3])
 
 
-def test_every_journal_has_a_valid_signature_and_the_last_has_the_brokers_volume():
+def test_restore_journals_of_release_0_4_0_have_valid_signatures_and_the_last_lists_all_4_volumes():
     config_maps = load(RELEASE, "restore", "ConfigMap", "-restore")
     signer = journal.JournalSigner(config_maps[0]["metadata"]["namespace"], NAME, read_keys(FIFTH))
     *unfinished, finished = map(signer.read_and_verify_journal, config_maps)
@@ -114,7 +116,7 @@ def test_every_journal_has_a_valid_signature_and_the_last_has_the_brokers_volume
     assert (receipt.kind, receipt.state) == ("restore", "done")
 
 
-def test_a_replacement_remembers_that_the_loss_of_messages_was_accepted():
+def test_unfinished_member_replacement_stored_by_0_4_0_loads_with_the_consent_to_discard_messages():
     versions = map(annotations_of, load(RELEASE, "replace", "StatefulSet", NAME))
     *unfinished, finished = map(names.parse_replacement_annotation, versions)
     assert {(each.ordinal, each.discard_messages) for each in unfinished} == {(3, True)}

@@ -35,7 +35,7 @@ def read_broker_settings():
     return load_broker_settings(WITH_BROKER, "broker")
 
 
-def test_the_broker_is_recognized_with_its_settings():
+def test_broker_deployed_by_release_0_3_0_is_recognized_as_managed_and_its_settings_are_read():
     assert broker_names.is_managed(load(WITH_BROKER, "broker", "StatefulSet")[-1], NAME)
     settings = read_broker_settings()
     assert (settings.tls_secret, settings.service_type) == ("broker-tls", "ClusterIP")
@@ -51,7 +51,9 @@ def test_the_broker_is_recognized_with_its_settings():
         ("many_files", 4, "snapshot"),
     ],
 )
-def test_a_backup_has_every_volume_and_the_brokers_settings(step, schema, method):
+def test_backup_manifest_of_release_0_3_0_loads_with_every_volume_and_the_broker_settings(
+    step, schema, method
+):
     manifest, row = load_manifest(WITH_BROKER, step)
     assert (manifest["schema"], row["method"], bool(row["proven"])) == (schema, method, step == "drill")
     assert [
@@ -60,7 +62,7 @@ def test_a_backup_has_every_volume_and_the_brokers_settings(step, schema, method
     assert manifests.read_broker_settings(manifest) == read_broker_settings()._replace(service={})
 
 
-def test_a_new_manifest_adds_the_service_outside_the_settings_that_the_release_validates():
+def test_new_backup_manifest_stores_the_broker_service_without_changing_the_broker_key_of_0_3_0():
     (old, _row), settings = load_manifest(WITH_BROKER, "backup"), read_broker_settings()
     new = old | manifests.build_broker_keys(settings)
     assert new["broker"] == old["broker"] and manifests.read_broker_settings(new) == settings
@@ -68,14 +70,16 @@ def test_a_new_manifest_adds_the_service_outside_the_settings_that_the_release_v
 
 
 @pytest.mark.parametrize("release, members", [(FOURTH, 1), (WITH_BROKER, 3)])
-def test_a_manifest_of_schema_4_accounts_for_the_files_that_it_does_not_list(release, members):
+def test_backup_manifest_of_schema_4_covers_unlisted_files_with_a_file_count_and_a_combined_hash(
+    release, members
+):
     manifest, _row = load_manifest(release, "many_files")
     assert (manifest["schema"], len(manifests.list_member_volumes(manifest))) == (4, members)
     assert manifests.count_files(manifest) > 3000 * members
     assert "combined hash" in manifests.list_file_differences(manifest, [])[-1]
 
 
-def test_every_journal_has_a_valid_signature_and_the_last_has_the_brokers_volume():
+def test_restore_journals_of_release_0_3_0_have_valid_signatures_and_the_last_lists_all_4_volumes():
     config_maps = load(WITH_BROKER, "restore", "ConfigMap", "-restore")
     signer = journal.JournalSigner(config_maps[0]["metadata"]["namespace"], NAME, read_keys(FOURTH))
     *unfinished, finished = map(signer.read_and_verify_journal, config_maps)
@@ -83,7 +87,7 @@ def test_every_journal_has_a_valid_signature_and_the_last_has_the_brokers_volume
     assert (finished.ended, len(finished.new), len(finished.old)) == (journal.DONE, 4, 4)
 
 
-def test_a_hibernated_cluster_has_yet_to_start_its_broker():
+def test_broker_stored_by_release_0_3_0_is_due_for_a_restart_after_hibernate_but_not_after_wake():
     asleep = state_annotations.read_record_from_annotation(
         state_annotations.HibernationRecord,
         annotations_of(load(WITH_BROKER, "hibernate", "StatefulSet", NAME)[0]),
@@ -95,13 +99,13 @@ def test_a_hibernated_cluster_has_yet_to_start_its_broker():
 
 
 @pytest.mark.parametrize("step", ["rollback", "restore", "hibernate", "wake"])
-def test_a_receipt_loads(step):
+def test_operation_receipts_written_by_release_0_3_0_load_with_their_kind_and_state(step):
     receipt = load_newest_receipt(WITH_BROKER, step)
     assert (receipt.kind, receipt.state) == (step, "done")
 
 
 @pytest.mark.parametrize("step, has_hold", [("deploy", False), ("log_hold", True)])
-def test_members_keep_their_command_if_the_log_hold_is_unset(step, has_hold):
+def test_member_command_of_release_0_3_0_stays_unchanged_if_pc_log_hold_is_unset(step, has_hold):
     stored = load(WITH_BROKER, step, "StatefulSet")[-1]["spec"]["template"]["spec"]
     rendered = copy.deepcopy(stored)
     pod_scripts.set_scripts(rendered["containers"][0], {})

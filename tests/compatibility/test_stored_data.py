@@ -65,7 +65,7 @@ def load_backup(release, step="backup"):
 
 
 @schema_1_releases
-def test_a_backup_counts_with_the_key_file_of_two_lines_that_signed_it(release):
+def test_backup_of_release_0_1_0_is_listed_as_valid_and_complete_with_its_two_line_key_file(release):
     row = catalog.build_backup_row(load_backup(release), read_keys(release), now=0)
     expected = {"id": BACKUP_IDS[release], "reason": "", "counts": True, "complete": True, "proven": ""}
     expected |= {"level": 2, "grade": "B", "method": "snapshot", "bytes": 148204, "fence": {"metadata_0": 8}}
@@ -73,14 +73,14 @@ def test_a_backup_counts_with_the_key_file_of_two_lines_that_signed_it(release):
 
 
 @each_release
-def test_a_backup_counts_after_a_new_key_became_the_first_line(release):
+def test_backup_of_an_earlier_release_stays_valid_after_a_new_key_is_prepended_to_its_key_file(release):
     keys = read_keys(release, NEW_KEY + b"\n")
     assert catalog.find_problem_code(load_backup(release), keys) == ""
     assert catalog.find_problem_code(load_backup(release), (NEW_KEY,)) == "signature_bad"
 
 
 @schema_1_releases
-def test_a_manifest_has_what_a_restore_needs(release):
+def test_backup_manifest_of_release_0_1_0_loads_with_its_snapshot_volumes_files_and_image(release):
     stored = load_backup(release).manifest
     assert manifests.is_well_formed(stored)
     method, location = manifests.read_storage_location(stored)
@@ -96,7 +96,7 @@ def test_a_manifest_has_what_a_restore_needs(release):
 
 
 @each_release
-def test_the_manifest_on_a_volume_snapshot_content_equals_the_one_in_the_config_map(release):
+def test_old_backup_manifest_loads_identically_from_its_volume_snapshot_content_and_its_config_map(release):
     (content,) = load(release, "backup", "VolumeSnapshotContent")
     texts = manifests.decompress_annotation(annotations_of(content)[manifests.MANIFEST_ANNOTATION])
     stored = manifests.parse_stored_backup(
@@ -110,7 +110,9 @@ def test_the_manifest_on_a_volume_snapshot_content_equals_the_one_in_the_config_
     "release, backup_id, snapshot",
     [(FIRST, "20261226-014731-f1ff", "700438530dcf"), (SECOND, "20261226-014946-e052", "9aa4408b7b38")],
 )
-def test_a_restic_backup(release, backup_id, snapshot):
+def test_restic_backup_of_release_0_1_0_verifies_and_loads_with_its_repository_and_snapshot_id(
+    release, backup_id, snapshot
+):
     stored = manifests.parse_stored_backup(
         load(release, "restic", "ConfigMap")[-1]["data"], backup_id, "cluster"
     )
@@ -123,7 +125,7 @@ def test_a_restic_backup(release, backup_id, snapshot):
 
 
 @pytest.mark.parametrize("release, time", [(FIRST, "2026-12-26T01:19:39Z"), (SECOND, "2026-12-26T01:26:16Z")])
-def test_a_restore_test_still_counts(release, time):
+def test_backup_that_passed_a_restore_test_in_release_0_1_0_is_still_listed_as_tested(release, time):
     row = catalog.build_backup_row(load_backup(release, "drill"), read_keys(release), now=0)
     assert (row["proven"], row["level"]) == (time, 3)
 
@@ -136,7 +138,9 @@ def test_a_restore_test_still_counts(release, time):
     "step, state, is_unfinished",
     [("canary", "canary", True), ("rollback", "done", False), ("pause", "paused", False)],
 )
-def test_the_state_of_an_upgrade(release, step, state, is_unfinished):
+def test_canary_paused_and_done_upgrade_states_of_earlier_releases_are_read_from_the_statefulset(
+    release, step, state, is_unfinished
+):
     statefulset = load(release, step, "StatefulSet")[-1]
     profile = names.choose_profile(statefulset, names.AUTO_PROFILE)
     view = views.parse_statefulset(statefulset, profile)
@@ -151,14 +155,14 @@ def test_the_state_of_an_upgrade(release, step, state, is_unfinished):
 
 
 @each_release
-def test_an_interrupted_rollback_names_its_target(release):
+def test_interrupted_rollback_of_an_earlier_release_reads_as_unfinished_with_its_target_revision(release):
     statefulset = load(release, "rollback", "StatefulSet")[0]
     assert history.has_unfinished_rollout(statefulset)
     assert annotations_of(statefulset)[names.ROLLBACK_ANNOTATION] == statefulset["status"]["currentRevision"]
 
 
 @each_release
-def test_upgrade_changes_the_probes_only_if_the_variable_changed(release):
+def test_upgrade_adds_a_startup_probe_to_a_cluster_of_an_earlier_release_only_if_pc_probes_changed(release):
     deployed = load(release, "pause", "StatefulSet")[-1]["spec"]["template"]
     cluster = ClusterSpec(f"stored-{release}", NAME, 3, "cluster.local", PROFILES["contract"])
     probes = {"preset": "basic", "readiness": {"initialDelaySeconds": 1, "periodSeconds": 1}}
@@ -176,7 +180,7 @@ def test_upgrade_changes_the_probes_only_if_the_variable_changed(release):
     assert container_with({**probes, "startup": {"periodSeconds": 2}})["startupProbe"]["periodSeconds"] == 2
 
 
-def test_a_pod_disruption_budget_that_blocks_evictions_has_its_earlier_limit():
+def test_original_max_unavailable_is_read_from_a_pod_disruption_budget_that_0_1_0_left_blocking():
     (blocking,) = load(SECOND, "canary", "PodDisruptionBudget")
     assert views.is_blocking_evictions(blocking)
     assert disruption_budget._parse_saved_pdb_limit(
@@ -191,7 +195,9 @@ def test_a_pod_disruption_budget_that_blocks_evictions_has_its_earlier_limit():
     "release, operation_id, away_ms, gap_ms, acknowledged",
     [(FIRST, "update-1573f0", 5206, 427, 58), (SECOND, "update-dc7cb3", 6136, 408, 42)],
 )
-def test_the_receipt_of_an_upgrade(release, operation_id, away_ms, gap_ms, acknowledged):
+def test_upgrade_receipt_of_release_0_1_0_loads_with_its_versions_downtime_and_write_counts(
+    release, operation_id, away_ms, gap_ms, acknowledged
+):
     receipt = load_newest_receipt(release, "canary")
     assert (receipt.id, receipt.state, receipt.member_ordinals) == (operation_id, "canary", (0, 1, 2))
     assert (receipt.write_probe_stats["acknowledged"], receipt.write_probe_stats["lost"]) == (acknowledged, 0)
@@ -206,7 +212,7 @@ def test_the_receipt_of_an_upgrade(release, operation_id, away_ms, gap_ms, ackno
 
 
 @each_release
-def test_the_receipt_of_a_rollback(release):
+def test_rollback_receipt_of_an_earlier_release_loads_with_the_versions_before_and_after(release):
     receipt = load_newest_receipt(release, "rollback")
     assert (receipt.kind, receipt.state) == ("rollback", "done")
     assert [(step.ordinal, step.version_before, step.version_after) for step in receipt.steps] == [
@@ -217,7 +223,7 @@ def test_the_receipt_of_a_rollback(release):
 # Volumes
 
 
-def test_the_statefulset_records_the_pvc_of_each_member():
+def test_pvc_uids_and_volume_names_are_read_from_the_statefulset_annotation_of_release_0_1_0():
     recorded = pvc_findings.parse_pvc_bindings_annotation(
         annotations_of(load(SECOND, "deploy", "StatefulSet")[-1])
     )
@@ -227,7 +233,7 @@ def test_the_statefulset_records_the_pvc_of_each_member():
 
 
 @pytest.mark.parametrize("step, image", [("deploy", OLD_IMAGE), ("canary", NEW_IMAGE)])
-def test_a_pvc_records_the_image_that_wrote_its_data(step, image):
+def test_image_that_wrote_the_data_is_read_from_the_pvc_annotation_of_release_0_1_0(step, image):
     (pvc,) = load(SECOND, step, "PersistentVolumeClaim", "-2")
     assert data_annotations.read_data_annotation(pvc) == (image, 3)
     assert names.has_guard_finalizer(pvc)
@@ -237,7 +243,9 @@ def test_a_pvc_records_the_image_that_wrote_its_data(step, image):
     "release, uid",
     [(FIRST, "865e731b-bb29-4f3c-a703-1c9a9dff8400"), (SECOND, "53a3384d-8907-410c-a143-70a54fd171ba")],
 )
-def test_the_statefulset_that_an_interrupted_expansion_has_to_create_again(release, uid):
+def test_statefulset_that_an_interrupted_expand_of_0_1_0_saved_in_a_config_map_loads_with_its_size(
+    release, uid
+):
     (config_map,) = load(release, "expand", "ConfigMap", "-recreate")
     deleted_uid, statefulset, field_managers = plan.parse_recreation_configmap(config_map)
     assert deleted_uid == uid
@@ -246,7 +254,7 @@ def test_the_statefulset_that_an_interrupted_expansion_has_to_create_again(relea
 
 
 @each_release
-def test_the_receipt_of_an_expansion(release):
+def test_expand_receipt_of_an_earlier_release_loads_with_the_pvc_sizes_before_and_after(release):
     receipt = load_newest_receipt(release, "expand")
     assert (receipt.kind, receipt.state) == ("expand", "done")
     assert sorted((pvc.name, pvc.size_before, pvc.size_after) for pvc in receipt.pvcs) == [
@@ -262,7 +270,9 @@ def load_journals(release):
 
 
 @pytest.mark.parametrize("release, newest_index", [(FIRST, 139), (SECOND, 123)])
-def test_every_state_of_a_restore_journal(release, newest_index):
+def test_restore_journal_of_release_0_1_0_loads_at_every_step_and_is_unfinished_until_the_last(
+    release, newest_index
+):
     config_maps = load_journals(release)
     journals = [journal.parse_journal(config_map) for config_map in config_maps]
     progress = [(len(each.new), each.stopped, each.opened, each.ended) for each in journals]
@@ -275,7 +285,7 @@ def test_every_state_of_a_restore_journal(release, newest_index):
 
 
 @each_release
-def test_the_volumes_that_a_restore_kept_are_those_in_its_journal(release):
+def test_volumes_retained_by_a_restore_of_an_earlier_release_match_its_journal_and_are_not_deletable(release):
     finished = journal.parse_journal(load_journals(release)[-1])
     volumes = load(release, "restore", "PersistentVolume")
     assert {old.volume for old in finished.old.values()} == {each["metadata"]["name"] for each in volumes}
@@ -288,7 +298,7 @@ def test_the_volumes_that_a_restore_kept_are_those_in_its_journal(release):
     )  # a copy may be deleted
 
 
-def test_the_signature_of_an_unfinished_journal_is_accepted():
+def test_unfinished_restore_journal_of_0_1_0_is_accepted_with_its_signing_key_and_no_other_key():
     unfinished = load_journals(SECOND)[0]
     assert (
         journal.JournalSigner(f"stored-{SECOND}", NAME, read_keys(SECOND))
@@ -301,7 +311,7 @@ def test_the_signature_of_an_unfinished_journal_is_accepted():
     assert error.value.reason == "journal_unproven"
 
 
-def test_an_unsigned_journal_needs_confirmation_only_while_it_is_unfinished():
+def test_unsigned_restore_journal_of_release_0_1_0_needs_user_confirmation_only_while_unfinished():
     unfinished, *_between, finished = load_journals(FIRST)
     identity = (f"stored-{FIRST}", NAME, read_keys(FIRST))
     assert journal.JournalSigner(*identity).read_and_verify_journal(finished).ended == journal.DONE
@@ -322,7 +332,7 @@ def test_an_unsigned_journal_needs_confirmation_only_while_it_is_unfinished():
         (SECOND, "pvc-7ab7aea5-735b-4591-afc5-4a312a26dbff"),
     ],
 )
-def test_every_phase_of_a_replacement(release, old_volume):
+def test_member_replacement_annotation_of_release_0_1_0_loads_in_every_phase(release, old_volume):
     versions = [annotations_of(statefulset) for statefulset in load(release, "replace", "StatefulSet")]
     loaded = [names.parse_replacement_annotation(annotations) for annotations in versions]
     assert [each.phase for each in loaded] == [
@@ -337,7 +347,7 @@ def test_every_phase_of_a_replacement(release, old_volume):
     assert [bool(names.read_unfinished_replacement(each)) for each in versions] == [True, True, True, False]
 
 
-def test_a_fenced_member():
+def test_fence_annotation_of_release_0_1_0_loads_and_is_reported_as_member_fenced():
     annotations = annotations_of(load(SECOND, "fence", "StatefulSet")[0])
     fenced = state_annotations.read_record_from_annotation(
         state_annotations.StoppedMemberRecord, annotations, names.FENCED_ANNOTATION
@@ -346,7 +356,7 @@ def test_a_fenced_member():
     assert [reason.code for reason in members.check_unfinished_operations(annotations)] == ["member_fenced"]
 
 
-def test_every_phase_of_scaling_to_five_members():
+def test_scaling_annotation_of_release_0_1_0_loads_with_the_joining_member_in_every_phase():
     versions = [annotations_of(statefulset) for statefulset in load(SECOND, "scale", "StatefulSet")]
     *running, finished = [
         state_annotations.read_record_from_annotation(
@@ -364,7 +374,7 @@ def test_every_phase_of_scaling_to_five_members():
     assert finished is None
 
 
-def test_an_interrupted_restart_is_continued():
+def test_restart_that_release_0_1_0_left_unfinished_is_planned_as_a_resumed_restart():
     observations = [
         Observation(0, 0, 0, views.parse_statefulset(statefulset, PROFILES["contract"]), members=())
         for statefulset in load(SECOND, "restart", "StatefulSet")
@@ -373,7 +383,7 @@ def test_an_interrupted_restart_is_continued():
     assert [step.ordinal for step in load_newest_receipt(SECOND, "restart").steps] == [2, 1, 0]
 
 
-def test_a_hibernating_cluster():
+def test_hibernation_annotation_of_release_0_1_0_loads_and_the_cluster_is_reported_as_asleep():
     statefulset = load(SECOND, "hibernate", "StatefulSet")[0]
     asleep = state_annotations.read_record_from_annotation(
         state_annotations.HibernationRecord, annotations_of(statefulset), names.HIBERNATION_ANNOTATION
@@ -396,7 +406,9 @@ def test_a_hibernating_cluster():
         ("scale", "scale", NAME),
     ],
 )
-def test_the_receipt_of_an_operation_without_steps(step, kind, subject):
+def test_restore_replace_fence_hibernate_and_scale_receipts_of_0_1_0_load_with_their_target_name(
+    step, kind, subject
+):
     receipt = load_newest_receipt(SECOND, step)
     assert (receipt.kind, receipt.state, receipt.target_name) == (kind, "done", subject)
 
@@ -408,7 +420,9 @@ def test_the_receipt_of_an_operation_without_steps(step, kind, subject):
     "step, method", [("backup", "snapshot"), ("drill", "snapshot"), ("restic", "restic")]
 )
 @third_release
-def test_a_backup_of_0_2_0_counts_and_has_a_volume_for_each_member(release, ordinals, step, method):
+def test_backup_of_release_0_2_0_is_listed_as_valid_and_has_a_volume_for_each_member(
+    release, ordinals, step, method
+):
     config_map = load(release, step, "ConfigMap")[-1]
     backup_id = config_map["metadata"]["name"].removeprefix(f"{NAME}-b-")
     stored = manifests.parse_stored_backup(config_map["data"], backup_id, "cluster")
@@ -423,7 +437,7 @@ def test_a_backup_of_0_2_0_counts_and_has_a_volume_for_each_member(release, ordi
 
 
 @third_release
-def test_every_journal_of_0_2_0_has_a_valid_signature(release, ordinals):
+def test_restore_journal_of_release_0_2_0_has_a_valid_signature_at_every_step(release, ordinals):
     config_maps = load_journals(release)
     signer = journal.JournalSigner(config_maps[0]["metadata"]["namespace"], NAME, read_keys(release))
     *unfinished, finished = map(signer.read_and_verify_journal, config_maps)
@@ -436,7 +450,7 @@ def test_every_journal_of_0_2_0_has_a_valid_signature(release, ordinals):
 
 
 @third_release
-def test_the_receipts_of_0_2_0(release, ordinals):
+def test_operation_receipts_written_by_release_0_2_0_load_with_their_kind_and_state(release, ordinals):
     for step in (
         "rollback",
         "restore",
@@ -455,7 +469,7 @@ def test_the_receipts_of_0_2_0(release, ordinals):
 
 
 @third_release
-def test_the_unfinished_operations_of_0_2_0(release, ordinals):
+def test_annotations_of_operations_that_release_0_2_0_left_unfinished_are_still_readable(release, ordinals):
     def read_records(step, record_type, key):
         versions = map(annotations_of, load(release, step, "StatefulSet"))
         return [state_annotations.read_record_from_annotation(record_type, each, key) for each in versions]

@@ -35,7 +35,7 @@ def list_corrections(kind, owner, documentation, options):
             yield f"{owner}: {name} needs version_added {expected}"
 
 
-def test_plugins_and_their_options():
+def test_version_added_of_each_plugin_and_plugin_option_is_the_first_release_that_has_it():
     corrections: list[str] = []
     for plugin, (options, _keys) in read_plugins(ROOT):
         documentation = yaml.safe_load(read_constants(ROOT / f"plugins/{plugin}.py")["DOCUMENTATION"])
@@ -43,7 +43,7 @@ def test_plugins_and_their_options():
     assert not corrections, "\n".join(corrections)
 
 
-def test_roles_and_their_options():
+def test_version_added_of_each_role_and_role_option_is_the_first_release_that_has_it():
     corrections: list[str] = []
     for path in ROOT.glob("roles/*/meta/argument_specs.yml"):
         main = yaml.load(path.read_text(), yaml.CSafeLoader)["argument_specs"]["main"]

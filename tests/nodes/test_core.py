@@ -23,7 +23,7 @@ CLIENTS = [
 
 
 @pytest.mark.core
-def test_messages_pass_an_enforced_network_policy_and_survive_a_drain(cluster):
+def test_network_policy_admits_the_broker_but_no_unrelated_pod_and_a_drain_loses_no_message(cluster):
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
     deploy_cluster(
         cluster, pc_image="ghcr.io/robustmq/robustmq:v0.4.11", pc_clients=CLIENTS, **MOVABLE_STORAGE

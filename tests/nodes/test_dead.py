@@ -38,7 +38,7 @@ from .support import (
 )
 
 
-def test_replace_member_rejects_a_live_node_and_a_stopped_node_returns_without_repair(
+def test_replace_member_refuses_to_treat_a_node_as_powered_off_when_only_its_kubelet_is_down(
     cluster: Cluster,
 ) -> None:
     deploy_cluster(cluster, **LOCAL_STORAGE)

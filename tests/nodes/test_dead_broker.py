@@ -54,7 +54,9 @@ def read_broker_node(members):
     return members.get("pod", POD)["spec"]["nodeName"]
 
 
-def test_one_command_moves_the_broker_off_a_dead_node_that_also_had_a_member(members, operator, tmp_path):
+def test_broker_playbook_moves_the_broker_off_a_dead_node_shared_with_a_member_and_keeps_messages(
+    members, operator, tmp_path
+):
     account = operator("observe", "broker", "drain")
     broker = deploy_with_messages(members, **MOVABLE_STORAGE)
     node = read_broker_node(members)
@@ -86,7 +88,7 @@ def test_one_command_moves_the_broker_off_a_dead_node_that_also_had_a_member(mem
     assert_messages_kept(broker)
 
 
-def test_broker_stays_on_a_node_that_returns_during_the_repair_and_leaves_a_tainted_node_unaided(members):
+def test_broker_leaves_a_failed_node_only_if_the_node_gets_the_out_of_service_taint(members):
     kubectl("uncordon", SPARE_NODE)
     broker = deploy_with_messages(members, **MOVABLE_STORAGE)
     node = read_broker_node(members)
@@ -110,7 +112,9 @@ def test_broker_stays_on_a_node_that_returns_during_the_repair_and_leaves_a_tain
 
 
 @pytest.mark.parametrize("keeps_messages", [True, False], ids=["restore", "discard"])
-def test_broker_whose_disk_died_with_its_node_is_restored_or_starts_empty(members, keeps_messages):
+def test_broker_whose_disk_is_lost_with_its_node_works_again_after_a_restore_or_a_confirmed_discard(
+    members, keeps_messages
+):
     members.play_successfully("deploy", **LOCAL_STORAGE)
     kubectl("uncordon", SPARE_NODE)
     broker = deploy_with_messages(members, **LOCAL_STORAGE)

@@ -120,7 +120,9 @@ OPERATIONS: dict[str, Object] = {
 
 
 @pytest.mark.parametrize("playbook", OPERATIONS)
-def test_playbook_and_a_concurrent_kubectl_drain_both_succeed(cluster: Cluster, playbook: str) -> None:
+def test_kubectl_drain_during_a_running_playbook_succeeds_and_so_does_the_playbook(
+    cluster: Cluster, playbook: str
+) -> None:
     deploy_cluster(cluster, **MOVABLE_STORAGE)
     backup_runs.create_pvc(cluster, "repository", "1Gi", storageClassName="moving")
     backup_runs.apply_restic_secret(cluster, RESTIC_PASSWORD=backup_runs.PASSWORD)
@@ -145,7 +147,7 @@ def test_playbook_and_a_concurrent_kubectl_drain_both_succeed(cluster: Cluster, 
     assert node not in read_member_nodes(cluster).values()
 
 
-def test_broker_is_scheduled_apart_from_the_members_and_drain_moves_its_pod(nodes, cluster):
+def test_broker_is_scheduled_on_a_node_without_members_and_drain_moves_it_with_its_sessions(nodes, cluster):
     members = RealCluster.for_server(REFERENCE_SERVER, cluster.namespace)
     members.has_default_probes = True
     kubectl("uncordon", SPARE_NODE)

@@ -46,7 +46,7 @@ def assert_only_the_scraper_reaches_the_metrics(cluster: Cluster) -> None:
     wait_until(lambda: {pod: list_reachable(pod) for pod in expected}, expected.__eq__)
 
 
-def test_only_the_scraper_reaches_the_metrics_and_drains_fire_no_alert(
+def test_only_the_prometheus_scraper_reaches_the_metrics_port_and_node_drains_fire_no_alert(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     cluster.profile, image, _groups = GENERATIONS[-1]

@@ -38,7 +38,7 @@ def deploy_v0_4(cluster: Cluster, **variables: t.Any) -> dict[int, str]:
     return read_member_nodes(cluster)
 
 
-def test_drain_measures_a_move_once_and_moves_a_follower_and_the_leader_under_load(
+def test_drain_of_two_nodes_moves_a_follower_and_then_the_leader_without_lost_writes(
     cluster: Cluster,
 ) -> None:
     nodes = deploy_v0_4(cluster, **MOVABLE_STORAGE)
@@ -57,7 +57,7 @@ def test_drain_measures_a_move_once_and_moves_a_follower_and_the_leader_under_lo
     assert len(cluster.get("pvc")["items"]) == len(cluster.get("pods")["items"]) == 3
 
 
-def test_drain_with_the_released_roles_assumes_a_slow_move_and_a_killed_write_pause_expires(
+def test_drain_without_permission_to_time_a_volume_move_needs_a_write_pause_that_expires_after_a_kill(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     account = operator("observe", "upgrade", "drain")
@@ -105,7 +105,7 @@ def kill_restart_at_mount_pod(cluster):
     assert list_helper_pods(cluster, "mount")
 
 
-def test_restart_keeps_volumes_mounted_and_a_killed_restart_blocks_no_later_operation(cluster):
+def test_volume_mount_pod_left_by_a_killed_restart_is_removed_by_the_next_restart_or_restore(cluster):
     nodes = deploy_v0_4(cluster, **MOVABLE_STORAGE)
     backup_id = run_successfully(cluster, "backup").last_result("pc_backup")["id"]
     with expect_no_lost_writes(cluster):

@@ -55,7 +55,9 @@ def can_api_server_reach(cluster: Cluster, pod: str) -> bool:
     return bool(kubectl("get", "--raw", path, check=False))
 
 
-def test_each_port_admits_only_its_own_clients_and_a_restore_blocks_all_clients(cluster: Cluster) -> None:
+def test_network_policy_opens_each_member_port_only_to_its_clients_and_to_no_client_during_a_restore(
+    cluster: Cluster,
+) -> None:
     print("before:", wait_until(lambda: read_reachability(cluster), REACHABLE_PORTS.__eq__))
     service_ip = cluster.get("service", NAME)["spec"]["clusterIP"]
     assert [list_reachable_ports(cluster, pod, service_ip) for pod in NEIGHBOURS] == [
@@ -85,7 +87,7 @@ def test_each_port_admits_only_its_own_clients_and_a_restore_blocks_all_clients(
 
 
 @pytest.mark.parametrize("playbook", ["backup", "drill"])
-def test_verification_copy_reaches_no_member_and_only_the_api_server_reaches_the_copy(
+def test_pod_that_verifies_a_backup_reaches_no_member_and_is_reachable_only_by_the_api_server(
     cluster: Cluster, playbook: str
 ) -> None:
     if playbook == "drill":

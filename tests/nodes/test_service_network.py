@@ -6,7 +6,7 @@ from tests.integration.support.cluster import Cluster
 from tests.integration.support.service_network import assert_hairpin_and_refusal
 
 
-def test_pod_reaches_itself_through_a_service_and_a_service_without_endpoints_refuses(
+def test_multi_node_testbed_service_routes_a_pod_to_itself_and_refuses_connections_without_endpoints(
     cluster: Cluster,
 ) -> None:
     assert_hairpin_and_refusal(cluster)

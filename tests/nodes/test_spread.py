@@ -19,7 +19,9 @@ def read_spread_constraints(cluster: Cluster) -> dict[str, str]:
     return {each["topologyKey"].rpartition("/")[2]: each["whenUnsatisfiable"] for each in constraints}
 
 
-def test_new_node_changes_no_pod_template_and_status_reports_spread_possible(cluster: Cluster) -> None:
+def test_after_a_node_is_added_deploy_changes_nothing_and_status_suggests_a_hard_spread_constraint(
+    cluster: Cluster,
+) -> None:
     deploy_cluster(cluster)
     assert read_spread_constraints(cluster) == {"hostname": "ScheduleAnyway", "zone": "ScheduleAnyway"}
     assert set(read_member_nodes(cluster).values()) == {"node-1", "node-2", "node-3"}
@@ -50,7 +52,7 @@ def test_restore_after_a_total_loss_spreads_the_volumes_across_three_zones_again
     assert "voters_together" not in run_status(cluster)
 
 
-def test_replace_member_copies_a_volume_while_the_source_pod_is_blocked_on_every_node(
+def test_replace_member_with_a_write_pause_on_several_nodes_keeps_every_member_on_its_node(
     cluster: Cluster,
 ) -> None:
     cluster.profile, image, _groups = GENERATIONS[-1]

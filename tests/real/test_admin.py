@@ -69,7 +69,7 @@ def read_member_logs(cluster: RealCluster) -> str:
     return "".join(kubectl("logs", f"{NAME}-{o}", "-n", cluster.namespace) for o in cluster.ordinals)
 
 
-def test_only_the_secrets_credentials_log_in_and_deploy_rolls_out_changed_credentials(
+def test_members_accept_only_the_admin_credentials_in_the_secret_and_deploy_rolls_out_new_ones(
     fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
     fresh_cluster.server.skip_unless_profile("v0_4", "it has no administrator")

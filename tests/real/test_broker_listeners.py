@@ -44,7 +44,9 @@ def store_certificate(members, expires_at):
     login.apply_secret(members, "site", **certificate.create_self_signed(["broker"], created_at))
 
 
-def test_status_uses_every_listener_and_exports_the_brokers_metrics(members, broker, tmp_path):
+def test_status_reports_whether_each_broker_listener_works_and_exports_the_brokers_metrics(
+    members, broker, tmp_path
+):
     status = run_status(
         members,
         pc_status_probe=True,
@@ -66,7 +68,9 @@ def test_status_uses_every_listener_and_exports_the_brokers_metrics(members, bro
     assert "mqtt not tested, mqtts does NOT work, ws not tested, wss works" in status["output"]
 
 
-def test_broker_start_without_clients_keeps_the_websocket_ports_closed(members, broker):
+def test_broker_keeps_its_websocket_ports_closed_while_it_is_started_only_to_check_consumer_offsets(
+    members, broker
+):
     with broker.connect("stored", keep_session=True) as client:
         client.publish_until_accepted("news", "first")
         client.subscribe("news")

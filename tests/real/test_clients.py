@@ -59,7 +59,7 @@ def measure_restart_downtime(cluster: RealCluster, ordinal: int) -> float:
     return read_start_time(wait_for_server_pid(cluster, ordinal, other_than=old_pid)) - started_at
 
 
-def test_mqtt_client_delays_are_measured_during_member_restarts_and_an_upgrade(
+def test_mqtt_messages_arrive_and_their_delays_are_recorded_across_member_restarts_and_an_upgrade(
     cluster: RealCluster, row: RecordFigure, tmp_path: pathlib.Path
 ) -> None:
     cluster.server.skip_unless_profile("v0_4", "this version's broker is a separate binary")

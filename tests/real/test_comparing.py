@@ -20,7 +20,7 @@ MAX_MIB = 64
 
 @pytest.mark.parametrize("missing", [0, 1000], ids=["all the same", "some are missing"])
 @pytest.mark.parametrize("records", [RECORD_COUNT, 500_000])
-def test_long_record_lists_are_compared_within_the_memory_limit(
+def test_comparing_up_to_500000_records_per_member_finds_the_missing_ones_within_the_memory_limit(
     records: int, missing: int, row: RecordFigure
 ) -> None:
     cost = measure_comparison(records, missing)
@@ -29,7 +29,9 @@ def test_long_record_lists_are_compared_within_the_memory_limit(
     assert cost.mib <= MAX_MIB
 
 
-def test_a_health_check_compares_many_records(members: RealCluster, row: RecordFigure) -> None:
+def test_health_check_of_a_healthy_cluster_with_many_records_reports_no_missing_record(
+    members: RealCluster, row: RecordFigure
+) -> None:
     with WriteFlood(members, "many", writers=16) as flood:
         flood.wait_for_count(RECORD_COUNT, 300)
     wait_for_catch_up(members)

@@ -46,7 +46,7 @@ def connect_with_will(broker, name, is_clean):
     return client
 
 
-def test_last_will_is_lost_for_a_clean_mqtt_3_1_1_session_and_sent_after_a_normal_disconnect(broker):
+def test_broker_wrongly_drops_a_clean_mqtt_3_1_1_last_will_and_sends_one_after_a_normal_disconnect(broker):
     """The manual lists both defects. If this test fails, the server may have fixed one."""
     with broker.connect() as watcher:
         watcher.publish_until_accepted("wills", "first")

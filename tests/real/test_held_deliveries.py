@@ -23,7 +23,9 @@ def _require_broker(server):
     server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
 
 
-def test_upgrade_with_the_log_hold_loses_no_acknowledged_mqtt5_message(fresh_cluster, row, tmp_path):
+def test_upgrade_loses_no_acknowledged_mqtt5_message_when_members_delay_raft_log_purging(
+    fresh_cluster, row, tmp_path
+):
     fresh_cluster.play_successfully("deploy", pc_log_hold=True)
     broker = Broker.install(fresh_cluster, tmp_path)
     with Sensors(broker.address, broker.superuser) as sensors:
@@ -37,7 +39,9 @@ def test_upgrade_with_the_log_hold_loses_no_acknowledged_mqtt5_message(fresh_clu
     assert_members_complete(fresh_cluster)
 
 
-def test_lost_consumer_offsets_are_rewritten_and_at_worst_repeat_messages(fresh_cluster, row, tmp_path):
+def test_broker_rewrites_a_consumer_offset_that_a_member_lost_and_an_old_offset_only_repeats_messages(
+    fresh_cluster, row, tmp_path
+):
     fresh_cluster.play_successfully("deploy", pc_log_hold=False)
     broker = Broker.install(fresh_cluster, tmp_path)
     leader_ip = read_member_ip(fresh_cluster, 1)

@@ -74,7 +74,9 @@ def play_expecting_refusal(cluster: RealCluster, sample: Sample, playbook: str, 
     return "refused (messages_at_risk)"
 
 
-def test_the_documented_broker_accepts_only_its_own_credentials(cluster: RealCluster, broker: Broker) -> None:
+def test_broker_installed_as_documented_rejects_default_passwords_and_logs_no_secret(
+    cluster: RealCluster, broker: Broker
+) -> None:
     with broker.connect() as connection:
         assert wait_for(lambda: connection.publish("hello", "world") == SUCCESS, 60)
     with pytest.raises(LoginRejected):

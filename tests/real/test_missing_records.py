@@ -109,7 +109,7 @@ def test_upgrade_restarts_no_member_while_a_member_is_missing_records(
     assert [read_pod_uid(members, o) for o in members.ordinals] == pod_uids
 
 
-def test_backup_is_refused_or_loses_no_value_when_a_member_is_missing_records(
+def test_backup_is_refused_or_restores_every_acknowledged_write_when_a_member_is_missing_records(
     members: RealCluster, incomplete: IncompleteMember, row: RecordFigure
 ) -> None:
     cluster = members

@@ -16,7 +16,7 @@ from .conftest import RecordFigure
 PANELS_WITHOUT_DATA = {"Firing alerts"}
 
 
-def test_the_dashboard_has_data_and_an_upgrade_fires_no_alert(
+def test_grafana_dashboard_shows_a_real_servers_metrics_and_an_upgrade_fires_no_alert(
     cluster: RealCluster, row: RecordFigure, tmp_path: pathlib.Path
 ) -> None:
     cluster.server.skip_unless_profile("v0_4", "it exports no metrics")

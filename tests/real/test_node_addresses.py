@@ -13,7 +13,7 @@ from tests.real.support.broker import Broker
 from tests.real.support.messages import Sample
 
 
-def test_switch_from_ip_addresses_to_names_keeps_messages_and_the_broker_can_stop_or_be_removed(
+def test_switching_member_addresses_from_ips_to_dns_names_keeps_messages_even_after_a_broker_outage(
     fresh_cluster, row, tmp_path
 ):
     fresh_cluster.server.skip_unless_profile("v0_4", "its members store no messages")

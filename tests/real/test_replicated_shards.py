@@ -52,7 +52,7 @@ def wait_for_replicas(cluster: RealCluster) -> list[Shard]:
     return [shard for shard in shards if shard.topic in TOPICS]
 
 
-def test_scaling_in_and_replacing_a_shard_leader_keep_the_messages(
+def test_messages_with_two_replicas_survive_scaling_in_and_the_replacement_of_their_shard_leader(
     fresh_cluster: RealCluster, row: RecordFigure
 ) -> None:
     fresh_cluster.server.skip_unless_profile("v0_4", "its members store no messages")

@@ -39,7 +39,7 @@ def run_script(binary: str, temporary_folder: pathlib.Path) -> str:
                 os.killpg(process.pid, signal.SIGKILL)
 
 
-def test_reproduction_script_shows_that_a_suspended_member_catches_up_without_the_records(
+def test_bug_reproduction_script_shows_a_suspended_member_reaching_the_log_index_with_records_missing(
     server: Server, tmp_path: pathlib.Path, row: RecordFigure
 ) -> None:
     server.skip_unless_profile("v0_4", "only 0.4 installs snapshots without records")

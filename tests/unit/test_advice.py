@@ -181,7 +181,9 @@ TEXTS_WITH_SETTINGS = [
 TEXTS_WITH_COMMANDS = [message for message in ALL_TEXTS if "kubectl " in message.text]
 
 
-def test_source_scan_finds_every_hint_and_many_texts_with_names_settings_and_commands() -> None:
+def test_scan_of_the_source_for_user_messages_finds_every_hint_and_a_minimum_number_of_other_messages() -> (
+    None
+):
     assert {rule.hint for rule in RULES.values() if " " in rule.hint} <= {
         message.text for message in ALL_TEXTS
     }
@@ -225,14 +227,14 @@ def has_risky_command(text):
     return any(map(risky.search, offered))
 
 
-def test_only_the_listed_hints_offer_a_command_that_deletes_or_reverts() -> None:
+def test_only_hints_of_allowlisted_reason_codes_suggest_a_command_that_deletes_or_reverts() -> None:
     """Such a step is offered for pasting only if it is the only remedy, never as an alternative."""
     codes = {code for code, rule in RULES.items() if has_risky_command(rule.hint)}
     failed_restore = {"rollback_unfinished", "volume_gone", "index_behind", "content_lost", "canary_missing"}
     assert codes == {"founded_apart", *failed_restore}
 
 
-def test_only_the_listed_other_messages_name_a_command_that_deletes_or_reverts():
+def test_messages_outside_the_hint_table_name_a_deleting_or_reverting_command_only_in_allowlisted_files():
     paths = [each.path.partition("/")[2] for each in ALL_TEXTS if has_risky_command(each.text)]
     assert [path for path in paths if path != "reasons.py"] == [
         "definition/leftover_volumes.py",  # start without the earlier volumes
@@ -267,7 +269,9 @@ def test_the_suggested_command_removes_windows_line_endings(tmp_path: pathlib.Pa
 
 
 @pytest.mark.parametrize("code", ["jwt_secret_weak", "admin_published"])
-def test_the_suggested_command_generates_an_accepted_secret(code: str) -> None:
+def test_openssl_command_in_a_hint_generates_a_jwt_secret_that_the_credentials_check_accepts(
+    code: str,
+) -> None:
     packages.install_missing("openssl")
     value = base64.b64encode(run_shell(find_command(code, "openssl")).encode()).decode()
     credentials = admin_credentials.parse_credentials(

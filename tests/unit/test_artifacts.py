@@ -116,7 +116,7 @@ FOREIGN_RESULTS = {
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_job_artifact_uses_only_results_of_tasks_that_the_role_has_run(role: str) -> None:
+def test_job_artifact_of_a_role_uses_variables_of_other_roles_only_if_they_are_allowlisted(role: str) -> None:
     main_tasks = load_tasks(ROOT / f"roles/{role}/tasks/main.yml")
     (stats_task,) = find_set_stats_tasks(main_tasks)
     used = [stats_task["ansible.builtin.set_stats"], stats_task.get("vars"), main_tasks[-1].get("vars")]

@@ -176,7 +176,7 @@ def test_awx_kubeconfig_setting_attaches_the_kubeconfig_credential_to_every_temp
 
 
 @pytest.mark.parametrize("template", [*JOBS, WORKFLOW], ids=lambda template: template["name"])
-def test_a_survey_asks_for_the_hosts_and_sends_nothing_by_default(template: Object) -> None:
+def test_every_awx_survey_asks_for_pc_hosts_first_and_has_no_default_answers(template: Object) -> None:
     questions = template["related"]["survey_spec"]["spec"]
     variables = [question["variable"] for question in questions]
     assert variables[0] == "pc_hosts" and len(set(variables)) == len(variables)
@@ -348,7 +348,9 @@ def test_every_awx_schedule_has_a_rule_that_recurs() -> None:
     )
 
 
-def test_the_project_and_image_come_from_the_settings_and_no_secret_is_imported() -> None:
+def test_awx_asset_file_takes_project_url_and_image_from_its_shared_settings_and_lists_no_credential() -> (
+    None
+):
     settings = yaml.safe_load(ASSETS)["shared"]
     (project,) = DATA["projects"]
     (environment,) = DATA["execution_environments"]

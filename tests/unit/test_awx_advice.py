@@ -90,7 +90,7 @@ def find_choices(variable: str) -> set[str]:
     return choices - {"openmetrics"} if variable == "pc_history_format" else choices  # history has no metrics
 
 
-def test_message_scan_finds_advised_variables_and_advised_runs() -> None:
+def test_scan_of_user_messages_finds_the_variables_and_playbook_runs_that_they_recommend() -> None:
     assert {"pc_status_probe", "pc_broker_storage_size", "pc_adopt"} <= set(ADVISED)
     assert {("broker", "pc_broker_action", "move_topics"), ("status", "pc_status_probe", "true")} <= set(
         list_advised_runs()
@@ -98,7 +98,9 @@ def test_message_scan_finds_advised_variables_and_advised_runs() -> None:
 
 
 @pytest.mark.parametrize("variable", ADVISED)
-def test_an_advised_variable_is_in_each_survey_or_is_a_documented_inventory_variable(variable: str) -> None:
+def test_variable_that_a_message_names_can_be_set_in_awx_by_survey_or_documented_inventory_variable(
+    variable: str,
+) -> None:
     playbooks_without_question = [
         playbook
         for playbook, used in USED_BY_PLAYBOOK.items()
@@ -107,7 +109,7 @@ def test_an_advised_variable_is_in_each_survey_or_is_a_documented_inventory_vari
     assert not playbooks_without_question or variable in INVENTORY_VARIABLES
 
 
-def test_no_inventory_variable_is_unknown_or_decides_a_single_run() -> None:
+def test_inventory_variables_in_the_awx_guide_all_exist_and_none_is_meant_for_a_single_run() -> None:
     assert INVENTORY_VARIABLES and OptionTable().variables.keys() >= INVENTORY_VARIABLES
     assert INVENTORY_VARIABLES.isdisjoint(commands.SINGLE_RUN_VARIABLES)
 
@@ -120,7 +122,7 @@ def test_every_run_that_a_message_advises_can_be_launched_from_awx(
     assert is_default or can_launch(playbook, variable, value)
 
 
-def test_every_survey_accepts_the_values_that_messages_name() -> None:
+def test_awx_surveys_accept_every_variable_value_that_a_message_tells_the_user_to_set() -> None:
     settings = {each for text in TEXTS for each in commands.SETTING.findall(text.replace("``", ""))}
     rejected = {
         (variable, value)
@@ -141,7 +143,7 @@ def test_survey_question_name_ends_with_its_variable() -> None:
     assert [each for each in QUESTIONS if not each["question_name"].endswith(f" ({each['variable']})")] == []
 
 
-def test_the_guides_device_users_and_their_vault_credential_outlast_an_import() -> None:
+def test_mqtt_users_from_the_awx_guide_and_their_vault_credential_survive_a_second_awx_import() -> None:
     server, assets = create_awx(), add_host_variables(read_device_users_example())
     assert import_assets(server, assets)
     kind = server.post(f"{BASE}credential_types/", {"name": "Vault", "kind": "vault"}).json()

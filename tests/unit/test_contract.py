@@ -103,7 +103,7 @@ def test_an_action_documents_exactly_its_options(action: str) -> None:
     assert_spec_is_documented(plugin.SPEC, yaml.safe_load(module.DOCUMENTATION)["options"])
 
 
-def test_the_fragments_document_exactly_the_shared_options() -> None:
+def test_doc_fragments_document_exactly_the_connection_and_cluster_options_that_modules_share() -> None:
     assert_spec_is_documented(
         connection.AUTH_SPEC, yaml.safe_load(auth.ModuleDocFragment.DOCUMENTATION)["options"]
     )
@@ -129,7 +129,7 @@ def test_a_roles_readme_names_every_variable(role: str) -> None:
         assert f"`{name}`" in text, name
 
 
-def test_the_example_with_three_roles_is_the_play_that_molecule_runs() -> None:
+def test_example_play_in_the_statefulset_role_readme_equals_the_play_that_molecule_runs() -> None:
     (text,) = YAML_EXAMPLE_PATTERN.findall((ROOT / "roles/statefulset/README.md").read_text())
     (play,) = yaml.safe_load(text)
     assert [play] == load_yaml(ROOT / "molecule/own_play/converge.yml")
@@ -170,7 +170,7 @@ def test_each_request_of_the_refusals_scenario_names_a_role_and_a_documented_rea
     assert not given & request_play["vars"].keys(), "a play's variable hides a host's"
 
 
-def test_module_defaults_reach_every_module() -> None:
+def test_action_group_for_module_defaults_lists_every_module() -> None:
     group = load_yaml(ROOT / "meta/runtime.yml")["action_groups"]["all"]
     assert [m for m in group if isinstance(m, str)] == MODULES
 

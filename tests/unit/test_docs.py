@@ -53,7 +53,9 @@ def test_docs_menu_lists_every_page_once() -> None:
 
 
 @pytest.mark.parametrize("page", PAGES, ids=[str(p.relative_to(ROOT)) for p in PAGES])
-def test_a_command_names_only_playbooks_and_variables_that_exist(page: pathlib.Path) -> None:
+def test_playbook_commands_in_the_docs_name_only_playbooks_and_variables_that_exist(
+    page: pathlib.Path,
+) -> None:
     for words in find_playbook_commands(page.read_text()):
         assert words[1].rpartition(".")[2] in PLAYBOOKS, words
         given = [word for before, word in itertools.pairwise(words) if before in ("-e", "--extra-vars")]
@@ -100,7 +102,7 @@ def test_the_labels_page_lists_exactly_the_keys_that_the_code_has() -> None:
 @pytest.mark.parametrize(
     "page", [page for page in PAGES if page.suffix == ".md"], ids=lambda p: str(p.relative_to(ROOT))
 )
-def test_every_link_to_a_file_has_its_target(page: pathlib.Path) -> None:
+def test_every_relative_link_in_a_markdown_page_points_to_an_existing_file(page: pathlib.Path) -> None:
     targets = re.findall(r"\]\((?!https?:|#)([^)#]+)", page.read_text())
     assert [target for target in targets if not (page.parent / target).exists()] == []
 

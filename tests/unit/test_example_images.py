@@ -38,5 +38,7 @@ def test_documentation_names_only_published_images(pattern: str) -> None:
     "image",
     ["robustmq/placement-center:0.3.0", "ghcr.io/robustmq/robustmq:v0.4.12", "robustmq/robustmq:v0.4.11"],
 )
-def test_an_unpublished_image_in_an_example_is_found(image: str) -> None:
+def test_image_check_for_documentation_examples_detects_an_image_that_robustmq_has_not_published(
+    image: str,
+) -> None:
     assert find_unpublished_images(f"-e pc_image={image}.") == {image}

@@ -17,7 +17,9 @@ def parse_package_name(requirement: str) -> str:
 
 
 @pytest.mark.parametrize("page", ["README.md", "docs/docsite/rst/start.rst"])
-def test_the_install_command_brings_every_package(page: str) -> None:
+def test_documented_pip_install_command_installs_every_python_package_that_the_playbooks_need(
+    page: str,
+) -> None:
     (arguments,) = re.findall(r"pip install ([\w -]+)", (ROOT / page).read_text())
     installed = {
         *arguments.split(),

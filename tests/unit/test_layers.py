@@ -365,7 +365,7 @@ def ours(path: pathlib.Path) -> set[str]:
 
 
 @pytest.mark.parametrize("name", FILES)
-def test_imports_go_to_layers_below(name: str) -> None:
+def test_module_utils_file_imports_only_from_its_own_package_or_a_lower_layer(name: str) -> None:
     package = name.split(".")[0]
     for other in ours(FILES[name]):
         below = other.split(".")[0]
@@ -382,7 +382,7 @@ def test_no_file_imports_itself_through_others() -> None:
 
 
 @pytest.mark.parametrize("name", sorted(FILES.keys() - IO_FILES))
-def test_a_file_that_is_not_listed_does_no_io(name: str) -> None:
+def test_module_utils_file_outside_the_io_allowlist_imports_nothing_that_does_io(name: str) -> None:
     for other in imports(FILES[name]):
         if other.startswith(":"):
             assert other[1:] not in IO_FILES, f"{name} imports {other[1:]}, which does I/O"
@@ -393,7 +393,7 @@ def test_a_file_that_is_not_listed_does_no_io(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", sorted(IO_FILES))
-def test_a_listed_file_does_io(name: str) -> None:
+def test_every_module_utils_file_on_the_io_allowlist_imports_something_that_does_io(name: str) -> None:
     reached = {
         other
         for other in imports(FILES[name])
@@ -403,7 +403,9 @@ def test_a_listed_file_does_io(name: str) -> None:
 
 
 @pytest.mark.parametrize("library, importers", IMPORTERS.items())
-def test_a_library_is_imported_only_by_the_listed_files(library: str, importers: set[str]) -> None:
+def test_each_restricted_library_is_imported_by_exactly_the_plugin_files_on_its_allowlist(
+    library: str, importers: set[str]
+) -> None:
     def imports_library(path: pathlib.Path) -> bool:
         return any(name == library or name.startswith(f"{library}.") for name in imports(path))
 
@@ -412,7 +414,7 @@ def test_a_library_is_imported_only_by_the_listed_files(library: str, importers:
     assert not beside
 
 
-def test_only_compat_imports_what_an_older_python_lacks() -> None:
+def test_only_compat_py_imports_datetime_utc_which_older_pythons_do_not_have() -> None:
     pattern = re.compile(r"^ *from datetime import .*\bUTC\b", re.MULTILINE)
     assert {path.stem for path in ROOT.rglob("*.py") if pattern.search(path.read_text())} == {"compat"}
 
@@ -425,7 +427,9 @@ def test_only_compat_imports_what_an_older_python_lacks() -> None:
         ("receipts_and_events.save_receipt", "operation.runner"),
     ],
 )
-def test_one_file_takes_the_lease_and_one_runs_the_loop_and_writes_the_receipt(call, caller):
+def test_only_run_context_py_takes_the_lease_and_only_runner_py_runs_the_loop_and_saves_the_receipt(
+    call, caller
+):
     def has_call(path):
         text = path.read_text()
         nodes = ast.walk(ast.parse(text)) if call.rpartition(".")[2] in text else ()
@@ -435,14 +439,14 @@ def test_one_file_takes_the_lease_and_one_runs_the_loop_and_writes_the_receipt(c
 
 
 @pytest.mark.parametrize("path", sorted(ROOT.glob("modules/pc_*.py")), ids=lambda path: path.stem)
-def test_a_module_contains_no_logic(path):
+def test_ansible_module_file_defines_no_function_or_class_except_main(path):
     definitions = ast.parse(path.read_text()).body
     assert {node.name for node in definitions if isinstance(node, (ast.FunctionDef, ast.ClassDef))} <= {
         "main"
     }
 
 
-def test_only_one_file_ends_a_module() -> None:
+def test_only_module_py_calls_exit_json_or_fail_json() -> None:
     ending = re.compile(r"\.(exit|fail)_json\(")
     assert {path.stem for path in ROOT.rglob("*.py") if ending.search(path.read_text())} == {"module"}
 
@@ -460,12 +464,12 @@ LONG_LINE_FILES = {UTILS / "report/style.py", UTILS / "report/page.py"}
 @pytest.mark.parametrize(
     "package", sorted(str(path.parent.relative_to(UTILS)) for path in UTILS.rglob("*/__init__.py"))
 )
-def test_a_package_has_a_docstring(package: str) -> None:
+def test_every_module_utils_package_has_a_docstring_whose_first_line_ends_with_a_period(package: str) -> None:
     doc = ast.get_docstring(ast.parse((UTILS / package / "__init__.py").read_text()))
     assert doc and doc.splitlines()[0].endswith(".")
 
 
-def test_the_tables_name_only_existing_files() -> None:
+def test_layer_order_and_import_allowlists_of_module_utils_name_only_existing_files_and_packages() -> None:
     assert FILES.keys() >= IO_FILES and set().union(*IMPORTERS.values()) <= FILES.keys()
     assert {name.split(".")[0] for name in FILES} == RANK.keys()
 

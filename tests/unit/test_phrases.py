@@ -18,7 +18,7 @@ def list_messages(source):
     return [node.value for node in literals if isinstance(node.value, str) and node.value.count("\n") < 3]
 
 
-def test_a_docstring_is_not_a_message():
+def test_scan_of_the_source_for_printed_messages_skips_docstrings():
     assert list_messages('"""Old words."""\nprint(f"{name} stops")') == [" stops"]
 
 

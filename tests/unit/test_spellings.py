@@ -90,7 +90,9 @@ ACCEPTED: list[tuple[str, t.Any, t.Any]] = [
 
 
 @pytest.mark.parametrize("name, written, canonical", ACCEPTED, ids=str)
-def test_a_spelling_with_one_meaning_is_accepted(name: str, written: t.Any, canonical: t.Any) -> None:
+def test_unambiguous_way_to_write_a_duration_size_or_choice_is_converted_to_its_canonical_value(
+    name: str, written: t.Any, canonical: t.Any
+) -> None:
     assert json.dumps(options.normalize_option(name, written)) == json.dumps(canonical)
     assert options.normalize_option(name, canonical) == canonical
 
@@ -118,7 +120,7 @@ def test_a_spelling_with_one_meaning_is_accepted(name: str, written: t.Any, cano
         ("on_failure", "rolback", "bad_input", "hold rollback"),
     ],
 )
-def test_ambiguous_or_invalid_spelling_is_rejected_with_the_alternatives(
+def test_ambiguous_or_invalid_duration_size_or_choice_is_rejected_with_the_valid_ways_to_write_it(
     name: str, written: t.Any, reason: str, facts: str
 ) -> None:
     with pytest.raises(BadInput) as caught:
@@ -157,7 +159,7 @@ def build_params(spec: dict[str, t.Any], is_canonical: bool) -> dict[str, t.Any]
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_a_module_gets_the_same_parameters_for_either_spelling(
+def test_module_gets_the_same_parameters_whether_durations_and_choices_are_written_canonically_or_not(
     name: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     canonical = run_module(capsys, name, build_params(load_spec(name), is_canonical=True))
@@ -165,7 +167,9 @@ def test_a_module_gets_the_same_parameters_for_either_spelling(
     assert run_module(capsys, name, build_params(load_spec(name), is_canonical=False)) == canonical
 
 
-def test_a_dictionary_that_is_given_as_text_is_converted_too(capsys: pytest.CaptureFixture[str]) -> None:
+def test_module_normalizes_a_memory_size_inside_a_resources_option_given_as_json_text(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     result = run_module(capsys, "pc_stage", {"resources": '{"limits": {"memory": "2 gi"}}'})
     assert result["params"]["resources"] == {"limits": {"memory": "2Gi"}}
 
@@ -185,7 +189,7 @@ def test_a_dictionary_that_is_given_as_text_is_converted_too(capsys: pytest.Capt
         ("pc_stage", {"config": json.loads('{"a":' * 150 + "1" + "}" * 150)}, "bad_input", "config nested"),
     ],
 )
-def test_module_rejects_an_invalid_spelling_before_it_starts_its_work(
+def test_module_given_an_invalid_size_duration_choice_or_config_fails_unchanged_and_names_the_problem(
     name: str, params: dict[str, t.Any], reason: str, facts: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     result = run_module(capsys, name, params)
@@ -218,7 +222,7 @@ def test_the_unit_of_every_time_option_is_the_documented_one() -> None:
     assert {"step_timeout", "max_write_gap_ms", "backup_max_age", "proof_max_age"} <= checked
 
 
-def test_the_choices_that_are_checked_early_are_those_of_the_modules() -> None:
+def test_choices_that_the_variable_check_accepts_equal_the_choices_in_the_modules_argument_specs() -> None:
     specs = [load_spec(name) for name in MODULES]
     specs += [option["options"] for spec in specs for option in spec.values() if "options" in option]
     for name, choices in options.CHOICES.items():
@@ -231,7 +235,9 @@ def has_other_spellings(name):
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_a_role_lets_every_spelling_pass_ansibles_validation(role: str) -> None:
+def test_role_argument_specs_have_no_choices_or_int_types_that_would_reject_values_such_as_5m(
+    role: str,
+) -> None:
     for name, option in read_role_options(role).items():
         assert "choices" not in option, f"move the choices of {name} to spelling/options.py"
         if has_other_spellings(name.removeprefix(f"{role}_")):
@@ -239,6 +245,6 @@ def test_a_role_lets_every_spelling_pass_ansibles_validation(role: str) -> None:
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_a_role_checks_every_spelling_before_it_changes_anything(role: str) -> None:
+def test_every_role_has_the_variable_check_as_its_only_dependency(role: str) -> None:
     check = {"role": "robustmq.placement_center.preflight.variables", "variables_role": role}
     assert yaml.safe_load((ROOT / f"roles/{role}/meta/main.yml").read_text())["dependencies"] == [check]

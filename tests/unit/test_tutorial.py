@@ -40,7 +40,7 @@ def test_tutorial_command_outside_a_plain_console_block_is_rejected(addition: st
         parse_steps(f"{PAGE.read_text()}\n{addition}")
 
 
-def test_a_sample_line_must_match_an_entire_output_line() -> None:
+def test_sample_output_line_in_the_tutorial_matches_only_an_entire_line_of_real_output() -> None:
     output = "  not healthy: 3 members\n  Result:    done, changed\n"
     sample = ["healthy: ...", "Result: done, ...", "Result: done", "..."]
     assert find_missing_lines(sample, output) == ["healthy: ...", "Result: done"]

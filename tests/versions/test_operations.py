@@ -25,7 +25,9 @@ IN_PLACE_RESIZE_SINCE = 33
 
 
 @pytest.mark.parametrize("version", conda.list_kubernetes_versions())
-def test_operations(cluster, step, version):
+def test_deploy_upgrade_backup_restore_replace_member_and_resize_work_on_each_older_kubernetes(
+    cluster, step, version
+):
     minor = int(version.split(".")[1])
     with step("start"):
         start_kubernetes(version)

@@ -17,7 +17,7 @@ BACKUP_ID = re.compile(r"\d{8}-\d{6}-[0-9a-f]{4}")
 
 
 @pytest.mark.long
-def test_backup_too_old_proof_too_old_backup_missing_and_signature_unknown_hints_fix_the_problem(new_user):
+def test_following_the_hint_fixes_an_old_missing_or_unverifiable_backup_and_an_old_restore_test(new_user):
     new_user.succeed("deploy")
     backup_id = check_backup_too_old_and_proof_too_old(new_user)
     check_backup_missing(new_user)

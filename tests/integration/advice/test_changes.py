@@ -43,9 +43,7 @@ def test_version_unknown_hint_offers_a_command_that_allows_the_unknown_version(u
     assert user.paste(advice, "pc_allow_unknown_version=true").changed
 
 
-def test_upgrade_completes_by_following_the_image_unavailable_revisions_differ_and_paused_hints(
-    user, tmp_path
-):
+def test_upgrade_completes_by_following_the_hints_for_a_missing_image_a_canary_and_a_pause(user, tmp_path):
     advice = user.fail("image_unavailable", "upgrade", pc_image=f"{IMAGE_PREFIX}0.4.10")
     assert "0.4.10" in advice.message and "image name" in advice.hint
     user.variables["pc_image"] = f"{IMAGE_PREFIX}0.4.1"
@@ -79,7 +77,7 @@ def test_pod_crashing_hint_after_an_upgrade_to_a_broken_image_offers_a_working_r
     assert read_member_versions(user.cluster) == versions
 
 
-def test_upgrade_completes_by_following_the_foreign_change_operation_running_and_budget_closed_hints(user):
+def test_following_the_hints_unblocks_an_upgrade_after_a_manual_edit_or_another_operation(user):
     change_environment(user)
     check_foreign_change(user)
     check_operation_running_and_budget_closed(user)

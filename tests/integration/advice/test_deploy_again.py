@@ -50,7 +50,7 @@ def test_members_orphaned_hint_offers_a_deploy_command_that_adopts_the_running_p
     assert [pod["metadata"]["uid"] for pod in list_member_pods(user)] == pod_uids
 
 
-def test_template_changed_hint_at_zero_replicas_offers_a_kubectl_command_that_unblocks_deploy(user):
+def test_deploy_of_a_changed_pod_template_at_zero_replicas_succeeds_after_the_hinted_kubectl_command(user):
     user.cluster.scale(0)
     wait_until(lambda: not list_member_pods(user))
     user.variables["pc_env"] = {"CHANGED_AT": "zero"}

@@ -15,7 +15,7 @@ from tests.integration.support.playbooks.restore_runs import read_bound_pv_names
 from tests.integration.support.playbooks.user import IMAGE
 
 
-def test_variable_unknown_failure_suggests_the_correct_name_and_pc_own_variables(new_user):
+def test_unknown_pc_variable_fails_with_a_spelling_suggestion_and_a_hint_to_declare_it_as_your_own(new_user):
     advice = new_user.fail("variable_unknown", "status", pc_max_lags=5, pc_team="queue")
     assert "pc_max_lag?" in advice.message and "pc_own_variables" in advice.hint
     new_user.succeed("status", pc_max_lag=5, pc_team="queue", pc_own_variables=["pc_team"])
@@ -55,7 +55,9 @@ def test_forbidden_message_names_the_rbac_permission_that_fixes_the_run(new_user
     new_user.succeed("status", pc_kubeconfig=account.kubeconfig)
 
 
-def test_set_missing_quota_exceeded_and_volumes_left_hints_lead_to_a_running_cluster(new_user):
+def test_hints_for_a_missing_statefulset_a_full_quota_and_leftover_volumes_lead_to_a_running_cluster(
+    new_user,
+):
     advice = new_user.diagnose("set_missing")
     check_quota_exceeded(new_user)
     new_user.paste(advice, "deploy")

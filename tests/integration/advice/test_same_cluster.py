@@ -109,7 +109,7 @@ def test_the_offered_playbook_command_reaches_the_same_api_server_as_the_failed_
     assert "healthy: 3 members" in output and "extra variable" not in output
 
 
-def test_a_playbook_that_is_started_by_path_offers_the_next_playbook_by_path(shell):
+def test_playbook_started_by_file_path_suggests_a_working_next_command_that_also_uses_a_file_path(shell):
     folder = playbook_runs.ROOT / "playbooks"
     by_path = FAILING_COMMAND.replace(f"{COLLECTION}.restart", f"{folder}/restart.yml")
     output = shell.paste(shell.run(f"KUBECONFIG=$PWD/right.yml {by_path}"), f"{folder}/status.yml")
@@ -123,7 +123,7 @@ def test_fleet_playbook_offers_a_status_command_for_its_least_healthy_host(shell
     assert "set_missing" in shell.paste(output, "pc_hosts=eu")
 
 
-def test_a_run_with_an_ambiguous_target_offers_no_command(shell):
+def test_status_suggests_pc_hosts_and_no_deploy_command_if_it_is_unclear_which_cluster_is_meant(shell):
     """An offered deploy command would name the default cluster, and so would not be refused."""
     summary = shell.run(f"KUBECONFIG=right.yml {PLAYBOOK_COMMAND}.status -i hosts.yml").rpartition(
         "Summary of"
@@ -149,7 +149,7 @@ def test_the_offered_kubectl_command_reaches_the_same_api_server_as_the_failed_r
 
 @pytest.mark.long
 @pytest.mark.parametrize("shell", ["new_user"], indirect=True)
-def test_the_offered_backup_drill_and_restore_use_the_same_backup_and_key(shell, new_user):
+def test_backup_drill_and_restore_commands_pasted_from_hints_succeed_for_the_same_backup(shell, new_user):
     new_user.succeed("deploy")
     arguments = "-i all.yml -e @settings.yml"
     # With this stored choice, the offered backup would only list the backups.

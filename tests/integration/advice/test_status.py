@@ -25,7 +25,7 @@ def test_budget_missing_hint_names_deploy_which_recreates_the_pod_disruption_bud
     user.assert_no_problem("budget_missing")
 
 
-def test_named_missing_hint_names_deploy_which_recreates_the_config_map(user):
+def test_hint_for_a_deleted_config_map_names_the_deploy_playbook_which_recreates_the_config_map(user):
     volumes = user.cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"]
     (config_map,) = [volume["configMap"]["name"] for volume in volumes if "configMap" in volume]
     kubectl("delete", "configmap", config_map, "-n", user.cluster.namespace)

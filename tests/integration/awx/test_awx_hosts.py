@@ -85,7 +85,7 @@ def test_awx_job_with_pc_namespace_needs_no_pc_hosts(awx: Awx, clusters: list[Cl
         assert [bool(read_annotation(cluster, "paused")) for cluster in clusters] == expected
 
 
-def test_awx_schedule_backs_up_the_first_cluster_and_the_workflow_the_selected_cluster(
+def test_awx_backup_job_backs_up_the_default_cluster_unless_pc_hosts_selects_another(
     awx: Awx, clusters: list[Cluster]
 ) -> None:
     def count_snapshots() -> list[int]:
@@ -113,7 +113,7 @@ def test_monitoring_labels_from_an_awx_survey_are_kept_by_the_next_job(
         assert rule["metadata"]["labels"]["release"] == "prometheus"
 
 
-def test_fleet_checks_every_host_through_its_own_context(
+def test_fleet_playbook_checks_each_inventory_host_through_that_hosts_kubeconfig_context(
     awx: Awx, accounts: list[Operator], tmp_path: pathlib.Path
 ) -> None:
     first, config = (json.loads(pathlib.Path(account.kubeconfig).read_text()) for account in accounts)

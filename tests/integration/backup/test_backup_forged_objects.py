@@ -69,7 +69,9 @@ def check_forged_pvc_deletes_no_foreign_volume(cluster: Cluster) -> str:
 
 
 @pytest.mark.long
-def test_forged_objects_make_a_backup_delete_no_volume_or_snapshot(cluster: Cluster) -> None:
+def test_backup_cleanup_deletes_no_volume_or_snapshot_that_a_forged_pvc_or_config_map_points_to(
+    cluster: Cluster,
+) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
     backup_id = check_forged_pvc_deletes_no_foreign_volume(cluster)

@@ -234,7 +234,9 @@ def check_failed_cold_backup_blocks_evictions_until_the_member_is_back(cluster: 
 
 
 @pytest.mark.long
-def test_backups_recover_from_an_evicted_mover_and_from_a_killed_cold_copy(cluster: Cluster) -> None:
+def test_backup_survives_an_evicted_restic_pod_and_restarts_a_member_that_a_killed_backup_stopped(
+    cluster: Cluster,
+) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
     create_repository(cluster)

@@ -55,7 +55,7 @@ def test_retention_keeps_the_backups_from_before_a_cluster_was_recreated_or_rest
     assert not read_warning(newest)
 
 
-def test_a_backup_of_an_earlier_release_expires_although_another_member_is_copied(
+def test_retention_deletes_a_backup_of_an_earlier_release_even_if_the_new_one_copies_another_member(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     cluster.env = releases.install_release(releases.THIRD, tmp_path)

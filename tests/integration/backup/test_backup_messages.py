@@ -183,7 +183,9 @@ def check_quota_for_one_more_pvc_is_enough(cluster: Cluster) -> Object:
     return result
 
 
-def test_a_backup_fits_a_tight_quota_and_its_restore_needs_every_member_and_volume(cluster: Cluster):
+def test_backup_needs_quota_for_only_one_more_pvc_and_restore_refuses_missing_members_or_snapshots(
+    cluster: Cluster,
+):
     deploy_with_messages(cluster)
     planned = run_backup(cluster, "--check").last_result("pc_backup")
     assert planned["members"] == [1, 2, 3] and RETAINED_TOPIC in collect_topics(planned["shards"]["covered"])

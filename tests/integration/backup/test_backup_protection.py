@@ -31,7 +31,7 @@ def list_codes(result):
     return [warning["code"] for warning in result["concerns"]]
 
 
-def test_vanished_backups_are_reported_and_a_stale_restore_blocks_nothing(cluster):
+def test_backup_reports_a_deleted_restic_snapshot_and_a_killed_restore_blocks_no_later_restore(cluster):
     single_member = deploy_generation(cluster, "contract", pc_replicas=1)
     single_member.ordinals = (0,)
     s3 = S3(single_member)
@@ -69,7 +69,7 @@ def test_vanished_backups_are_reported_and_a_stale_restore_blocks_nothing(cluste
     assert not s3.list_repository_files("snapshots")
 
 
-def test_a_volume_of_many_files_is_restored_and_its_restore_test_outlives_the_backup(cluster):
+def test_backup_of_20000_files_passes_a_restore_test_that_stays_valid_after_the_backup_is_deleted(cluster):
     members = deploy_generation(cluster, "contract")
     folder = find_data_dir(members, 2)
     for number in range(20000):
@@ -82,7 +82,9 @@ def test_a_volume_of_many_files_is_restored_and_its_restore_test_outlives_the_ba
     run_successfully(members, "upgrade", "--check", pc_image=f"{IMAGE_PREFIX}0.4.1", pc_proof_max_age=1)
 
 
-def test_schedule_checks_its_settings_and_is_suspended_when_the_cluster_is_destroyed(cluster, tmp_path):
+def test_schedule_playbook_rejects_unusable_backup_settings_and_destroy_suspends_the_schedule(
+    cluster, tmp_path
+):
     single_member = deploy_generation(cluster, "contract", pc_replicas=1)
     nightly = {"pc_schedules": {"backup": "0 0 29 2 *"}, "pc_schedule_image": "registry.invalid/ee:1"}
     assert (

@@ -23,7 +23,9 @@ def is_signed_with(cluster, backup_id, key):
     return json.loads(data["seal.json"])["hmac"] == expected
 
 
-def test_key_file_comment_verifies_an_old_backup_with_a_warning_and_signs_no_new_backup(cluster, tmp_path):
+def test_backup_signed_with_a_key_file_comment_restores_with_a_warning_and_new_backups_use_the_key(
+    cluster, tmp_path
+):
     path = tmp_path / "key"
     path.write_text(f"{COMMENT}\n{KEY}\n")
     key_file = {"pc_backup_signing_key_file": str(path)}

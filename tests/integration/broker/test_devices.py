@@ -90,7 +90,7 @@ def create_groups(members, prefix, count):
     }
 
 
-def test_broker_leads_new_share_groups_and_the_repair_waits_until_all_members_run(members):
+def test_broker_playbook_makes_the_broker_lead_new_shared_subscriptions_only_while_all_members_run(members):
     members.play_successfully("deploy")
     members.play_successfully("broker")
     assert "share_groups_at_risk" not in run_status(members)["codes"]

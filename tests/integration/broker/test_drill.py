@@ -45,7 +45,7 @@ def list_connectors(cluster):
 
 
 @pytest.mark.long
-def test_drill_reads_broker_messages_without_connectors_and_tests_an_upgrade(
+def test_restore_test_reads_the_brokers_messages_starts_no_connector_and_tries_the_next_image(
     members, drill_cluster, operator
 ):
     account = operator("observe", "backup")

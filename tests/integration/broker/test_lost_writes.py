@@ -50,7 +50,7 @@ def assert_session_gets_only_a_new_message(broker, payload):
 
 
 @pytest.mark.core
-def test_broker_pod_corrects_offsets_after_a_power_loss_and_skips_the_check_after_other_restarts(members):
+def test_broker_pod_corrects_consumer_offsets_after_a_power_loss_but_not_after_a_kill_or_eviction(members):
     members.play_successfully("deploy")
     broker = ManagedBroker.deploy(members)
     start_session(broker)
@@ -68,7 +68,9 @@ def test_broker_pod_corrects_offsets_after_a_power_loss_and_skips_the_check_afte
 
 
 @pytest.mark.parametrize("after_seconds", [0, 5], ids=["new topic", "older topic"])
-def test_power_loss_takes_at_most_two_seconds_of_messages_and_no_new_message(members, after_seconds):
+def test_broker_power_loss_loses_at_most_two_seconds_of_messages_and_none_published_afterwards(
+    members, after_seconds
+):
     members.play_successfully("deploy")
     broker = ManagedBroker.deploy(members)
     result = measure_power_loss(broker, after_seconds)
@@ -80,7 +82,7 @@ def test_power_loss_takes_at_most_two_seconds_of_messages_and_no_new_message(mem
         assert "new-0" in read_payloads(client, {"new-0"}), "the topic was emptied at the next start"
 
 
-def test_status_fails_while_an_offset_is_past_the_end_and_its_advice_repairs_that(members):
+def test_status_fails_for_a_consumer_offset_past_the_last_message_until_the_advised_broker_restart(members):
     members.play_successfully("deploy")
     broker = ManagedBroker.deploy(members)
     start_session(broker)
@@ -127,7 +129,9 @@ def test_status_recover_and_the_support_bundle_report_a_broker_that_is_down(memb
     assert f'"data-{POD}"'.encode() in files["objects/persistentvolumeclaims.json"]
 
 
-def test_broker_of_release_0_4_0_gets_one_warning_and_the_protection_at_its_next_restart(members, tmp_path):
+def test_status_warns_restarts_unprotected_for_a_broker_of_release_0_4_0_until_the_broker_restarts(
+    members, tmp_path
+):
     members.env = releases.install_release(releases.FIFTH, tmp_path)
     members.play_successfully("deploy")
     ManagedBroker.deploy(members)

@@ -28,7 +28,7 @@ def assert_refused_with_all_pods_running(members, playbook, reason, *flags, **va
     return failure["msg"]
 
 
-def test_no_server_is_stopped_for_a_new_pod_that_no_node_can_run(members):
+def test_playbooks_refuse_pod_settings_that_fit_no_node_before_stopping_a_member_or_the_broker(members):
     members.play_successfully("deploy")
     broker = ManagedBroker.deploy(members)
     node = json.loads(kubectl("get", "nodes", "-o=json"))["items"][0]
@@ -46,7 +46,7 @@ def test_no_server_is_stopped_for_a_new_pod_that_no_node_can_run(members):
     broker.assert_delivers()
 
 
-def test_restore_names_a_finished_pod_that_holds_a_pvc_before_anything_stops(members):
+def test_restore_fails_before_stopping_any_pod_and_names_the_completed_pod_that_still_mounts_a_pvc(members):
     broker = deploy_with_messages(members)
     backup_id = create_backup(members)["id"]
     server = members.get("pod", POD)["spec"]
@@ -91,7 +91,7 @@ def test_restore_names_a_finished_pod_that_holds_a_pvc_before_anything_stops(mem
     assert_messages_kept(broker)
 
 
-def test_declared_users_do_not_block_the_repair_of_a_stopped_broker(members):
+def test_broker_playbook_starts_a_stopped_broker_even_if_the_secret_of_an_mqtt_user_is_missing(members):
     members.play_successfully("deploy")
     broker = ManagedBroker.deploy(members)
     users = [{"name": "door", "secret": "lost"}]

@@ -112,7 +112,7 @@ def check_a_damaged_broker_volume_makes_a_backup_incomplete(members, broker):
 
 
 @pytest.mark.long
-def test_hibernate_wake_upgrade_destroy_and_recover_include_the_broker(members):
+def test_broker_keeps_its_messages_through_hibernate_wake_upgrade_destroy_and_recover(members):
     broker = deploy_with_messages(members)
     assert (
         "disconnects all MQTT clients" in members.play_successfully("hibernate", pc_backup_first=False).output
@@ -155,7 +155,7 @@ def check_messages_come_back_after_destroy_has_deleted_the_pvcs(members, broker,
 
 
 @pytest.mark.long
-def test_recover_restarts_the_broker_and_scale_suggests_the_broker_playbook(members):
+def test_recover_of_a_lost_member_volume_restarts_the_broker_and_scale_suggests_the_broker_playbook(members):
     broker = deploy_with_messages(members, pc_messages_on_broker=False)
     uid = members.get("pod", POD)["metadata"]["uid"]
     host = read_member_ip(members, 1)
@@ -182,7 +182,7 @@ def test_broker_run_completes_when_killed_and_rerun_after_each_write(members):
 
 
 @pytest.mark.long
-def test_status_reports_stalled_messages_and_a_frozen_member_is_restarted(members):
+def test_status_reports_stalled_mqtt_delivery_and_the_liveness_probe_restarts_a_frozen_member(members):
     broker = deploy_with_messages(members, pc_probes="quick", pc_messages_on_broker=False)
     assert run_status(members)["messages_flow"] is None
     assert not [shard for shard in Messages(members).list_shards() if "probe" in shard.topic]

@@ -112,7 +112,7 @@ def test_recover_rebinds_the_broker_volume_without_restarting_the_members(member
     wait_until(lambda: PVC not in kubectl("get", "pvc", "-n", members.namespace))
 
 
-def test_guarded_broker_pvc_smaller_than_the_member_pvcs_survives_deletion_and_restore(members):
+def test_deleted_broker_pvc_keeps_its_messages_size_and_guard_finalizer_through_recover_and_restore(members):
     broker = deploy(members, "1Gi", **GUARDED)
     assert is_guarded(members)
     kubectl("delete", f"pvc/{PVC}", f"pod/{POD}", "--wait=false", "-n", members.namespace)
@@ -142,7 +142,7 @@ def test_guarded_broker_pvc_is_recovered_after_namespace_deletion_and_deleted_by
     wait_until(lambda: not members.get("pvc")["items"])
 
 
-def test_the_restore_plan_points_to_volumes_with_newer_messages(members):
+def test_restore_plan_warns_about_released_volumes_whose_messages_are_newer_than_the_backup(members):
     members.play_successfully("deploy")
     broker = ManagedBroker.deploy(members)
     create_backup(members)

@@ -75,7 +75,9 @@ def check_removing_the_broker_lets_the_members_store_topics_again(members):
     assert {1, 2, 3} <= {shard.leader for shard in messages.list_shards()}
 
 
-def test_cluster_of_an_earlier_release_switches_to_topics_on_the_broker_under_load(members, tmp_path):
+def test_enabling_pc_messages_on_broker_on_an_old_cluster_under_load_disconnects_no_mqtt_client(
+    members, tmp_path
+):
     members.env = releases.install_release(releases.FOURTH, tmp_path)
     broker = deploy_with_messages(members)
     members.env, pods = {}, read_pod_uids(members)

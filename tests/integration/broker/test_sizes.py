@@ -58,7 +58,7 @@ def test_default_sizes_cause_no_warning_and_impossible_memory_sizes_are_rejected
     assert user.succeed("deploy").changed == user.succeed("broker").changed == 0
 
 
-def test_cluster_of_release_0_4_keeps_its_sizes_until_the_advised_resources_resize_pods_in_place(
+def test_cluster_of_0_4_0_keeps_its_memory_limits_until_the_advised_values_resize_its_pods_in_place(
     members, tmp_path
 ):
     user = create_user(members, tmp_path)

@@ -70,7 +70,7 @@ def test_member_probes_report_each_fault_and_restart_the_member_only_if_a_restar
     assert [read_container(members, pod)["restartCount"] for pod in MEMBERS] == [0, 0, 2]
 
 
-def test_any_deleted_pods_become_ready_again_and_a_lost_quorum_restarts_no_container(members):
+def test_deleted_member_and_broker_pods_become_ready_again_and_quorum_loss_restarts_no_container(members):
     members.play_successfully("deploy")
     broker = ManagedBroker.deploy(members)
     for pair in itertools.combinations(MEMBERS, 2):
@@ -85,7 +85,7 @@ def test_any_deleted_pods_become_ready_again_and_a_lost_quorum_restarts_no_conta
     members.wait_until_healthy()
 
 
-def test_the_broker_restores_many_subscriptions_and_needs_only_a_quorum(members):
+def test_restarted_broker_keeps_its_sessions_with_one_member_down_and_with_20000_subscriptions(members):
     members.play_successfully("deploy")
     broker, host = ManagedBroker.deploy(members), read_member_ip(members, 1)
 
@@ -127,7 +127,9 @@ def test_subscribers_are_unaffected_when_raft_groups_have_different_leaders(memb
     assert len({group["leader"] for group in status["groups"]}) > 1 and "leaders_apart" not in status["codes"]
 
 
-def test_cluster_of_an_earlier_release_enables_unattended_recovery_with_one_deploy(members, tmp_path):
+def test_one_deploy_lets_the_broker_of_an_old_cluster_keep_sessions_through_an_eviction_unattended(
+    members, tmp_path
+):
     members.env = releases.install_release(releases.FOURTH, tmp_path)
     members.play_successfully("deploy")
     broker = ManagedBroker.deploy(members)

@@ -63,7 +63,9 @@ def normalize_quantity(value: t.Any) -> t.Any:
 
 @pytest.mark.core
 @pytest.mark.usefixtures("default_requests")
-def test_default_deploy_creates_the_statefulset_and_storage_class_of_the_contract(cluster: Cluster) -> None:
+def test_deploy_with_default_variables_creates_exactly_the_specified_statefulset_and_storage_class(
+    cluster: Cluster,
+) -> None:
     cluster.namespace = "robustmq"
     run = cluster.play("deploy", quick=False)
     assert run.exit_code == 0, run.output

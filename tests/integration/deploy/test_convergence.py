@@ -66,7 +66,9 @@ def list_marked_objects(cluster: Cluster) -> list[str]:
     )
 
 
-def test_deploy_removes_undeclared_settings_that_deploy_upgrade_or_rollback_added(cluster: Cluster) -> None:
+def test_deploy_removes_pod_settings_that_earlier_runs_added_and_the_variables_no_longer_declare(
+    cluster: Cluster,
+) -> None:
     run_playbook(cluster, "deploy")
     original = read_template(cluster)
     run_playbook(cluster, "deploy", **EXTRAS)
@@ -100,7 +102,7 @@ def test_deploy_removes_undeclared_settings_that_deploy_upgrade_or_rollback_adde
     assert run_playbook(cluster, "deploy", "--check").last_result("pc_apply")["template"] == original
 
 
-def test_deploy_after_a_restore_removes_only_settings_that_the_variables_had_declared(
+def test_deploy_after_a_restore_removes_settings_dropped_from_the_variables_and_keeps_manual_ones(
     cluster: Cluster,
 ) -> None:
     run_playbook(cluster, "deploy", pc_replicas=1, **METADATA)
@@ -133,7 +135,7 @@ VARIABLES_BY_RELEASE: dict[str, Object] = {
 
 
 @pytest.mark.parametrize("commit", VARIABLES_BY_RELEASE)
-def test_unchanged_variables_of_an_earlier_release_restart_no_member(
+def test_deploy_and_upgrade_with_unchanged_variables_restart_no_member_of_an_earlier_release(
     cluster: Cluster, tmp_path: pathlib.Path, commit: str
 ) -> None:
     variables = {**VARIABLES_BY_RELEASE[commit], "pc_env": {"DEBUG": True}}

@@ -25,7 +25,9 @@ VARIABLES = {
         ),
     ],
 )
-def test_a_cluster_keeps_the_probes_of_its_first_deployment(cluster, first_variables, delay_seconds):
+def test_later_deploys_without_pc_probes_keep_the_probes_that_the_first_deploy_chose(
+    cluster, first_variables, delay_seconds
+):
     cluster.play_successfully("deploy", quick=False, **VARIABLES, **first_variables)
     pod = cluster.get("pod", f"{NAME}-1")
     assert pod["spec"]["containers"][0]["readinessProbe"].get("initialDelaySeconds", 0) == delay_seconds

@@ -71,7 +71,7 @@ def make_image_unavailable(cluster: Cluster, image: str) -> t.Iterator[None]:
 
 
 @pytest.mark.core
-def test_hint_for_an_unavailable_default_image_corrects_the_first_deployment(
+def test_first_deploy_with_an_unavailable_default_image_succeeds_with_the_image_from_its_hint(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     namespace = cluster.namespace
@@ -112,7 +112,7 @@ def test_hint_for_an_unavailable_default_image_corrects_the_first_deployment(
     assert health["broker"]["summary"] in run.output
 
 
-def test_deploy_corrects_the_template_of_a_crashing_first_member_but_rejects_another_profile(
+def test_second_deploy_fixes_a_crashing_first_member_but_rejects_an_image_of_another_server_profile(
     cluster: Cluster,
 ) -> None:
     crashing = {"REFERENCE_FAULT": "exit_at_start"}
@@ -170,7 +170,9 @@ def test_joining_member_that_reaches_no_peer_does_not_bootstrap_even_with_no_pla
     assert_bootstrap_complete(cluster, (1, 2, 3))
 
 
-def test_interrupted_join_is_reported_as_join_blocked_and_the_hint_works(cluster: Cluster) -> None:
+def test_member_killed_while_joining_causes_join_blocked_and_the_advised_destroy_and_deploy_fix_it(
+    cluster: Cluster,
+) -> None:
     assert apply_members(cluster, {}, storage={}, config={}, wait_timeout=0)["bootstrapping"]
     wait_until(lambda: read_voters(cluster, 1), seconds=90)
     with reject_outgoing_connections(cluster, 1, 1228):  # so member 2 receives no data

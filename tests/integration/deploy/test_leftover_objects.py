@@ -44,7 +44,9 @@ NEWER_IMAGE = "robustmq/placement-center:0.4.0"
 
 
 @pytest.mark.long
-def test_leftover_pvcs_and_orphaned_pods_are_reused_only_with_their_image(cluster: Cluster) -> None:
+def test_deploy_reuses_leftover_pvcs_and_orphaned_pods_only_if_pc_image_names_the_image_they_ran(
+    cluster: Cluster,
+) -> None:
     assert cluster.play("deploy", pc_image=NEWER_IMAGE).exit_code == 0
     second_deploy = cluster.play("deploy", pc_image=NEWER_IMAGE)
     assert second_deploy.exit_code == 0 and second_deploy.changed == 0, second_deploy.output
@@ -102,7 +104,9 @@ def check_destroy_deletes_orphaned_pods(cluster: Cluster) -> None:
 
 
 @pytest.mark.long
-def test_manual_changes_to_replicas_config_maps_and_pvc_retention_are_handled(cluster: Cluster) -> None:
+def test_playbooks_undo_a_manual_scale_in_recreate_a_deleted_config_map_and_prevent_pvc_auto_deletion(
+    cluster: Cluster,
+) -> None:
     assert cluster.play("deploy").exit_code == 0
     check_deploy_undoes_a_manual_scale_in(cluster, replicas=2)
     check_deploy_undoes_a_manual_scale_in(cluster, replicas=0)
@@ -133,7 +137,9 @@ def delete_configmap(cluster: Cluster, name: str) -> None:
 
 
 @pytest.mark.long
-def test_upgrade_requires_the_mounted_config_map_and_records_its_image_on_the_pvcs(cluster: Cluster) -> None:
+def test_upgrade_fails_while_the_mounted_config_map_is_missing_and_records_the_new_image_on_the_pvcs(
+    cluster: Cluster,
+) -> None:
     assert cluster.play("deploy", pc_config_versioned=False).exit_code == 0
     pod_uids = read_pod_uids(cluster)
     delete_configmap(cluster, read_mounted_configmap_name(cluster))

@@ -52,7 +52,7 @@ def assert_names_resolve_to(cluster, kind):
     return concerns
 
 
-def test_new_cluster_keeps_its_addresses_through_killed_restarts_and_a_repair(cluster):
+def test_member_dns_names_resolve_to_their_services_after_killed_restarts_and_a_service_deletion(cluster):
     deploy(cluster)
     assert STALL not in assert_names_resolve_to(cluster, "service")
     assert deploy(cluster).changed == 0
@@ -170,7 +170,7 @@ def test_restore_creates_member_services_or_uses_pod_addresses_if_a_quota_preven
         assert messages.count_lost() == {} and read_pod_uids(cluster) == old_pods
 
 
-def test_wake_recreates_dns_records_and_upgrade_adds_an_engine_port(cluster):
+def test_wake_recreates_member_dns_records_and_upgrade_adds_a_new_storage_port_to_member_services(cluster):
     deploy(cluster)
     cluster.play_successfully("hibernate", pc_confirm=NAME)
     kubectl("delete", "endpoints", f"{NAME}-headless", "-n", cluster.namespace)

@@ -103,7 +103,9 @@ def test_restic_backup_from_plain_kubernetes_is_restored_into_an_openshift_proje
         storage.remove()
 
 
-def test_recover_verifies_its_copy_in_a_drill_namespace_with_another_uid_range(cluster: Cluster) -> None:
+def test_recover_succeeds_when_its_restore_test_namespace_has_another_openshift_uid_range(
+    cluster: Cluster,
+) -> None:
     scratch = Cluster(f"{cluster.namespace}-drill")
     with assign_uid_ranges(cluster) as ranges:
         kubectl("create", "namespace", scratch.namespace)

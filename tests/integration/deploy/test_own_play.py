@@ -72,7 +72,9 @@ def remove_everything(members: RealCluster) -> None:
     wait_until(lambda: not any(members.find("pv", name) for name in volumes), seconds=120)
 
 
-def test_three_roles_and_an_image_create_the_same_cluster_as_the_deploy_playbook(members, class_name):
+def test_play_with_the_storage_config_and_statefulset_roles_creates_the_same_objects_as_deploy(
+    members, class_name
+):
     members.has_default_probes = True
     members.play_successfully("deploy", pc_storage_class=class_name, pc_profile="", pc_guard_claims=True)
     expected = read_objects(members)
@@ -112,7 +114,9 @@ def check_protections_are_present(objects: dict[str, Object]) -> None:
     assert "placement-center.robustmq.io/guard" in finalizers
 
 
-def test_a_configuration_for_another_server_is_rejected_until_the_play_sets_the_image(members, class_name):
+def test_pc_apply_rejects_a_config_map_for_another_robustmq_version_until_the_play_sets_the_image(
+    members, class_name
+):
     assert members.run_module("pc_apply", profile="auto", storage={"name": class_name}, config={})["changed"]
     statefulset = {"image": members.server.image, "storage_class": class_name}
     failure = members.run_module("pc_apply", profile="auto", statefulset=statefulset)

@@ -31,7 +31,7 @@ def test_hint_for_a_missing_csi_driver_selects_an_existing_storage_class(
 
 
 @pytest.mark.parametrize("creator", ["this release", "75543001"])
-def test_storage_class_without_parameters_can_be_applied_again(
+def test_applying_a_storage_class_without_parameters_a_second_time_succeeds_and_changes_nothing(
     cluster: Cluster, class_name: str, tmp_path: pathlib.Path, creator: str
 ) -> None:
     storage = {"name": class_name, "provisioner": "loop.csi.testbed"}

@@ -38,7 +38,7 @@ def test_injected_sidecars_block_neither_backup_nor_upgrade_and_do_not_hide_a_mi
 
 
 @pytest.mark.long
-def test_quotas_foreign_objects_and_a_limit_range_block_no_operation(
+def test_playbooks_succeed_despite_a_limit_range_and_the_quotas_pods_and_services_of_other_apps(
     cluster: Cluster, namespace_name: str
 ) -> None:
     check_deploy_ignores_quotas_for_other_pods(cluster, namespace_name)

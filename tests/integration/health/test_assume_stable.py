@@ -13,7 +13,9 @@ from tests.integration.support.playbooks.call_health import probe_health
 OPTIONS = {"assume_stable": True, "must_pass": True, "min_free_percent": 0, "wait_timeout": 300}
 
 
-def test_an_api_request_that_times_out_does_not_start_the_stability_wait(running_cluster: Cluster) -> None:
+def test_health_check_still_skips_its_stability_wait_after_one_api_request_times_out(
+    running_cluster: Cluster,
+) -> None:
     node_requests, has_ended = [], threading.Event()
 
     def withhold_first_node(path: str, _response: Object) -> None:
@@ -29,7 +31,9 @@ def test_an_api_request_that_times_out_does_not_start_the_stability_wait(running
     assert health["waited_seconds"] < 200
 
 
-def test_initially_unready_pod_starts_the_stability_wait(running_cluster: Cluster) -> None:
+def test_health_check_waits_the_full_stability_period_if_a_pod_was_unready_at_first(
+    running_cluster: Cluster,
+) -> None:
     has_edited = threading.Event()
 
     def mark_pod_unready_once(path: str, response: Object) -> None:

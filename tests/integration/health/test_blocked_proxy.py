@@ -102,7 +102,7 @@ def list_connection_options(
 
 
 @pytest.mark.long
-def test_playbooks_work_through_port_forwards_and_deploy_renews_stale_addresses(
+def test_playbooks_work_through_port_forwards_and_deploy_updates_api_server_ips_in_the_network_policy(
     cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     account = operator("observe", "port-forward")

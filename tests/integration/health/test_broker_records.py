@@ -57,7 +57,7 @@ def read_recorded_installs(cluster: Cluster) -> Object:
     return t.cast(Object, json.loads(annotations.get(f"{LABEL_PREFIX}/snapshot-installs", "{}")))
 
 
-def test_health_finds_missing_sessions_and_offsets_and_the_snapshot_install_is_recorded(
+def test_health_reports_sessions_and_offsets_that_a_member_lost_in_a_raft_snapshot_install(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     observer_kubeconfig = str(operator("observe").kubeconfig)
@@ -112,7 +112,9 @@ def read_written_group_metrics(cluster: Cluster) -> list[Object]:
     return [metrics["data_0"], metrics["offset_0"]]
 
 
-def test_a_backup_lists_the_records_of_brokers_and_its_drill_passes(cluster: Cluster) -> None:
+def test_backup_manifest_counts_each_kind_of_mqtt_broker_record_and_the_restore_test_passes(
+    cluster: Cluster,
+) -> None:
     deploy(cluster)
     expected = broker_records.create_one_of_each(read_member_ip(cluster, LEADER), "kept")
     expected["topics"] += 7  # the system topics

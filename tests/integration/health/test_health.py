@@ -65,14 +65,18 @@ def test_health_reports_each_fault_of_a_running_member_with_its_reason_code(runn
     kubectl("delete", "pod", f"{NAME}-2", "-n", running_cluster.namespace, "--grace-period=1")
 
 
-def test_crashing_container_ends_the_deploy_wait_with_its_exit_code(cluster: Cluster) -> None:
+def test_deploy_fails_with_pod_crashing_and_the_exit_code_when_a_member_container_crashes(
+    cluster: Cluster,
+) -> None:
     failure = cluster.play(
         "deploy", pc_env={"REFERENCE_FAULT": "exit_at_start"}, pc_wait_patience=5
     ).failure()
     assert failure["reason"] == "pod_crashing" and "exit code" in failure["msg"]
 
 
-def test_missing_image_ends_the_deploy_wait(cluster: Cluster) -> None:
+def test_deploy_fails_with_pod_image_and_names_the_image_when_the_image_does_not_exist(
+    cluster: Cluster,
+) -> None:
     failure = cluster.play("deploy", pc_image="robustmq/placement-center:9.9.9").failure()
     assert failure["reason"] == "pod_image" and "9.9.9" in failure["msg"]
 
@@ -83,7 +87,7 @@ def test_missing_image_ends_the_deploy_wait(cluster: Cluster) -> None:
         pytest.param("v0_1", "robustmq/placement-center:0.1.28", marks=pytest.mark.core),
     ],
 )
-def test_published_robustmq_generation_is_deployed_and_reported_healthy(
+def test_deploy_with_the_robustmq_0_1_image_and_profile_creates_a_healthy_cluster(
     cluster: Cluster, profile: str, image: str
 ) -> None:
     run = cluster.play("deploy", pc_profile=profile, pc_image=image)

@@ -26,7 +26,9 @@ def check_health(cluster: Cluster, **options: str) -> Object:
     return cluster.run_module("pc_health", must_pass=True, **options)
 
 
-def test_profile_is_set_once_and_then_detected_from_the_statefulset(cluster: Cluster) -> None:
+def test_later_runs_read_the_server_profile_from_the_statefulset_and_reject_a_different_pc_profile(
+    cluster: Cluster,
+) -> None:
     run = cluster.play("deploy", pc_profile=PROFILE, pc_image=IMAGE)
     assert run.exit_code == 0, run.output
     pod_uids = read_pod_uids(cluster)

@@ -22,7 +22,9 @@ from tests.integration.support.playbooks.call_health import (
 )
 
 
-def test_faults_have_the_same_codes_on_the_default_profile(running_cluster: Cluster) -> None:
+def test_health_reports_the_expected_reason_code_for_each_member_fault_on_the_default_server_profile(
+    running_cluster: Cluster,
+) -> None:
     check_fault_codes(running_cluster, "contract", groups=1)
 
 
@@ -30,7 +32,7 @@ def test_faults_have_the_same_codes_on_the_default_profile(running_cluster: Clus
     "profile, image, groups",
     [pytest.param(*g, id=g[0], marks=[pytest.mark.long] if g[0] == "v0_1" else []) for g in GENERATIONS[1:]],
 )
-def test_the_same_faults_have_the_same_codes_in_every_generation(
+def test_health_reports_the_same_reason_code_for_a_member_fault_on_every_robustmq_version(
     cluster: Cluster, profile: str, image: str, groups: int
 ) -> None:
     deployed = cluster.play_successfully("deploy", pc_profile=profile, pc_image=image).last_result(

@@ -75,7 +75,9 @@ def test_status_shows_the_last_backup_and_writes_metrics(cluster, tmp_path):
     assert failed.exit_code != 0 and (metrics["healthy"], metrics["quorum_at_risk"]) == (0, 1)
 
 
-def test_results_of_backups_and_restore_tests_reach_status_and_the_leases(cluster, operator):
+def test_backup_and_restore_test_results_appear_in_status_and_only_successes_renew_their_leases(
+    cluster, operator
+):
     account = operator("observe")
     assert cluster.play("deploy").exit_code == 0
     failure = expect_backup_failure(

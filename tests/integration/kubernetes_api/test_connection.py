@@ -18,7 +18,9 @@ from tests.integration.support.cluster import Cluster, kubectl
 TEXT = "🚀 Größe 笺 \u2028 end"
 
 
-def test_emoji_are_accepted_and_stored_as_typed(cluster: Cluster, namespace_name: str) -> None:
+def test_emoji_in_annotations_pass_a_deploy_dry_run_and_reach_the_api_server_unchanged(
+    cluster: Cluster, namespace_name: str
+) -> None:
     run = cluster.play("deploy", "--check", pc_annotations={"note": "🚀"}, pc_env={"GREETING": "👋"})
     assert run.exit_code == 0, run.output
     metadata = {"name": "text", "namespace": namespace_name, "annotations": {"note": TEXT}}
@@ -43,7 +45,9 @@ def test_vault_encrypted_windows_kubeconfig_connects_as_the_impersonated_user(
     assert failure["reason"] == "forbidden" and "viewer" in failure["msg"], failure
 
 
-def test_slow_api_server_fails_with_a_request_timeout_hint_that_works(running_cluster: Cluster) -> None:
+def test_playbook_that_times_out_on_a_slow_api_server_succeeds_with_the_hinted_pc_request_timeout(
+    running_cluster: Cluster,
+) -> None:
     with faulty_api_proxy(delay_seconds=1.5) as (options, _faults):
         failure = running_cluster.play(
             "history", pc_kubeconfig=options["kubeconfig"], pc_request_timeout=1
@@ -53,7 +57,7 @@ def test_slow_api_server_fails_with_a_request_timeout_hint_that_works(running_cl
         assert run.exit_code == 0, run.output
 
 
-def test_status_upgrade_and_drain_list_few_of_5000_nodes(
+def test_status_upgrade_and_drain_fetch_only_a_few_pages_of_nodes_on_a_cluster_of_5000_nodes(
     running_cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     size = ClusterSize(5000, object_factor=10)

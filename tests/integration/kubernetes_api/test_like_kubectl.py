@@ -365,7 +365,7 @@ SAME_AS_KUBECTL: dict[str, tuple[Prepare, Outcome]] = {
 
 
 @pytest.mark.parametrize("prepare, expected", SAME_AS_KUBECTL.values(), ids=SAME_AS_KUBECTL)
-def test_modules_and_support_bundles_connect_as_kubectl_does(
+def test_modules_and_support_bundles_reach_the_same_api_server_as_the_same_user_as_kubectl(
     scenario: Scenario, prepare: Prepare, expected: Outcome
 ) -> None:
     prepare(scenario)
@@ -447,7 +447,7 @@ DIFFERENT_FROM_KUBECTL: dict[str, tuple[Prepare, Outcome, Outcome, str]] = {
     DIFFERENT_FROM_KUBECTL.values(),
     ids=DIFFERENT_FROM_KUBECTL,
 )
-def test_connection_differs_from_kubectl_in_the_documented_cases(
+def test_collection_picks_another_api_server_or_user_than_kubectl_or_fails_in_the_documented_cases(
     scenario: Scenario,
     prepare: Prepare,
     kubectl_outcome: Outcome,
@@ -461,7 +461,9 @@ def test_connection_differs_from_kubectl_in_the_documented_cases(
     assert scenario.read_outcome() == collection_outcome and error_text in result.get("msg", ""), result
 
 
-def test_both_remedies_for_a_kubeconfig_in_a_pod_work(scenario: Scenario) -> None:
+def test_in_a_pod_kubeconfig_dev_null_selects_the_service_account_and_k8s_auth_kubeconfig_the_file(
+    scenario: Scenario,
+) -> None:
     path = scenario.in_pod().write(".kube/config", scenario.build())
     for action in ("list", "evidence"):
         scenario.with_env(KUBECONFIG="/dev/null", K8S_AUTH_KUBECONFIG="").run_collection(action)
@@ -471,7 +473,9 @@ def test_both_remedies_for_a_kubeconfig_in_a_pod_work(scenario: Scenario) -> Non
 
 
 @pytest.mark.parametrize("has_plugin", [False, True])
-def test_an_old_ca_is_accepted_on_the_newest_python(scenario: Scenario, has_plugin: bool) -> None:
+def test_api_server_ca_certificate_without_key_identifiers_is_accepted_on_the_newest_python(
+    scenario: Scenario, has_plugin: bool
+) -> None:
     """From Python 3.13 on, urllib3 demands key identifiers by default."""
     scenario.use(scenario.build("old", user=scenario.plugin_user() if has_plugin else None)).run_kubectl()
     assert scenario.read_outcome() == build_outcome("old", AS_USER)
@@ -479,7 +483,9 @@ def test_an_old_ca_is_accepted_on_the_newest_python(scenario: Scenario, has_plug
     assert scenario.read_outcome() == build_outcome("old", AS_USER), result
 
 
-def test_long_list_is_read_in_the_same_compressed_pages_as_kubectl_uses(scenario: Scenario) -> None:
+def test_list_of_1200_pods_is_fetched_in_the_same_gzip_compressed_pages_as_kubectl_requests(
+    scenario: Scenario,
+) -> None:
     server = scenario.servers["a"]
     server.pod_count = 1200
 
@@ -493,7 +499,9 @@ def test_long_list_is_read_in_the_same_compressed_pages_as_kubectl_uses(scenario
 
 
 @pytest.mark.parametrize("action", ["list", "proxy", "stream"])
-def test_a_throttled_request_is_repeated_after_retry_after(scenario: Scenario, action: str) -> None:
+def test_throttled_kubernetes_api_request_is_retried_after_the_delay_in_the_retry_after_header(
+    scenario: Scenario, action: str
+) -> None:
     server = scenario.servers["a"]
     arguments = () if action == "list" else ("get", "--raw", "/api/v1/namespaces/n/pods/p:1/proxy/x")
     scenario.use(scenario.build())

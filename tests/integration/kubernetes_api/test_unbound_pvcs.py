@@ -38,7 +38,9 @@ def wait_for_provisioning_to_start(cluster: Cluster, name: str) -> Object:
 
 
 @pytest.mark.usefixtures("namespace_name")
-def test_only_a_plain_deletion_leaves_the_disk_of_an_unbound_pvc_behind(cluster: Cluster) -> None:
+def test_collection_deletes_a_pvc_during_provisioning_without_the_leaked_volume_of_a_plain_delete(
+    cluster: Cluster,
+) -> None:
     deletions: dict[str, t.Callable[[Kube, Object], None]] = {
         "temporary": pvc_deletion.delete_pvc_and_its_volume,
         "member": pvc_writes.delete_pvc,
@@ -57,7 +59,7 @@ def test_only_a_plain_deletion_leaves_the_disk_of_an_unbound_pvc_behind(cluster:
     [("WaitForFirstConsumer", {}), ("Immediate", {"unknown": "parameter"})],
     ids=["no pod uses it", "provisioning fails"],
 )
-def test_a_pvc_that_will_never_get_a_volume_is_deleted(
+def test_pvc_cleanup_deletes_a_pending_pvc_that_no_pod_uses_or_whose_provisioning_fails(
     cluster: Cluster, binding_mode: str, parameters: dict[str, str]
 ) -> None:
     with slow_storage_class(cluster, binding_mode, **parameters) as storage:

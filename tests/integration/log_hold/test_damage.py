@@ -42,7 +42,7 @@ def test_missing_consumer_offsets_are_a_warning_that_blocks_no_operation(members
     restore(members, create_backup(members, pc_ordinal=3)["id"])
 
 
-def test_restore_ends_an_unfinished_upgrade_and_unfences_a_member(members):
+def test_restore_succeeds_during_an_unfinished_upgrade_and_restarts_a_member_that_fence_stopped(members):
     members.play_successfully("deploy", pc_log_hold=False)
     members.write_key("saved", "value")
     backup_id = create_backup(members)["id"]
@@ -79,7 +79,9 @@ REPLACE = {"ordinal": 3, "discard": f"{NAME}-3"}
         pytest.param([("pc_scale", {"replicas": 5}, 5)], id="scale"),
     ],
 )
-def test_a_restore_ends_a_killed_operation(members, operations):
+def test_restore_succeeds_after_a_killed_replace_restart_hibernate_or_scale_and_deploy_works_again(
+    members, operations
+):
     members.play_successfully("deploy")
     members.write_key("saved", "value")
     backup_id = create_backup(members)["id"]

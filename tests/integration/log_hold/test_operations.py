@@ -39,7 +39,9 @@ def has_log_hold(members):
     )
 
 
-def test_existing_cluster_gets_the_log_hold_and_is_then_upgraded_and_fenced_under_load(members, operator):
+def test_enabling_pc_log_hold_on_an_existing_cluster_lets_upgrade_and_fence_lose_no_write_under_load(
+    members, operator
+):
     # An account that cannot create pods deploys without the hold, unless the image has its published name.
     image = f"mirror.testbed/robustmq:{members.server.tag}"
     images.run_ctr("images", "tag", "--force", members.server.image, image)
@@ -107,7 +109,9 @@ def test_backups_with_the_log_hold_pass_a_drill_and_restore_with_and_without_the
     assert has_log_hold(members) and sorted(members.list_values(3, "k")) == values
 
 
-def test_image_without_a_shell_and_an_unknown_release_run_without_the_log_hold(cluster):
+def test_pc_log_hold_is_skipped_with_a_warning_for_an_image_without_bash_or_an_unknown_server_version(
+    cluster,
+):
     members = RealCluster.for_server(REFERENCE_SERVER, cluster.namespace)
     distroless = {"pc_log_hold": True, "pc_image": f"{REFERENCE_SERVER.image}-distroless"}
     assert "lacks Bash" in members.play_successfully("deploy", **distroless).output
@@ -118,7 +122,7 @@ def test_image_without_a_shell_and_an_unknown_release_run_without_the_log_hold(c
     assert not has_log_hold(members)
 
 
-def test_log_hold_lets_gather_and_rollback_run_under_load_without_losing_writes(members):
+def test_with_pc_log_hold_moving_all_raft_leaders_and_a_rollback_lose_no_write_under_load(members):
     members.play_successfully("deploy", pc_log_hold=True)
     members.play_successfully("upgrade", pc_env={"CHANGED": "yes"})
     split_leaders(members)

@@ -41,7 +41,7 @@ def restart_server(members, ordinal, signal_number):
 
 
 @pytest.mark.core
-def test_log_hold_keeps_a_frozen_member_complete_although_the_leader_restarts(members):
+def test_with_pc_log_hold_a_frozen_member_misses_no_record_even_if_the_leader_restarts(members):
     members.play_successfully("deploy", pc_log_hold=True)
     with faults.suspend_members(members, 3):
         write_entries(members, WRITE_BY_GROUP)
@@ -58,7 +58,7 @@ def test_log_hold_keeps_a_frozen_member_complete_although_the_leader_restarts(me
 
 
 @pytest.mark.long
-def test_log_hold_keeps_a_frozen_leader_complete_although_the_other_members_crash(members):
+def test_with_pc_log_hold_a_frozen_leader_misses_no_record_even_if_the_other_members_crash(members):
     members.play_successfully("deploy", pc_log_hold=True)
     write_until(members, lambda: read_purged_index(members))
     with faults.suspend_members(members, 1):
@@ -142,7 +142,9 @@ def check_server_exits_within_its_grace_period_and_idle_groups_still_work(member
 @pytest.mark.parametrize(
     "default, limit, cause", [("200000", "2000", "has 2000 entries"), ("86400", "10", "lasted 10 seconds")]
 )
-def test_log_hold_ends_at_its_limit_and_the_missing_records_are_reported(members, default, limit, cause):
+def test_raft_log_purging_resumes_at_the_log_hold_limit_and_health_reports_the_missing_records(
+    members, default, limit, cause
+):
     members.play_successfully("deploy", pc_log_hold=True)
     index = members.list_member_pods()[0]["spec"]["containers"][0]["command"].index(default)
     patch = [{"op": "replace", "path": f"/spec/template/spec/containers/0/command/{index}", "value": limit}]

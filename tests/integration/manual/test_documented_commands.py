@@ -167,7 +167,7 @@ MONITORING_COMMANDS = [
 
 
 @pytest.mark.core
-def test_command_lists_contain_every_playbook_command_of_the_documentation() -> None:
+def test_every_playbook_command_in_the_documentation_is_on_the_list_of_commands_that_tests_run() -> None:
     # A command in a sample summary is output, not an instruction of the page.
     texts = [re.sub(r"(?m)^ +Summary of .*\n(?: +.*\n)+", "", page.read_text()) for page in PAGES]
     documented = {" ".join(command[1:]) for text in texts for command in find_playbook_commands(text)}

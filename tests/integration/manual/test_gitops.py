@@ -77,7 +77,7 @@ def is_prunable(obj: Object) -> bool:
 
 
 @pytest.mark.core
-def test_gitops_page_has_equal_argo_cd_and_flux_ignore_rules_and_requires_suspension_for_expand():
+def test_gitops_guide_has_the_same_ignore_rules_for_argo_cd_and_flux_and_says_to_suspend_for_expand():
     argo_rules, flux_rules = gitops.read_ignore_rules()
     assert argo_rules and argo_rules == flux_rules
     assert "expand" in gitops.read_playbooks_that_need_suspension()
@@ -148,7 +148,7 @@ def check_min_available_manifest_stays_valid_while_evictions_are_blocked(cluster
     wait_for_allowed_evictions(1)
 
 
-def test_unowned_monitoring_network_policy_is_never_left_as_the_only_network_policy(
+def test_destroy_and_pc_network_policy_false_also_delete_a_monitoring_network_policy_with_no_owner(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     settings: Object = {"pc_replicas": 1, "pc_profile": "v0_4", "pc_image": OLD}
@@ -245,7 +245,7 @@ def test_the_velero_procedure_ends_with_a_healthy_cluster_and_its_data(cluster: 
 
 
 @pytest.mark.long
-def test_recover_repairs_the_dns_names_that_velero_omits(cluster):
+def test_recover_repairs_the_members_dns_names_after_a_velero_restore(cluster):
     members = deploy_generation(cluster, "v0_4")
     members.write_key("before", "kept")
     restore_like_velero(members)

@@ -40,7 +40,9 @@ def read_config_versions(cluster: Cluster) -> dict[str, object]:
     return {"generation": meta["generation"], "annotations": meta.get("annotations"), **config_maps}
 
 
-def test_scale_names_the_configmap_field_manager_and_takes_ownership_on_request(cluster: Cluster) -> None:
+def test_scale_fails_naming_helm_as_the_config_map_owner_and_succeeds_with_the_hinted_option(
+    cluster: Cluster,
+) -> None:
     members = deploy_generation(cluster, "contract")
     # As in a chart: one mutable ConfigMap that Helm owns, and the update strategy OnDelete.
     config_map = members.get("configmap", f"{NAME}-config")
@@ -162,7 +164,9 @@ def check_restored_volumes_are_accepted(members: RealCluster) -> None:
     assert members.list_values(2, "before") == ["kept"]
 
 
-def test_manual_scaling_is_undone_and_restored_volumes_are_accepted(cluster: Cluster) -> None:
+def test_playbooks_undo_a_manual_statefulset_scaling_and_recover_accepts_pvcs_restored_from_snapshots(
+    cluster: Cluster,
+) -> None:
     members = deploy_generation(cluster, "contract")
     check_manual_scaling_is_undone(members)
     check_restored_volumes_are_accepted(members)

@@ -82,7 +82,9 @@ def test_runbook_replaces_one_lost_member_and_restores_a_backup_after_all_are_lo
 
 
 @pytest.mark.parametrize("is_guarded", [False, True], ids=["unguarded", "guarded"])
-def test_a_member_keeps_the_volume_of_its_deleted_pvc(cluster, is_guarded, tmp_path):
+def test_runbook_for_a_deleted_pvc_rebinds_the_member_to_its_original_volume_and_loses_no_write(
+    cluster, is_guarded, tmp_path
+):
     members = deploy_generation(cluster, "v0_4", pc_guard_claims=is_guarded)
     volumes, runbook = list_pv_names(members), open_runbook(members, tmp_path)
     kubectl("patch", "pv", *volumes, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}')
@@ -97,7 +99,9 @@ def test_a_member_keeps_the_volume_of_its_deleted_pvc(cluster, is_guarded, tmp_p
     assert ("placement-center.robustmq.io/guard" in finalizers) == is_guarded
 
 
-def test_recover_continues_after_the_blocking_pvc_was_bound_to_the_volume_copy(cluster):
+def test_killed_recover_completes_on_rerun_after_kubernetes_binds_the_members_pvc_to_the_cloned_volume(
+    cluster,
+):
     """Kubernetes tries to bind each Pending PVC every 15 seconds, even a PVC that is terminating."""
     members = deploy_generation(cluster, "v0_4")
     earlier_writes = write_past_log_retention(members)  # so that the member needs a copy
@@ -287,7 +291,7 @@ def start_namespace_deletion(cluster: Cluster) -> None:
     )
 
 
-def test_guarded_volumes_are_recovered_after_the_namespace_cluster_or_pvcs_are_deleted(
+def test_recover_reuses_pvs_kept_by_the_pvc_guard_after_the_namespace_cluster_or_pvcs_are_deleted(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     members = deploy_generation(cluster, "contract", pc_guard_claims=True)

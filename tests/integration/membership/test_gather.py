@@ -109,7 +109,9 @@ def test_replace_member_gathers_split_raft_leaders_before_replacing_a_lost_volum
 
 
 @pytest.mark.long
-def test_gather_resumes_after_a_kill_at_every_action(members: RealCluster) -> None:
+def test_gather_playbook_killed_at_every_action_still_moves_all_raft_leaders_to_one_member(
+    members: RealCluster,
+) -> None:
     split_leaders(members)
     with expect_no_lost_writes(members):
         assert len(rerun_until_complete(members, "pc_gather", **KILLED_RUN_OPTIONS)) >= 3
@@ -118,7 +120,7 @@ def test_gather_resumes_after_a_kill_at_every_action(members: RealCluster) -> No
 
 
 @pytest.mark.long
-def test_gather_restarts_a_leader_on_a_volume_copy_if_the_leader_would_miss_too_many_writes(
+def test_gather_playbook_gives_a_stopped_leader_a_volume_copy_if_it_would_miss_too_many_writes(
     cluster: Cluster, monkeypatch
 ) -> None:
     if REAL_SERVER:  # its elections cannot be shortened, so a round with two copies takes two minutes

@@ -56,7 +56,7 @@ def check_offline_expansion_restarts_each_member(members: RealCluster) -> None:
 
 
 @pytest.mark.long
-def test_deferred_pod_resize_is_undone_and_offline_volume_expansion_restarts_each_member(
+def test_pod_resize_too_big_for_the_node_is_undone_and_offline_pvc_expansion_restarts_each_member(
     cluster: Cluster,
 ) -> None:
     offline = {"type": "gp3", "csi.storage.k8s.io/fstype": "xfs", "growth": "offline"}

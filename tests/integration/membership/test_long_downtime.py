@@ -16,7 +16,7 @@ from .support import deploy_generation, run_successfully
 
 
 @pytest.mark.long
-def test_replace_member_copies_again_when_the_member_gets_a_raft_snapshot_on_its_first_copy(
+def test_replace_member_copies_the_volume_again_if_a_raft_snapshot_leaves_the_member_missing_records(
     cluster: Cluster,
 ) -> None:
     members = deploy_generation(cluster, "v0_4", pc_log_hold=False)

@@ -90,7 +90,7 @@ def test_replace_member_loses_only_the_topics_that_its_plan_names(cluster: Clust
     assert set(messages.count_lost()) == topics_at_risk, "followers did not truncate the replicated shards"
 
 
-def test_killed_replacement_with_a_volume_copy_resumes_without_a_new_discard_confirmation(
+def test_killed_replace_member_resumes_without_a_second_confirmation_to_discard_messages(
     cluster: Cluster,
 ) -> None:
     members, messages = deploy(cluster)
@@ -139,7 +139,9 @@ def test_scale_in_moves_replicated_shards_and_names_the_topics_that_would_be_los
     assert_refused(members, topics_at_risk, "scale", pc_replicas=5)
 
 
-def test_fence_keeps_the_message_shards_unless_the_member_needs_a_volume_copy(cluster: Cluster) -> None:
+def test_member_stopped_by_fence_keeps_its_messages_unless_it_needs_a_volume_copy_to_rejoin(
+    cluster: Cluster,
+) -> None:
     members, messages = deploy(cluster, pc_log_hold=False)  # so that the fenced member needs a copy
     messages.publish(topics=2, replicas=1)
     topics_at_risk, confirmation = list_topics_only_on(messages, 3), {"pc_discard_messages": f"{NAME}-3"}

@@ -29,7 +29,7 @@ from tests.real.support.members import STEP_TIMEOUTS
 pytestmark = pytest.mark.long
 
 
-def test_wake_accepts_restored_volumes_after_a_confirmation(cluster):
+def test_waking_a_hibernated_cluster_on_pvcs_recreated_from_snapshots_needs_a_confirmation(cluster):
     members = deploy_generation(cluster, "v0_4")
     with expect_no_lost_writes(members):
         run_successfully(members, "hibernate", pc_backup_first=False)
@@ -55,7 +55,7 @@ def test_wake_starts_no_member_if_one_restored_volume_is_older(cluster):
 
 
 @pytest.mark.parametrize("fault", ["scaled by hand", "crashes"])
-def test_scale_removes_voters_that_cannot_start(cluster, fault):
+def test_scale_in_removes_members_that_crash_or_have_no_pod_and_loses_no_write(cluster, fault):
     members = deploy_generation(cluster, "v0_4", pc_replicas=5)
     with expect_no_lost_writes(members):
         if fault == "crashes":
@@ -72,7 +72,7 @@ def test_scale_removes_voters_that_cannot_start(cluster, fault):
     )
 
 
-def test_single_member_cluster_is_updated_and_restored_with_the_current_password(cluster):
+def test_restored_single_member_cluster_accepts_the_current_admin_password_and_not_the_backed_up_one(cluster):
     members = deploy_generation(cluster, "v0_4", pc_replicas=1)
     members.ordinals = (1,)
     members.write_key("before", "kept")

@@ -32,7 +32,9 @@ def write_entries(cluster: RealCluster, leader: int, count: int) -> int:
 
 
 @pytest.mark.long
-def test_recover_reports_the_committed_and_last_log_indexes_that_the_writer_expects(cluster: Cluster) -> None:
+def test_recover_reports_the_true_committed_and_last_raft_log_index_of_the_surviving_member(
+    cluster: Cluster,
+) -> None:
     """An isolated follower misses the last entries. An isolated leader has unacknowledged entries."""
     members = deploy_generation(
         cluster, "contract", pc_probes={**QUICK_VARIABLES["pc_probes"], "preset": "tcp"}

@@ -51,7 +51,7 @@ def run_monitoring(account: Operator, folder: pathlib.Path, **variables: t.Any) 
         "impersonation in UTF-16 with an empty last document",
     ],
 )
-def test_monitoring_playbook_writes_with_the_same_credentials_that_it_planned_with(
+def test_monitoring_playbook_authenticates_with_unusually_formatted_tokens_and_kubeconfigs(
     case: str, cluster: Cluster, account: Operator, tmp_path: pathlib.Path
 ) -> None:
     config = json.loads(pathlib.Path(account.kubeconfig).read_text())
@@ -97,7 +97,7 @@ def test_monitoring_playbook_sets_an_annotation_with_an_emoji_on_an_existing_obj
     assert cluster.get("lease", f"{NAME}-last-backup")["metadata"]["annotations"]["note"] == EMOJI_ANNOTATION
 
 
-def test_monitoring_write_that_fails_after_its_dry_run_has_a_reason_code(
+def test_monitoring_playbook_reports_invalid_object_if_a_quota_rejects_a_lease_after_the_dry_run(
     cluster: Cluster, account: Operator, tmp_path: pathlib.Path
 ) -> None:
     """The quota allows each of the two Leases in a dry run, but only one real Lease."""

@@ -71,7 +71,7 @@ def test_monitoring_playbook_writes_plain_files_idempotently_and_removes_them(
     assert removal.changed and not read_objects(running_cluster) and not list(dest.iterdir())
 
 
-def test_new_last_backup_lease_starts_at_the_time_of_the_newest_backup(
+def test_monitoring_playbook_creates_the_last_backup_lease_with_the_time_of_the_newest_backup(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     assert cluster.play("deploy").exit_code == 0

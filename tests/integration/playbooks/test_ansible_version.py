@@ -72,7 +72,7 @@ def test_jinja_in_cluster_data_and_awx_survey_answers_is_not_evaluated(cluster, 
     assert runs[0].exit_code and not marker.exists()
 
 
-def test_the_roles_run_in_a_users_own_play(cluster):
+def test_storage_config_statefulset_status_and_backup_roles_succeed_in_a_users_own_play(cluster):
     """The playbooks skip Ansible's validation of role arguments, but a user's play does not."""
     names = ("config", "statefulset", "status", "backup")
     variables = {f"{name}_namespace": cluster.namespace for name in names} | {

@@ -82,7 +82,9 @@ def check_failure_leaves_receipt(cluster, operation, tmp_path):
 @pytest.mark.parametrize(
     "operation", [pytest.param("replace_member", marks=pytest.mark.core), "expand", "scale"]
 )
-def test_a_failure_after_the_first_write_leaves_a_receipt(cluster, operation, tmp_path):
+def test_replace_member_expand_and_scale_save_a_receipt_when_they_fail_after_their_first_api_write(
+    cluster, operation, tmp_path
+):
     deployed = cluster.play("deploy", **XFS)
     assert deployed.exit_code == 0, deployed.output
     check_failure_leaves_receipt(cluster, operation, tmp_path)

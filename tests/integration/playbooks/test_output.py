@@ -22,7 +22,9 @@ def read_summary(screen: str) -> str:
 
 
 @pytest.mark.core
-def test_a_failure_is_shown_once_with_its_code_and_a_command_that_works(running_cluster: Cluster) -> None:
+def test_failed_playbook_prints_its_error_once_with_the_reason_code_and_a_working_status_command(
+    running_cluster: Cluster,
+) -> None:
     run = running_cluster.play("restart", quick=False, pc_ordinal=9)
     failure, summary = run.failure(), read_summary(run.output)
     assert run.exit_code == 2 and failure["reason"] == "ordinal_unknown" and failure["hint"] in failure["msg"]
@@ -80,7 +82,9 @@ def test_json_result_format_prints_the_failure_on_one_line(cluster: Cluster) -> 
     assert json.loads(dump.partition("FAILED! => ")[2])["reason"] == "set_missing"
 
 
-def test_a_rescue_around_a_role_gets_the_full_result(cluster: Cluster) -> None:
+def test_rescue_block_around_a_failed_status_role_gets_the_reason_code_and_the_message(
+    cluster: Cluster,
+) -> None:
     variables = {"status_namespace": cluster.namespace, "status_must_pass": True}
     checks = [
         "ansible_failed_result.reason == status_health.reason == 'set_missing'",
@@ -101,7 +105,7 @@ def test_a_rescue_around_a_role_gets_the_full_result(cluster: Cluster) -> None:
     "keywords, role_options",
     [({"ignore_errors": True}, {}), ({"any_errors_fatal": True}, {}), ({}, {"tasks_from": "steps"})],
 )
-def test_failure_keeps_ansibles_own_output_when_the_summary_may_not_be_printed(
+def test_failed_role_prints_ansibles_own_error_with_ignore_errors_any_errors_fatal_or_tasks_from(
     cluster, keywords, role_options
 ):
     task = {
@@ -114,7 +118,9 @@ def test_failure_keeps_ansibles_own_output_when_the_summary_may_not_be_printed(
     assert "The summary has the details" not in run.stdout
 
 
-def test_no_wave_starts_after_a_failure_if_an_outer_import_sets_the_hosts(running_cluster, tmp_path):
+def test_upgrade_imported_by_another_playbook_starts_no_further_batch_of_hosts_after_one_host_fails(
+    running_cluster, tmp_path
+):
     namespaces = {
         "bad": f"{running_cluster.namespace}-none",
         "good": running_cluster.namespace,
@@ -134,13 +140,15 @@ def test_no_wave_starts_after_a_failure_if_an_outer_import_sets_the_hosts(runnin
     assert run.returncode == 2 and "(host later)" not in run.stdout, run.stdout
 
 
-def test_each_host_of_a_fleet_has_its_summary(cluster: Cluster) -> None:
+def test_status_run_on_several_inventory_hosts_prints_one_summary_per_host(cluster: Cluster) -> None:
     run = cluster.play("status", "-i", "one,two", pc_hosts="all", pc_must_pass=True)
     for host in ("one", "two"):
         assert run.output.count(f"(host {host})") == run.output.count(f"-e pc_hosts={host} ") == 1, run.output
 
 
-def test_the_json_callback_gets_only_json_on_stdout(cluster: Cluster) -> None:
+def test_playbook_with_the_json_callback_prints_json_to_stdout_and_its_summary_to_stderr(
+    cluster: Cluster,
+) -> None:
     command = ["ansible-playbook", f"{COLLECTION}.restart", "-e", f"pc_namespace={cluster.namespace}"]
     env = playbook_runs.make_environment({"ANSIBLE_STDOUT_CALLBACK": "ansible.posix.json"})
     run = subprocess.run(command, env=env, check=False, capture_output=True, text=True, input="", timeout=120)

@@ -17,7 +17,7 @@ OLD, NEW = "ghcr.io/robustmq/robustmq:v0.4.11", "ghcr.io/robustmq/robustmq:v0.4.
 
 @pytest.mark.core
 @pytest.mark.long
-def test_routine_operations_keep_every_message(cluster):
+def test_upgrade_restart_expand_backup_and_hibernation_in_sequence_lose_no_stored_message(cluster):
     def play(playbook, **variables):
         run = cluster.play(playbook, quick=playbook == "deploy", **STEP_TIMEOUTS | variables)
         assert run.exit_code == 0, run.output

@@ -49,7 +49,7 @@ def run_role(cluster, role, **options):
     return cluster.run_ansible(["ansible-playbook", "/dev/stdin"], text=json.dumps([play]))
 
 
-def test_other_spellings_of_variable_values_give_the_same_objects(cluster):
+def test_variable_values_that_differ_only_in_case_spacing_or_unit_change_no_kubernetes_object(cluster):
     failure = cluster.play("deploy", **{**AS_WRITTEN, "pc_storage_size": "20GB"}).failure()
     assert failure["reason"] == "size_invalid" and mentions(failure["msg"], "20Gi", "20G")
 

@@ -11,7 +11,7 @@ from tests.integration.support.cluster import Cluster
 IMAGE = "robustmq/placement-center:0.4.0"
 
 
-def test_a_variable_without_effect_is_reported_unless_it_is_in_a_shared_file(
+def test_playbook_warns_about_a_variable_that_only_other_playbooks_use_unless_it_comes_from_a_file(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     shared = tmp_path / "cluster.yml"

@@ -39,7 +39,7 @@ def build_probes(**readiness):
 
 
 @pytest.mark.core
-def test_an_upgrade_reports_a_probe_with_an_unknown_path_and_stops_early(cluster, cleanup):
+def test_upgrade_stops_early_and_reports_the_404_when_a_pod_probe_has_a_wrong_http_path(cluster, cleanup):
     cluster.play_successfully("deploy")
     probes = build_probes(httpGet={"path": "/nowhere", "port": 1227})
     run = start_upgrade(
@@ -53,7 +53,9 @@ def test_an_upgrade_reports_a_probe_with_an_unknown_path_and_stops_early(cluster
 
 
 @pytest.mark.long
-def test_an_upgrade_reports_that_a_burst_of_writes_delays_its_first_restart(cluster, cleanup):
+def test_upgrade_prints_why_it_waits_during_a_high_write_rate_and_continues_when_writes_stop(
+    cluster, cleanup
+):
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
     # These settings give a low write rate limit.
     cluster.play_successfully("deploy", pc_image=V0_4_IMAGE, pc_member_services=False, pc_log_hold=False)

@@ -11,7 +11,9 @@ from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.members.messages import Messages
 
 
-def test_messages_survive_a_restart_but_not_the_loss_of_their_leaders_copy(cluster: Cluster) -> None:
+def test_simulated_member_keeps_messages_over_a_restart_but_loses_them_with_the_shard_leaders_files(
+    cluster: Cluster,
+) -> None:
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image)

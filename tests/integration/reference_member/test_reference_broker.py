@@ -17,7 +17,7 @@ from tests.real.support.mqtt import SUCCESS, Connection, Credentials, LoginRejec
 from tests.real.support.servers import REFERENCE_SERVER
 
 
-def test_reference_broker_checks_passwords_and_resumes_sessions(
+def test_simulated_broker_rejects_a_wrong_password_and_delivers_queued_messages_to_a_resumed_session(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)

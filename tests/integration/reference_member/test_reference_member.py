@@ -230,7 +230,7 @@ def local_cluster(tmp_path: pathlib.Path) -> t.Iterator[LocalCluster]:
 
 
 @pytest.mark.core
-def test_reference_member_matches_the_recordings_during_bootstrap_and_after_the_leader_dies(
+def test_simulated_members_report_the_real_servers_raft_metrics_at_bootstrap_and_after_a_leader_dies(
     local_cluster: LocalCluster,
 ) -> None:
     local_cluster.start(1)
@@ -261,7 +261,7 @@ def test_reference_member_matches_the_recordings_during_bootstrap_and_after_the_
     )
 
 
-def test_reference_leader_that_restarts_quickly_stays_leader_in_the_same_term(
+def test_simulated_leader_that_restarts_quickly_stays_leader_in_the_same_raft_term(
     local_cluster: LocalCluster,
 ) -> None:
     before = local_cluster.start_all()
@@ -280,7 +280,7 @@ def test_reference_leader_that_restarts_quickly_stays_leader_in_the_same_term(
     assert_matches_recording(local_cluster.wait_until_healthy(), "whole-leader-returned-same-term")
 
 
-def test_reference_member_completes_neither_leave_nor_join_when_groups_have_different_leaders(
+def test_simulated_member_cannot_fully_leave_or_join_while_raft_groups_have_different_leaders(
     local_cluster: LocalCluster,
 ) -> None:
     local_cluster.start_all()
@@ -326,7 +326,7 @@ def test_reference_member_completes_neither_leave_nor_join_when_groups_have_diff
     )
 
 
-def test_reference_member_with_an_empty_volume_and_dead_peers_causes_a_split_brain(
+def test_simulated_member_with_an_empty_volume_and_dead_peers_causes_a_split_brain(
     local_cluster: LocalCluster,
 ) -> None:
     local_cluster.start_all()
@@ -348,7 +348,7 @@ def test_reference_member_with_an_empty_volume_and_dead_peers_causes_a_split_bra
     assert_matches_recording(metrics, "split-brain-empty-volume")
 
 
-def test_reference_follower_rejects_a_write_with_a_grpc_status_that_names_the_leader(
+def test_simulated_follower_rejects_a_write_with_a_grpc_status_that_names_the_leader(
     local_cluster: LocalCluster,
 ) -> None:
     local_cluster.start_all()

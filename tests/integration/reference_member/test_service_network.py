@@ -13,14 +13,16 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.service_network import assert_hairpin_and_refusal
 
 
-def test_pod_reaches_itself_through_a_service_and_a_service_without_endpoints_refuses(
+def test_testbed_service_routes_a_pod_to_itself_and_refuses_connections_without_endpoints(
     cluster: Cluster,
 ) -> None:
     assert_hairpin_and_refusal(cluster)
 
 
 @pytest.mark.usefixtures("long_dns_cache")
-def test_long_dns_cache_keeps_addresses_and_negative_answers(namespace_name: str) -> None:
+def test_testbed_dns_cache_serves_stale_addresses_and_negative_answers_for_over_25_seconds(
+    namespace_name: str,
+) -> None:
     def resolve(service: str) -> str | None:
         return dns.resolve(f"{service}.{namespace_name}.svc.cluster.local")
 

@@ -138,7 +138,7 @@ def test_replace_member_replaces_a_destroyed_volume_without_lost_writes_and_resu
 
 
 @pytest.mark.long
-def test_replace_member_with_three_raft_groups_fixes_a_partial_join_and_needs_one_leader(
+def test_replace_member_repairs_a_partly_joined_member_and_is_refused_while_raft_leaders_are_split(
     cluster: Cluster,
 ) -> None:
     assert cluster.play("deploy", **THREE_GROUPS).exit_code == 0

@@ -50,7 +50,9 @@ def read_pvc_metadata(cluster: Cluster, ordinal: int) -> Object:
 
 
 @pytest.mark.long
-def test_an_isolated_member_and_a_leader_get_volume_copies_without_lost_writes(cluster: Cluster) -> None:
+def test_replacing_an_isolated_member_or_the_leader_with_a_volume_copy_loses_no_write(
+    cluster: Cluster,
+) -> None:
     cluster.profile, image, _groups = GENERATIONS[-1]  # its raft snapshots contain no records
     cluster.ordinals = (1, 2, 3)
     run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image)

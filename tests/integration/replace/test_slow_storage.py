@@ -55,7 +55,7 @@ def wait_for_temporary_volumes_to_disappear(cluster: Cluster) -> None:
 
 
 @pytest.mark.long
-def test_slow_snapshots_are_detected_before_a_member_stops_and_the_suggested_pause_works(
+def test_replace_member_on_slow_storage_stops_no_member_until_given_the_write_pause_that_it_suggests(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     """The write rate would be low enough for a copy that takes 20 seconds."""
@@ -104,7 +104,9 @@ def test_slow_snapshots_are_detected_before_a_member_stops_and_the_suggested_pau
 
 
 @pytest.mark.long
-def test_scale_measures_once_and_backup_waits_out_a_transient_snapshot_error(cluster: Cluster) -> None:
+def test_backup_survives_a_transient_volume_snapshot_error_and_scale_measures_the_storage_speed_once(
+    cluster: Cluster,
+) -> None:
     with slow_storage_class(cluster, snapshotDelay="15s", snapshotError=TRANSIENT_SNAPSHOT_ERROR) as storage:
         deploy_v0_4(cluster, **storage)
         backup = cluster.play("backup")
@@ -124,7 +126,7 @@ def test_scale_measures_once_and_backup_waits_out_a_transient_snapshot_error(clu
 
 
 @pytest.mark.long
-def test_file_copy_recovers_from_a_false_measurement_and_works_with_the_longest_cluster_name(
+def test_replace_member_measures_the_file_copy_time_again_after_a_write_pause_was_too_short(
     cluster: Cluster,
 ) -> None:
     """The first pause ends while the new volume is being provisioned. A VolumeSnapshotClass exists."""

@@ -42,7 +42,7 @@ def read_last_values(cluster: Cluster, prefix: str) -> list[str]:
 
 
 @pytest.mark.long
-def test_deleted_records_on_the_leader_are_reported_as_surplus_and_a_volume_copy_removes_them(
+def test_health_reports_deleted_records_that_the_leader_still_has_and_a_volume_copy_removes_them(
     cluster: Cluster,
 ) -> None:
     cluster.profile, image, _groups = GENERATIONS[1]

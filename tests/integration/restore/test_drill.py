@@ -84,7 +84,7 @@ def test_drill_verifies_a_backup_and_changes_nothing_in_the_running_cluster(
     check_drill_reads_a_repository_on_a_pvc(cluster)
 
 
-def test_drill_in_a_prepared_namespace_needs_only_two_roles_and_an_admission_policy(
+def test_restore_test_in_an_existing_namespace_passes_with_limited_roles_and_leaves_no_object_there(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     account, drill_namespace = operator("observe", "backup"), f"{cluster.namespace}-drill"

@@ -202,7 +202,7 @@ def check_restore_ends_an_unfinished_replacement(cluster: Cluster, backup_id: st
 
 
 @pytest.mark.long
-def test_killed_restore_is_rolled_back_and_the_next_restore_ends_a_killed_replacement(
+def test_killed_restore_can_be_rolled_back_and_a_restore_clears_an_unfinished_member_replacement(
     cluster: Cluster,
 ) -> None:
     deploy_and_read_log_end(cluster)

@@ -69,7 +69,9 @@ def check_forged_configmap_creates_no_other_statefulset(cluster: Cluster) -> Non
 
 
 @pytest.mark.long
-def test_forged_configmaps_create_no_statefulset_and_change_no_volume(cluster: Cluster) -> None:
+def test_forged_configmaps_cannot_make_expand_create_a_statefulset_or_restore_change_a_foreign_pv(
+    cluster: Cluster,
+) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
     check_forged_configmap_creates_no_other_statefulset(cluster)

@@ -72,7 +72,9 @@ KILL_POINTS: list[t.Callable[[Cluster], bool]] = [
 
 
 @pytest.mark.long
-def test_restore_resumes_after_a_kill_at_each_key_step(cluster: Cluster) -> None:
+def test_restore_resumes_after_kills_while_filling_or_swapping_volumes_or_starting_members(
+    cluster: Cluster,
+) -> None:
     log_start = deploy_and_read_log_end(cluster)
     with Writer(cluster) as writer:
         backup_id = create_backup(cluster)["id"]

@@ -152,7 +152,9 @@ def check_unhealthy_restore_is_rolled_back(cluster: Cluster, backup_id: str) -> 
 
 
 @pytest.mark.long
-def test_a_failed_restore_rolls_back_and_a_foreign_backup_is_restored_as_a_clone(cluster: Cluster) -> None:
+def test_unhealthy_restore_is_rolled_back_and_another_clusters_backup_needs_the_clone_option(
+    cluster: Cluster,
+) -> None:
     deploy_and_read_log_end(cluster)
     write_key(cluster, "it", VALUE)
     backup_id = create_backup(cluster)["id"]

@@ -115,7 +115,9 @@ def check_cronjob_of_the_user_is_left_alone(cluster):
     kubectl("delete", "cronjob", f"{NAME}-backup", "-n", cluster.namespace)
 
 
-def test_schedule_rejects_bad_input_and_a_user_cronjob_and_shows_a_diff_in_check_mode(cluster, stateful_set):
+def test_schedule_rejects_bad_input_never_overwrites_a_users_cronjob_and_shows_a_diff_in_check_mode(
+    cluster, stateful_set
+):
     check_bad_input_creates_nothing(cluster)
     check_cronjob_of_the_user_is_left_alone(cluster)
     check_dry_run_shows_the_differences_and_an_unused_repository(cluster)

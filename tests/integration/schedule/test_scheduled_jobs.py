@@ -134,7 +134,9 @@ def check_backup_needs_no_permission_to_delete_snapshots(cluster, image, s3):
 
 
 @pytest.mark.long
-def test_scheduled_jobs_back_up_to_a_restic_repository_from_every_source(cluster, drill_namespace):
+def test_scheduled_jobs_back_up_to_restic_from_a_snapshot_a_running_member_and_a_stopped_member(
+    cluster, drill_namespace
+):
     """restic needs the repository's Secret, in the backup and in the restore test."""
     image = load_schedule_images()
     deploy_cluster(cluster)

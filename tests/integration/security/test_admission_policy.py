@@ -81,7 +81,7 @@ def test_admission_policy_limits_cluster_wide_permissions_to_the_listed_namespac
 
 
 @pytest.mark.core
-def test_admission_policy_allows_only_kubelet_statistics_and_configuration_via_node_proxy(
+def test_admission_policy_limits_node_proxy_requests_to_the_kubelets_statistics_and_configuration(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     account = operator("observe", "node-statistics")

@@ -202,7 +202,7 @@ def test_broker_deployed_by_an_earlier_release_keeps_its_users_and_settings(
 
 
 @pytest.mark.parametrize("release", [releases.FIRST])
-def test_a_v0_4_cluster_of_the_first_release_is_deployed_again_without_access_to_secrets(
+def test_redeploying_a_cluster_of_the_first_collection_release_needs_no_secret_access_if_unchanged(
     cluster, use_only_roles, release, tmp_path
 ):
     v0_4 = {"pc_profile": "v0_4", "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"}

@@ -36,7 +36,9 @@ from .support import (
 pytestmark = pytest.mark.long
 
 
-def test_image_under_a_mirror_tag_keeps_all_protections_through_an_upgrade_and_restores(members, tmp_path):
+def test_unknown_but_compatible_image_keeps_the_member_and_broker_scripts_after_upgrade_and_restore(
+    members, tmp_path
+):
     broker, key = deploy_with_messages(members), create_key_file(tmp_path)
     image, earlier_backup = tag_in_mirror(members, members.server.next), create_backup(members, **key)["id"]
     assert "in a trial" in members.play_successfully("upgrade", "--check", pc_image=image).output
@@ -62,7 +64,9 @@ def test_image_under_a_mirror_tag_keeps_all_protections_through_an_upgrade_and_r
     assert_messages_kept(broker)
 
 
-def test_status_offers_the_protections_that_release_0_4_0_omitted_and_deploy_enables_them(members, tmp_path):
+def test_status_suggests_and_deploy_enables_the_log_hold_and_broker_storage_on_a_0_4_0_deployment(
+    members, tmp_path
+):
     image = {"pc_image": members.server.next}
     members.env = releases.install_release(releases.FIFTH, tmp_path)
     broker = deploy_with_messages(members, **image)
@@ -75,7 +79,9 @@ def test_status_offers_the_protections_that_release_0_4_0_omitted_and_deploy_ena
     assert_new_topics_go_to_the_broker(members, broker)
 
 
-def test_image_trial_is_skipped_with_a_warning_until_the_account_has_the_image_trial_role(members, operator):
+def test_upgrade_warns_that_it_cannot_test_an_unknown_image_without_the_image_trial_rbac_role(
+    members, operator
+):
     account = operator("observe", "upgrade")
     kubectl("label", "namespace", members.namespace, "pod-security.kubernetes.io/enforce=restricted")
     members.play_successfully("deploy")

@@ -41,7 +41,7 @@ def test_an_image_that_misreads_stored_messages_is_refused_and_not_tried_again(m
 
 
 @pytest.mark.long
-def test_an_image_that_breaks_the_log_hold_is_refused_until_the_log_hold_is_disabled(members):
+def test_image_that_cannot_delay_raft_log_purging_is_refused_unless_pc_log_hold_is_false(members):
     members.play_successfully("deploy")
     image = format_faulty_image_name("no-hold")
     assert "pc_log_hold" in assert_upgrade_refused(
@@ -53,7 +53,7 @@ def test_an_image_that_breaks_the_log_hold_is_refused_until_the_log_hold_is_disa
 
 
 @pytest.mark.long
-def test_an_irreversible_image_upgrade_needs_a_backup_and_only_its_canary_can_be_rolled_back(members):
+def test_upgrade_to_a_one_way_storage_format_needs_a_backup_and_cannot_be_rolled_back_once_complete(members):
     members.play_successfully("deploy")
     image = format_faulty_image_name("one-way")
     assert "Only a restore" in assert_upgrade_refused(members, image, "backup_too_old")
@@ -77,7 +77,7 @@ def test_upgrade_refuses_an_image_that_is_missing_exits_hangs_or_has_no_bash(mem
 
 
 @pytest.mark.long
-def test_killed_image_trial_is_cleaned_up_and_a_trial_blocked_by_a_quota_needs_an_override(members):
+def test_upgrade_to_an_unknown_image_needs_an_override_when_a_quota_blocks_the_pods_that_test_it(members):
     members.play_successfully("deploy")
     image = members.server.next
     killed = members.start_playbook("upgrade", pc_image=image)
@@ -94,7 +94,7 @@ def test_killed_image_trial_is_cleaned_up_and_a_trial_blocked_by_a_quota_needs_a
 
 
 @pytest.mark.long
-def test_image_trial_runs_again_after_the_tag_moves_or_the_trial_annotation_is_edited(members):
+def test_upgrade_tests_an_image_again_after_its_tag_moves_or_its_saved_test_result_is_edited(members):
     image = tag_in_mirror(members, members.server.next)
     assert "in a trial" in members.play_successfully("deploy", "--check", pc_image=image).output
     members.play_successfully("deploy", pc_image=image)

@@ -19,7 +19,7 @@ SENSOR_COUNT = 100 if REAL_SERVER else 25
 
 
 @pytest.mark.long
-def test_switch_to_member_services_loses_no_mqtt5_message_and_ends_broker_stalls_in_upgrades(
+def test_enabling_per_member_services_loses_no_mqtt5_message_and_the_next_upgrade_stalls_no_client(
     cluster, tmp_path, request
 ):
     members = RealCluster.for_server(REAL_SERVER or REFERENCE_SERVER, cluster.namespace)

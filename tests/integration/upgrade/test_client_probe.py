@@ -78,7 +78,7 @@ def assert_not_measured(run: PlaybookResult, cause: str) -> None:
 @pytest.mark.core
 @pytest.mark.long
 @pytest.mark.usefixtures("long_dns_cache")
-def test_upgrade_stalls_no_client_and_reports_the_same_figures_as_independent_sensors(
+def test_upgrade_stalls_no_mqtt_client_and_reports_the_publish_gap_that_independent_clients_measure(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     broker = install_broker(cluster, tmp_path)
@@ -105,7 +105,7 @@ def test_upgrade_stalls_no_client_and_reports_the_same_figures_as_independent_se
 
 
 @pytest.mark.long
-def test_stalled_clients_stop_a_staged_upgrade_but_not_its_rollback(
+def test_stopped_broker_blocks_the_rest_of_a_canary_upgrade_but_not_the_rollback(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     broker = install_broker(cluster, tmp_path)
@@ -124,7 +124,9 @@ def test_stalled_clients_stop_a_staged_upgrade_but_not_its_rollback(
 
 
 @pytest.mark.long
-def test_a_killed_restart_still_waits_for_clients(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+def test_restart_playbook_rerun_after_a_kill_restarts_no_further_member_while_mqtt_clients_stall(
+    cluster: Cluster, tmp_path: pathlib.Path
+) -> None:
     broker = install_broker(cluster, tmp_path)
     before, pids = read_pod_uids(cluster), list_pod_pids(cluster, POD)
     run = upgrade_runs.PlaybookProcess(cluster, "restart", VARIABLES)
@@ -155,7 +157,7 @@ def test_a_killed_restart_still_waits_for_clients(cluster: Cluster, tmp_path: pa
 
 
 @pytest.mark.long
-def test_rollback_is_measured_by_the_client_probe_and_status_and_backup_omit_probe_topics(
+def test_rollback_measures_mqtt_traffic_and_status_and_backup_do_not_list_the_measurement_topics(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     install_broker(cluster, tmp_path)
@@ -171,7 +173,7 @@ def test_rollback_is_measured_by_the_client_probe_and_status_and_backup_omit_pro
 
 
 @pytest.mark.long
-def test_client_probe_that_cannot_log_in_only_warns(
+def test_restart_succeeds_with_a_warning_when_its_mqtt_probe_cannot_log_in_to_the_broker(
     cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     def restart(**variables: t.Any) -> PlaybookResult:

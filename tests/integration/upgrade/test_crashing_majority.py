@@ -30,7 +30,7 @@ from tests.support.messages import mentions
 pytestmark = pytest.mark.long
 
 
-def test_a_higher_memory_limit_goes_to_the_crashed_majority_first_and_survives_kills(
+def test_upgrade_raises_the_memory_limit_of_a_crashed_majority_first_and_resumes_after_kills(
     cluster: Cluster,
 ) -> None:
     members = deploy_generation(cluster, "contract")

@@ -45,7 +45,9 @@ def read_own_annotations(cluster: Cluster) -> Object:
     }
 
 
-def test_history_lists_a_staged_revision_and_pause_restarts_no_pod(cluster: Cluster) -> None:
+def test_history_lists_a_revision_that_no_pod_runs_yet_and_the_pause_playbook_restarts_no_pod(
+    cluster: Cluster,
+) -> None:
     assert cluster.play("deploy").exit_code == 0
     before = list_pod_revisions(cluster)
     stage_revision(cluster)
@@ -116,6 +118,8 @@ def check_pause_with_concurrent_writer(cluster: Cluster) -> None:
     )
 
 
-def test_history_and_pause_report_set_missing_without_a_statefulset(cluster: Cluster) -> None:
+def test_history_and_pause_modules_report_a_missing_statefulset_with_the_reason_set_missing(
+    cluster: Cluster,
+) -> None:
     assert cluster.run_module("pc_history")["reason"] == "set_missing"
     assert cluster.run_module("pc_pause")["reason"] == "set_missing"

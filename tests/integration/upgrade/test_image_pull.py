@@ -48,7 +48,7 @@ def list_live_pods(namespace_name: str) -> list[Object]:
     ]
 
 
-def test_pre_pull_creates_no_pod_for_an_image_that_the_node_lists(
+def test_image_pre_pull_creates_no_pod_when_the_node_already_has_the_image(
     stateful_set: Object, namespace_name: str
 ) -> None:
     assert pull_image(stateful_set, "robustmq/placement-center:0.4.0") == ({}, [])

@@ -108,7 +108,7 @@ def read_pod_nodes(cluster: Cluster) -> dict[str, str]:
 
 
 @pytest.mark.long
-def test_drain_measures_a_member_move_once_and_then_accepts_the_write_rate(
+def test_drain_measures_the_volume_move_time_once_and_moves_two_members_without_lost_writes(
     cluster: Cluster, account: Operator
 ) -> None:
     namespace, kubeconfig = cluster.namespace, str(account.kubeconfig)
@@ -137,7 +137,7 @@ def test_drain_measures_a_member_move_once_and_then_accepts_the_write_rate(
 
 
 @pytest.mark.long
-def test_member_move_that_outlasts_the_raft_log_needs_a_write_pause_that_ends_after_a_kill(
+def test_drain_needs_a_write_pause_for_a_slow_member_move_and_the_pause_ends_if_drain_is_killed(
     cluster: Cluster, account: Operator
 ) -> None:
     options: Object = {"kubeconfig": str(account.kubeconfig)}

@@ -31,7 +31,9 @@ def read_max_unavailable(cluster: Cluster) -> int:
     return max_unavailable
 
 
-def test_a_killed_restart_blocks_evictions_and_restarts_each_member_once(cluster: Cluster) -> None:
+def test_killed_restart_playbook_leaves_evictions_blocked_and_its_rerun_restarts_no_member_twice(
+    cluster: Cluster,
+) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
     before, versions = read_pod_uids(cluster), cluster.read_resource_versions()

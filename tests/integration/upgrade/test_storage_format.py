@@ -62,7 +62,7 @@ def update_with_kubectl(cluster, partition):
     )
 
 
-def test_cluster_on_an_old_storage_format_stays_manageable_and_a_partial_update_is_rolled_back(
+def test_upgrade_rejects_a_new_storage_format_and_rollback_undoes_a_partial_kubectl_update_to_it(
     cluster, messages
 ):
     assert_rejected(cluster, "upgrade", pc_image=NEW, pc_allow_downgrade=True, pc_allow_unknown_version=True)

@@ -92,7 +92,7 @@ def test_a_crashing_version_is_rolled_back_and_a_staged_upgrade_loses_no_write(c
 
 
 @pytest.mark.long
-def test_upgrade_rejects_bad_input_rolls_back_a_broken_version_and_honours_canary_and_order(
+def test_upgrade_rejects_bad_input_undoes_a_broken_version_stops_at_a_canary_and_does_the_leader_last(
     cluster: Cluster,
 ) -> None:
     deploy_cluster(cluster)

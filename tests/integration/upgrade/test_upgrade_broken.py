@@ -110,7 +110,9 @@ def call_ignoring_failure(function: t.Callable[..., None], *arguments: t.Any) ->
 
 
 @pytest.mark.long
-def test_each_broken_upgrade_stops_at_the_first_member_and_rolls_back(cluster: Cluster) -> None:
+def test_upgrade_stops_at_the_first_member_and_rolls_back_if_the_new_pod_lags_crashes_or_does_not_fit(
+    cluster: Cluster,
+) -> None:
     deploy_cluster(cluster)
     wait_healthy(cluster)
     # This quota rejects the placeholder pod, which would show in advance that the new pod does not fit.
@@ -154,7 +156,7 @@ def check_upgrade_stops_and_rolls_back(cluster: Cluster, case: BrokenUpgrade) ->
 
 
 @pytest.mark.long
-def test_upgrade_replaces_an_unhealthy_member_only_when_that_member_is_next_in_order(
+def test_upgrade_with_an_unhealthy_member_proceeds_only_if_that_member_is_the_next_to_restart(
     cluster: Cluster,
 ) -> None:
     deploy_cluster(cluster)

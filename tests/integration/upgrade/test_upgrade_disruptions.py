@@ -36,7 +36,7 @@ def evict_or_delete_pod(cluster: Cluster, ordinal: int) -> None:
         kubectl("delete", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace, "--wait=false")
 
 
-def test_members_evicted_during_an_upgrade_restart_on_their_assigned_revision(
+def test_member_evicted_during_an_upgrade_returns_on_the_version_that_it_ran_before_the_eviction(
     cluster: Cluster,
 ) -> None:
     """The leader is killed. An upgraded member and a member that is not upgraded yet are evicted."""
@@ -79,7 +79,7 @@ def restart_kubelet(seconds: float) -> None:
 
 
 @pytest.mark.long
-def test_upgrade_survives_kubelet_and_api_server_outages_and_records_a_lasting_outage(
+def test_upgrade_survives_short_kubelet_and_api_outages_and_fails_with_a_receipt_in_a_long_api_outage(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     """First the playbook cannot reach the API server for longer than a Lease lasts.

@@ -139,7 +139,7 @@ def check_orphaned_module_stops(cluster: Cluster) -> None:
     )
 
 
-def test_upgrade_resumes_after_a_kill_at_each_point_where_the_upgrade_stops_by_itself(
+def test_upgrade_killed_just_after_its_canary_member_or_its_last_member_is_finished_by_the_next_run(
     cluster: Cluster,
 ) -> None:
     """The upgrade is killed at the actions Enough, Park, Done and Hold, and during the rollback."""
@@ -223,7 +223,9 @@ def check_lowered_partition_is_raised(cluster: Cluster) -> None:
 
 
 @pytest.mark.long
-def test_killed_upgrades_resume_with_the_leader_last_and_after_random_kills(cluster: Cluster) -> None:
+def test_upgrade_resumes_after_kills_in_leader_last_order_and_after_kills_at_random_times(
+    cluster: Cluster,
+) -> None:
     deploy_cluster(cluster)
     check_leader_last_upgrade_resumes_after_kills(cluster)
     check_upgrade_resumes_after_random_kills(cluster)

@@ -77,7 +77,7 @@ def expect_write_gap(writer: WriteProbe, longer_than_ms: int) -> t.Iterator[None
 
 
 @pytest.mark.core
-def test_write_probe_measures_the_gap_when_the_leader_is_killed_or_suspended(
+def test_write_probe_measures_how_long_writes_stop_when_the_leader_is_killed_or_suspended(
     running_cluster: Cluster,
 ) -> None:
     with run_write_probe(running_cluster) as writer:
@@ -107,7 +107,7 @@ def test_write_probe_reports_a_lost_write_with_its_number_and_key(running_cluste
     )
 
 
-def test_write_probe_counts_no_gap_when_the_api_server_fails_or_the_probe_is_suspended(
+def test_write_probe_counts_neither_an_api_server_failure_nor_its_own_suspension_as_a_write_outage(
     running_cluster: Cluster,
 ) -> None:
     with faulty_api_proxy() as api, run_write_probe(running_cluster, kube=Kube(api[0], 3)) as writer:
@@ -131,7 +131,7 @@ def suspend_own_process(seconds: float) -> None:
 
 
 @pytest.mark.parametrize("profile, image, groups", GENERATIONS[1:], ids=[g[0] for g in GENERATIONS[1:]])
-def test_write_probe_measures_a_leader_kill_on_every_server_generation(
+def test_write_probe_measures_the_write_outage_after_a_leader_kill_on_each_robustmq_version(
     cluster: Cluster, profile: str, image: str, groups: int
 ) -> None:
     run = cluster.play("deploy", pc_profile=profile, pc_image=image)

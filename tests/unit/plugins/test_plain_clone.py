@@ -11,7 +11,7 @@ from .test_playbook_environment import ROOT, run_without_cluster
 
 
 @pytest.mark.parametrize("path", ["deploy.yml", "playbooks/status.yml"])
-def test_playbook_in_a_plain_clone_runs_until_its_first_module(tmp_path, path):
+def test_playbook_in_a_git_clone_reaches_its_first_module_without_the_collection_installed(tmp_path, path):
     run = run_without_cluster(
         tmp_path, "-e", "pc_keep_last=1", playbook=str(ROOT / path), ANSIBLE_COLLECTIONS_PATH=str(tmp_path)
     )

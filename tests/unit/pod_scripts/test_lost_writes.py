@@ -172,7 +172,7 @@ def world(tmp_path):
         yield world
 
 
-def test_every_kind_of_offset_past_the_end_moves_to_the_end_and_no_other_offset_changes(world):
+def test_broker_start_moves_only_consumer_offsets_that_are_past_a_topics_end_back_to_that_end(world):
     odd = "'\"$(id) a[`id`] \\x00 %s ü\n"
     topics = ["plant/1", "plant/2/x", "flat", "/rooted", odd, "t" * 20000]
     world.ends = dict.fromkeys(topics, 300)
@@ -198,20 +198,20 @@ def test_every_kind_of_offset_past_the_end_moves_to_the_end_and_no_other_offset_
     assert (world.offsets, world.emptied) == (expected, [])
 
 
-def test_a_topic_that_is_missing_on_the_volume_is_prepared_and_read_from_its_start(world):
+def test_broker_start_recreates_a_topic_missing_from_its_volume_and_resets_its_consumer_offset_to_zero(world):
     world.ends = {"lost": None, "kept": 5}
     world.subscribe("client", "#", 5, "lost", "kept")
     world.restart()
     assert (list(world.offsets.values()), world.emptied) == ([0, 5], ["lost"])
 
 
-def test_an_end_that_the_server_has_not_loaded_moves_no_offset(world):
+def test_broker_start_changes_no_consumer_offset_if_the_server_has_not_loaded_the_topics_end_offset(world):
     world.ends, world.is_loaded = {"topic": 9}, False
     world.subscribe("client", "topic", 5)
     assert world.restart() and list(world.offsets.values()) == [5]
 
 
-def test_twenty_thousand_offsets_are_checked(world):
+def test_broker_start_corrects_the_offsets_past_a_topics_end_among_twenty_thousand_consumer_offsets(world):
     world.ends = {f"plant/{number}": 7 for number in range(1000)}
     for client in range(20):
         world.subscribe(f"client-{client}", "plant/#", 7 + (client == 13), *world.ends)
@@ -231,7 +231,7 @@ def test_the_broker_waits_without_exiting_while_a_call_to_the_members_fails(worl
         assert world.wait_for_start() and list(world.offsets.values()) == [3]
 
 
-def test_only_a_start_after_possibly_lost_writes_checks_the_offsets(world):
+def test_broker_start_checks_consumer_offsets_only_if_its_volume_may_have_lost_writes(world):
     world.ends = {"topic": 3}
     assert world.restart()
     assert not world.restart(), "the container has crashed, and the pod still has its page cache"
@@ -247,7 +247,7 @@ def test_only_a_start_after_possibly_lost_writes_checks_the_offsets(world):
     assert world.restart(), "the volume's record is from an earlier start, as in a restored snapshot"
 
 
-def test_only_changed_write_ahead_files_are_synced(world):
+def test_broker_script_syncs_a_write_ahead_log_file_to_disk_again_only_if_the_file_has_changed(world):
     old, current = (world.folder / f"data/_rocksdb/00000{number}.log" for number in (1, 2))
     for path in (old, current):
         path.touch()
@@ -257,7 +257,7 @@ def test_only_changed_write_ahead_files_are_synced(world):
         wait_until(lambda: world.read_lines("synced")[1:2] == [f"-d {current}"])
 
 
-def test_the_exit_code_of_a_server_that_fails_during_the_check_is_the_containers(world):
+def test_broker_container_exits_with_the_servers_exit_code_if_the_server_fails_during_the_offset_check(world):
     world.ends = {"topic": 3}
     world.broker.replies["UpdateCache"] = b""
     with world.start(server="exit 101") as process:

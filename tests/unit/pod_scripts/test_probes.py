@@ -43,25 +43,29 @@ def check_readiness(servers, folder):
     [HANGS, ENDLESS, b"\xff\0<html>", b'"2":{"rpc_addr":"x" "a[$(id)]_0" "last_applied":{},"index":09'],
     ids=["hangs", "endless", "html", "code"],
 )
-def test_a_broken_peer_does_not_make_a_member_unready(servers, tmp_path, reply):
+def test_member_readiness_probe_passes_if_a_peer_hangs_or_sends_a_malformed_reply(servers, tmp_path, reply):
     servers[1].replies["ClusterStatus"] = reply
     assert check_readiness(servers, tmp_path) == ""
 
 
 @pytest.mark.parametrize("missing, result", [(1, "raft_stopped"), (3, "")])
-def test_a_member_is_ready_while_a_later_pod_may_wait_for_it(servers, tmp_path, missing, result):
+def test_readiness_probe_passes_despite_stopped_raft_only_if_a_member_with_a_higher_id_does_not_answer(
+    servers, tmp_path, missing, result
+):
     set_status(servers, 2, state="Err")
     servers[missing].replies["ClusterStatus"] = b""
     assert check_readiness(servers, tmp_path) == result
 
 
 @pytest.mark.parametrize("voters, result", [((1, 2, 3), "lagging"), ((1, 3), "")])
-def test_a_member_waits_only_for_peers_that_send_it_entries(servers, tmp_path, voters, result):
+def test_readiness_probe_fails_for_lag_behind_a_peer_only_if_that_peer_lists_the_member_as_a_voter(
+    servers, tmp_path, voters, result
+):
     set_status(servers, 1, index=11, voters=voters)
     assert check_readiness(servers, tmp_path) == result
 
 
-def test_liveness_passes_an_unknown_reply(servers, tmp_path):
+def test_member_liveness_probe_passes_if_the_server_sends_an_unrecognized_reply(servers, tmp_path):
     servers[1].replies["ClusterStatus"] = b"<html>"
     assert run_probe(pod_scripts.MEMBER_ALIVE, tmp_path, servers[1].server_port) == ""
 
@@ -104,7 +108,9 @@ def test_only_the_subscriptions_of_current_persistent_sessions_are_loaded(server
 
 
 @pytest.mark.parametrize("reply", [b"", b"<html>", build_stream([b"record"])[:9], ENDLESS], ids=repr)
-def test_an_incomplete_list_loads_nothing_and_is_read_again(servers, tmp_path, reply):
+def test_subscription_loader_sends_the_broker_nothing_and_reports_no_leader_if_the_list_is_incomplete(
+    servers, tmp_path, reply
+):
     servers[1].replies["ListSubscribe"] = reply
     assert load_subscriptions(servers[1], tmp_path) == ("no_leader", b"")
 
@@ -175,7 +181,9 @@ def test_only_the_retention_of_client_topics_with_one_replica_is_shortened(serve
         assert run_rounds() == [build_shard(**each, seconds=86400) for each in wanted] * 2
 
 
-def test_a_new_topic_and_a_longer_retention_reach_the_broker(servers, tmp_path):
+def test_retention_script_updates_the_broker_when_a_topic_is_added_or_the_retention_is_raised(
+    servers, tmp_path
+):
     with watch_retention(servers[1], tmp_path, b"seconds=600;", [build_shard("old")]) as run_rounds:
         assert run_rounds() == [build_shard("old", 600)] * 2
         servers[1].replies["ListShard"] = build_stream([build_shard("old"), build_shard("new")])
@@ -189,7 +197,9 @@ def test_a_missing_or_invalid_retention_changes_no_shard(servers, tmp_path, valu
         assert not run_rounds()
 
 
-def test_a_retention_that_the_broker_has_not_accepted_is_sent_again(servers, tmp_path):
+def test_retention_script_sends_a_topics_message_retention_again_if_the_broker_did_not_accept_it(
+    servers, tmp_path
+):
     servers[1].replies["UpdateCache"] = b""
     with watch_retention(servers[1], tmp_path, b"seconds=600;", [build_shard("t")]) as run_rounds:
         assert len(run_rounds()) > 2

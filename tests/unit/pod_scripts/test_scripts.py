@@ -50,7 +50,7 @@ def list_nodes(reply):
 
 
 @pytest.mark.parametrize("name", TEXT_BY_FILE)
-def test_neither_kubernetes_nor_ansible_would_expand_a_script(name):
+def test_pod_scripts_contain_no_text_that_kubernetes_or_ansible_would_expand_as_a_variable(name):
     assert not re.search(r"\$\$|\$\(\w+\)|\{[{%#]", TEXT_BY_FILE[name])
 
 
@@ -62,7 +62,7 @@ def test_neither_kubernetes_nor_ansible_would_expand_a_script(name):
         ("message-retention.sh", retention.KEY),
     ],
 )
-def test_a_script_reads_the_key_that_the_playbooks_write(name, key):
+def test_each_pod_script_reads_its_setting_from_the_metadata_key_that_the_playbooks_write(name, key):
     assert f"read_key {key} " in TEXT_BY_FILE[name]
     assert run_bash(f"curl() {{ cat; }}; read_key {key} host") == protocol.encode_kv_get_or_delete_request(
         key
@@ -70,7 +70,7 @@ def test_a_script_reads_the_key_that_the_playbooks_write(name, key):
 
 
 @pytest.mark.parametrize("host", ["h", "[fd00::1]", "m" * 253])
-def test_bash_and_python_build_the_same_registration(host):
+def test_pod_script_and_python_code_build_the_same_request_to_register_a_member_without_the_engine_role(host):
     record = build_record(host=host)
     broker, member = list_nodes(build_reply(build_record(101, ("broker", "engine")), record))
     assert (broker[:2], member[:3]) == (["101", ",broker,engine,"], ["2", ",meta,engine,", "1779"])
@@ -92,7 +92,7 @@ def test_bash_and_python_build_the_same_registration(host):
     ],
     ids=["older", "newer", "longer", "shorter", "huge count"],
 )
-def test_a_record_of_an_unknown_format_is_not_decoded(record):
+def test_node_registration_of_an_unknown_format_is_skipped_by_the_pod_script_and_rejected_in_python(record):
     assert [node[0] for node in list_nodes(build_reply(record, build_record(3)))] == ["3"]
     with pytest.raises(protocol.MalformedReply):
         engine_role.decode_registration(record)
@@ -109,7 +109,7 @@ def test_a_record_of_an_unknown_format_is_not_decoded(record):
     ],
     ids=["empty", "html", "newlines", "truncated", "code"],
 )
-def test_an_unusable_reply_lists_no_node(reply):
+def test_pod_script_finds_no_registered_node_in_an_empty_truncated_or_malformed_server_reply(reply):
     assert list_nodes(reply) == []
 
 
@@ -122,7 +122,9 @@ def test_an_unusable_reply_lists_no_node(reply):
         (["permit"], True),
     ],
 )
-def test_the_broker_starts_only_with_data_or_a_permit(tmp_path, paths, starts):
+def test_broker_starts_only_if_its_volume_has_data_or_a_permit_file_allows_an_empty_volume(
+    tmp_path, paths, starts
+):
     for path in ("data", *paths):
         (tmp_path / path).mkdir()
     words = pod_scripts.build_words(pod_scripts.VOLUME_GUARD, tmp_path / "data", tmp_path / "permit")
@@ -131,7 +133,7 @@ def test_the_broker_starts_only_with_data_or_a_permit(tmp_path, paths, starts):
     assert run.returncode == (0 if starts else pod_scripts.EMPTY_VOLUME_EXIT_CODE)
 
 
-def test_the_server_starts_although_the_log_hold_cannot(tmp_path):
+def test_server_starts_even_if_the_script_that_delays_raft_log_purges_fails_to_start(tmp_path):
     (tmp_path / "file").touch()
     command = [*log_hold.build_command_prefix(str(tmp_path / "file"), 0), "echo", "started"]
     environment = {"PATH": "/usr/bin:/bin", "HOSTNAME": tmp_path.name}

@@ -16,7 +16,7 @@ from testbed import artifacts, conda, kubernetes, paths, programs, settings
 from testbed.progress import CommandError
 
 
-def test_component_command_supports_single_and_separate_binaries():
+def test_kubernetes_component_starts_as_a_subcommand_of_a_combined_binary_or_from_its_own_binary():
     assert kubernetes.build_command(Path("/cache/a/kube"), "kubelet") == ["/cache/a/kube", "kubelet"]
     assert kubernetes.build_command(Path("/cache/b/kubectl"), "kubelet") == ["/cache/b/kubelet"]
 
@@ -56,7 +56,7 @@ def mirror(tmp_path, monkeypatch):
     server.server_close()
 
 
-def test_a_package_is_downloaded_once(mirror):
+def test_testbed_reuses_an_installed_conda_package_instead_of_downloading_it_again(mirror):
     program = conda.install_program("tool")
     mirror.status = 404
     assert conda.install_program("tool") == program and program.read_text() == Path(__file__).read_text()
@@ -70,14 +70,18 @@ def test_a_package_is_downloaded_once(mirror):
         pytest.param(200, bytes.swapcase, CommandError, "SHA-256.*PC_TESTBED_COMPILE", id="wrong checksum"),
     ],
 )
-def test_a_bad_download_leaves_no_files(mirror, tmp_path, status, damage, error_type, remedy):
+def test_missing_truncated_or_corrupt_conda_download_fails_with_a_hint_and_leaves_no_files(
+    mirror, tmp_path, status, damage, error_type, remedy
+):
     mirror.status, mirror.damage = status, damage
     with pytest.raises(CommandError, match=remedy) as error:
         conda.install_program("tool")
     assert error.type is error_type and not list(tmp_path.glob("*/*"))
 
 
-def test_a_failed_download_is_replaced_by_a_build(mirror, monkeypatch):
+def test_testbed_compiles_the_default_kubernetes_version_if_its_download_fails_but_no_other_version(
+    mirror, monkeypatch
+):
     monkeypatch.setattr(
         conda, "_read_pins", lambda: [conda.Package("kubernetes-server", "1.1.0", "h.conda", "")]
     )

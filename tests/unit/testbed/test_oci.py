@@ -18,7 +18,7 @@ SPEC = oci.ImageSpec(
 )
 
 
-def test_packing_is_deterministic_regardless_of_file_order() -> None:
+def test_packing_an_image_layer_gives_the_same_bytes_in_any_file_order() -> None:
     reversed_layer = oci.pack_layer(
         dict(reversed(FILES.items())), {"robustmq/libs/broker-server": "placement-center"}
     )
@@ -44,7 +44,9 @@ def test_layer_sets_the_owner_of_only_the_given_directory() -> None:
     assert owners["robustmq/libs"] == owners["robustmq/libs/placement-center"] == (0, 0)
 
 
-def test_images_share_a_layer_and_differ_in_their_config() -> None:
+def test_two_images_with_the_same_files_and_different_config_share_a_layer_but_have_different_digests() -> (
+    None
+):
     other = replace(SPEC, name="docker.io/robustmq/placement-center:0.4.1", env={"A": "2"})
     assert oci.compute_image_digest(other) != oci.compute_image_digest(SPEC)
     with tarfile.open(fileobj=io.BytesIO(oci.pack_archive([SPEC, other]))) as archive:

@@ -58,7 +58,7 @@ def bin_folder(tmp_path, monkeypatch):
     return folder
 
 
-def test_testbed_checks_installs_what_the_go_and_rust_tests_run(bin_folder):
+def test_testbed_checks_install_the_missing_programs_that_the_go_and_rust_tests_call(bin_folder):
     write_script(bin_folder / "gofmt")
     write_script(bin_folder / "go", '[ "$1" != test ] || { mkfs.xfs && mkfs.ext4 && losetup; }')
     write_script(bin_folder / "cargo", '[ "$1" != test ] || env kill')
@@ -98,20 +98,22 @@ def test_parallel_stages_run_apt_one_at_a_time_and_install_a_package_once(bin_fo
     assert not shutil.which("containerd")
 
 
-def test_only_the_file_with_the_lock_runs_apt():
+def test_only_testbed_packages_py_calls_apt_get():
     command = ["git", "grep", "-l", '"apt-get"', "--", "*.py", f":!*/{Path(__file__).name}"]
     assert subprocess.check_output(command, cwd=environment.ROOT, text=True).split() == [
         "testbed/packages.py"
     ]
 
 
-def test_installing_python_prints_nothing_that_a_shell_would_evaluate(capsys):
+def test_installing_debian_python_packages_prints_to_stderr_and_nothing_to_stdout(capsys):
     apt.install_packages(environment.REQUIREMENTS / "debian-packages.txt")
     output = capsys.readouterr()
     assert output.out == "" and "python3-venv" in output.err
 
 
-def test_without_root_the_error_names_the_missing_packages(bin_folder, monkeypatch):
+def test_installing_debian_packages_without_root_fails_and_names_the_missing_packages(
+    bin_folder, monkeypatch
+):
     monkeypatch.setattr(os, "geteuid", lambda: 1000)
     with pytest.raises(CommandError, match="xfsprogs"):
         packages.install_missing()

@@ -29,7 +29,7 @@ MET, AT_TARGET, MISSED = Outcome.MET, Outcome.AT_TARGET, Outcome.MISSED
         (math.nan, MISSED, MISSED),
     ],
 )
-def test_a_result_within_ten_percent_is_at_the_target(
+def test_benchmark_result_within_ten_percent_of_its_target_is_rated_at_target_instead_of_met_or_missed(
     value: float, as_maximum: Outcome, as_minimum: Outcome
 ) -> None:
     assert (check_at_most(value, 1.3), check_at_least(value, 1.3)) == (as_maximum, as_minimum)
@@ -43,7 +43,7 @@ def test_a_result_within_ten_percent_is_at_the_target(
         ([MISSED, AT_TARGET], "x  MISSED", False),
     ],
 )
-def test_a_line_shows_its_worst_outcome(
+def test_benchmark_report_line_with_several_targets_shows_the_worst_outcome(
     outcomes: list[Outcome], line: str, passes: bool, capsys: pytest.CaptureFixture[str]
 ) -> None:
     assert report_result("x", *outcomes) is passes
@@ -51,13 +51,13 @@ def test_a_line_shows_its_worst_outcome(
 
 
 @pytest.mark.parametrize("lost, passes", [(0, True), (1, False)])
-def test_lost_writes_have_no_tolerance(lost: int, passes: bool) -> None:
+def test_upgrade_benchmark_fails_if_any_run_loses_a_single_write(lost: int, passes: bool) -> None:
     runs: list[t.Any] = [SimpleNamespace(lost_writes=count) for count in (0, lost, 0)]
     assert upgrade._report_lost_writes(runs) is passes
 
 
 @pytest.mark.parametrize("few_seconds, many_seconds, passes", [(5, 60, True), (0.01, 0.14, False)])
-def test_only_the_growth_of_the_record_comparison_counts(
+def test_record_comparison_benchmark_is_judged_by_how_its_time_grows_and_not_by_absolute_time(
     few_seconds: float, many_seconds: float, passes: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     records = set(range(1200))
@@ -93,12 +93,12 @@ def add_broken_benchmark(error: BaseException) -> None:
 
 
 @pytest.mark.usefixtures("deleted_namespaces")
-def test_a_missed_target_fails_the_command() -> None:
+def test_make_bench_fails_if_one_benchmark_misses_its_target() -> None:
     assert (bench.main(["good"]), bench.main(["slow", "good"])) == (0, 1)
 
 
 @pytest.mark.parametrize("error_type", [AssertionError, SystemExit, pytest.fail.Exception])
-def test_an_error_fails_the_command_after_the_other_benchmarks(
+def test_make_bench_still_runs_the_other_benchmarks_after_one_raises_an_error_and_then_fails(
     error_type: type[BaseException], deleted_namespaces: list[str], capsys: pytest.CaptureFixture[str]
 ) -> None:
     add_broken_benchmark(error_type("the cause"))

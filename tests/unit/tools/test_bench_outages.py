@@ -15,11 +15,15 @@ from tools.bench import outage_events, outages
 @pytest.mark.parametrize(
     "role, data_leader, expected", [("leader", 3, 1), ("follower", 1, 3), ("follower", 3, 2)]
 )
-def test_the_member_is_chosen_by_the_groups_that_it_leads(role: str, data_leader: int, expected: int) -> None:
+def test_outage_benchmark_picks_the_metadata_leader_or_as_follower_the_member_that_leads_fewest_groups(
+    role: str, data_leader: int, expected: int
+) -> None:
     assert outage_events.choose_member(role, {"metadata_0": 1, "data_0": data_leader}, (1, 2, 3)) == expected
 
 
-def test_the_icmp_limit_of_the_host_is_never_changed(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_outage_benchmark_fails_instead_of_changing_the_icmp_rate_limit_of_the_host(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(topology, "list_current_nodes", lambda: [topology.HOST_NODE])
     monkeypatch.setattr(outage_events, "run_command", run_command := mock.Mock())
     with pytest.raises(CommandError), outage_events.disable_icmp_rate_limit():
@@ -30,7 +34,7 @@ def test_the_icmp_limit_of_the_host_is_never_changed(monkeypatch: pytest.MonkeyP
 @pytest.mark.parametrize(
     "refused, wrong_topic, exit_code, clusters", [(0, 0, 0, 1), (1, 0, 1, 1), (0, 1, 1, 2)]
 )
-def test_any_failure_misses_the_target_and_only_a_damaged_cluster_is_replaced(
+def test_outage_benchmark_fails_on_a_refused_or_misrouted_message_and_redeploys_only_after_misrouting(
     monkeypatch: pytest.MonkeyPatch, refused: int, wrong_topic: int, exit_code: int, clusters: int
 ) -> None:
     fakes = mock.MagicMock()

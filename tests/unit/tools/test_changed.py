@@ -30,7 +30,7 @@ CORE = "integration CORE=1 TESTS=tests/integration"
         ),
     ],
 )
-def test_the_commands_for_changed_files(changed, commands):
+def test_make_test_changed_plans_only_the_test_commands_that_cover_the_changed_files(changed, commands):
     assert [" ".join(stage.command[1:]) for stage in test_changed.plan_stages(changed)] == commands
 
 
@@ -39,7 +39,7 @@ def test_a_changed_helper_selects_the_tests_that_import_it():
     assert "manual/test_gitops.py" in stage.arguments and "test_expand.py" not in stage.arguments
 
 
-def test_every_package_has_tests_that_exist():
+def test_make_test_changed_maps_every_module_utils_package_to_test_paths_that_exist():
     packages = {path.parent.name for path in ROOT.glob("plugins/module_utils/*/*.py")}
     assert packages == set(test_changed.TESTS_BY_PACKAGE)
     for package in packages:

@@ -37,25 +37,25 @@ def edit(monkeypatch):
     return find_repeated
 
 
-def test_product_code_repeats_everything_that_runs_it(edit):
+def test_editing_plugin_code_makes_test_all_rerun_every_part_that_uses_the_plugins(edit):
     parts, tests = edit("plugins/module_utils/errors.py")
     assert parts == PARTS - {"lint", "unit", "testbed-lint", "testbed-checks"} and tests >= {GATHER, TUTORIAL}
 
 
-def test_a_page_repeats_only_the_cluster_tests_that_read_pages(edit):
+def test_editing_a_docs_page_makes_test_all_rerun_only_those_cluster_tests_that_read_the_docs(edit):
     parts, tests = edit("docs/docsite/rst/tutorial.rst")
     assert parts - RESUMED == {"sanity", "package", "docs"} and TUTORIAL in tests and LEASE not in tests
 
 
-def test_a_cluster_test_repeats_only_itself(edit):
+def test_editing_a_cluster_test_file_makes_test_all_rerun_no_other_cluster_test(edit):
     assert edit(GATHER) == ({"sanity", "integration", "real"}, {GATHER})
 
 
 @pytest.mark.parametrize("name", ["conftest.py", "support.py"])
-def test_a_helper_repeats_the_tests_that_use_it(edit, name):
+def test_editing_a_test_helper_makes_test_all_rerun_only_the_cluster_tests_that_use_it(edit, name):
     _parts, tests = edit(f"tests/integration/membership/{name}")
     assert GATHER in tests and LEASE not in tests
 
 
-def test_a_molecule_scenario_repeats_only_molecule(edit):
+def test_editing_a_molecule_scenario_makes_test_all_rerun_only_molecule(edit):
     assert edit("molecule/default/converge.yml") == ({"molecule"}, set())

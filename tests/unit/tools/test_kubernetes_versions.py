@@ -25,7 +25,9 @@ BOTH_PASSED = [("deploy", FAILED), ("deploy", PASSED), ("backup", FAILED), ("bac
     ],
     ids=["passed", "teardown failed", "first step failed", "step skipped"],
 )
-def test_result_has_the_last_outcome_of_each_step(tmp_path, recorded, exit_code, expected):
+def test_make_kubernetes_reports_the_last_outcome_of_each_step_and_passes_only_if_all_steps_passed(
+    tmp_path, recorded, exit_code, expected
+):
     report = tmp_path / "report.xml"
     properties = "".join(f'<property name="{name}" value="{value}"/>' for name, value in recorded)
     report.write_text(f"<testcase><properties>{properties}</properties></testcase>")
@@ -33,16 +35,16 @@ def test_result_has_the_last_outcome_of_each_step(tmp_path, recorded, exit_code,
     assert (result.status, result.passed, result.failed, result.skipped) == expected
 
 
-def test_run_without_a_report_does_not_pass(tmp_path):
+def test_make_kubernetes_counts_a_version_without_a_test_report_as_not_run(tmp_path):
     assert read_result("1.29", tmp_path / "missing.xml", STEPS, 0).status == NOT_RUN
 
 
-def test_an_unknown_version_is_rejected(capsys):
+def test_make_kubernetes_rejects_an_unknown_kubernetes_version_and_lists_the_known_versions(capsys):
     with pytest.raises(SystemExit, match="2"):
         kubernetes_versions.main(["1.5"])
     assert "1.29" in capsys.readouterr().err
 
 
-def test_both_ends_of_the_stated_range_are_tested():
+def test_oldest_and_newest_kubernetes_versions_declared_as_tested_are_the_ones_that_tests_run_on():
     assert kubernetes_versions.DEFAULT_RUNS[0] == "{}.{}".format(*tested_versions.OLDEST_TESTED)
     assert settings.KUBERNETES_VERSION.startswith("{}.{}.".format(*tested_versions.NEWEST_TESTED))

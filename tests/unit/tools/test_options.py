@@ -27,12 +27,14 @@ def list_outdated(files):
     return {str(path.relative_to(ROOT)): text for path, text in files.items() if path.read_text() != text}
 
 
-def test_the_generated_files_are_current():
+def test_role_files_and_variable_mapping_match_what_the_option_table_generates():
     assert list(OptionTable().roles) == role_options.ROLES
     assert list(list_outdated(render_option_files())) == [], "run make reference"
 
 
-def test_one_new_entry_connects_a_variable_to_a_module_option(tmp_path, monkeypatch):
+def test_new_option_table_entry_generates_the_playbook_variable_role_argument_and_module_parameter(
+    tmp_path, monkeypatch
+):
     def read_with_new_option(module):
         return role_options.read_module_options(module) | ({"note": {}} if module == "pc_pause" else {})
 
@@ -53,6 +55,6 @@ def test_one_new_entry_connects_a_variable_to_a_module_option(tmp_path, monkeypa
         {"roles": ["pause"], "differences": [{"roles": ["pause"], "typo": 1}]},
     ],
 )
-def test_a_misspelled_key_or_role_is_rejected(tmp_path, entry):
+def test_option_table_rejects_an_entry_with_a_misspelled_key_or_role_name(tmp_path, entry):
     with pytest.raises(ToolError, match=r"pc_note.*typo"):
         OptionTable(write_table(tmp_path, pc_note=entry))

@@ -41,7 +41,7 @@ def test_release_is_parsed_from_the_file_or_folder_name(path: str, release: str)
     assert real_images.parse_release(Path(path)) == release
 
 
-def test_unnumbered_build_gets_the_next_patch_release() -> None:
+def test_server_build_without_a_version_is_named_as_the_next_patch_release() -> None:
     assert real_images.format_next_release("v0.4.11") == "v0.4.12-next"
 
 
@@ -70,7 +70,9 @@ def write_docker_archive(tmp_path: Path, *files: str) -> Path:
     return path
 
 
-def test_archive_generation_is_detected_from_its_binary(tmp_path: Path) -> None:
+def test_robustmq_generation_of_an_image_archive_is_detected_from_the_server_binary_in_it(
+    tmp_path: Path,
+) -> None:
     server = real_images.inspect_server_file(write_oci_archive(tmp_path, BROKER.binary))
     assert (server.generation, server.release, server.is_archive) == (BROKER, "v0.4.11", True)
     server = real_images.inspect_server_file(write_docker_archive(tmp_path, CENTER.binary))
@@ -129,7 +131,9 @@ def test_unusable_server_file_is_rejected_with_a_one_line_error(tmp_path: Path) 
     assert "not a complete xz archive" in get_rejection_message(broken)
 
 
-def test_upgrade_target_needs_the_same_generation_and_a_different_release(tmp_path: Path) -> None:
+def test_make_real_rejects_an_upgrade_to_another_server_generation_or_another_build_of_the_same_release(
+    tmp_path: Path,
+) -> None:
     first = write_oci_archive(tmp_path, BROKER.binary)
     with pytest.raises(CommandError, match="profiles differ"):
         real.validate_servers(first, write_docker_archive(tmp_path, CENTER.binary))
@@ -142,25 +146,31 @@ def test_upgrade_target_needs_the_same_generation_and_a_different_release(tmp_pa
     assert real.validate_servers(first, nameless).next_release == "v0.4.12-next"
 
 
-def test_servers_are_searched_in_the_users_cache() -> None:
+def test_default_folder_for_real_server_binaries_is_the_servers_folder_of_the_projects_cache() -> None:
     assert real_core.SERVERS_FOLDER.parts[-2:] == ("robustmq-placement-center", "servers")
 
 
 @pytest.mark.parametrize("name", ["", "absent"])
-def test_an_empty_or_absent_folder_is_reported_with_its_path(tmp_path: Path, name: str) -> None:
+def test_empty_or_missing_folder_of_real_server_binaries_is_reported_with_its_path_and_expected_files(
+    tmp_path: Path, name: str
+) -> None:
     pairs, (line,) = real_core.select_servers(tmp_path / name, 0)
     assert pairs == [] and "LEFT OUT" in line and str(tmp_path / name) in line
     assert all(server in line for server in real_core.SERVERS)
 
 
-def test_available_servers_are_selected_and_missing_ones_are_reported(tmp_path: Path) -> None:
+def test_real_server_run_selects_the_server_binaries_that_exist_and_reports_the_missing_ones(
+    tmp_path: Path,
+) -> None:
     (server := tmp_path / "broker-server-v0.4.11").touch()
     pairs, (older, next_server) = real_core.select_servers(tmp_path, 0)
     assert pairs == [(server, None)]
     assert "placement-center-v0.1.28 LEFT OUT" in older and "broker-server-next" in next_server
 
 
-def test_all_servers_are_selected_unless_the_build_is_out_of_time(tmp_path: Path) -> None:
+def test_real_server_run_selects_all_server_binaries_or_none_if_the_ci_build_is_near_its_time_limit(
+    tmp_path: Path,
+) -> None:
     names = ["broker-server-v0.4.11.xz", "broker-server-next.tar", "placement-center-v0.1.28"]
     server, next_server, older = files = [tmp_path / name for name in names]
     for file in files:

@@ -34,17 +34,17 @@ def test_reason_code_page_is_up_to_date() -> None:
     assert reason_page.replace_next_steps(page, reason_page.read_next_steps()) == page, "run: make docs"
 
 
-def test_next_steps_match_the_imported_reason_table() -> None:
+def test_hints_read_for_the_reason_codes_page_equal_the_hints_that_the_modules_use() -> None:
     assert reason_page.read_next_steps() == {code: rule.hint for code, rule in reasons.RULES.items()}
 
 
-def test_only_the_what_to_do_line_of_a_listed_code_is_replaced() -> None:
+def test_updating_a_hint_on_the_reason_codes_page_replaces_only_that_codes_what_to_do_line() -> None:
     step = r"Run ``sed 's/\r$//'``."
     assert reason_page.replace_next_steps(ENTRIES, {"one": step}) == ENTRIES.replace("Wait.", step)
 
 
 @pytest.mark.parametrize("page", [ENTRIES, ENTRIES.replace("*What to do:* Wait.", "Wait.")])
-def test_code_without_a_what_to_do_line_raises_an_error(page: str) -> None:
+def test_updating_the_reason_codes_page_fails_if_a_code_has_no_what_to_do_line(page: str) -> None:
     steps = {"one": "Go."} if page != ENTRIES else {"three": "Go."}
     with pytest.raises(ToolError, match="one" if page != ENTRIES else "three"):
         reason_page.replace_next_steps(page, steps)

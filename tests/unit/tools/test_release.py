@@ -42,7 +42,7 @@ def checkout(tmp_path: Path) -> Path:
     return root
 
 
-def test_another_clone_gives_the_same_bytes(checkout: Path, tmp_path: Path) -> None:
+def test_release_archive_built_from_another_clone_is_byte_identical(checkout: Path, tmp_path: Path) -> None:
     first = release.build_reproducible_archive(checkout, tmp_path / "first")
     umask = os.umask(0o077)
     try:
@@ -57,7 +57,9 @@ def test_another_clone_gives_the_same_bytes(checkout: Path, tmp_path: Path) -> N
         assert {member.mtime for member in tar} == {COMMIT_TIME}
 
 
-def test_the_order_times_and_owners_of_files_have_no_effect(checkout: Path, tmp_path: Path) -> None:
+def test_repacked_release_archive_is_identical_whatever_the_order_times_and_owners_of_its_files(
+    checkout: Path, tmp_path: Path
+) -> None:
     built, shuffled = package.build_archive(tmp_path / "built", checkout), tmp_path / "shuffled.tar.gz"
     with tarfile.open(built) as source, tarfile.open(shuffled, "w:gz") as target:
         for member in reversed(source.getmembers()):
@@ -81,7 +83,7 @@ def test_ansible_galaxy_installs_and_verifies_the_archive(checkout: Path, tmp_pa
 
 
 @pytest.mark.parametrize("name", ["README.md", "untracked.txt"])
-def test_a_checkout_with_uncommitted_changes_is_rejected(checkout: Path, name: str) -> None:
+def test_make_release_rejects_a_checkout_with_modified_or_untracked_files(checkout: Path, name: str) -> None:
     release.check_checkout(checkout)
     (checkout / name).write_text("changed")
     with pytest.raises(ToolError, match=f"(?s)uncommitted changes.*{name}"):
@@ -96,7 +98,9 @@ def test_a_checkout_with_uncommitted_changes_is_rejected(checkout: Path, name: s
         ("plugins/module_utils/version.py", "make reference"),
     ],
 )
-def test_a_file_without_the_version_is_rejected(checkout: Path, name: str, message: str) -> None:
+def test_make_release_fails_if_the_changelog_or_version_py_does_not_have_the_release_version(
+    checkout: Path, name: str, message: str
+) -> None:
     path = checkout / name
     path.write_text(path.read_text().replace(VERSION, "0.0.1"))
     run_git(checkout, "commit", "-am", "Lose the version")

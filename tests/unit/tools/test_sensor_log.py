@@ -11,7 +11,7 @@ from tests.real.support.sensor_log import (
 )
 
 
-def test_each_fault_is_counted() -> None:
+def test_sensor_workload_counts_missing_duplicate_refused_unanswered_and_misrouted_messages() -> None:
     readings = {
         b"twice": Reading("a", 1, acknowledged_at=2),
         b"refused": Reading("a", 2, is_refused=True),
@@ -38,7 +38,9 @@ def test_each_fault_is_counted() -> None:
     assert log.summarize(start=1, end=9, now=10).failures == 4
 
 
-def test_a_lost_mqtt3_message_on_a_new_topic_is_a_failure_but_no_gap() -> None:
+def test_sensor_workload_counts_a_lost_mqtt3_message_on_a_new_topic_as_a_failure_but_not_a_delivery_gap() -> (
+    None
+):
     readings = {
         b"sensor": Reading("a", 1, acknowledged_at=2, delivered_at=[2]),
         b"lost": Reading("new/1", 1, acknowledged_at=3, is_mqtt5=False),
@@ -52,7 +54,7 @@ def test_a_lost_mqtt3_message_on_a_new_topic_is_a_failure_but_no_gap() -> None:
     assert log.has_flowed_since(1)
 
 
-def test_new_clients_are_counted_apart_from_connected_clients() -> None:
+def test_sensor_workload_counts_failed_new_connections_separately_from_message_failures() -> None:
     earlier, accepted = ConnectionAttempt(0, 0.5, True), ConnectionAttempt(1, 3, True)
     rejected, waiting = ConnectionAttempt(3, 4), ConnectionAttempt(5)
     log = SensorLog(["a"], attempts=[earlier, accepted, rejected, waiting])
@@ -66,7 +68,7 @@ def test_new_clients_are_counted_apart_from_connected_clients() -> None:
     assert log.has_open_attempts(9) and not log.has_open_attempts(4)
 
 
-def test_a_stall_that_never_ends_counts_until_now() -> None:
+def test_sensor_workload_measures_a_delivery_gap_that_never_ends_up_to_the_current_time() -> None:
     log = SensorLog(["a"], {b"1": Reading("a", 1, acknowledged_at=2)})
 
     figures = log.summarize(start=1, end=3, now=60)

@@ -54,7 +54,7 @@ def test_a_failed_or_skipped_test_fails_the_gate_without_a_retry(folder):
     )
 
 
-def test_all_parts_are_resumed_until_the_files_change(folder):
+def test_make_test_all_reuses_the_saved_result_of_each_part_until_the_parts_input_files_change(folder):
     parts = [Stage("good"), Stage("bad")]
 
     def run(requested, digest):
@@ -68,7 +68,9 @@ def test_all_parts_are_resumed_until_the_files_change(folder):
     assert (folder / "ran").read_text().split() == ["good", "bad", "good"]
 
 
-def test_a_pass_on_one_real_server_does_not_count_for_another(folder, monkeypatch):
+def test_make_test_all_reruns_the_passed_real_server_tests_if_the_server_binary_is_a_different_one(
+    folder, monkeypatch
+):
     monkeypatch.setattr(inputs, "list_checkout_files", list)  # hashing them takes seconds
     for server, runs in (("first", 1), ("first", 1), ("second", 2)):
         monkeypatch.setenv("SERVER", server)
@@ -104,7 +106,9 @@ def run_by_test(folder):
     return run
 
 
-def test_a_long_part_is_resumed_test_by_test(folder, run_by_test):
+def test_make_test_all_resumes_an_unfinished_test_suite_with_only_the_tests_that_have_not_passed(
+    folder, run_by_test
+):
     assert run_by_test("1", "-k c]") == ("c", NOT_RUN, 1, False)
     assert run_by_test("1") == ("ab", PASSED, 3, False)
     (folder / "integration.json").unlink()  # as if the run was killed after its last test
@@ -112,13 +116,17 @@ def test_a_long_part_is_resumed_test_by_test(folder, run_by_test):
     assert run_by_test("2") == ("abc", PASSED, 3, False)
 
 
-def test_a_test_is_repeated_only_if_its_own_inputs_have_changed(run_by_test):
+def test_make_test_all_reruns_a_passed_test_only_if_the_files_that_the_test_depends_on_have_changed(
+    run_by_test,
+):
     assert run_by_test("1", file_digest="a") == ("abc", PASSED, 3, False)
     assert run_by_test("2", file_digest="a") == ("", PASSED, 3, False)
     assert run_by_test("3", file_digest="b") == ("abc", PASSED, 3, False)
 
 
-def test_passes_on_earlier_files_count_only_on_request_and_are_marked(folder, run_by_test):
+def test_make_test_all_counts_passes_from_before_a_file_change_only_on_request_and_marks_the_result(
+    folder, run_by_test
+):
     (folder / "broken").touch()
     assert run_by_test("1") == ("abc", FAILED, 2, False)
     (folder / "broken").unlink()
@@ -134,26 +142,28 @@ def test_the_report_of_a_failed_test_is_saved(folder, run_by_test):
     assert "test_it[b]" in saved and "AssertionError" in saved and "test_it[a]" not in saved
 
 
-def test_the_figures_of_a_resumed_part_are_all_saved(folder, run_by_test):
+def test_make_test_all_keeps_the_measurements_from_every_run_of_a_resumed_test_suite(folder, run_by_test):
     run_by_test("1", "-k c]")
     run_by_test("1")
     assert re.findall("gap of (.)", (folder / "integration.figures").read_text()) == list("cab")
 
 
-def test_a_new_test_runs_although_its_part_has_passed_on_earlier_files(folder, run_by_test):
+def test_make_test_all_runs_a_newly_added_test_even_if_told_to_keep_passes_from_before_the_change(
+    folder, run_by_test
+):
     assert run_by_test("1") == ("abc", PASSED, 3, False)
     tests = folder / "test_many.py"
     tests.write_text(tests.read_text().replace("'abc'", "'abcd'"))
     assert run_by_test("2", keeps_earlier=True) == ("d", PASSED, 4, True)
 
 
-def test_a_part_without_its_input_does_not_pass(folder, monkeypatch):
+def test_make_test_all_does_not_pass_or_run_the_real_server_tests_if_no_server_is_given(folder, monkeypatch):
     monkeypatch.delenv("SERVER", raising=False)
     results = test_all.run_parts([Stage("real", "good")], ["real"], folder, test_all.hash_part)
     assert test_all.choose_exit_code(results, ["real"]) == 2 and not (folder / "ran").exists()
 
 
-def test_a_playbook_that_no_test_completed_is_named(tmp_path):
+def test_make_test_all_fails_and_names_a_playbook_that_no_test_ran_to_completion(tmp_path):
     names = {path.stem for path in (ROOT / "playbooks").glob("*.yml")}
     (tmp_path / "integration.playbooks").write_text("\n".join(names - {"wake"}))
     result = test_all.check_playbooks(tmp_path)

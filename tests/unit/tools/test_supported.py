@@ -28,7 +28,9 @@ def parse_major_minor(version: str) -> tuple[int, ...]:
 
 
 @pytest.mark.parametrize("row", matrix.ROWS, ids=[row.ansible_core for row in matrix.ROWS])
-def test_row_pins_its_ansible_core_and_uses_a_supported_python(row: matrix.Row) -> None:
+def test_each_test_matrix_row_pins_its_ansible_core_version_and_uses_a_supported_python(
+    row: matrix.Row,
+) -> None:
     assert read_row_version(row, "ansible-core").startswith(f"{row.ansible_core}.")
     assert interpreters.OLDEST_MINOR <= row.python_minor <= interpreters.NEWEST_MINOR
 
@@ -77,7 +79,7 @@ def test_documented_client_and_python_are_the_oldest_tested_versions() -> None:
     )
 
 
-def test_newest_rows_use_the_same_versions_as_the_main_environment() -> None:
+def test_newest_test_matrix_rows_pin_the_same_ansible_and_kubernetes_client_as_the_main_environment() -> None:
     main_pins = REQUIREMENTS / "python312.txt"
     assert (
         list(matrix.read_ansible_releases())[-1]
@@ -89,7 +91,7 @@ def test_newest_rows_use_the_same_versions_as_the_main_environment() -> None:
         ) == matrix.read_pinned_version(main_pins, "kubernetes")
 
 
-def test_only_test_all_runs_package_and_matrix() -> None:
+def test_package_and_matrix_checks_run_in_make_test_all_but_not_in_make_test() -> None:
     """Both are too slow for the gate, because they create environments of their own."""
     names = {stage.name for lanes in gate.PHASES for lane in lanes for stage in lane}
     assert {"matrix", "package"} <= {part.name for part in test_all.list_parts()} - names

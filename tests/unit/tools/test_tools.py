@@ -67,7 +67,7 @@ def test_every_requirement_is_pinned(name: str) -> None:
     )
 
 
-def test_evaluating_the_exports_twice_leaves_path_unchanged(
+def test_activating_the_development_environment_twice_does_not_change_path_again(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     first_path = environment.build_shell_variables(tmp_path)["PATH"]

@@ -65,7 +65,7 @@ def _found(tmp_path_factory: pytest.TempPathFactory) -> dict[str, dict[str, t.An
     return t.cast(dict[str, dict[str, t.Any]], json.loads(printed.splitlines()[-1]))
 
 
-def test_every_module_and_its_module_defaults_resolve_to_the_modules_own_name(
+def test_ansible_resolves_each_module_and_its_module_defaults_key_to_that_modules_own_name(
     found: dict[str, dict[str, t.Any]],
 ) -> None:
     assert [(resolved["module"], resolved["defaults"]) for resolved in found.values()] == [
@@ -73,7 +73,7 @@ def test_every_module_and_its_module_defaults_resolve_to_the_modules_own_name(
     ]
 
 
-def test_modules_with_progress_use_the_progress_action(
+def test_modules_that_print_progress_are_routed_to_the_shared_progress_action_plugin(
     found: dict[str, dict[str, t.Any]],
 ) -> None:
     for short_name in ROUTED:
@@ -81,7 +81,7 @@ def test_modules_with_progress_use_the_progress_action(
         assert resolved["action"] == PROGRESS_ACTION and "ProgressAction" in resolved["kinds"], short_name
 
 
-def test_modules_without_progress_have_the_expected_action_plugin(
+def test_modules_without_progress_output_use_their_own_action_plugin_or_that_of_pc_history(
     found: dict[str, dict[str, t.Any]],
 ) -> None:
     assert {
@@ -110,7 +110,7 @@ PLAY = [
 ]
 
 
-def test_task_runs_the_named_module_with_the_module_defaults_of_that_module(
+def test_modules_that_share_an_action_plugin_each_get_their_own_module_defaults(
     tmp_path: pathlib.Path,
 ) -> None:
     # A module's error about unsupported options names the module and each of those options.
@@ -127,7 +127,7 @@ def test_task_runs_the_named_module_with_the_module_defaults_of_that_module(
     assert f"({COLLECTION}.pc_backup) module: of_backup_alone, of_the_group, of_the_task." in backup["msg"]
 
 
-def test_every_module_has_an_action_plugin_that_can_print_its_waits(tmp_path: pathlib.Path) -> None:
+def test_every_module_of_the_collection_resolves_to_an_action_plugin(tmp_path: pathlib.Path) -> None:
     modules = (pathlib.Path(__file__).parents[4] / "plugins/modules").glob("pc_*.py")
     printed = run_python(
         "-c", RESOLVE_SCRIPT, *(f"{COLLECTION}.{path.stem}" for path in modules), temp=tmp_path

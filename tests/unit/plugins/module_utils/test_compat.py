@@ -79,7 +79,7 @@ def test_a_missing_library_is_reported_with_its_install_command(
     assert list_backticked_texts(caught.value.hint)[0] == command.replace("PYTHON", sys.executable)
 
 
-def test_missing_urllib3_is_fixed_by_installing_the_kubernetes_package(
+def test_error_for_missing_urllib3_suggests_installing_the_kubernetes_package(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(
@@ -108,7 +108,7 @@ def test_an_old_python_is_reported_with_the_required_version(monkeypatch: pytest
         importlib.reload(compat)
 
 
-def test_the_hint_for_an_externally_managed_python_creates_a_venv(
+def test_missing_library_hint_suggests_a_venv_if_python_is_externally_managed(
     monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path
 ) -> None:
     """As on Debian 12 and Ubuntu 24.04: error: externally-managed-environment."""
@@ -122,7 +122,9 @@ def test_the_hint_for_an_externally_managed_python_creates_a_venv(
     )
 
 
-def test_the_hint_for_a_python_without_pip_installs_pip_first(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_missing_library_hint_suggests_ensurepip_first_if_python_has_no_pip(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(importlib.util, "find_spec", lambda _name: None)
     hint = compat.build_missing_library_error("no", ImportError("x", name="kubernetes")).hint
     assert (
@@ -131,7 +133,9 @@ def test_the_hint_for_a_python_without_pip_installs_pip_first(monkeypatch: pytes
     )
 
 
-def test_a_python_path_with_a_space_is_quoted(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_missing_library_hint_quotes_a_python_path_that_contains_a_space(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(sys, "executable", "/opt/my python/bin/python3")
     hint = compat.build_missing_library_error("no", ImportError("x", name="kubernetes")).hint
     assert list_backticked_texts(hint)[0].startswith("'/opt/my python/bin/python3' -m pip")

@@ -27,7 +27,7 @@ DIRECTORY_CASES = [
 @pytest.mark.parametrize(
     "env, given, expected", [p[1:] for p in DIRECTORY_CASES], ids=[p[0] for p in DIRECTORY_CASES]
 )
-def test_the_output_directory_defaults_to_the_users_state_directory(
+def test_output_directory_defaults_to_xdg_state_home_or_to_local_state_in_the_home_directory(
     env: dict[str, str], given: str | None, expected: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.delenv("XDG_STATE_HOME", raising=False)
@@ -61,7 +61,9 @@ def test_failed_atomic_write_leaves_no_temporary_file(tmp_path: pathlib.Path) ->
     assert [p.name for p in tmp_path.iterdir()] == ["it"]
 
 
-def test_only_the_first_cluster_gets_the_plain_file_name_when_names_collide(tmp_path: pathlib.Path) -> None:
+def test_clusters_with_the_same_output_file_name_get_distinct_paths_and_the_first_keeps_the_name(
+    tmp_path: pathlib.Path,
+) -> None:
     clusters = [("https://europe", "a", "b-c"), ("https://asia", "a", "b-c"), ("https://europe", "a-b", "c")]
 
     def reserve(check_mode: bool) -> list[str]:

@@ -119,7 +119,9 @@ def test_backticks_are_removed_from_messages_and_kept_in_data(capsys: pytest.Cap
     assert (result["summary"], result["concerns"]) == ("x", [{"next": "x"}])
 
 
-def test_the_kubeconfig_flag_has_the_home_directory_expanded(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_suggested_kubectl_command_expands_the_tilde_in_the_kubeconfig_path(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setenv("HOME", "/home/me")
     assert (
         kubectl_commands.build_kubectl_prefix({"kubeconfig": "~/kc"}, {})

@@ -81,7 +81,7 @@ def test_an_unexpected_exception_has_a_reason_code_and_a_traceback_but_no_token(
 
 
 @pytest.mark.parametrize("token", [f"{TOKEN}\nmore", f"{TOKEN}\u2026", f"{TOKEN}\x01"])
-def test_a_token_that_cannot_be_sent_is_rejected_without_its_value(
+def test_api_token_with_invalid_header_characters_is_rejected_without_showing_the_token(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, token: str
 ) -> None:
     with serve_responses(echo_in_status) as server:

@@ -12,7 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
 
 
-def test_progress_log_writes_only_new_lines(tmp_path: pathlib.Path) -> None:
+def test_progress_log_omits_lines_that_were_already_in_the_previous_update(tmp_path: pathlib.Path) -> None:
     file = tmp_path / "lines"
     progress = Progress(str(file))
     progress.log_changes(["a", "b"])
@@ -20,7 +20,9 @@ def test_progress_log_writes_only_new_lines(tmp_path: pathlib.Path) -> None:
     assert file.read_text() == "a\nb\nc\n"
 
 
-def test_a_run_is_abandoned_once_the_progress_reader_releases_its_lock(tmp_path: pathlib.Path) -> None:
+def test_module_run_counts_as_abandoned_once_the_reader_of_its_progress_file_releases_the_lock(
+    tmp_path: pathlib.Path,
+) -> None:
     progress = Progress(str(tmp_path / "lines"))
     assert not progress.abandoned, "there was no reader"
     with (tmp_path / f"lines{PROGRESS_LOCK_SUFFIX}").open("wb") as lock:
@@ -35,7 +37,9 @@ def test_a_deleted_progress_directory_does_not_stop_the_operation(tmp_path: path
     assert not progress.abandoned and not list(tmp_path.iterdir())
 
 
-def test_a_run_is_abandoned_once_its_task_times_out(tmp_path: pathlib.Path) -> None:
+def test_module_run_counts_as_abandoned_once_its_progress_directory_is_deleted_and_unlocked(
+    tmp_path: pathlib.Path,
+) -> None:
     """ansible-playbook continues, but the task's directory is deleted."""
     folder = tmp_path / "pc-progress-1"
     folder.mkdir()

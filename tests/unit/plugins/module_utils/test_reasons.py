@@ -87,7 +87,7 @@ QUIET = {
 }
 
 
-def test_the_most_serious_reason_codes_are_ranked_first() -> None:
+def test_reason_codes_with_sort_priority_have_distinct_ranks_in_the_expected_order() -> None:
     lowest = {
         code: rule.sort_rank
         for code, rule in reasons.RULES.items()
@@ -98,12 +98,14 @@ def test_the_most_serious_reason_codes_are_ranked_first() -> None:
 
 
 @pytest.mark.parametrize("name", CODES)
-def test_each_rule_property_is_set_for_exactly_the_listed_reason_codes(name: str) -> None:
+def test_each_flag_in_the_reason_code_table_is_set_for_exactly_the_expected_codes(name: str) -> None:
     assert {code for code, rule in reasons.RULES.items() if getattr(rule, name)} == set(CODES[name].split())
 
 
 @pytest.mark.parametrize("operation", QUIET)
-def test_each_operation_logs_no_waiting_line_for_exactly_the_listed_reason_codes(operation: str) -> None:
+def test_reason_code_table_suppresses_an_operations_waiting_message_for_exactly_the_expected_codes(
+    operation: str,
+) -> None:
     quiet = {code for code, rule in reasons.RULES.items() if operation in rule.silent_in_operations}
     assert quiet == set(QUIET[operation].split())
 
@@ -125,7 +127,9 @@ def test_an_explicit_hint_overrides_the_reason_code_table(hint: str) -> None:
 
 
 @pytest.mark.parametrize("code", reasons.RULES)
-def test_a_stopped_operation_gives_advice_before_any_pointer_to_the_documentation(code: str) -> None:
+def test_hint_of_a_stopped_operation_does_not_refer_to_the_documentation_in_its_first_sentence(
+    code: str,
+) -> None:
     hint = build_stop_error("the upgrade", [Reason(code, "words")]).hint
     assert hint.endswith(".") and not re.search("documentation|runbook|:doc:", re.split(r"\. | \(", hint)[0])
 
@@ -144,5 +148,7 @@ def test_a_stopped_operation_gives_advice_before_any_pointer_to_the_documentatio
         (pvc_findings.build_unfinished_replacement_finding(names.UNREADABLE_REPLACEMENT), "ORDINAL"),
     ],
 )
-def test_a_hint_has_a_placeholder_only_if_the_member_is_unknown(finding: Reason, ordinal: str) -> None:
+def test_error_hint_gives_the_members_ordinal_or_a_placeholder_if_the_ordinal_is_unknown(
+    finding: Reason, ordinal: str
+) -> None:
     assert f"``pc_ordinal={ordinal}``" in finding.to_error().hint

@@ -54,12 +54,12 @@ ORDINARY_NAMES = [
 
 
 @pytest.mark.parametrize("name", SECRET_NAMES)
-def test_a_secret_name_is_recognized(name: str) -> None:
+def test_redaction_treats_key_names_such_as_mq_password_as_secret(name: str) -> None:
     assert is_secret_name(name)
 
 
 @pytest.mark.parametrize("name", ORDINARY_NAMES)
-def test_an_ordinary_name_is_not_secret(name: str) -> None:
+def test_redaction_does_not_treat_key_names_such_as_cluster_name_or_monkey_as_secret(name: str) -> None:
     assert not is_secret_name(name)
 
 
@@ -108,7 +108,7 @@ LINES = [
 
 
 @pytest.mark.parametrize("text, expected", LINES)
-def test_secrets_in_free_text_are_hidden(text: str, expected: str) -> None:
+def test_redaction_hides_secrets_in_lines_of_free_text(text: str, expected: str) -> None:
     assert Redactor().redact_text(text) == expected
 
 
@@ -189,7 +189,7 @@ def test_redaction_keeps_kubernetes_fields_with_secret_looking_names() -> None:
     }
 
 
-def test_redaction_searches_a_tuple_like_a_list() -> None:
+def test_redaction_hides_secrets_nested_in_tuples() -> None:
     assert Redactor().redact_object({"reasons": ("password=swordfish", {"why": ("token: abcdefg",)})}) == {
         "reasons": [f"password={REDACTED}", {"why": [f"token: {REDACTED}"]}],
     }
@@ -216,7 +216,7 @@ def test_values_under_user_defined_secret_keys_are_hidden() -> None:
     assert redacted["data"]["server.toml"].endswith("port = 1")
 
 
-def test_controller_revision_data_is_redacted_as_an_object() -> None:
+def test_redaction_of_a_controller_revision_hides_an_env_password_and_keeps_the_other_data() -> None:
     revision = {
         "data": {
             "spec": {
@@ -318,7 +318,7 @@ def test_a_password_is_hidden_whatever_text_follows_it(text: str) -> None:
 
 
 @given(st.text())
-def test_redaction_changes_text_only_where_a_secret_is_hidden(text: str) -> None:
+def test_redaction_leaves_text_unchanged_if_it_hides_no_secret(text: str) -> None:
     redactor = Redactor()
     assert REDACTED in (line := redactor.redact_known_secrets(redactor.redact_text(text))) or line == text
     # A JSON document is written again, so only its value is the same.

@@ -70,12 +70,12 @@ HOSTILE = {
 
 
 @pytest.mark.parametrize("text", HOSTILE.values(), ids=HOSTILE)
-def test_unusable_json_is_rejected(text: t.Any) -> None:
+def test_json_parser_raises_value_error_for_malformed_too_deep_or_out_of_range_input(text: t.Any) -> None:
     with pytest.raises(ValueError):
         parse_json(text)
 
 
-def test_ordinary_json_is_parsed() -> None:
+def test_json_parser_returns_the_same_value_for_valid_json_given_as_text_or_bytes() -> None:
     content = {"a": [1, -2.5, 2**64, None, True, "é 😀"], "b": {"c": {}}}
     assert (
         parse_json(json.dumps(content))
@@ -90,11 +90,13 @@ def test_ordinary_json_is_parsed() -> None:
     "text, number",
     [("7", 7), (7, 7), ("007", 7), ("²", None), ("٣", None), ("-1", None), ("9" * 5000, None), (None, None)],
 )
-def test_only_plain_digits_parse_as_an_integer(text: object, number: int | None) -> None:
+def test_non_negative_integer_parser_returns_none_for_signs_non_ascii_digits_and_huge_numbers(
+    text: object, number: int | None
+) -> None:
     assert parse_non_negative_int(text) == number
 
 
-def test_a_boolean_does_not_count_as_an_integer() -> None:
+def test_dict_value_type_check_rejects_a_boolean_where_an_integer_is_required() -> None:
     assert is_dict_with_value_types({"a": 1, "b": True}, {"a": int, "b": bool})
     assert (
         not is_dict_with_value_types({"a": True}, {"a": int})
@@ -103,7 +105,7 @@ def test_a_boolean_does_not_count_as_an_integer() -> None:
     )
 
 
-def test_an_extreme_quantity_is_rejected() -> None:
+def test_kubernetes_quantity_with_a_huge_exponent_or_thousands_of_digits_raises_value_error() -> None:
     for text in ("1e999999999", "9" * 5000, "1e-999999999"):
         with pytest.raises(ValueError):
             parse_quantity(text)
@@ -317,13 +319,15 @@ def assert_no_crash(reader: str, content: bytes) -> None:
 
 
 @pytest.mark.parametrize("reader", READERS)
-def test_no_parser_crashes_on_a_document_of_another_kind(reader: str) -> None:
+def test_parsers_of_untrusted_input_do_not_crash_on_a_document_meant_for_another_parser(reader: str) -> None:
     for content in DOCUMENTS.values():
         assert_no_crash(reader, json.dumps(content).encode())
 
 
 @pytest.mark.parametrize("reader", READERS)
-def test_no_parser_crashes_on_hostile_text(reader: str) -> None:
+def test_parsers_of_untrusted_input_do_not_crash_on_deep_nesting_huge_numbers_or_invalid_json(
+    reader: str,
+) -> None:
     for content in HOSTILE.values():
         if isinstance(content, str) and content.isascii():
             for text in (content, f'{{"id": {content}}}', f"[{content}]", f"a = {content}"):
@@ -332,7 +336,7 @@ def test_no_parser_crashes_on_hostile_text(reader: str) -> None:
 
 @pytest.mark.parametrize("reader", READERS)
 @given(st.binary(max_size=200))
-def test_no_parser_crashes_on_random_bytes(reader: str, raw: bytes) -> None:
+def test_parsers_of_untrusted_input_do_not_crash_on_random_bytes(reader: str, raw: bytes) -> None:
     assert_no_crash(reader, raw)
 
 
@@ -374,13 +378,13 @@ def build_variants(document: str) -> list[bytes]:
 
 
 @pytest.mark.parametrize("reader", READERS)
-def test_no_parser_crashes_on_a_value_of_another_type(reader: str) -> None:
+def test_parsers_of_untrusted_input_do_not_crash_if_a_field_has_the_wrong_type(reader: str) -> None:
     for content in build_variants(READERS[reader].document):
         assert_no_crash(reader, content)
 
 
 @pytest.mark.parametrize("reader", READERS)
-def test_no_parser_crashes_on_damaged_documents(reader: str) -> None:
+def test_parsers_of_untrusted_input_do_not_crash_on_randomly_corrupted_documents(reader: str) -> None:
     """Random bytes rarely get past a parser's first check. ``make chaos`` tries 100,000 inputs."""
     (seed,) = choose_seeds(gate=1, thorough=1)
     rng = random.Random(f"{reader} {seed}")
@@ -399,7 +403,7 @@ def test_a_manifest_with_a_truncated_timestamp_is_malformed() -> None:
     )
 
 
-def test_a_non_ascii_signature_is_reported_as_bad() -> None:
+def test_backup_manifest_signature_with_non_ascii_characters_is_reported_as_signature_bad() -> None:
     signature = manifests.sign_manifest(MANIFEST, KEY)
     assert manifests.find_signature_problem(MANIFEST, signature, (KEY,)) == ""
     assert manifests.find_signature_problem(MANIFEST, signature._replace(hmac="é"), (KEY,)) == "signature_bad"

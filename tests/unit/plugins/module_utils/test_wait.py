@@ -81,7 +81,9 @@ def test_wait_until_stable_ends_when_the_state_is_stable_or_stuck_or_at_the_time
 
 
 @pytest.mark.parametrize("good_from, was_stable, seconds", [(0, True, 0), (2, True, 2), (2, False, 6)])
-def test_earlier_stability_ends_the_wait_at_the_first_good_observation(good_from, was_stable, seconds):
+def test_wait_until_stable_ends_at_the_first_good_observation_if_the_state_was_stable_before(
+    good_from, was_stable, seconds
+):
     fake = FakeClock()
     outcome = wait_until_stable(
         lambda: fake.time >= good_from, bool, 4, 20, fake.clock(), was_stable=lambda: was_stable
@@ -89,7 +91,7 @@ def test_earlier_stability_ends_the_wait_at_the_first_good_observation(good_from
     assert outcome.is_stable and outcome.elapsed_seconds == pytest.approx(seconds)
 
 
-def test_an_api_outage_is_tolerated_and_restarts_the_stable_period() -> None:
+def test_wait_until_stable_survives_an_api_outage_and_counts_the_stable_period_from_zero_again() -> None:
     fake = FakeClock()
 
     def observe() -> str:
@@ -123,7 +125,7 @@ def test_polling_makes_one_last_attempt_after_the_timeout(seconds: float, times:
     assert [fake.time for _attempt in poll_until_timeout(seconds, 1.0, clock=fake.clock())] == times
 
 
-def test_polling_stops_when_the_check_raises() -> None:
+def test_polling_loop_propagates_an_exception_from_its_abort_check() -> None:
     def check() -> None:
         raise InterruptedError("another run owns the Lease")
 
@@ -132,7 +134,7 @@ def test_polling_stops_when_the_check_raises() -> None:
 
 
 @pytest.mark.parametrize("seconds, checks", [(0.0, 0), (-3.0, 0), (2.5, 3)])
-def test_sleep_runs_the_check_once_a_second(seconds: float, checks: int) -> None:
+def test_waiter_calls_its_abort_check_once_a_second_while_it_sleeps(seconds: float, checks: int) -> None:
     fake, check_times = FakeClock(), list[float]()
     Waiter(0, lambda: check_times.append(fake.time), fake.clock()).sleep(seconds)
     assert (fake.time, len(check_times)) == (max(0.0, seconds), checks)

@@ -48,7 +48,7 @@ def test_wait_reminder_has_no_secret_and_no_control_character(ctx):
     assert "hunter2" not in text and "\x1b" not in text and "\nfailed" not in text
 
 
-def test_the_outer_wait_description_applies_again_after_an_inner_wait_fails():
+def test_nested_wait_that_raises_restores_the_progress_description_of_the_outer_wait():
     def fail():
         for _attempt in wait.poll_until_timeout(1, 0):
             wait.describe_wait("inner")
@@ -62,7 +62,7 @@ def test_the_outer_wait_description_applies_again_after_an_inner_wait_fails():
     assert wait.list_current_waits() == []
 
 
-def test_every_loop_that_can_last_a_step_timeout_describes_its_wait():
+def test_every_polling_loop_in_module_utils_reports_what_it_is_waiting_for():
     loops = {
         f"{path}:{node.lineno}": ast.unparse(node)
         for path in pathlib.Path(wait.__file__).parent.rglob("*.py")

@@ -44,7 +44,9 @@ def classify(run):
 
 
 @pytest.mark.parametrize("inventory, command, outcome", CASES.values(), ids=CASES)
-def test_an_ambiguous_target_stops_a_writing_run_and_warns_others(tmp_path, inventory, command, outcome):
+def test_inventory_with_no_cluster_selected_stops_a_changing_playbook_and_warns_a_read_only_one(
+    tmp_path, inventory, command, outcome
+):
     (tmp_path / "sites.ini").write_text(inventory)
     playbook, *arguments = command.split()
     run = run_without_cluster(
@@ -54,7 +56,9 @@ def test_an_ambiguous_target_stops_a_writing_run_and_warns_others(tmp_path, inve
 
 
 @pytest.mark.parametrize("arguments, is_ambiguous", [((), True), (("-e", "pc_namespace=mq"), False)])
-def test_the_summary_repeats_the_warning_about_an_ambiguous_target(tmp_path, arguments, is_ambiguous):
+def test_status_summary_suggests_pc_hosts_if_the_inventory_has_clusters_but_none_is_selected(
+    tmp_path, arguments, is_ambiguous
+):
     (tmp_path / "sites.ini").write_text(SITES)
     run = run_without_cluster(
         tmp_path, "-i", "sites.ini", *arguments, playbook="robustmq.placement_center.status"
@@ -63,7 +67,9 @@ def test_the_summary_repeats_the_warning_about_an_ambiguous_target(tmp_path, arg
 
 
 @pytest.mark.parametrize("arguments, is_ambiguous", [((), True), (("-e", "pc_namespace=mq"), False)])
-def test_fleet_offers_no_command_for_an_ambiguous_target(tmp_path, arguments, is_ambiguous):
+def test_fleet_summary_suggests_no_playbook_command_if_no_cluster_of_the_inventory_is_selected(
+    tmp_path, arguments, is_ambiguous
+):
     (tmp_path / "sites.ini").write_text(SITES)
     run = run_without_cluster(
         tmp_path, "-i", "sites.ini", *arguments, playbook="robustmq.placement_center.fleet"
@@ -72,7 +78,7 @@ def test_fleet_offers_no_command_for_an_ambiguous_target(tmp_path, arguments, is
     assert ("ansible-playbook" not in summary) == is_ambiguous and summary.count("pc_hosts=europe") == 1
 
 
-def test_a_fact_of_an_earlier_play_names_the_cluster(tmp_path):
+def test_pc_namespace_from_set_fact_selects_the_cluster_so_an_ignored_inventory_only_warns(tmp_path):
     (tmp_path / "sites.ini").write_text(SITES)
     plays = [
         {"hosts": "localhost", "gather_facts": False, "tasks": [{"set_fact": {"pc_namespace": "mq"}}]},
@@ -82,7 +88,7 @@ def test_a_fact_of_an_earlier_play_names_the_cluster(tmp_path):
     assert classify(run_without_cluster(tmp_path, "-i", "sites.ini", playbook="site.yml")) == "warned"
 
 
-def test_host_vars_files_count_and_need_no_vault_password(tmp_path):
+def test_unselected_cluster_in_host_vars_stops_the_playbook_even_without_the_vault_password(tmp_path):
     secret = VaultLib().encrypt("password: x", VaultSecret(b"marlin77")).decode()
     (tmp_path / "sites.ini").write_text("database\neurope\n")
     (tmp_path / "host_vars").mkdir()

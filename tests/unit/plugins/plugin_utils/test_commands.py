@@ -38,7 +38,7 @@ def derive_commands(hint, target=TARGET, current="upgrade"):
     return [command.removeprefix("ansible-playbook robustmq.placement_center.") for command in built]
 
 
-def test_list_of_playbooks_for_commands_matches_the_playbooks_folder():
+def test_playbook_names_allowed_in_suggested_commands_match_the_playbooks_folder():
     folder = pathlib.Path(__file__).parents[4] / "playbooks"
     assert set(commands.PLAYBOOKS) == {path.stem for path in folder.glob("*.yml")}
 
@@ -74,12 +74,12 @@ def test_list_of_playbooks_for_commands_matches_the_playbooks_folder():
         ("Run ``kubectl delete secret a; id``.", []),
     ],
 )
-def test_a_hint_yields_the_commands_that_it_names(hint, expected):
+def test_error_hint_is_turned_into_the_playbook_and_kubectl_commands_it_names_unless_unsafe(hint, expected):
     assert derive_commands(hint) == expected
 
 
 @pytest.mark.parametrize("setting, count", [("pc_gather=true", 0), ("pc_min_free_percent=0", 1)])
-def test_status_is_repeated_only_with_a_variable_that_it_reads(setting, count):
+def test_rerun_of_status_is_suggested_only_if_the_hint_sets_a_variable_that_status_reads(setting, count):
     assert (
         len(
             commands.build_commands_from_hint(
@@ -90,20 +90,20 @@ def test_status_is_repeated_only_with_a_variable_that_it_reads(setting, count):
     )
 
 
-def test_a_repeated_run_sets_a_changed_variable_only_once():
+def test_suggested_rerun_command_has_only_the_new_value_of_a_changed_variable():
     target = dataclasses.replace(build_target(pc_replicas=1), check_mode=True)
     command = commands.build_rerun_command(target, "scale", {"pc_replicas": "3"})
     assert command.endswith(".scale -e @vars.yml -e pc_replicas=3 --check")
 
 
-def test_a_placeholder_does_not_replace_a_value_of_the_repeated_run():
+def test_suggested_rerun_command_keeps_the_users_value_instead_of_the_placeholder_in_the_hint():
     offered = derive_commands(
         "Run ``fence`` with ``pc_ordinal=ORDINAL``.", build_target(pc_ordinal="2"), "fence"
     )
     assert offered == ["fence -e @vars.yml -e pc_ordinal=2"]
 
 
-def test_a_date_in_a_variable_is_repeated_as_text():
+def test_date_in_an_extra_var_is_written_as_an_iso_string_in_a_suggested_command():
     variable = run_arguments.build_extra_var("pc_labels", {"release": datetime.date(2026, 1, 1)})
     assert variable.argument == '{"pc_labels": {"release": "2026-01-01"}}'
 
@@ -127,7 +127,7 @@ def test_suggested_command_escapes_shell_syntax_and_templates_in_values():
         ("pc_image", "{{ mine }}"),
     ],
 )
-def test_a_variable_that_may_be_secret_is_named_without_its_value(name, value):
+def test_suggested_command_omits_a_possibly_secret_variable_and_a_note_gives_only_its_name(name, value):
     target = build_target(**{name: value})
     assert derive_commands("Set ``pc_force=true``.", target) == ["Repeat this run and add: -e pc_force=true"]
     offered = derive_commands("Run the drill playbook.", target)
@@ -135,20 +135,20 @@ def test_a_variable_that_may_be_secret_is_named_without_its_value(name, value):
     assert commands.describe_omitted_settings(target, offered).endswith(f"-e {name}.")
 
 
-def test_an_instruction_to_repeat_a_run_confirms_only_one_host():
+def test_suggestion_to_rerun_with_pc_confirm_also_limits_the_run_to_the_current_host():
     assert derive_commands("Set ``pc_confirm=pc``.", commands.ClusterArguments({"pc_hosts": "eu"})) == [
         "Repeat this run and add: -e pc_hosts=eu -e pc_confirm=pc"
     ]
 
 
-def test_a_confirmation_never_reaches_a_different_playbook():
+def test_suggested_command_for_another_playbook_clears_the_confirmation_variables_of_this_run():
     target = build_target(["pc_confirm"], pc_discard_messages="pc-1")
     assert derive_commands("Run the recover playbook.", target) == [
         "recover -e @vars.yml -e pc_confirm= -e pc_discard_messages="
     ]
 
 
-def test_only_a_repeated_run_keeps_the_tuning_of_the_run():
+def test_variables_such_as_pc_stable_seconds_are_suggested_for_a_rerun_but_not_for_another_playbook():
     target = build_target(pc_stable_seconds="1", pc_receipt_dest="/r", pc_keep_last="90")
     assert derive_commands("Run the backup playbook.", target) == ["backup -e @vars.yml -e pc_keep_last=90"]
     assert (
@@ -177,7 +177,9 @@ def test_hint_can_add_a_tuning_variable_to_the_suggested_command():
         ("Run the status playbook.", {"mine": "x"}, True),
     ],
 )
-def test_an_implied_variable_is_set_only_to_confirm_or_if_arguments_are_missing(hint, typed, names_namespace):
+def test_suggested_command_states_an_implied_namespace_only_if_it_confirms_a_risk_or_is_incomplete(
+    hint, typed, names_namespace
+):
     target = dataclasses.replace(
         build_target(**typed), variables={"pc_namespace": "ns"}, implied_names={"pc_namespace"}
     )
@@ -186,7 +188,7 @@ def test_an_implied_variable_is_set_only_to_confirm_or_if_arguments_are_missing(
 
 
 @pytest.mark.parametrize("name", run_arguments.REFERENCE_VARIABLES)
-def test_the_name_of_a_secret_or_key_file_is_passed_on(name):
+def test_suggested_command_keeps_a_variable_that_names_a_secret_or_a_key_file(name):
     target = build_target(**{name: "production-key"})
     assert derive_commands("Run the drill playbook.", target) == [
         f"drill -e @vars.yml -e {name}=production-key"
@@ -201,7 +203,9 @@ def test_the_name_of_a_secret_or_key_file_is_passed_on(name):
         (build_target(["pc_storage_class"], pc_image="pc:2"), False),
     ],
 )
-def test_deploy_asks_for_its_variables_unless_the_files_have_them(target, is_known):
+def test_suggested_deploy_command_has_a_placeholder_unless_variable_files_set_image_and_storage_class(
+    target, is_known
+):
     placeholder = "" if is_known else f" -e {commands.DEPLOY_VARIABLES_PLACEHOLDER}"
     assert derive_commands("Run the deploy playbook.", target) == [f"deploy -e @vars.yml{placeholder}"]
 
@@ -212,7 +216,7 @@ def test_suggested_scale_command_gets_the_replica_count_of_a_deploy_run(current,
     assert offered == [f"scale -e @vars.yml -e pc_replicas={count}"]
 
 
-def test_recover_gets_the_typed_image_of_a_deployment_but_not_of_an_upgrade():
+def test_suggested_recover_command_keeps_the_command_line_image_after_deploy_but_not_after_upgrade():
     hint, target = "Run the recover playbook.", build_target(pc_image="pc:2")
     assert derive_commands(hint, target, "deploy") == ["recover -e @vars.yml -e pc_image=pc:2"]
     assert derive_commands(hint, target, "upgrade") == ["recover -e @vars.yml"]
@@ -222,7 +226,7 @@ def test_recover_gets_the_typed_image_of_a_deployment_but_not_of_an_upgrade():
     "env",
     [{"KUBECONFIG": "/right.yml"}, {"K8S_AUTH_KUBECONFIG": "/right.yml", "KUBECONFIG": "/wrong.yml"}],
 )
-def test_an_offered_playbook_gets_the_kubeconfig_from_the_environment_of_the_run(env):
+def test_suggested_command_names_the_kubeconfig_that_the_run_took_from_the_environment(env):
     target = dataclasses.replace(TARGET, connection=run_arguments.describe_connection({}, env))
     offered = derive_commands("Run the status playbook.", target)
     assert offered == ["status -e @vars.yml -e pc_namespace=ns -e pc_kubeconfig=/right.yml"]
@@ -249,7 +253,7 @@ def test_no_credential_of_the_connection_is_printed(options, env):
     assert SECRET not in kubectl_commands.build_kubectl_prefix(options, env)
 
 
-def test_the_temporary_files_of_an_awx_job_are_not_offered():
+def test_suggested_command_does_not_name_the_temporary_kubeconfig_or_ca_file_of_an_awx_job():
     env = {"KUBECONFIG": "/runner/env/tmp1", "K8S_AUTH_SSL_CA_CERT": "/runner/env/tmp2"}
     connection = run_arguments.remove_job_files(run_arguments.describe_connection({}, env))
     assert connection == ({"pc_kubeconfig": "KUBECONFIG_FILE"}, {}, ["K8S_AUTH_CA_CERT"])

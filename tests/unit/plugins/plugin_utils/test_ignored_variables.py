@@ -30,7 +30,7 @@ HOST_SELECTOR_CASES: list[tuple[str, dict[str, t.Any], set[str], bool, list[str]
     [c[1:] for c in HOST_SELECTOR_CASES],
     ids=[c[0] for c in HOST_SELECTOR_CASES],
 )
-def test_host_selection_in_an_inventory_is_rejected(
+def test_pc_hosts_in_an_inventory_is_rejected_and_so_is_pc_serial_if_the_playbook_runs_in_waves(
     variables: dict[str, t.Any], extra_var_names: set[str], runs_in_waves: bool, expected: list[str]
 ) -> None:
     assert [
@@ -53,7 +53,9 @@ FILES: list[tuple[str, bool]] = [
 
 
 @pytest.mark.parametrize("name, expected", FILES)
-def test_ignored_variable_files_are_reported(tmp_path: pathlib.Path, name: str, expected: bool) -> None:
+def test_group_vars_or_host_vars_file_that_ansible_did_not_load_for_the_host_is_reported(
+    tmp_path: pathlib.Path, name: str, expected: bool
+) -> None:
     file = tmp_path / name
     file.parent.mkdir(parents=True)
     file.write_text("pc_namespace: mq\npc_ticket: 7\nother:\n  pc_name: x\npc_image: a:1\n")
@@ -64,7 +66,7 @@ def test_ignored_variable_files_are_reported(tmp_path: pathlib.Path, name: str, 
     assert not any(mentions(each, name) for each in errors for name in ("pc_name", "pc_ticket", "pc_image"))
 
 
-def test_an_ignored_file_with_invalid_yaml_is_reported(tmp_path):
+def test_group_vars_file_that_ansible_did_not_load_is_reported_even_if_its_yaml_is_invalid(tmp_path):
     (tmp_path / "group_vars").mkdir()
     (tmp_path / "group_vars/all.yml").write_text("pc_namespace: mq\npc_image: [\n")
     (error,) = ignored_variables.check_ignored_vars_files(

@@ -113,7 +113,7 @@ def test_inventory_is_not_static_if_it_is_a_script_a_plugin_or_encrypted(
     assert is_static_inventory(str(tmp_path / "hosts")) == is_static_inventory(str(tmp_path)) == is_static
 
 
-def test_default_namespace_and_cluster_name_match_the_variable_mapping() -> None:
+def test_suggested_commands_assume_the_same_default_namespace_and_cluster_name_as_the_playbooks() -> None:
     templates = [str(value) for value in yaml.safe_load(MAPPING_FILE.read_text()).values()]
     for name, default in cluster_choice.DEFAULT_NAMES.items():
         users = [template for template in templates if re.search(rf"\b{name}\b", template)]

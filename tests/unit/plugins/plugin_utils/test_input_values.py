@@ -38,7 +38,9 @@ def test_scalar_input_is_converted_to_a_string_or_boolean_or_gets_the_default(
 
 
 @pytest.mark.parametrize("value, default", [("ture", False), ("2", True), ([], False), (False, "usual")])
-def test_an_invalid_scalar_is_rejected(value: t.Any, default: t.Any) -> None:
+def test_string_or_boolean_variable_rejects_a_misspelled_boolean_or_a_value_of_another_type(
+    value: t.Any, default: t.Any
+) -> None:
     with pytest.raises(ValueError):
         convert_to_string_or_bool(value, default)
 
@@ -70,7 +72,7 @@ def test_list_or_dictionary_input_is_parsed_from_text_or_gets_the_default(
     assert parse_list_or_dict(value, default) == expected
 
 
-def test_a_boolean_is_rejected_as_a_structure() -> None:
+def test_list_or_dictionary_variable_rejects_a_boolean() -> None:
     with pytest.raises(ValueError):
         parse_list_or_dict(False, [])
 
@@ -88,5 +90,7 @@ YAML_NUMBERS: list[tuple[str, t.Any, bool]] = [
 
 
 @pytest.mark.parametrize("line, value, is_changed", YAML_NUMBERS)
-def test_a_number_that_yaml_changes_is_detected(line: str, value: t.Any, is_changed: bool) -> None:
+def test_number_that_yaml_parses_differently_from_how_it_was_typed_is_detected(
+    line: str, value: t.Any, is_changed: bool
+) -> None:
     assert is_changed_by_yaml(f"a: {line}\n", 3, value) is is_changed

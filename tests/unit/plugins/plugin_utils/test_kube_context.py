@@ -48,7 +48,9 @@ def home(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(auth, "SERVICE_ACCOUNT_FOLDER", str(tmp_path))
 
 
-def test_a_pod_without_a_service_account_uses_the_kubeconfig(tmp_path: pathlib.Path) -> None:
+def test_run_in_a_pod_without_a_service_account_token_uses_the_kubeconfigs_current_context(
+    tmp_path: pathlib.Path,
+) -> None:
     (tmp_path / "token").unlink()
     assert find_current_context("", POD_ENV) == "a@b"
 

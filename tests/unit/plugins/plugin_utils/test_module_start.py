@@ -96,14 +96,14 @@ def _play(tmp_path_factory):
 @pytest.mark.parametrize(
     "name", ["plain", "progress", "short_name", "delegated", "pipelined", "decoy", "background"]
 )
-def test_a_local_module_is_launched_with_the_tasks_environment(play, name):
+def test_module_on_the_controller_starts_without_ansible_packaging_and_gets_the_tasks_environment(play, name):
     results, outputs = play
     assert f"/missing/{name}" in results[name]["msg"], outputs[name]
     assert "/pc_launch_" in outputs[name]
     assert ("ansible_job_id" in results[name]) == (name == "background")
 
 
-def test_module_is_launched_for_each_item_of_a_loop(play):
+def test_module_on_the_controller_runs_once_per_loop_item_with_that_items_values(play):
     first, second = play[0]["looped"]["results"]
     assert "/missing/a" in first["msg"] and "/missing/b" in second["msg"]
 
@@ -118,7 +118,9 @@ def test_no_log_hides_the_options_and_the_result(play):
 @pytest.mark.parametrize(
     "name, kubeconfig", [("other_python", "other_python"), ("sudo", "through-sudo"), ("ssh", "through-ssh")]
 )
-def test_another_python_user_or_host_gets_a_packaged_module(play, name, kubeconfig):
+def test_module_for_another_python_user_or_host_uses_ansibles_packaging_instead_of_our_launcher(
+    play, name, kubeconfig
+):
     results, outputs = play
     assert f"/missing/{kubeconfig}" in results[name]["msg"], outputs[name]
     assert "plugins/modules/pc_pause.py" in outputs[name] and "/pc_launch_" not in outputs[name]

@@ -159,12 +159,14 @@ CASES: list[tuple[str, Object, Object]] = [
 
 
 @pytest.mark.parametrize("arguments, expected", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_the_outcome_reports_the_first_failure_or_last_result(arguments: Object, expected: Object) -> None:
+def test_job_artifact_reports_the_first_failure_or_else_the_last_result(
+    arguments: Object, expected: Object
+) -> None:
     artifact = build_job_artifact(host="a", **arguments)
     assert {name: artifact[name] for name in expected} == expected and artifact["host"] == "a"
 
 
-def test_the_receipt_name_is_its_configmap_key() -> None:
+def test_job_artifact_names_the_operation_receipt_by_its_configmap_key() -> None:
     receipt = Receipt("update-1a2b3c", "placement-center", "robustmq", 1767225600.25, 1767225700.0, "done")
     assert build_job_artifact([{**DONE, "receipt": operation_receipt.convert_receipt_to_dict(receipt)}], "a")[
         "receipt"
@@ -184,7 +186,9 @@ def test_artifact_message_has_either_the_entire_hint_or_none_of_it() -> None:
 @pytest.mark.parametrize(
     "text", ["x" * 9999, "x" * 395 + ". And more.", "Short. " * 999, "\x1b[31m.\x00 " * 999]
 )
-def test_long_texts_of_several_tasks_give_a_short_printable_message(text: str) -> None:
+def test_job_artifact_message_stays_short_and_printable_if_several_tasks_return_long_summaries(
+    text: str,
+) -> None:
     message = build_job_artifact([{**USERS, "summary": text}, {"summary": [text]}], "a")["message"]
     assert 0 < len(message) <= MAX_MESSAGE_LENGTH and message.isprintable()
 

@@ -26,7 +26,7 @@ def list_playbooks(rows):
     return [row.text.split()[1].rpartition(".")[2] for row in rows if row.text.startswith("ansible-playbook")]
 
 
-def test_warnings_of_every_form_are_shown_once():
+def test_run_summary_shows_each_warning_from_module_results_and_receipts_once():
     first = {"concerns": ["a", {"code": "b", "message": "c"}], "warnings": ["d"]}
     rows = summarize("upgrade", first, {"concerns": ["a"], "receipt": {"concerns": ["e"]}})
     assert list_row_texts(rows, "Warning") == ["a", "b: c", "d", "e"]
@@ -37,7 +37,7 @@ def build_screen_result(*codes, **fields):
     return {"concerns": concerns, "screen": [{"text": f"{code}: Text."} for code in codes], **fields}
 
 
-def test_warnings_of_a_printed_screen_are_counted_and_not_repeated():
+def test_run_summary_counts_the_warnings_that_the_status_screen_showed_instead_of_repeating_them():
     results = build_screen_result("a"), build_screen_result("b", warnings=["c"])
     rows = summarize("status", *results, screen_shown=True)
     assert list_row_texts(rows, "Warning") == ["See the 2 warnings above, after the table of members.", "c"]
@@ -45,16 +45,18 @@ def test_warnings_of_a_printed_screen_are_counted_and_not_repeated():
     assert list_row_texts(summarize("status", *results), "Warning") == ["a: Text.", "b: Text.", "c"]
 
 
-def test_a_warning_of_a_result_without_a_screen_is_in_the_summary():
+def test_run_summary_shows_a_warning_that_the_status_screen_did_not_include():
     assert list_row_texts(summarize("status", {"concerns": ["a"]}, screen_shown=True), "Warning") == ["a"]
 
 
-def test_an_urgent_warning_of_a_printed_screen_still_has_its_command():
+def test_run_summary_suggests_the_fix_for_an_outdated_broker_although_the_status_screen_warned_of_it():
     rows = summarize("status", build_screen_result("broker_outdated"), screen_shown=True)
     assert list_playbooks(rows) == ["broker"]
 
 
-def test_the_result_file_of_a_job_has_the_warnings_of_a_printed_screen(tmp_path, monkeypatch):
+def test_result_file_of_a_failed_job_includes_the_warnings_that_the_status_screen_already_showed(
+    tmp_path, monkeypatch
+):
     monkeypatch.setenv(result_file.RESULT_FILE_VARIABLE, str(tmp_path / "result"))
     failure = build_screen_result("a", failed=True, reason="no_leader")
     result_file.save_failure(run_summary.PlaybookRun("status", [failure], TARGET, screen_shown=True))
@@ -81,7 +83,7 @@ def test_an_upgrade_that_stopped_at_a_broken_member_offers_the_rollback(reason, 
     assert list_playbooks(summarize("upgrade", failure, after)) == [playbook]
 
 
-def test_volumes_that_the_module_lists_itself_are_named_once():
+def test_destroy_summary_does_not_repeat_a_kept_volume_that_the_modules_message_already_names():
     rows = summarize("destroy", {"summary": "Kept: data-0 pv-1.", "kept": [{"volume": "pv-1"}]})
     assert sum("pv-1" in row.text for row in rows) == 1
 
@@ -92,13 +94,13 @@ def test_destroy_offers_to_list_the_volumes_that_remain():
     assert list_playbooks(summarize("destroy", {"kept": []})) == []
 
 
-def test_the_commands_after_a_listing_have_the_variables_that_they_need():
+def test_delete_and_recover_commands_suggested_after_listing_kept_volumes_have_their_required_variables():
     *_rows, deletion, recovery = summarize("backup", {"listed": []})
     assert "-e pc_delete_kept=NAMES" in deletion.text and "-e pc_list_kept=false" in deletion.text
     assert "-e pc_volumes=NAMES" in recovery.text
 
 
-def test_the_longest_label_is_followed_by_a_space():
+def test_run_summary_row_has_a_space_between_label_and_text_even_for_the_longest_label():
     assert run_summary.format_row(run_summary.SummaryRow("Would keep", "volumes")).endswith(": volumes")
 
 
@@ -136,7 +138,9 @@ def test_summary_shows_the_duration_write_gap_lost_data_and_kept_volumes():
         ("upgrade", "unreachable", "Run the status playbook.", []),
     ],
 )
-def test_a_failure_offers_only_a_command_that_can_help(operation, reason, hint, expected):
+def test_summary_of_a_failed_run_suggests_the_next_playbook_by_reason_code_and_hint_or_suggests_none(
+    operation, reason, hint, expected
+):
     failure = {"failed": True, "reason": reason, "msg": f"Broken. {hint}", "hint": hint}
     rows = summarize(operation, {"summary": "fine"}, failure, {"skipped": True})
     assert list_playbooks(rows) == expected
@@ -152,7 +156,7 @@ def test_every_failed_precondition_is_shown_once():
     assert list_row_texts(rows, "Error") + list_row_texts(rows, "Also") == ["One.", "b: Two."]
 
 
-def test_a_second_check_that_quotes_the_error_is_not_shown():
+def test_run_summary_omits_a_second_failed_precondition_that_only_quotes_the_main_error():
     refusals = [{"reason": "a", "message": "One."}, {"reason": "a", "message": "Cannot restart: One."}]
     rows = summarize("restart", {"failed": True, "reason": "a", "msg": "One. 1 more.", "refusals": refusals})
     assert list_row_texts(rows, "Error") + list_row_texts(rows, "Also") == ["One."]
@@ -172,7 +176,7 @@ def test_summary_of_a_stopped_restore_reports_possible_loss_and_not_lost_data():
     assert list_row_texts(rows, "Would lose") and not list_row_texts(rows, "Data lost")
 
 
-def test_a_planned_restore_offers_the_confirmation_of_that_backup():
+def test_summary_of_a_planned_restore_suggests_a_command_that_confirms_the_selected_backup():
     command = summarize("restore", {"state": "planned", "backup": {"id": "b1"}})[-1].text
     assert command.endswith("-e pc_confirm=pc -e pc_backup_id=b1 -e pc_confirm_backup=b1")
 
@@ -198,7 +202,9 @@ def test_only_a_restore_that_changed_the_cluster_asks_to_restart_the_brokers():
     "update, rollback, word",
     [(0, 0, "no"), (3, 4, "7;"), (0, 4, "4;"), (None, 0, "unknown"), (3, None, "3;")],
 )
-def test_no_loss_is_claimed_only_if_the_broker_counted_no_failed_write(update, rollback, word):
+def test_upgrade_summary_reports_no_message_loss_only_if_the_broker_counted_zero_failed_writes(
+    update, rollback, word
+):
     result = {"receipt": {"writer": {"lost": 0}}, "receipt_path": ""}
     failure = {**result, "failed": True, "broker_failed_writes": update}
     rows = summarize("upgrade", failure, {**result, "broker_failed_writes": rollback})
@@ -206,5 +212,5 @@ def test_no_loss_is_claimed_only_if_the_broker_counted_no_failed_write(update, r
     assert bool(list_row_texts(rows, "Data lost")) == (word == "no")
 
 
-def test_summary_has_no_messages_row_for_the_failed_write_count_of_a_health_check():
+def test_run_summary_says_nothing_about_mqtt_message_loss_if_only_a_health_check_ran():
     assert not list_row_texts(summarize("deploy", {"broker_failed_writes": None}), "Messages")

@@ -26,16 +26,18 @@ def list_durations(folder: pathlib.Path, *arguments: str) -> list[float]:
 
 
 @pytest.mark.parametrize("playbook", ["restore", "fleet", "hibernate"])
-def test_a_failed_playbook_has_a_duration(tmp_path: pathlib.Path, playbook: str) -> None:
+def test_summary_of_a_failed_playbook_shows_one_duration(tmp_path: pathlib.Path, playbook: str) -> None:
     (seconds,) = list_durations(tmp_path, f"{COLLECTION}.{playbook}", "-e", "pc_backup_id=latest")
     assert seconds > 0
 
 
-def test_a_failed_variable_check_has_a_duration(tmp_path: pathlib.Path) -> None:
+def test_summary_shows_a_duration_even_if_a_misspelled_variable_stops_the_run(tmp_path: pathlib.Path) -> None:
     assert len(list_durations(tmp_path, f"{COLLECTION}.status", "-e", "pc_nmae=a")) == 1
 
 
-def test_a_role_does_not_count_the_tasks_before_it(tmp_path: pathlib.Path) -> None:
+def test_duration_in_a_roles_summary_excludes_the_tasks_that_ran_before_the_role(
+    tmp_path: pathlib.Path,
+) -> None:
     role = {"block": [{"include_role": {"name": f"{COLLECTION}.pause"}}], "rescue": [{"meta": "noop"}]}
     own_task = {f"{COLLECTION}.pc_health": {}, "ignore_errors": True}
     tasks = [role, own_task, {"command": f"sleep {PAUSE_SECONDS}"}, role]
@@ -47,7 +49,9 @@ def test_a_role_does_not_count_the_tasks_before_it(tmp_path: pathlib.Path) -> No
     assert first > 0 and 0 < second < time.monotonic() - started - first - PAUSE_SECONDS
 
 
-def test_each_host_has_a_timer_that_only_the_outer_role_stops(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_run_duration_is_timed_per_host_and_an_included_role_does_not_stop_the_timer(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     one, two = {"inventory_hostname": "../one"}, {"inventory_hostname": "two"}
     for now, host in ((10, one), (14, two)):
         monkeypatch.setattr(time, "monotonic", lambda now=now: now)

@@ -22,6 +22,8 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import s
         ("playbooks/backup.yml playbooks/drill.yml", ("", "")),
     ],
 )
-def test_only_a_single_playbook_of_the_collection_is_recognized(arguments, expected, monkeypatch):
+def test_started_playbook_is_identified_only_if_the_command_names_one_playbook_of_this_collection(
+    arguments, expected, monkeypatch
+):
     monkeypatch.chdir(pathlib.Path(__file__).parents[4])
     assert started_playbook.find_started_playbook(arguments.split()) == expected

@@ -29,7 +29,7 @@ def test_newest_tested_ansible_version_is_the_last_row_of_the_matrix():
     assert ".".join(map(str, ansible_compat.NEWEST_TESTED_ANSIBLE)) == matrix.ROWS[-1].ansible_core
 
 
-def test_newer_ansible_version_prints_the_entire_failure_and_the_summary(tmp_path):
+def test_ansible_newer_than_the_tested_versions_prints_its_usual_failure_output_and_the_run_summary(tmp_path):
     run = subprocess.run(
         [sys.executable, "-c", RUN_AS_NEWER_VERSION],
         cwd=tmp_path,

@@ -53,7 +53,7 @@ def test_each_playbook_uses_the_variables_that_the_manual_lists_for_it() -> None
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_each_role_passes_all_of_its_variables_to_a_task(role: str) -> None:
+def test_every_variable_that_a_role_declares_appears_in_its_tasks_or_vars_files(role: str) -> None:
     text = "".join(
         path.read_text()
         for folder in ("tasks", "vars")
@@ -77,13 +77,15 @@ def test_an_upgrade_passes_metadata_and_scheduling_variables_to_the_members() ->
         ("status", "pc_labels", "pc_kubeconfig"),
     ],
 )
-def test_a_variable_of_another_playbook_is_reported(playbook: str, unused: str, used: str) -> None:
+def test_setting_a_variable_that_only_another_playbook_uses_causes_a_warning(
+    playbook: str, unused: str, used: str
+) -> None:
     (warning,) = unused_variables.warn_about_unused_variables(playbook, [unused, used], MAPPED)
     assert unused in warning and used not in warning
     assert unused_variables.warn_about_unused_variables(playbook, [used], MAPPED) == []
 
 
-def test_variable_that_another_variable_turns_off_is_reported() -> None:
+def test_setting_a_variable_of_a_deploy_feature_that_is_switched_off_causes_a_warning() -> None:
     names = {"pc_protect_users", "pc_clients"}
     (warning,) = unused_variables.warn_about_switched_off_variables(
         names, lambda switch: switch != "statefulset_protect"
@@ -102,7 +104,7 @@ def test_variable_that_another_variable_turns_off_is_reported() -> None:
         (["robustmq.placement_center.deploy", "robustmq.placement_center.backup"], ""),
     ],
 )
-def test_unused_variables_are_checked_only_for_a_single_playbook_of_the_collection(
+def test_started_playbook_has_no_name_if_the_command_runs_a_users_playbook_or_two_playbooks(
     arguments: list[str], expected: str
 ) -> None:
     assert find_started_playbook(arguments).name == expected

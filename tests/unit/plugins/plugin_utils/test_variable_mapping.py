@@ -20,7 +20,7 @@ def test_a_playbook_in_a_linked_folder_finds_its_variables_file_in_the_cache(tmp
     assert loader.load_from_file(path, cache="vaulted", unsafe=True) is mapping
 
 
-def test_a_users_file_of_the_same_name_is_not_the_mapping(tmp_path):
+def test_collection_loads_its_own_variable_mapping_even_if_the_users_project_has_a_vars_names_yml(tmp_path):
     (tmp_path / "vars").mkdir()
     (tmp_path / "vars/names.yml").write_text("team: blue")
     loader = DataLoader()

@@ -97,7 +97,9 @@ CASES: list[tuple[str, dict[str, t.Any], list[tuple[str, str]]]] = [
 
 
 @pytest.mark.parametrize("variables, expected", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_invalid_variables_are_reported(variables: dict[str, t.Any], expected: list[tuple[str, str]]) -> None:
+def test_variable_check_reports_an_unknown_name_or_bad_value_and_suggests_only_a_similar_name(
+    variables: dict[str, t.Any], expected: list[tuple[str, str]]
+) -> None:
     given = variable_checks.select_variables_to_check(variables, KNOWN, own=["pc_ticket"])
     for refusal, (code, facts) in zip(
         variable_checks.check_names_and_values(given, KNOWN, {}), expected, strict=True
@@ -115,7 +117,7 @@ def test_unknown_variable_error_names_the_file_and_line() -> None:
     assert refusal.reason == "variable_unknown" and mentions(refusal, "pc_imag", "/srv/cluster.yml:3:10")
 
 
-def test_known_variables_and_flags_are_found_in_the_text_of_playbooks() -> None:
+def test_playbook_scan_finds_the_pc_variables_and_tells_which_of_them_are_booleans() -> None:
     text = (
         'x: "{{ pc_image | default(pc_storage_class) }}"\nrobustmq.placement_center.pc_health:'
         " {}\nnot_pc_this: 1"
@@ -150,7 +152,7 @@ OVERRIDE_CASES: list[tuple[str, dict[str, t.Any], list[str]]] = [
 @pytest.mark.parametrize(
     "variables, suggested_names", [o[1:] for o in OVERRIDE_CASES], ids=[o[0] for o in OVERRIDE_CASES]
 )
-def test_an_overridden_role_variable_is_rejected(
+def test_extra_variable_or_fact_that_overrides_a_role_variable_is_rejected_with_the_pc_variable_to_use(
     variables: dict[str, t.Any], suggested_names: list[str]
 ) -> None:
     errors = variable_checks.check_overridden_role_variables(variables, MAPPED)
@@ -231,7 +233,9 @@ def test_an_octal_number_in_a_vault_file_is_rejected_and_not_shown(tmp_path):
     assert not {"01000", "1000", "512"} & set(re.findall(r"\d+", failure["msg"].replace(str(tmp_path), "")))
 
 
-def test_declared_own_variables_and_variables_of_other_hosts_are_accepted(tmp_path: pathlib.Path) -> None:
+def test_variable_check_ignores_names_in_pc_own_variables_and_typos_on_hosts_outside_the_run(
+    tmp_path: pathlib.Path,
+) -> None:
     hosts = {"here": {"ansible_connection": "local", "pc_ticket": 7}, "there": {"pc_imag": "x"}}
     (tmp_path / "hosts.json").write_text(json.dumps({"all": {"hosts": hosts}}))
     given = {"pc_hosts": "here", "pc_own_variables": ["pc_ticket"]}
@@ -252,7 +256,7 @@ def test_declared_own_variables_and_variables_of_other_hosts_are_accepted(tmp_pa
         ("@vars.yml", 18, False),  # a file is checked separately, by line and column
     ],
 )
-def test_number_on_the_command_line_is_rejected_if_yaml_changed_it(
+def test_number_in_extra_vars_is_rejected_if_yaml_parses_it_differently_from_how_it_was_typed(
     typed: str, parsed: t.Any, is_changed: bool
 ) -> None:
     assert (
@@ -279,7 +283,9 @@ def test_an_octal_number_on_the_command_line_is_rejected(
     )
 
 
-def test_a_role_rejects_the_values_of_its_later_steps_before_its_first_step(tmp_path: pathlib.Path) -> None:
+def test_upgrade_role_reports_all_invalid_variable_values_together_before_it_contacts_the_cluster(
+    tmp_path: pathlib.Path,
+) -> None:
     (tmp_path / "play.yml").write_text(
         "- hosts: localhost\n"
         "  gather_facts: false\n"

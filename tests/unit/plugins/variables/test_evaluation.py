@@ -96,7 +96,7 @@ def test_status_and_a_broker_restart_need_no_vault(tmp_path, playbook, options):
     assert [run.failures[host].get("reason") for host in NEEDS_THE_VAULT] == ["unreachable"] * 2, run.output
 
 
-def test_unset_and_optional_values_are_accepted(tmp_path):
+def test_broker_playbook_accepts_variables_that_are_empty_null_or_omitted_by_a_template(tmp_path):
     variables = {
         "pc_broker_users": "",
         "pc_broker_expose": Unsafe(""),  # as AWX passes an unanswered question

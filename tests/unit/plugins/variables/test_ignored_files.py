@@ -19,7 +19,9 @@ FILES = {
 
 
 @pytest.mark.parametrize("name, text", FILES.values(), ids=FILES)
-def test_a_file_that_ansible_ignores_is_reported_from_another_folder(tmp_path, name, text):
+def test_variable_file_that_ansible_did_not_load_stops_a_playbook_started_outside_the_project_folder(
+    tmp_path, name, text
+):
     project = {
         "site.yml": "- import_playbook: mq/main.yml\n",
         "mq/main.yml": f"- ansible.builtin.import_playbook: {COLLECTION}.broker\n",

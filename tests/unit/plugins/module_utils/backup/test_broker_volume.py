@@ -97,7 +97,9 @@ def build_backup(day, fields):
         ({}, "123"),  # the broker was removed with its topics
     ],
 )
-def test_the_last_backup_of_the_brokers_messages_does_not_expire(later_fields, expired):
+def test_retention_keeps_the_last_backup_with_the_brokers_volume_while_newer_backups_omit_that_volume(
+    later_fields, expired
+):
     backups = [build_backup(day, {"broker": {}} if day < 3 else later_fields) for day in (4, 3, 2, 1)]
     selected, _warnings = retention.select_expired_backups(
         backups, backups[0].manifest, RetentionPolicy(1, 0, 0)
@@ -114,7 +116,7 @@ def test_the_last_backup_of_the_brokers_messages_does_not_expire(later_fields, e
         ([1, 101], [1, 2, 3], True, True),  # the user's own broker
     ],
 )
-def test_backup_completeness_and_loss_warnings_depend_on_the_shards_of_omitted_volumes(
+def test_backup_warns_of_message_loss_exactly_when_it_omits_the_volume_of_a_shard_leader(
     leaders, copied, is_complete, has_messages
 ):
     shards = [Shard(str(node), "topic", 0, node, (node,), (node,)) for node in leaders]

@@ -77,7 +77,7 @@ def test_catalog_counts_only_valid_backups_and_gives_a_reason_for_the_others(
     assert (row["reason"], row["counts"]) == (reason, not reason) and row["id"] == ID
 
 
-def test_catalog_row_reports_the_fields_of_the_manifest() -> None:
+def test_backup_catalog_row_shows_the_id_age_method_size_and_signing_key_of_a_valid_backup() -> None:
     expected = {
         "id": ID,
         "where": "cluster",
@@ -110,7 +110,7 @@ def test_catalog_row_reports_no_fields_of_a_damaged_or_unknown_manifest(backup: 
     assert row.keys() == catalog.build_backup_row(build_stored_backup(), KEY, NOW).keys()
 
 
-def test_only_a_validly_signed_restore_test_record_raises_a_backup_to_level_3() -> None:
+def test_backup_counts_as_restore_tested_only_with_a_validly_signed_restore_test_record() -> None:
     record = manifests.sign_restore_test_record(ID, "2026-11-25T07:30:00Z", KEY[0])
     row = catalog.build_backup_row(build_stored_backup(restore_test_record=record), KEY, NOW)
     assert (row["level"], row["proven"]) == (3, "2026-11-25T07:30:00Z")
@@ -127,7 +127,7 @@ def test_only_a_validly_signed_restore_test_record_raises_a_backup_to_level_3() 
 # Merging two lists of backups
 
 
-def test_merged_backup_list_has_each_backup_once_and_prefers_the_first_list() -> None:
+def test_merging_two_backup_lists_keeps_only_the_first_lists_entry_for_a_backup_that_is_in_both() -> None:
     older, newer = "20261124-070501-4f3a", "20261126-070501-4f3a"
     first = [build_stored_backup(), build_stored_backup(backup=older)]
     second = [build_stored_backup(where="repository"), build_stored_backup(where="repository", backup=newer)]
@@ -179,7 +179,7 @@ def test_freshness_check_fails_when_the_backup_or_restore_test_is_missing_or_too
 
 
 @given(st.lists(st.tuples(st.integers(0, 100 * HOUR), st.booleans())), st.integers(1, 99))
-def test_freshness_check_passes_exactly_when_a_valid_backup_is_recent(
+def test_backup_freshness_check_passes_exactly_when_a_valid_backup_is_younger_than_the_maximum_age(
     backups: list[tuple[int, bool]], hours: int
 ) -> None:
     backup_rows = [row for age, counts in backups for row in build_rows(age, counts=counts)]

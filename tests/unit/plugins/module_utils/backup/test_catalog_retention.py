@@ -86,7 +86,7 @@ UNVERIFIED = [
 ]
 
 
-def test_unverified_backup_uses_no_retention_slot_and_expires_after_a_newer_verified_backup() -> None:
+def test_retention_does_not_count_an_unverified_backup_and_expires_it_once_a_newer_one_is_verified() -> None:
     assert list_kept_ids(UNVERIFIED, RetentionPolicy(keep_last=1)) == ["11-22", "11-23"]
     assert list_kept_ids(UNVERIFIED, RetentionPolicy(keep_last=2)) == ["11-20", "11-22", "11-23"]
 

@@ -79,7 +79,7 @@ def test_cold_backup_refuses_to_stop_a_member_when_the_write_rate_is_too_high(
     assert [error.reason for error in monitor.check_write_rate_before_stop(2)] == codes
 
 
-def test_cold_backup_aborts_while_the_raft_log_still_has_the_entries_the_member_missed(
+def test_cold_backup_aborts_before_the_stopped_member_lags_too_far_to_catch_up_from_the_raft_log(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """Copying a large volume takes longer than the shortest copy, which the initial check assumes."""
@@ -99,7 +99,7 @@ def test_cold_backup_aborts_while_the_raft_log_still_has_the_entries_the_member_
     )
 
 
-def test_cold_backup_skips_the_lag_checks_when_raft_snapshots_are_complete(
+def test_cold_backup_does_not_check_member_lag_on_a_server_whose_raft_snapshots_contain_all_records(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monitor, cluster = build_lag_monitor(monkeypatch, "contract", 10000)

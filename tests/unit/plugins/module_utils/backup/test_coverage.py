@@ -14,7 +14,7 @@ def build_shard(topic, leader, *followers, **details):
     return Shard(f"{topic}-0", topic, 0, leader, (leader, *followers), (leader, *followers), **details)
 
 
-def test_backup_covers_a_shard_only_if_its_leader_gets_its_own_volume_back():
+def test_backup_reports_a_shard_as_covered_only_if_its_leader_is_restored_from_its_own_volume():
     shards = [
         build_shard("kept", 1, 2),
         build_shard("borrowed", 2, 1),
@@ -31,7 +31,7 @@ def test_backup_covers_a_shard_only_if_its_leader_gets_its_own_volume_back():
     assert coverage.is_valid_shard_summary(summary) and len(coverage.describe_uncovered_shards(summary)) == 3
 
 
-def test_many_long_topic_names_are_counted_exactly_and_still_fit_into_a_manifest():
+def test_shard_summary_of_20000_long_topic_names_counts_all_topics_and_fits_in_a_backup_manifest():
     shards = [build_shard(f"{number}/\x1b[2J\n{'x' * 500}", number % 5) for number in range(20_000)]
     summary = coverage.summarize_shard_coverage(shards, {1, 2, 3}, {1, 2, 3})
     assert sum(row["topic_count"] for rows in summary.values() for row in rows) == 20_000

@@ -169,7 +169,7 @@ def test_signature_records_its_key_id_and_a_forged_key_id_does_not_verify() -> N
     assert manifests.find_signature_problem(MANIFEST, forged, (OLD_KEY,)) == "signature_bad"
 
 
-def test_new_signing_key_causes_a_warning_only_when_signed_backups_exist() -> None:
+def test_generating_a_new_signing_key_warns_only_if_backups_signed_with_an_earlier_key_exist() -> None:
     signed = StoredBackup(MANIFEST["id"], "storage", MANIFEST, manifests.sign_manifest(MANIFEST, OLD_KEY))
     assert [reason.code for reason in catalog.warn_about_lost_signing_key([signed])] == ["signing_key_new"]
     assert (

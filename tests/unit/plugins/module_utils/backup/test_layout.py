@@ -165,7 +165,9 @@ def build_scenario(seed, has_separate_leaders):
 
 
 @pytest.mark.parametrize("has_separate_leaders", [False, True], ids=["one leader", "separate leaders"])
-def test_restore_layout_is_safe_for_any_copy_order_and_write_rate(has_separate_leaders):
+def test_simulated_restore_corrupts_no_raft_log_for_any_volume_copy_order_and_write_rate(
+    has_separate_leaders,
+):
     for seed in choose_seeds(gate=100, thorough=400):
         rng, ordinals, leaders = build_scenario(seed, has_separate_leaders)
         rates = {group: rng.choice((0, 0, 3, 30)) for group in GROUPS}
@@ -178,7 +180,9 @@ def test_restore_layout_is_safe_for_any_copy_order_and_write_rate(has_separate_l
 @pytest.mark.parametrize(
     "has_separate_leaders", [False, True], ids=["every group busy", "separate leaders, one group busy"]
 )
-def test_planned_copy_order_gives_every_member_its_own_volume_copy(has_separate_leaders):
+def test_backup_that_copies_volumes_in_the_planned_order_restores_each_member_from_its_own_copy(
+    has_separate_leaders,
+):
     for seed in choose_seeds(gate=100, thorough=400):
         rng, ordinals, leaders = build_scenario(seed, has_separate_leaders)
         rates = {group: 4 if group == "offset_0" or not has_separate_leaders else 0 for group in GROUPS}
@@ -215,11 +219,13 @@ def find_corruptions(stages, leader, rate):
     ],
     ids=["leader copied first", "copies far apart", "leader copied last but started last"],
 )
-def test_restore_that_ignores_a_layout_rule_corrupts_the_raft_log(stages, leader, rate, corruption):
+def test_simulated_restore_of_volume_copies_taken_or_started_in_an_unsafe_order_corrupts_the_raft_log(
+    stages, leader, rate, corruption
+):
     assert corruption in find_corruptions(stages, leader, rate)
 
 
-def test_with_two_busy_leaders_the_member_with_fewer_shards_borrows_a_copy():
+def test_restore_gives_the_leader_with_fewer_shards_the_other_leaders_volume_copy_if_both_conflict():
     leaders = {"metadata_0": 1, "offset_0": 2}
     logs = {
         o: dict.fromkeys(leaders, LastLogIndexBounds(end, end)) for o, end in {3: 10, 1: 12, 2: 14}.items()
@@ -247,5 +253,7 @@ def test_member_without_a_usable_volume_copy_gets_the_copy_of_a_caught_up_member
         ([None, {"g": 9}], False),
     ],
 )
-def test_first_restored_members_are_caught_up_when_logs_are_equal_or_reach_the_longest_copy(ends, caught_up):
+def test_first_restored_members_count_as_caught_up_if_their_logs_match_or_reach_the_longest_backup_log(
+    ends, caught_up
+):
     assert layout.have_first_members_caught_up(ends, {"g": 10}) is caught_up

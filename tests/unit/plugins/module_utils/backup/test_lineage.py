@@ -53,5 +53,7 @@ CASES = {
 
 
 @pytest.mark.parametrize("history, kept", CASES.values(), ids=CASES)
-def test_only_backups_of_the_same_lineage_expire(history: str, kept: list[int]) -> None:
+def test_retention_keeps_the_backups_taken_before_the_cluster_was_recreated_emptied_or_restored(
+    history: str, kept: list[int]
+) -> None:
     assert run_backups(history) == kept

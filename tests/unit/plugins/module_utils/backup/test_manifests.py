@@ -78,7 +78,7 @@ def test_any_changed_character_in_a_signed_manifest_is_detected(data: st.DataObj
 
 
 @given(MANIFESTS, MANIFESTS)
-def test_signature_does_not_verify_a_different_manifest(
+def test_signature_of_one_backup_manifest_does_not_verify_a_different_manifest(
     first: dict[str, t.Any], second: dict[str, t.Any]
 ) -> None:
     assume(manifests.to_canonical_json(first) != manifests.to_canonical_json(second))
@@ -124,7 +124,7 @@ def test_manifest_signature_does_not_depend_on_the_order_of_fields() -> None:
 TESTED_AT = "2026-11-25T07:05:01Z"
 
 
-def test_restore_test_record_is_valid_only_for_its_key_backup_and_timestamp() -> None:
+def test_restore_test_record_is_invalid_with_another_key_another_backup_id_or_a_changed_timestamp() -> None:
     record = manifests.sign_restore_test_record(ID, TESTED_AT, KEY)
     assert manifests.read_restore_test_time(record, ID, (KEY,)) == TESTED_AT
     assert [
@@ -269,7 +269,9 @@ def test_file_comparison_reports_name_size_and_hash_differences_but_not_order_or
     assert all(mentions(line, name) for line, name in zip(differences, expected, strict=True))
 
 
-def test_a_missing_an_extra_and_a_changed_file_are_reported_differently() -> None:
+def test_comparison_with_a_backup_manifest_gives_distinct_messages_for_missing_extra_and_changed_files() -> (
+    None
+):
     cases = [([A, B], [A]), ([A], [A, B]), ([A, B], [A, HashedFile("b", 3, "0600", "b" * 64)])]
     assert are_distinct(
         *(

@@ -39,7 +39,7 @@ def test_a_sentence_as_the_only_signing_key_causes_a_warning(content, warns):
     assert bool(key_files.warn_about_text_lines(key_files.parse_key_file(content).keys)) == warns
 
 
-def test_oversized_key_file_is_reported_but_still_verifies_backups():
+def test_signing_key_file_over_64_kib_is_reported_as_too_large_but_its_key_is_still_read():
     keys, problem = key_files.parse_key_file((KEY + b"\n") * 20000)
     assert "64 KiB" in problem and KEY in keys
 

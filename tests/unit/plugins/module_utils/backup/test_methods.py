@@ -29,7 +29,7 @@ STORED_LOCATIONS: dict[str, Object] = {
 
 
 @pytest.mark.parametrize("name", METHODS)
-def test_existing_manifest_resolves_to_its_storage_method_and_location(name: str) -> None:
+def test_storage_method_and_location_of_a_backup_are_read_from_its_manifest(name: str) -> None:
     method, location = methods.find_storage_method_and_location(
         {"id": "b", "data": {name: STORED_LOCATIONS[name]}}
     )

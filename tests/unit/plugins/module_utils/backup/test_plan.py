@@ -92,7 +92,7 @@ OPTION_CASES: list[tuple[str, Object, tuple[str, str]]] = [
 
 
 @pytest.mark.parametrize("params, expected", [c[1:] for c in OPTION_CASES], ids=[c[0] for c in OPTION_CASES])
-def test_backup_options_determine_the_source_and_the_consistency_grade(
+def test_backup_of_a_stopped_member_has_grade_a_of_a_snapshot_grade_b_and_of_live_files_grade_c(
     params: Object, expected: tuple[str, str]
 ) -> None:
     options = build_options(**params)

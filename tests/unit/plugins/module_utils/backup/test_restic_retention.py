@@ -96,7 +96,9 @@ def apply_retention(repository: Repository, monkeypatch: pytest.MonkeyPatch) -> 
     return removed, "".join(warning.message for warning in warnings)
 
 
-def test_expired_backups_are_forgotten_and_then_pruned(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_retention_runs_restic_forget_for_expired_backups_and_then_a_separate_restic_prune(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     repository = Repository()
     assert apply_retention(repository, monkeypatch) == (["a", "b"], "")
     assert repository.snapshots == {"new data", "new manifest"}

@@ -111,7 +111,7 @@ def test_retention_keeps_the_newest_restorable_backup_from_before_each_rebuild_o
     assert deleted_count > 2000
 
 
-def test_failed_backups_start_no_new_lineage():
+def test_unfinished_backups_keep_the_lineage_id_of_the_last_stored_backup():
     history = History(0)
     history.back_up()
     assert {history.start_backup()["lineage"]["id"] for _attempt in range(3)} == {history.stored[0].id}

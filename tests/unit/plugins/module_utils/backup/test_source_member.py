@@ -111,7 +111,7 @@ COPY_CASES: list[tuple[str, list[RecordLists], RecordLists, int]] = [
 @pytest.mark.parametrize(
     "readings, copy, missing", [c[1:] for c in COPY_CASES], ids=[c[0] for c in COPY_CASES]
 )
-def test_volume_copy_must_contain_the_records_that_existed_before_and_after_copying(
+def test_backup_copy_check_counts_a_record_as_missing_only_if_it_existed_before_and_after_the_copy(
     monkeypatch: pytest.MonkeyPatch, readings: list[RecordLists], copy: RecordLists, missing: int
 ) -> None:
     checker, source = build_checker(monkeypatch, *readings), build_three_members().members[2]
@@ -128,7 +128,7 @@ def test_record_check_is_skipped_when_no_member_can_list_its_records(monkeypatch
     assert mentions(checker.skip_reason, 1, "grpc-status 12: unknown method")
 
 
-def test_record_check_requires_no_records_when_the_reading_after_the_copy_fails(
+def test_backup_copy_check_counts_no_missing_records_if_listing_records_after_the_copy_fails(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     checker, source = (
@@ -140,7 +140,7 @@ def test_record_check_requires_no_records_when_the_reading_after_the_copy_fails(
     assert (checker.expected_records, checker.count_missing_records(source, {})) == (None, 0)
 
 
-def test_missing_records_are_still_counted_when_a_member_stops_responding_after_both_readings(
+def test_backup_copy_check_counts_missing_records_even_if_a_member_stops_responding_afterwards(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     readings = (build_record_lists(w="abc"), build_record_lists(w="abc"), "it is silent")
@@ -193,7 +193,7 @@ def test_backup_fails_when_the_copy_misses_more_records_than_it_has_unapplied_lo
 
 
 @pytest.mark.parametrize("profile, warning_codes", [("contract", []), ("v0_4", ["content_unknown"])])
-def test_backup_logs_a_skipped_record_check_and_warns_depending_on_the_server_profile(
+def test_backup_logs_a_skipped_record_check_and_warns_on_the_v0_4_but_not_the_contract_profile(
     monkeypatch: pytest.MonkeyPatch, profile: str, warning_codes: list[str]
 ) -> None:
     monkeypatch.setattr(HealthyClusterObserver, "profile", PROFILES[profile])
@@ -221,7 +221,7 @@ REFERENCE_CASES: list[tuple[str, dict[int, RecordComparison], list[int]]] = [
 @pytest.mark.parametrize(
     "comparisons, expected", [c[1:] for c in REFERENCE_CASES], ids=[c[0] for c in REFERENCE_CASES]
 )
-def test_reference_member_has_all_records_and_is_not_the_source_if_possible(
+def test_backup_copy_is_compared_with_a_member_that_has_all_records_preferably_not_its_source(
     comparisons: dict[int, RecordComparison], expected: list[int]
 ) -> None:
     state, health = observe_cluster()

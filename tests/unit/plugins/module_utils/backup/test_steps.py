@@ -49,7 +49,7 @@ def build_backup_run(disk_sync_seconds: int, **parts: t.Any) -> BackupRun:
     "profile, source, waits",
     [("v0_4", "snapshot", True), ("contract", "snapshot", False), ("v0_4", "cold", False)],
 )
-def test_only_a_snapshot_of_a_server_that_does_not_sync_can_miss_recent_writes(
+def test_backup_allows_for_unsynced_writes_only_in_a_volume_snapshot_of_a_server_that_syncs_late(
     profile: str, source: str, waits: bool
 ) -> None:
     options = replace(BACKUP_OPTIONS, source=source)
@@ -57,7 +57,7 @@ def test_only_a_snapshot_of_a_server_that_does_not_sync_can_miss_recent_writes(
 
 
 @pytest.mark.parametrize("can_run_jobs", [True, False], ids=["a Job syncs the disk", "the backup waits"])
-def test_backup_syncs_the_disk_or_waits_before_taking_the_snapshot(
+def test_backup_runs_a_disk_sync_job_during_the_snapshot_or_waits_first_if_jobs_are_forbidden(
     monkeypatch: pytest.MonkeyPatch, can_run_jobs: bool
 ) -> None:
     events: list[t.Any] = []

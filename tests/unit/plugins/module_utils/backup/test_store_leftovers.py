@@ -142,7 +142,7 @@ def test_snapshot_content_of_another_namespace_is_not_a_leftover() -> None:
     )
 
 
-def test_only_the_job_of_a_backup_with_an_unreadable_manifest_is_a_leftover() -> None:
+def test_backup_with_an_unreadable_manifest_has_its_job_listed_as_a_leftover_but_not_its_snapshot() -> None:
     config_map = build_finished_config_map()
     config_map["data"]["manifest.json"] = "{"
     assert list_leftovers(

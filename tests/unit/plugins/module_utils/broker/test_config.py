@@ -34,13 +34,13 @@ def render_config(current="", overrides=None):
     return config.render_config(CLUSTER, access, MEMBER_SETTINGS, current, overrides or {}, None)
 
 
-def test_existing_broker_config_gets_no_new_default_setting():
+def test_rendering_an_existing_broker_config_does_not_add_a_default_setting_that_it_omits():
     old = render_config().replace("accept_thread_num = 1024\n", "")
     assert render_config(old) == old != render_config()
     assert not config.list_undeclared_settings(CLUSTER, MEMBER_SETTINGS, old, {})
 
 
-def test_existing_broker_keeps_its_limits_when_the_overrides_set_them_to_null():
+def test_null_overrides_leave_an_existing_brokers_connection_and_message_expiry_limits_unchanged():
     limits = {
         "cluster_limit": {"max_connection_per_ip": None},
         "mqtt_runtime": {"protocol": {"max_message_expiry_interval": None}},
@@ -54,7 +54,7 @@ def test_existing_broker_keeps_its_limits_when_the_overrides_set_them_to_null():
     assert not config.list_undeclared_settings(CLUSTER, MEMBER_SETTINGS, old, {})
 
 
-def test_broker_setting_is_undeclared_only_if_the_overrides_omit_it():
+def test_custom_broker_setting_is_listed_as_undeclared_only_if_the_users_overrides_omit_it():
     arguments = CLUSTER, MEMBER_SETTINGS, render_config("", CUSTOM_SETTINGS)
     assert not config.list_undeclared_settings(*arguments, CUSTOM_SETTINGS)
     assert config.list_undeclared_settings(*arguments, {}) == [
@@ -87,7 +87,7 @@ def test_certificate_is_reported_as_invalid_only_outside_its_validity_period(day
     assert certificate.explain_invalid_dates(encoded, now + days * 86400).partition(" 20")[0] == problem
 
 
-def test_the_trial_server_has_no_route_volume_or_password_of_the_cluster():
+def test_broker_trial_pod_is_network_isolated_and_has_no_label_env_or_volume_of_the_live_cluster():
     container = {"name": "broker", "image": "server", "env": [{"name": "live"}]}
     template = {
         "metadata": {"labels": {"app": "live"}},

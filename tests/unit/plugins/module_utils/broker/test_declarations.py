@@ -47,7 +47,7 @@ def test_invalid_user_declaration_is_rejected_without_showing_the_password(value
     assert caught.value.reason == "bad_input" and PASSWORD not in caught.value.full_message
 
 
-def test_a_password_that_yaml_reads_as_octal_is_not_shown():
+def test_error_about_a_broker_password_that_yaml_reads_as_octal_does_not_show_the_password():
     (error,) = leading_zeros.check_number("pc_broker_users[0].password", f"0{PASSWORD}", int(PASSWORD, 8))
     assert PASSWORD not in error.full_message
 

@@ -43,7 +43,7 @@ def build_rule(*ports, sources=()):
         ({"source_ranges": ["10.0.0.0/8"]}, "only a load balancer"),
     ],
 )
-def test_invalid_expose_option_is_rejected(option, text):
+def test_invalid_listeners_ports_or_source_ranges_for_exposing_the_broker_are_rejected(option, text):
     with pytest.raises(BadInput, match=text):
         apply_expose_option(**option)
 
@@ -62,7 +62,9 @@ def test_invalid_expose_option_is_rejected(option, text):
         ([], "mqtts", [{"ports": build_rule(1885)["ports"]}]),
     ],
 )
-def test_network_policy_follows_the_exposed_listeners_and_keeps_its_sources(before, names, after):
+def test_changing_exposed_broker_listeners_updates_network_policy_ports_and_keeps_allowed_sources(
+    before, names, after
+):
     declared = dict.fromkeys(names.split())
     settings = apply_expose_option(NEW_SETTINGS._replace(policy={"ingress": before}), listeners=declared)
     assert settings.policy["ingress"] == after
@@ -86,7 +88,7 @@ def test_a_new_node_port_outside_the_default_range_causes_a_warning(current, des
     assert bool(exposure.check_new_node_ports(old if current else None, new)) == has_warning
 
 
-def test_service_targets_the_configured_listener_port_and_a_port_conflict_is_rejected():
+def test_broker_service_follows_a_changed_listener_port_unless_another_listener_has_that_port():
     settings = apply_expose_option(
         NEW_SETTINGS._replace(policy={"ingress": [build_rule(1883)]}), listeners={"ws": {}}
     )
@@ -96,7 +98,7 @@ def test_service_targets_the_configured_listener_port_and_a_port_conflict_is_rej
         exposure.replace_config(settings, MOVED_WEBSOCKET.format(1883))
 
 
-def test_overrides_that_close_listeners_add_only_keys_missing_from_the_config():
+def test_env_overrides_that_close_broker_listeners_add_only_port_keys_missing_from_the_config_file():
     values = listeners.build_closing_overrides(MOVED_WEBSOCKET.format(9001))
     assert values["mqtt_runtime.server.tcp_port"] == "1884\nwebsockets_port = 1888"
     assert values["mqtt_runtime.server.websocket_port"] == "1887"
@@ -106,7 +108,9 @@ def test_overrides_that_close_listeners_add_only_keys_missing_from_the_config():
     "lifetime_days, age_days, text",
     [(90, 75, ""), (90, 77, "expires"), (6, 4, ""), (6, 5, "expires"), (6, 7, "expired"), (6, -1, "before")],
 )
-def test_a_certificate_is_reported_when_its_renewal_is_overdue(lifetime_days, age_days, text):
+def test_broker_certificate_is_reported_if_it_is_about_to_expire_has_expired_or_is_not_yet_valid(
+    lifetime_days, age_days, text
+):
     served = certificate_rules.CertificateFacts(b"", 0, lifetime_days * DAY)
     findings = certificate_rules.check_served_certificate(served, "tls", False, age_days * DAY)
     assert [text in each.message for each in findings] == ([True] if text else [])

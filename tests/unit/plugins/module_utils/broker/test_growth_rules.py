@@ -69,7 +69,7 @@ def test_broker_pvc_size_request_is_lowered_only_if_the_resize_is_failing(pvc, s
         (PVC, None, None),
     ],
 )
-def test_disk_usage_decides_whether_the_volume_was_full_only_if_failed_writes_are_unknown(
+def test_broker_volume_counts_as_full_by_failed_writes_or_by_disk_usage_if_those_are_unknown(
     pvc, failed_writes, expected
 ):
     assert growth_rules.has_been_full(pvc, "1Gi", failed_writes) is expected
@@ -83,7 +83,7 @@ def test_disk_usage_decides_whether_the_volume_was_full_only_if_failed_writes_ar
         ({SIZE_ANNOTATION: "large"}, "1Gi"),
     ],
 )
-def test_known_broker_pvc_size_is_the_template_size_until_a_finished_resize_is_recorded(
+def test_broker_pvc_size_is_read_from_the_pvc_template_until_a_finished_resize_is_annotated(
     annotations, expected
 ):
     spec = {"volumeClaimTemplates": [{"spec": {"resources": {"requests": {"storage": "1Gi"}}}}]}
@@ -127,12 +127,12 @@ def test_broker_pvc_for_an_existing_volume_gets_its_size_storage_class_and_the_b
         (None, "", "", True, None),
     ],
 )
-def test_broker_recovery_binds_only_a_volume_that_is_named_or_has_the_messages(
+def test_broker_recovery_rebinds_its_pvc_only_to_a_volume_that_the_user_named_or_that_has_messages(
     pvc, named_volume, recorded_volume, is_lost, expected
 ):
     assert choose_rebind(pvc, named_volume, recorded_volume, is_lost) == expected
 
 
-def test_the_volume_queries_include_the_brokers_pvc():
+def test_prometheus_query_for_free_volume_space_matches_the_member_pvcs_and_the_broker_pvc():
     target = Target("mq", "pc", {}, ("data",), None, "http", 0, 0, broker_pvc=PVC.name)
     assert '"(data)-pc-[0-9]+|data-broker-101"' in target.query_volumes("available_bytes")

@@ -41,7 +41,9 @@ def test_offset_rewind_plan_retries_a_failed_read_of_subscriptions():
 
 
 @pytest.mark.parametrize("is_ready", [True, False])
-def test_restart_after_a_failed_read_stops_no_broker_and_reports_if_the_broker_is_down(monkeypatch, is_ready):
+def test_broker_restart_fails_without_stopping_the_broker_if_consumer_offsets_cannot_be_read(
+    monkeypatch, is_ready
+):
     monkeypatch.setattr(Broker, "is_ready", is_ready)
     run, members = build_run_and_members(FAILURE)
     with pytest.raises(Refused, match="consumer offsets") as caught:

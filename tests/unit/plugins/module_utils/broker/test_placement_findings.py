@@ -31,7 +31,7 @@ def test_topic_warning_counts_only_topics_whose_single_replica_is_on_a_member():
     assert warning.message.startswith("2 ") and "(pc-2), including stray." in warning.message
 
 
-def test_warning_names_a_missing_system_topic():
+def test_status_warning_names_a_system_topic_that_has_no_shard():
     missing, *others = (build_shard(topic, 101) for topic in sorted(SYSTEM_TOPICS))
     assert not placement_findings.check_system_topics([missing, *others])
     assert missing.topic in placement_findings.check_system_topics(others)[0].message

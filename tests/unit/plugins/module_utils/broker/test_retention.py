@@ -30,14 +30,14 @@ BROKER_WITHOUT_SCRIPT = build_broker()
 @pytest.mark.parametrize(
     "value, canonical", [("10m", "10m"), (" 1D12h", "36h"), ("1 week", "7d"), ("601s", "601s")]
 )
-def test_a_retention_with_a_unit_is_accepted(value, canonical):
+def test_message_retention_option_with_a_time_unit_is_accepted_and_normalized(value, canonical):
     assert normalize_option("message_retention", value) == canonical
 
 
 @pytest.mark.parametrize(
     "value", [0, "0d", -1, "-1d", 86400, "86400", 1.5, True, "9m", "8d", "600.5s", "1y", "", ["1d"]]
 )
-def test_a_retention_without_a_unit_or_out_of_range_is_rejected(value):
+def test_message_retention_option_without_a_time_unit_or_out_of_range_is_rejected(value):
     with pytest.raises(BadInput) as caught:
         normalize_option("message_retention", value)
     assert caught.value.reason == "bad_input"
@@ -57,7 +57,7 @@ def test_a_retention_without_a_unit_or_out_of_range_is_rejected(value):
         (DAY, "7d", BROKER_WITH_SCRIPT, WEEK, False, [False]),
     ],
 )
-def test_retention_plan_announces_deletions_and_restarts_only_a_broker_without_the_script(
+def test_message_retention_plan_announces_deletions_and_restarts_only_a_broker_that_cannot_apply_it(
     stored, option, broker, seconds, restarts, deletes
 ):
     plan = decide_retention(stored, option, broker, is_on_broker=True)
@@ -65,7 +65,7 @@ def test_retention_plan_announces_deletions_and_restarts_only_a_broker_without_t
     assert ["deletes" in line for line in plan.describe()] == deletes
 
 
-def test_with_topics_on_members_only_a_shorter_retention_is_refused():
+def test_shortening_message_retention_is_rejected_while_topics_are_stored_on_members():
     with pytest.raises(Refused) as caught:
         decide_retention(WEEK, "1d", BROKER_WITH_SCRIPT, is_on_broker=False)
     assert caught.value.reason == "messages_on_members"
@@ -73,5 +73,5 @@ def test_with_topics_on_members_only_a_shorter_retention_is_refused():
 
 
 @pytest.mark.parametrize("values", [[], [b"seconds=599;"], [b"seconds=604801;"], [b"\xff"]])
-def test_missing_or_invalid_stored_retention_means_seven_days(values):
+def test_message_retention_defaults_to_seven_days_if_the_stored_value_is_missing_or_invalid(values):
     assert retention.parse_seconds(values) == WEEK

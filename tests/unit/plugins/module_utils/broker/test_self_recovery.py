@@ -16,7 +16,7 @@ KNOWN_IMAGE, LATER_IMAGE = (f"ghcr.io/robustmq/robustmq:{tag}" for tag in ("v0.4
 
 
 @pytest.mark.parametrize(("before", "after"), list(itertools.product((KNOWN_IMAGE, LATER_IMAGE), repeat=2)))
-def test_a_broker_of_any_release_has_an_hour_to_replay_its_write_ahead_files(before, after):
+def test_broker_startup_probe_allows_at_least_an_hour_on_both_known_and_later_releases(before, after):
     container = {}
     for image in (before, after):
         container["image"] = image

@@ -55,7 +55,7 @@ def test_members_that_run_during_hibernation_are_reported_as_started_by_another_
     assert get_adapted_reasons(build_step_state(0, sts_annotations=asleep))["asleep", None].hint == ""
 
 
-def test_hint_advises_removing_the_pvc_record_only_if_most_volumes_are_unknown() -> None:
+def test_hint_advises_removing_the_pvc_bindings_annotation_only_if_most_pvcs_differ_from_it() -> None:
     def find_hint(*ordinals: int) -> str:
         earlier = {f"data-pc-{ordinal}": pvc_findings.PvcBinding("a", "b") for ordinal in ordinals}
         return get_adapted_reasons(
@@ -66,7 +66,7 @@ def test_hint_advises_removing_the_pvc_record_only_if_most_volumes_are_unknown()
     assert f"kubectl annotate statefulset pc -n mq {names.PVC_RECORD_ANNOTATION}-" in find_hint(1, 2)
 
 
-def test_a_member_on_a_new_volume_is_offered_its_earlier_volume_before_a_replacement() -> None:
+def test_hint_for_missing_records_on_a_new_volume_advises_deploy_before_replace_member() -> None:
     earlier = {"data-pc-1": pvc_findings.PvcBinding("a", "b")}
     state = build_step_state(sts_annotations=pvc_findings.build_pvc_bindings_annotation({}, earlier))
     missing = [Reason("content_missing", "", ordinal) for ordinal in (1, 2)]

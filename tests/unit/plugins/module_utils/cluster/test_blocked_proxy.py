@@ -66,7 +66,7 @@ def build_member(ordinal: int, state: str, node: str) -> Member:
         ("hung@a hung@b hung@b", ""),
     ],
 )
-def test_unanswering_members_count_as_possibly_blocked_depending_on_their_nodes(
+def test_network_policy_is_suspected_only_if_all_ready_members_off_the_api_server_node_are_silent(
     layout: str, blocked: str
 ) -> None:
     entries = [entry.split("@") for entry in layout.split()]
@@ -75,7 +75,7 @@ def test_unanswering_members_count_as_possibly_blocked_depending_on_their_nodes(
     assert blocked_proxy.find_possibly_blocked_pods(members, NODES, unverified) == blocked.split()
 
 
-def test_ready_pod_that_keeps_rejecting_connections_is_suspected_although_others_answer() -> None:
+def test_network_policy_is_suspected_if_one_ready_pod_keeps_rejecting_connections_and_others_answer() -> None:
     states = ("answers", "rejected", "rejected", "silent", "unready")
     members = [build_member(ordinal, state, "a") for ordinal, state in enumerate(states)]
     unreachable = {"p0", "p1", "p3", "p4"}
@@ -119,7 +119,7 @@ def test_no_network_policy_is_blamed_if_none_restricts_ingress_to_the_members() 
     )
 
 
-def test_stale_api_server_addresses_in_the_policy_are_a_warning_even_while_the_proxy_works() -> None:
+def test_outdated_api_server_addresses_in_the_network_policy_warn_even_if_no_pod_is_blocked() -> None:
     assert blocked_proxy.warn_about_policy([], FACTS) is None
     warning = blocked_proxy.warn_about_policy([], MOVED_API_SERVER_FACTS)
     assert warning and warning.code == "policy_stale"

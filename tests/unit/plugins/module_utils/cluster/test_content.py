@@ -139,7 +139,7 @@ HEALTH_CASES = [
     [case[1:] for case in HEALTH_CASES],
     ids=[case[0] for case in HEALTH_CASES],
 )
-def test_record_differences_fail_health_and_unverified_records_only_if_verification_is_required(
+def test_differing_records_always_fail_health_but_unverified_records_fail_only_the_strict_check(
     snapshot_contents: str,
     comparisons: t.Mapping[int, RecordComparison] | None,
     third: dict[str, t.Any],
@@ -190,7 +190,7 @@ COMPARABLE_CASES = [
 @pytest.mark.parametrize(
     "state, expected", [c[1:] for c in COMPARABLE_CASES], ids=[c[0] for c in COMPARABLE_CASES]
 )
-def test_only_members_that_closely_follow_a_single_leader_are_compared(
+def test_record_comparison_includes_only_members_that_follow_the_single_leader_with_little_lag(
     state: Observation, expected: list[int]
 ) -> None:
     comparable = content.find_comparable_members(
@@ -218,7 +218,7 @@ def test_followers_are_not_compared_with_a_terminating_leader(terminating: str, 
     )
 
 
-def test_cluster_with_no_purged_log_is_compared_when_forced() -> None:
+def test_forced_record_comparison_includes_all_members_even_if_no_raft_log_was_purged() -> None:
     comparable = content.find_comparable_members(
         load_recorded_observation("whole").members, "metadata_0", RaftSnapshotBehavior(), force=True
     )
@@ -305,7 +305,7 @@ def test_member_waiting_for_a_snapshot_that_may_never_finish_is_reported(
     assert reported == ([3] if is_reported else [])
 
 
-def test_surplus_records_message_differs_for_the_leader_and_a_follower() -> None:
+def test_finding_about_a_member_with_extra_records_is_worded_differently_for_leader_and_follower() -> None:
     messages = []
     for differing_member in (1, 3):  # the leader is compared with the others, a follower with the leader
         state = dataclasses.replace(
@@ -376,7 +376,7 @@ SEPARATE_CLUSTER_CASES = [
     [c[1:] for c in SEPARATE_CLUSTER_CASES],
     ids=[c[0] for c in SEPARATE_CLUSTER_CASES],
 )
-def test_separate_clusters_are_founded_apart_if_all_are_empty_and_otherwise_split_brain(
+def test_members_in_separate_raft_clusters_report_split_brain_or_founded_apart_if_all_are_empty(
     raft: t.Mapping[int, RaftGroupView], comparisons: t.Mapping[int, RecordComparison] | None, code: str
 ) -> None:
     members = [build_observed_member(i, {"metadata_0": raft_view}) for i, raft_view in raft.items()]
@@ -387,7 +387,7 @@ def test_separate_clusters_are_founded_apart_if_all_are_empty_and_otherwise_spli
     assert not any(restart.is_safe for restart in health.restart_safety)
 
 
-def test_members_count_as_separate_clusters_only_if_several_exist_and_all_answer() -> None:
+def test_each_member_counts_as_its_own_raft_cluster_only_if_there_are_several_and_all_answer() -> None:
     members = [
         build_observed_member(i, {"g": raft_view} if i < 3 else None)
         for i, raft_view in SEPARATE_CLUSTERS.items()
@@ -467,7 +467,7 @@ def add_installs_annotation(state: Observation, annotation: str) -> Observation:
     return dataclasses.replace(state, sts=annotated, members=members)
 
 
-def test_a_recorded_snapshot_install_outlasts_the_metrics_and_ends_with_the_pvc() -> None:
+def test_member_filled_by_an_empty_raft_snapshot_stays_unverified_until_its_pvc_is_replaced() -> None:
     installed = build_compared_members(SNAPSHOT_EMPTY, EQUAL_RECORDS, purged=4900)
     annotation = content.build_snapshot_installs_annotation(
         add_installs_annotation(installed, '{"replaced": ["data_0"]}')
@@ -492,7 +492,7 @@ def test_a_recorded_snapshot_install_outlasts_the_metrics_and_ends_with_the_pvc(
     "snapshot_contents, third",
     [(SNAPSHOT_EMPTY, {}), (SNAPSHOT_EMPTY, {"purged": 4950}), (SNAPSHOT_KEEPS_DELETED, {"purged": 4900})],
 )
-def test_only_the_install_of_an_empty_snapshot_is_recorded(
+def test_snapshot_installs_annotation_is_not_written_unless_an_empty_raft_snapshot_was_installed(
     snapshot_contents: str, third: dict[str, int]
 ) -> None:
     assert (
@@ -504,7 +504,9 @@ def test_only_the_install_of_an_empty_snapshot_is_recorded(
 
 
 @pytest.mark.parametrize("annotation", ["", "[", "[]", '{"pvc-3": 1}', '{"pvc-3": [1, "\\u001b[2J"]}'])
-def test_an_invalid_record_of_snapshot_installs_is_ignored(annotation: str) -> None:
+def test_invalid_snapshot_installs_annotation_marks_no_member_as_having_unverified_records(
+    annotation: str,
+) -> None:
     assert not list(
         content.find_members_with_unverified_records(
             add_installs_annotation(build_compared_members(SNAPSHOT_EMPTY, EQUAL_RECORDS), annotation)

@@ -86,7 +86,7 @@ def test_write_rate_is_measured_from_recent_growth_of_the_raft_log(
         (DEFAULT_SNAPSHOT_BEHAVIOR, 10**6, False),
     ],
 )
-def test_write_rate_is_rejected_if_writes_during_the_downtime_fill_the_log_window(
+def test_write_rate_check_fails_if_writes_during_a_members_downtime_would_exceed_the_kept_raft_log(
     snapshots: RaftSnapshotBehavior, rate: float | None, is_rejected: bool
 ) -> None:
     reason = check_write_rate(
@@ -95,7 +95,7 @@ def test_write_rate_is_rejected_if_writes_during_the_downtime_fill_the_log_windo
     assert (reason is not None and reason.code == "log_window") is is_rejected
 
 
-def test_bursty_write_rate_fails_the_check_but_only_a_steady_rate_is_persistently_high() -> None:
+def test_write_bursts_fail_the_write_rate_check_but_do_not_count_as_a_persistently_high_rate() -> None:
     bursts = WriteRate(entries_per_second=(900.0, 0.0, 900.0, 900.0, 0.0))
     assert check_write_rate(
         bursts, EMPTY_SNAPSHOTS, 2, downtime_seconds=2.5
@@ -105,7 +105,7 @@ def test_bursty_write_rate_fails_the_check_but_only_a_steady_rate_is_persistentl
     )
 
 
-def test_write_rate_check_uses_the_earlier_peak_while_clients_wait_for_a_restart() -> None:
+def test_write_rate_check_fails_on_an_earlier_peak_even_if_the_latest_samples_are_low() -> None:
     waiting = WriteRate(entries_per_second=(900.0, *(20.0,) * 10))
     assert check_write_rate(
         waiting, EMPTY_SNAPSHOTS, 2, downtime_seconds=2.5
@@ -121,11 +121,13 @@ def test_write_rate_check_uses_the_earlier_peak_while_clients_wait_for_a_restart
         pytest.param((0, 200, 200, 200, 200, 0), 200, id="a burst as long as the downtime"),
     ],
 )
-def test_peak_write_rate_is_the_mean_over_the_downtime(rates, peak):
+def test_peak_write_rate_averages_a_burst_over_the_downtime_unless_it_is_the_first_or_last_sample(
+    rates, peak
+):
     assert WriteRate(entries_per_second=rates, sample_seconds=(2,) * len(rates)).compute_peak(8) == peak
 
 
 @pytest.mark.parametrize("group, rate", [("metadata", 100), ("data", 110), ("offset", 120), ("unknown", 120)])
-def test_probe_writes_add_only_to_their_raft_group(group, rate):
+def test_write_probes_raise_the_estimated_write_rate_only_of_the_raft_group_that_they_write_to(group, rate):
     measured = WriteRate(entries_per_second=(100,), group_rates=({"metadata": 5, "data": 90, "offset": 100},))
     assert measured.add_writes(group, 20).entries_per_second == (rate,)

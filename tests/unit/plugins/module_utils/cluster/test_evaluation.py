@@ -153,7 +153,9 @@ HEALTHY_RECORDINGS = [
 
 
 @pytest.mark.parametrize("name", HEALTHY_RECORDINGS)
-def test_recorded_healthy_cluster_is_healthy_and_each_member_is_safe_to_restart(name: str) -> None:
+def test_replies_captured_from_a_healthy_cluster_evaluate_as_healthy_with_all_members_restartable(
+    name: str,
+) -> None:
     health = evaluation.evaluate_health(load_recorded_observation(name), LIMITS)
     assert health.healthy, health.reasons
     assert [r.ordinal for r in health.restart_safety if r.is_safe] == [1, 2, 3]
@@ -224,7 +226,7 @@ UNHEALTHY_RECORDINGS: list[tuple[str, set[str], set[str], set[int]]] = [
     UNHEALTHY_RECORDINGS,
     ids=[c[0] for c in UNHEALTHY_RECORDINGS],
 )
-def test_recorded_unhealthy_cluster_reports_its_reasons_and_the_members_safe_to_restart(
+def test_replies_captured_from_an_unhealthy_cluster_fail_health_with_the_reason_codes_of_the_fault(
     name: str, expected_codes: set[str], writable: set[str], safe_to_restart: set[int]
 ) -> None:
     state = load_recorded_observation(name)
@@ -254,7 +256,7 @@ def test_dead_leader_is_reported_as_no_leader_although_two_members_still_name_it
     assert all(mentions(r.message, r.group, "raft id 1") for r in health.reasons if r.code == "no_leader")
 
 
-def test_no_leader_is_reported_only_for_the_groups_of_the_stopped_leader() -> None:
+def test_stopping_a_leader_reports_the_no_leader_code_only_for_the_raft_groups_that_it_led() -> None:
     health = evaluation.evaluate_health(load_recorded_observation("leader-stopped-3s-leaders-split"), LIMITS)
     assert {r.group for r in health.reasons if r.code == "no_leader"} == {"metadata_0", "offset_0"}
 
@@ -437,7 +439,7 @@ SPLIT_LEADER_CASES = [
     [c[1:] for c in SPLIT_LEADER_CASES],
     ids=[c[0] for c in SPLIT_LEADER_CASES],
 )
-def test_split_leaders_are_a_warning_until_they_block_a_member_from_joining(
+def test_raft_leaders_on_different_members_only_warn_but_fail_health_if_they_block_a_join(
     state: Observation, has_warning: bool, has_reason: bool
 ) -> None:
     health = evaluation.evaluate_health(state, LIMITS)
@@ -505,7 +507,7 @@ def test_defective_snapshots_cause_a_warning_only_if_a_member_may_have_installed
     assert health.healthy == (PORT_CLOSED not in {m.raft_error for m in state.members})
 
 
-def test_the_content_warning_comes_last_with_its_hint() -> None:
+def test_status_screen_ends_with_the_warning_about_unverified_records_and_its_hint() -> None:
     state = dataclasses.replace(
         build_groups_with_leaders(1, 2), snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), pdbs=()
     )
@@ -524,7 +526,9 @@ def test_the_content_warning_comes_last_with_its_hint() -> None:
 
 @pytest.mark.parametrize("defect", [SNAPSHOT_EMPTY, SNAPSHOT_KEEPS_DELETED])
 @pytest.mark.parametrize("downtime_seconds, limit", [(7.5, 133), (30, 33)])
-def test_the_plan_names_the_write_rate_limit_that_is_enforced(defect, downtime_seconds, limit):
+def test_write_rate_limit_shown_in_the_plan_is_the_highest_rate_that_passes_the_write_rate_check(
+    defect, downtime_seconds, limit
+):
     snapshots = RaftSnapshotBehavior(defect, 1000)
     (warning,) = cluster_content.format_write_rate_warning(snapshots, downtime_seconds)
     assert mentions(warning, limit, 1000)
@@ -534,11 +538,11 @@ def test_the_plan_names_the_write_rate_limit_that_is_enforced(defect, downtime_s
         assert bool(finding) == (rate > limit)
 
 
-def test_the_plan_names_no_write_rate_limit_if_raft_snapshots_are_complete():
+def test_restart_plan_shows_no_write_rate_limit_if_the_servers_raft_snapshots_are_complete():
     assert cluster_content.format_write_rate_warning(RaftSnapshotBehavior(), 7.5) == []
 
 
-def test_the_plan_names_no_write_rate_limit_without_a_downtime():
+def test_restart_plan_shows_no_write_rate_limit_if_the_members_downtime_is_zero():
     assert cluster_content.format_write_rate_warning(RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), 0) == []
 
 

@@ -70,7 +70,7 @@ STATES: list[tuple[str, set[str], bool, set[int]]] = [
 @pytest.mark.parametrize(
     "name, expected_codes, writable, safe_to_restart", STATES, ids=[row[0] for row in STATES]
 )
-def test_recorded_v0_1_state_has_the_expected_health_and_members_safe_to_restart(
+def test_replies_captured_from_v0_1_clusters_fail_health_only_with_faults_and_never_as_split_brain(
     name: str, expected_codes: set[str], writable: bool, safe_to_restart: set[int]
 ) -> None:
     state = load_v0_1_observation(name)
@@ -83,7 +83,7 @@ def test_recorded_v0_1_state_has_the_expected_health_and_members_safe_to_restart
     assert {r.ordinal for r in health.restart_safety if r.is_safe} & answering == safe_to_restart
 
 
-def test_every_recorded_v0_1_state_has_a_test_case() -> None:
+def test_every_file_of_replies_captured_from_robustmq_v0_1_has_a_health_evaluation_test_case() -> None:
     assert {f"v0.1.28-{row[0]}.json" for row in STATES} == {
         path.name for path in RECORDINGS_DIR.glob("v0.1.28-*.json")
     }
@@ -97,7 +97,7 @@ JOIN_CASES = [
 
 
 @pytest.mark.parametrize("name, join_state, address", JOIN_CASES, ids=[row[0] for row in JOIN_CASES])
-def test_new_v0_1_member_has_the_expected_join_state_and_an_address_like_its_peers(
+def test_new_v0_1_member_counts_as_awaiting_admission_if_empty_and_as_stalled_if_still_a_learner(
     name: str, join_state: str, address: str
 ) -> None:
     state = load_v0_1_observation(name)
@@ -106,7 +106,7 @@ def test_new_v0_1_member_has_the_expected_join_state_and_an_address_like_its_pee
     assert raft_membership.find_raft_address(membership, state) == address
 
 
-def test_raft_address_of_a_new_member_is_not_taken_from_its_own_metrics() -> None:
+def test_raft_address_for_a_joining_member_ignores_the_address_in_that_members_own_metrics() -> None:
     state = load_v0_1_observation("empty-outside")
     own_views = t.cast(dict[str, t.Any], state.members[1].raft)
     raft = {
@@ -120,7 +120,7 @@ def test_raft_address_of_a_new_member_is_not_taken_from_its_own_metrics() -> Non
     assert raft_membership.find_raft_address(membership, state) == "pc-2:1228"
 
 
-def test_v0_1_voter_with_an_emptied_volume_is_not_serving() -> None:
+def test_v0_1_raft_voter_whose_volume_was_emptied_does_not_count_as_a_serving_member() -> None:
     state = load_v0_1_observation("emptied-voter")
     health = evaluation.evaluate_health(state, LIMITS)
     assert [build_raft_membership(m, state, health).is_serving for m in state.members] == [True, True, False]

@@ -95,7 +95,7 @@ FACT_REMOVALS: list[FactRemoval] = [
 
 
 @given(healthy_observations(), st.data())
-def test_cluster_is_unhealthy_if_any_fact_about_any_member_is_unknown(
+def test_health_check_fails_if_any_required_observation_of_any_member_is_missing(
     observation: Observation, data: st.DataObject
 ) -> None:
     health = evaluate_health(observation, LIMITS)

@@ -318,7 +318,9 @@ WARNING_CASES: list[tuple[str, Change, str]] = [
 
 
 @pytest.mark.parametrize("last_exit", ["exit code 137 (OOMKilled)", "exit code 1 (Error)"])
-def test_only_a_restart_after_an_oom_kill_advises_a_higher_limit(last_exit: str) -> None:
+def test_container_restart_warning_advises_a_higher_memory_limit_only_after_an_oom_kill(
+    last_exit: str,
+) -> None:
     restart = with_pod(restart_count=1, started_at="1970-01-01T00:00:00Z", last_exit=last_exit)
     observation = combine(restart, with_observation(timestamp=30.0))(build_three_members())
     (warning,) = evaluation.evaluate_health(observation, LIMITS).concerns
@@ -451,7 +453,9 @@ def test_unhealthy_cluster_stays_unhealthy_when_more_faults_are_added(changes: l
         (404, "2025-12-31T23:59:59Z", ""),  # an event of the previous pod
     ],
 )
-def test_a_wait_ends_early_only_for_an_unknown_readiness_path(status: int, timestamp: str, code: str) -> None:
+def test_failed_readiness_probe_counts_as_a_persistent_problem_only_on_http_404_of_the_current_pod(
+    status: int, timestamp: str, code: str
+) -> None:
     message = f"Readiness probe failed: HTTP probe failed with statuscode: {status}"
     events = with_observation(events=(Event("Pod/pc-2", "Unhealthy", message, 1, timestamp),))
     unready = with_pod(ready=False, created_at="2026-01-01T00:00:00Z")
@@ -478,7 +482,7 @@ NO_API_ANSWER = with_observation(read_errors=(Reason("unreachable", "Cannot get 
         pytest.param(with_observation(read_errors=FORBIDDEN_ERRORS), False, id="a permission is missing"),
     ],
 )
-def test_an_observation_is_inconclusive_only_if_the_api_server_was_silent_and_all_pods_are_ready(
+def test_health_observation_is_inconclusive_only_if_an_api_request_got_no_answer_and_pods_are_ready(
     change: Change, expected: bool
 ) -> None:
     assert evaluation.is_inconclusive(change(build_three_members())) is expected

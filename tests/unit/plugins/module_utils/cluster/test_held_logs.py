@@ -36,7 +36,7 @@ def build_member(member, snapshot, has_hold):
         pytest.param((5000, 8000, 8500), True, False, {}, id="the log hold is being removed"),
     ],
 )
-def test_log_hold_counts_as_working_only_if_every_answering_member_shows_it(
+def test_raft_log_hold_counts_as_working_only_if_installed_and_no_answering_member_purges_its_log(
     snapshots, in_pods, in_template, expected_headroom
 ):
     observation = build_observation_at(0, 9000)
@@ -58,7 +58,7 @@ def test_each_raft_group_has_its_own_write_rate_limit(held_rate, other_rate, hea
     assert bool(content.check_write_rate(write_rate, snapshots, 1, 60)) == is_refused
 
 
-def test_a_burst_in_one_group_does_not_hide_the_steady_rate_of_another():
+def test_write_rate_check_reports_a_raft_groups_steady_high_rate_despite_a_burst_in_another_group():
     bursts = (0, 0, 0, 0, 0, 300, 0, 0, 0, 0, 0)
     write_rate = content.WriteRate(
         entries_per_second=tuple(max(150, rate) for rate in bursts),
@@ -80,7 +80,9 @@ def test_profile_is_detected_from_a_command_wrapped_by_the_log_hold_script():
 @pytest.mark.parametrize(
     "snapshot, has_hold, expected", [(8950, True, True), (8000, True, False), (8950, False, False)]
 )
-def test_log_hold_may_have_failed_only_if_the_member_has_a_recent_snapshot(snapshot, has_hold, expected):
+def test_raft_log_hold_is_suspected_to_have_failed_only_if_its_member_took_a_recent_snapshot(
+    snapshot, has_hold, expected
+):
     assert (
         held_logs.may_have_failed(build_member(build_observation_at(0, 9000).members[0], snapshot, has_hold))
         == expected
@@ -88,7 +90,7 @@ def test_log_hold_may_have_failed_only_if_the_member_has_a_recent_snapshot(snaps
 
 
 @pytest.mark.parametrize("has_hold", [True, False])
-def test_a_long_held_log_counts_as_about_to_be_purged(has_hold):
+def test_raft_log_purge_counts_as_pending_after_an_old_snapshot_only_if_the_log_hold_is_installed(has_hold):
     observation = build_observation_at(0, 9000)
     observation = replace(
         observation, sts=replace(observation.sts, has_log_hold=has_hold), snapshot_behavior=EMPTY_SNAPSHOTS
@@ -98,7 +100,7 @@ def test_a_long_held_log_counts_as_about_to_be_purged(has_hold):
 
 
 @pytest.mark.parametrize("has_hold", [True, False])
-def test_plan_for_an_idle_cluster_mentions_the_log_hold_if_it_is_installed(has_hold):
+def test_plan_for_an_idle_cluster_mentions_the_raft_log_hold_only_if_the_statefulset_has_it(has_hold):
     observation = build_observation_at(0, 10)
     observation = replace(observation, sts=replace(observation.sts, has_log_hold=has_hold))
     assert ("log hold" in " ".join(held_logs.describe_for_plan(observation))) == has_hold

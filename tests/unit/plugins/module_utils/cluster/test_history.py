@@ -103,7 +103,7 @@ PREVIOUS_REVISION_CASES = [
     [c[1:] for c in PREVIOUS_REVISION_CASES],
     ids=[c[0] for c in PREVIOUS_REVISION_CASES],
 )
-def test_previous_revision_is_the_recorded_then_the_current_then_the_newest_other_revision(
+def test_rollback_target_is_the_annotated_revision_else_the_current_else_the_newest_other_revision(
     revisions: list[Object], statefulset: Object, name: str | None
 ) -> None:
     previous = history.find_previous_revision(revisions, statefulset)
@@ -134,7 +134,7 @@ UNFINISHED_ROLLOUT_CASES = [
     [c[1:] for c in UNFINISHED_ROLLOUT_CASES],
     ids=[c[0] for c in UNFINISHED_ROLLOUT_CASES],
 )
-def test_rollout_is_unfinished_only_if_the_staged_template_is_not_marked_finished(
+def test_rollout_counts_as_unfinished_only_if_its_pod_template_is_annotated_staged_but_not_finished(
     annotations: dict[str, str], expected: bool
 ) -> None:
     assert history.has_unfinished_rollout(build_statefulset("pc-a", "pc-b", **annotations)) == expected

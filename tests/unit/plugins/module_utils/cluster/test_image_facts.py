@@ -26,18 +26,18 @@ def list_codes(facts, old, new, allow=False):
 
 
 @pytest.mark.parametrize("image", [NEW, MIRRORED, "mq@sha256:" + "a" * 64, "mq:0.1.2", "mq:2027.1.2"])
-def test_unlisted_image_needs_trials_and_runs_no_untested_script(image):
+def test_image_of_an_unknown_release_needs_trial_runs_and_may_not_use_the_log_hold_script_untested(image):
     assert NO_TRIALS.list_trials(image, [KNOWN]) == [KNOWN, ""]
     assert NO_TRIALS.list_trials(KNOWN, [image]) == [image]
     assert NO_TRIALS.explain_unusable_script(image, LOG_HOLD) and NO_TRIALS.can_offer(image, LOG_HOLD)
 
 
-def test_listed_releases_and_other_profiles_need_no_trial():
+def test_image_needs_no_trial_run_for_a_known_release_or_on_the_contract_profile():
     assert not NO_TRIALS.list_trials(KNOWN, ["robustmq:v0.4.10"])
     assert not ImageFacts(PROFILES["contract"]).list_trials(MIRRORED, [NEW])
 
 
-def test_only_the_script_that_failed_its_trial_is_unusable():
+def test_pod_script_that_failed_its_trial_on_an_image_is_unusable_but_other_scripts_stay_usable():
     facts = NO_TRIALS.add(TrialRecord("", NEW, failures={LOG_HOLD: "the log was purged"}))
     assert "the log was purged" in facts.explain_unusable_script(NEW, LOG_HOLD)
     assert not facts.can_offer(NEW, LOG_HOLD) and not facts.explain_unusable_script(NEW, ENGINE_ROLE)
@@ -51,27 +51,29 @@ def test_only_the_script_that_failed_its_trial_is_unusable():
         ([UPGRADE], ["storage_format_moved"], ["version_unknown"]),
     ],
 )
-def test_image_trial_replaces_the_version_check_in_each_direction_that_it_tested(failed, forward, backward):
+def test_image_of_unknown_version_is_allowed_for_upgrade_or_rollback_only_if_that_trial_passed(
+    failed, forward, backward
+):
     assert list_codes(NO_TRIALS, KNOWN, MIRRORED) == ["version_unknown"]
     facts = NO_TRIALS.add(TrialRecord(KNOWN, MIRRORED, failures=dict.fromkeys(failed, "lost")))
     assert list_codes(facts, KNOWN, MIRRORED) == list_codes(facts, KNOWN, MIRRORED, allow=True) == forward
     assert [error.reason for error in facts.check_image_can_read_data(MIRRORED, KNOWN)] == backward
 
 
-def test_a_passed_trial_does_not_override_a_known_format_change():
+def test_upgrade_across_a_known_storage_format_change_is_rejected_even_if_the_image_trial_passed():
     facts = NO_TRIALS.add(TrialRecord("robustmq:v0.4.8", NEW))
     assert list_codes(facts, "robustmq:v0.4.8", NEW, allow=True) == ["storage_format_moved"]
 
 
 @pytest.mark.parametrize("text", ["", "[]", "{", '{"failures": 1}', TrialRecord(KNOWN, NEW).text])
-def test_edited_trial_record_is_ignored_and_removed(text):
+def test_edited_image_trial_annotation_is_ignored_and_removed_from_the_statefulset(text):
     key = TrialRecord(KNOWN, NEW, failures={UPGRADE: "lost"}).key
     statefulset = {"metadata": {"annotations": {key: text, "other": "kept"}}}
     facts = ImageFacts.from_statefulset(NO_TRIALS.profile, statefulset)
     assert facts == NO_TRIALS and facts.build_annotation_patch(statefulset) == {key: None}
 
 
-def test_trial_record_of_a_moved_tag_replaces_the_earlier_record():
+def test_image_trial_annotation_is_replaced_when_the_same_tag_is_tested_with_another_digest():
     earlier, later = (TrialRecord(KNOWN, MIRRORED, inputs) for inputs in ("a b", "a c"))
     statefulset = {"metadata": {"annotations": {earlier.key: earlier.text}}}
     facts = ImageFacts.from_statefulset(NO_TRIALS.profile, statefulset)

@@ -49,7 +49,9 @@ MISROUTED = MemberAddresses(True, ("pc-1",))
         pytest.param([{**SERVICE_RECORD, "endpoints": None}], MISROUTED, id="no record"),
     ],
 )
-def test_write_rate_limit_includes_the_dns_cache_unless_every_name_leads_to_its_service(slices, expected):
+def test_write_rate_limit_is_lowered_for_dns_caching_unless_member_names_resolve_to_their_services(
+    slices, expected
+):
     addresses = member_addresses.parse_member_addresses(slices, "pc", "pc-headless", [1])
     assert addresses == expected
 
@@ -66,5 +68,5 @@ def test_longest_cluster_name_gives_a_valid_service_name():
 
 
 @pytest.mark.parametrize(("version", "kind"), [((1, 29), "exec"), ((1, 30), "sleep"), (None, "sleep")])
-def test_stop_delay_uses_a_handler_that_kubernetes_has(version, kind):
+def test_pod_stop_delay_uses_an_exec_hook_before_kubernetes_1_30_and_a_sleep_hook_otherwise(version, kind):
     assert list(member_services.build_stop_delay_handler(version)) == [kind]

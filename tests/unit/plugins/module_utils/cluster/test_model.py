@@ -9,7 +9,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 FULL_REASON = Reason("lagging", "it is behind", 2, "meta")
 
 
-def test_reason_dict_has_all_fields_or_only_the_requested_fields_in_order() -> None:
+def test_finding_converts_to_a_dict_with_all_fields_or_only_the_requested_fields_in_order() -> None:
     assert list(FULL_REASON.to_dict().items()) == [
         ("code", "lagging"),
         ("member", 2),
@@ -22,5 +22,5 @@ def test_reason_dict_has_all_fields_or_only_the_requested_fields_in_order() -> N
     ]
 
 
-def test_reason_dict_has_none_for_an_unset_member_and_group() -> None:
+def test_finding_without_a_member_or_raft_group_converts_to_a_dict_with_none_for_both() -> None:
     assert Reason("no_leader", "nobody leads").to_dict("member", "group") == {"member": None, "group": None}

@@ -135,6 +135,8 @@ def test_cluster_pvcs_are_recognised_by_template_member_pod_label_or_default_nam
     "annotation, subject",
     [('{"ordinal": 2}', "Member 2"), ('{"ordinal": "x"}', "A member"), ("[", "A member")],
 )
-def test_the_finding_about_a_fence_names_the_member(annotation, subject):
+def test_member_fenced_finding_names_the_members_ordinal_unless_the_fence_annotation_is_invalid(
+    annotation, subject
+):
     (reason,) = check_unfinished_operations({FENCED_ANNOTATION: annotation})
     assert reason.code == "member_fenced" and reason.message.startswith(subject)

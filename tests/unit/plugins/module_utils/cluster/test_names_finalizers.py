@@ -83,7 +83,7 @@ def test_deliberate_pvc_deletion_removes_only_the_collections_finalizers() -> No
     "terminating, is_guarded, is_deleted",
     [(False, False, True), (False, True, True), (True, True, True), (True, False, False)],
 )
-def test_restore_deletes_a_pvc_unless_it_is_already_terminating_without_the_guard(
+def test_restore_deletes_a_pvc_unless_it_is_already_terminating_and_has_no_guard_finalizer(
     terminating: bool, is_guarded: bool, is_deleted: bool
 ) -> None:
     pvc = replace(

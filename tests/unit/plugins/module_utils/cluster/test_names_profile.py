@@ -121,7 +121,7 @@ PROFILE_CASES: list[tuple[str, Object | None, str, str]] = [
 @pytest.mark.parametrize(
     "statefulset, option, expected", [row[1:] for row in PROFILE_CASES], ids=[row[0] for row in PROFILE_CASES]
 )
-def test_profile_is_chosen_from_annotation_command_and_option_and_conflicts_are_rejected(
+def test_server_profile_is_read_from_the_statefulset_or_option_and_a_mismatch_is_rejected(
     statefulset: Object | None, option: str, expected: str
 ) -> None:
     try:
@@ -140,7 +140,7 @@ def test_profile_of_a_deployed_statefulset_is_detected_with_or_without_its_annot
     assert choose_profile(deployed, AUTO_PROFILE).name == name, "earlier releases wrote no annotation"
 
 
-def test_profile_error_names_both_profiles_and_truncates_a_long_annotation() -> None:
+def test_server_profile_errors_name_both_conflicting_profiles_and_truncate_a_long_annotation() -> None:
     with pytest.raises(Refused) as caught:
         choose_profile(build_statefulset("v0_4"), "contract")
     assert caught.value.reason == "profile_differs"

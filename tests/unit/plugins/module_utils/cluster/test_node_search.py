@@ -94,7 +94,7 @@ def test_destination_node_for_a_member_is_found_without_listing_every_node(
     assert list_destinations(nodes_read) <= list_destinations(kube.by_name)
 
 
-def test_a_named_node_or_zone_without_members_is_read_too() -> None:
+def test_node_search_also_reads_the_nodes_and_zones_to_drain_even_if_no_member_runs_there() -> None:
     kube: t.Any = FakeNodeApi()
     nodes_read = node_search.read_nodes_for_moves(kube, [], ["n3000", "c", "misspelled"])
     assert "n3000" in nodes_read and "c" in map(scheduling.get_zone, nodes_read.values())
@@ -109,13 +109,13 @@ def test_all_nodes_of_a_small_cluster_are_read_with_one_request() -> None:
     )
 
 
-def test_node_listing_continues_until_the_condition_is_met_and_then_stops() -> None:
+def test_node_listing_reads_further_pages_only_until_the_callers_condition_is_met() -> None:
     kube: t.Any = FakeNodeApi()
     assert len(node_search.read_nodes_until(kube, bool)) == node_search.SMALL_PAGE_SIZE
     assert len(node_search.read_nodes_until(kube, lambda _nodes: False)) == 5000
 
 
-def test_an_account_that_may_only_list_nodes_still_reads_one_by_name() -> None:
+def test_node_is_read_by_a_filtered_list_request_if_getting_nodes_is_forbidden() -> None:
     class ListOnly:
         def get(self, _kind: str, _name: str) -> None:
             raise Forbidden("cannot get nodes")

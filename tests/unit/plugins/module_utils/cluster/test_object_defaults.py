@@ -209,7 +209,7 @@ def test_helper_pod_requests_ephemeral_storage_if_the_members_set_a_limit_for_it
         assert each["resources"]["requests"]["ephemeral-storage"] == "1Mi"
 
 
-def test_configured_options_override_or_extend_the_inherited_pod_settings() -> None:
+def test_configured_helper_pod_settings_override_or_extend_those_inherited_from_the_members() -> None:
     configured = parse_options(
         labels={"owner": "b", "on": True},
         pull_secrets=["other", "registry"],
@@ -255,7 +255,7 @@ def test_helper_pod_gets_no_label_that_selects_the_members() -> None:
     assert "cost" not in by_cost["metadata"]["labels"] and "owner" in by_cost["metadata"]["labels"]
 
 
-def test_config_map_inherits_only_labels_on_both_the_statefulset_and_its_pods() -> None:
+def test_new_config_map_inherits_only_labels_that_both_the_statefulset_and_its_pods_have() -> None:
     manifest = {"kind": "ConfigMap", "metadata": {"name": "x", "namespace": "n"}, "data": {}}
     result = object_defaults.apply_defaults(
         manifest,
@@ -271,7 +271,7 @@ def test_config_map_inherits_only_labels_on_both_the_statefulset_and_its_pods() 
 @pytest.mark.parametrize(
     "manifest", [build_pod(), build_job(), {"kind": "Namespace", "metadata": {"name": "x"}}]
 )
-def test_without_a_statefulset_or_options_a_pod_gets_only_resources_and_a_readiness_gate(
+def test_helper_pod_with_nothing_to_inherit_gets_only_default_resources_and_a_readiness_gate(
     manifest: Object,
 ) -> None:
     result = get_pod_or_template(
@@ -285,7 +285,7 @@ def test_without_a_statefulset_or_options_a_pod_gets_only_resources_and_a_readin
     assert result == get_pod_or_template(manifest)
 
 
-def test_object_defaults_change_a_statefulsets_pod_template_only_in_another_namespace() -> None:
+def test_configured_labels_and_pull_secrets_reach_a_statefulsets_pods_only_in_another_namespace() -> None:
     defaults = object_defaults.inherit_from_statefulset(
         STATEFULSET, parse_options(labels={"new": "1"}, pull_secrets=["other"])
     )
@@ -315,7 +315,9 @@ def test_volume_claim_template_gets_labels_only_when_the_statefulset_is_created(
     "labels, name",
     [({"component": "x"}, "component"), ({"placement-center.robustmq.io/set": "x"}, "robustmq.io")],
 )
-def test_configured_selector_labels_and_collection_labels_are_rejected(labels: Object, name: str) -> None:
+def test_labels_option_is_rejected_if_it_sets_a_selector_label_or_uses_the_collections_prefix(
+    labels: Object, name: str
+) -> None:
     with pytest.raises(BadInput, match=name):
         object_defaults.reject_selector_label_override(SELECTOR, parse_options(labels=labels))
 
@@ -333,7 +335,7 @@ def test_member_container_has_the_same_name_in_every_profile() -> None:
 
 
 @pytest.mark.parametrize("has_permissions", [True, False])
-def test_module_reads_the_statefulset_for_defaults_once_when_it_first_creates_an_object(
+def test_module_reads_the_statefulsets_labels_to_inherit_only_once_when_it_first_creates_an_object(
     monkeypatch: pytest.MonkeyPatch, has_permissions: bool
 ) -> None:
     reads, bodies = [], []

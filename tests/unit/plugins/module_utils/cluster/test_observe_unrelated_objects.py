@@ -226,7 +226,9 @@ NEIGHBOURS: dict[str, Neighbour] = {
 
 
 @pytest.mark.parametrize("neighbour", NEIGHBOURS.values(), ids=NEIGHBOURS.keys())
-def test_unrelated_object_or_injected_container_does_not_change_health(neighbour: Neighbour) -> None:
+def test_unrelated_object_in_the_namespace_or_an_injected_sidecar_does_not_change_cluster_health(
+    neighbour: Neighbour,
+) -> None:
     baseline = observe_health(FakeNamespaceApi())
     assert baseline.healthy and all(member.is_safe for member in baseline.restart_safety), baseline.reasons
     api = FakeNamespaceApi()
@@ -235,7 +237,9 @@ def test_unrelated_object_or_injected_container_does_not_change_health(neighbour
 
 
 @given(st.lists(st.sampled_from(sorted(NEIGHBOURS)), max_size=5, unique=True))
-def test_several_unrelated_objects_together_do_not_change_health(names: list[str]) -> None:
+def test_several_unrelated_objects_in_the_namespace_together_do_not_change_cluster_health(
+    names: list[str],
+) -> None:
     api = FakeNamespaceApi()
     for name in names:
         NEIGHBOURS[name](api)

@@ -285,7 +285,7 @@ WARNING_CASES: list[tuple[str, t.Callable[[FakeApi], None], list[str | None]]] =
 @pytest.mark.parametrize(
     "change, expected_pvcs", [c[1:] for c in WARNING_CASES], ids=[c[0] for c in WARNING_CASES]
 )
-def test_status_and_pvc_check_give_the_same_warnings_about_the_pvc_record(
+def test_status_and_pvc_check_both_warn_if_the_pvc_bindings_annotation_is_outdated_or_invalid(
     change: t.Callable[[FakeApi], None], expected_pvcs: list[str | None]
 ) -> None:
     api = FakeApi()
@@ -344,7 +344,7 @@ def test_forbidden_node_statistics_are_only_a_warning_when_missing_stats_are_tol
     assert evaluate_both() == [(set(), [])] * 2, "a volume that was mounted long ago will never be measured"
 
 
-def test_only_pvc_check_warns_that_no_pvc_is_recorded() -> None:
+def test_missing_pvc_bindings_annotation_causes_a_warning_in_pvc_check_but_not_in_status() -> None:
     """A first deployment waits for health before it records anything."""
     api = FakeApi()
     kube = t.cast(t.Any, api)
@@ -374,6 +374,8 @@ def test_pvc_from_a_custom_volume_claim_template_name_causes_no_finding() -> Non
 
 
 @pytest.mark.parametrize("ordinal, owner", [(2, "member 2"), (101, "the broker")])
-def test_a_finding_names_the_owner_of_the_pvc(ordinal: int, owner: str) -> None:
+def test_finding_about_a_missing_or_shared_pvc_names_the_member_or_broker_that_the_pvc_belongs_to(
+    ordinal: int, owner: str
+) -> None:
     assert owner in build_missing_pvc_finding("data", ordinal).message
     assert owner in build_shared_pvc_finding("data", ordinal, "other").message

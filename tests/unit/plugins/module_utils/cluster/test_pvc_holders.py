@@ -16,7 +16,7 @@ def build_pod(name, node="one", labels=None):
     }
 
 
-def test_finished_pod_blocks_only_the_pvc_that_it_names():
+def test_finished_pod_blocks_the_deletion_of_only_the_pvc_that_it_mounts():
     (problem,) = pvc_holders.check_deletable([build_pod("debug")], ["data-pc-0", "data-pc-1"])
     assert problem.code == "claim_mounted" and "data-pc-0" in problem.message and "debug" in problem.message
 
@@ -26,5 +26,5 @@ def test_finished_pod_blocks_only_the_pvc_that_it_names():
     [build_pod("pc-0"), build_pod("debug", node=""), build_pod("copy", labels={f"{KEY_PREFIX}role": "x"})],
     ids=["own server", "unscheduled pod", "helper pod"],
 )
-def test_own_pods_and_unscheduled_pods_do_not_block(pod):
+def test_member_pods_helper_pods_and_unscheduled_pods_do_not_block_the_deletion_of_a_pvc(pod):
     assert pvc_holders.check_deletable([pod], ["data-pc-0"]) == []

@@ -49,7 +49,9 @@ def test_screen_layout_of_a_healthy_cluster_is_one_sentence_and_a_row_per_member
 
 
 @pytest.mark.parametrize("annotations", [{}, {names.PAUSED_ANNOTATION: "true"}])
-def test_the_screen_shows_that_updates_are_paused(annotations: dict[str, str]) -> None:
+def test_status_screen_shows_how_to_resume_updates_only_if_updates_are_paused(
+    annotations: dict[str, str],
+) -> None:
     running = load_recorded_observation("whole-leaders-split")
     state = replace(running, sts=replace(running.sts, annotations=annotations))
     screen = report.build_status_screen(state, evaluation.evaluate_health(state, LIMITS))

@@ -212,7 +212,7 @@ class CordonedApi(FakeNamespaceApi):
         yield ObjectList([build_node_object("node", **CORDONED)], "1")
 
 
-def test_first_observation_finds_members_on_the_only_cordoned_node_unsafe_to_restart() -> None:
+def test_members_are_healthy_but_unsafe_to_restart_if_the_only_node_is_cordoned() -> None:
     health = observe_health(CordonedApi())
     assert health.healthy and not any(member.is_safe for member in health.restart_safety)
     assert "cordoned" in health.restart_safety[0].reason

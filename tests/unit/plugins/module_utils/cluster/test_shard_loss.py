@@ -84,7 +84,7 @@ def test_message_loss_on_replacement_is_predicted_from_replicas_and_offsets(case
     assert shard_loss.predict_message_loss_on_replacement(placement, {1: 1}, hands_over) == expected
 
 
-def test_two_lost_members_lose_the_shard_that_they_share() -> None:
+def test_replacing_two_members_predicts_message_loss_only_for_topics_with_no_replica_elsewhere() -> None:
     placement = ShardPlacement([build_topic_shard("a", 1, 2), build_topic_shard("b", 1, 3)])
     assert shard_loss.predict_message_loss_on_replacement(placement, {1: 0, 2: 1}, True) == MessageLoss(
         (0, 1), ("a",)
@@ -127,7 +127,7 @@ def test_message_loss_on_removal_is_predicted_for_shards_with_no_remaining_copy(
         (build_placement(build_topic_shard("a", 2, replicas=(1, 2))), False),
     ],
 )
-def test_shard_needs_a_new_leader_only_if_an_in_sync_replica_can_take_over(
+def test_shard_leadership_must_leave_a_member_being_emptied_only_if_another_replica_is_in_sync(
     placement: ShardPlacement, pending: bool
 ) -> None:
     assert bool(shard_loss.find_shards_needing_new_leader(placement, 1)) == pending
@@ -145,7 +145,7 @@ def test_message_loss_confirmation_covers_only_the_pods_that_it_names(
     assert all(mentions(reason.message, "orders", f"pc_discard_messages={pods}") for reason in reasons)
 
 
-def test_only_members_with_all_raft_records_list_shards() -> None:
+def test_shard_list_is_requested_only_from_responding_members_that_have_all_raft_records() -> None:
     observation = build_step_state(
         5,
         leaders="333",
@@ -187,7 +187,9 @@ def test_status_has_one_row_for_each_member_with_unreplicated_topics() -> None:
 @pytest.mark.parametrize(
     "topic, end, is_lost", [("$retain-message", 5, True), ("$retain-message", 0, False), ("orders", 5, False)]
 )
-def test_replicas_do_not_protect_a_topic_that_is_read_by_key(topic, end, is_lost):
+def test_removing_the_leader_of_the_retained_messages_topic_predicts_message_loss_despite_replicas(
+    topic, end, is_lost
+):
     placement = build_placement(build_topic_shard(topic, 1, 2, 3), dict.fromkeys((1, 2, 3), end))
     expected = MessageLoss((1,), (topic,)) if is_lost else MessageLoss()
     assert shard_loss.predict_message_loss_on_replacement(placement, {1: 1}, True) == expected

@@ -48,19 +48,19 @@ def read_advised_variables(warning):
         ("contract", None, MEMBER.earlier_resources),
     ],
 )
-def test_unset_resources_keep_an_earlier_default_and_otherwise_get_the_profile_default(
+def test_unset_member_resources_get_the_profile_default_unless_the_cluster_has_an_older_default(
     profile, current, expected
 ):
     pod_spec = current and {"containers": [{"name": "placement-center", "resources": current}]}
     assert sizing.choose_member_resources(PROFILES[profile], pod_spec) == expected
 
 
-def test_a_new_broker_gets_a_larger_volume_only_if_the_members_have_the_default():
+def test_new_broker_volume_gets_the_members_custom_size_or_otherwise_the_broker_default_size():
     sizes = [sizing.choose_broker_volume_size(size) for size in ("20Gi", "5Gi", "200Gi")]
     assert sizes == [BROKER.volume_size, "5Gi", "200Gi"]
 
 
-def test_default_memory_limits_have_a_quarter_to_spare_and_requests_fit_an_8_gib_node():
+def test_default_memory_limits_are_25_percent_above_the_minimum_and_requests_fit_an_8_gib_node():
     for server in (MEMBER, BROKER):
         aged_bytes = sizing.MIN_LIMIT_GIB * GIB
         assert sizing.get_memory_limit_bytes(server.resources) >= 1.25 * aged_bytes
@@ -86,7 +86,7 @@ def test_low_memory_limit_warning_advises_a_setting_that_resolves_the_warning(re
     assert not check_memory(MEMBER, V0_4, advised, observed.get("used_bytes", 0))
 
 
-def test_a_limit_of_2_gib_is_enough_only_with_the_allocator_settings():
+def test_broker_memory_limit_of_2_gib_causes_a_warning_only_without_the_allocator_env_variables():
     assert not check_memory(BROKER, V0_4, BROKER.earlier_resources)
     (warning,) = check_memory(BROKER, V0_4, BROKER.earlier_resources, env=[])
     assert read_advised_variables(warning)["pc_broker_resources"]["limits"] == {"memory": "4Gi"}
@@ -97,7 +97,7 @@ def test_a_limit_of_2_gib_is_enough_only_with_the_allocator_settings():
     ("profile", "env", "has_settings"),
     [("v0_4", None, True), ("v0_4", ALLOCATOR_ENTRIES, True), ("v0_4", [], False), ("contract", None, False)],
 )
-def test_only_new_members_of_robustmq_0_4_get_the_allocator_settings_and_keep_them(
+def test_memory_allocator_env_is_set_for_new_v0_4_members_and_left_as_it_is_on_existing_members(
     profile, env, has_settings
 ):
     pod_spec = None if env is None else {"containers": [{"name": "placement-center", "env": env}]}
@@ -105,18 +105,18 @@ def test_only_new_members_of_robustmq_0_4_get_the_allocator_settings_and_keep_th
     assert chosen == (sizing.ALLOCATOR_ENV if has_settings else {})
 
 
-def test_small_broker_volume_warning_advises_the_default_size():
+def test_warning_about_a_small_broker_volume_advises_setting_the_default_volume_size():
     (warning,) = sizing.check_volume(BROKER, V0_4, "20Gi")
     assert read_advised_variables(warning) == {"pc_broker_storage_size": BROKER.volume_size}
 
 
-def test_other_profiles_and_containers_without_a_limit_get_no_sizing_warning():
+def test_no_sizing_warning_is_given_for_profiles_other_than_v0_4_or_without_a_memory_limit():
     assert not check_memory(MEMBER, PROFILES["contract"], MEMBER.earlier_resources)
     assert not sizing.check_volume(MEMBER, PROFILES["v0_1"], "1Gi")
     assert not check_memory(MEMBER, V0_4, {"requests": {"memory": "1Gi"}}, 9 * GIB)
 
 
-def test_a_limit_below_the_idle_use_is_bad_input_only_for_robustmq_0_4():
+def test_memory_limit_below_the_servers_idle_memory_use_is_rejected_only_for_robustmq_0_4():
     tiny = build_resources("32Mi", "128Mi")
     sizing.reject_limit_below_idle_use(MEMBER, PROFILES["contract"], tiny)
     with pytest.raises(BadInput) as caught:
@@ -125,7 +125,7 @@ def test_a_limit_below_the_idle_use_is_bad_input_only_for_robustmq_0_4():
 
 
 @pytest.mark.parametrize(("sizes", "fits"), [(["8Gi"], True), (["2Gi"], False), (["2Gi"] * 3, True)])
-def test_nodes_that_cannot_hold_all_members_are_too_small(sizes, fits):
+def test_node_too_small_is_reported_if_the_nodes_cannot_fit_the_memory_requests_of_all_members(sizes, fits):
     nodes = [{"spec": {}, "status": {"allocatable": {"memory": size, "cpu": "2"}}} for size in sizes]
     errors = check_resource_requests_fit_on_a_node(MEMBER.resources["requests"], nodes, 3)
     assert [error.reason for error in errors] == ([] if fits else ["node_too_small"])

@@ -265,7 +265,7 @@ TIME_TO_READY_CASES: list[tuple[str, dict[str, t.Any], str, int | None]] = [
 @pytest.mark.parametrize(
     "probes, ready, seconds", [c[1:] for c in TIME_TO_READY_CASES], ids=[c[0] for c in TIME_TO_READY_CASES]
 )
-def test_seconds_to_ready_is_known_only_for_a_ready_pod_with_prompt_probes(
+def test_pod_startup_time_is_measured_only_for_a_ready_pod_with_an_undelayed_readiness_probe(
     probes: dict[str, t.Any], ready: str, seconds: int | None
 ) -> None:
     pod_object = build_pod()
@@ -288,7 +288,7 @@ def test_pod_without_a_status_is_parsed_as_unknown_and_not_ready() -> None:
     )
 
 
-def test_statefulset_generation_is_observed_only_when_observed_generation_matches() -> None:
+def test_statefulset_spec_counts_as_processed_only_if_observed_generation_equals_generation() -> None:
     fresh = {**CONTRACT_SET, "metadata": {**CONTRACT_SET["metadata"], "uid": "u", "generation": 2}}
     assert not views.parse_statefulset(
         {**fresh, "status": {"observedGeneration": 1}}, PROFILES["contract"]
@@ -379,7 +379,7 @@ SELECTORS: list[tuple[dict[str, t.Any] | None, bool]] = [
 
 
 @pytest.mark.parametrize("selector, covers", SELECTORS)
-def test_pdb_matches_the_members_according_to_its_label_selector(
+def test_pdb_counts_as_covering_the_members_only_if_its_selector_matches_their_labels(
     selector: dict[str, t.Any] | None, covers: bool
 ) -> None:
     budget = {"metadata": {"name": "b"}, "spec": {"selector": selector}, "status": {"disruptionsAllowed": 1}}

@@ -55,7 +55,7 @@ def test_pod_template_hash_is_the_same_on_kubernetes_1_33_and_1_34():
 
 @pytest.mark.parametrize("stored", STORED_HASHES)
 @pytest.mark.parametrize("served", [convert_to_1_33(TEMPLATE_1_34), TEMPLATE_1_34], ids=["1.33", "1.34"])
-def test_staged_template_is_recognised_by_a_hash_from_either_kubernetes_version(stored, served):
+def test_unchanged_pod_template_matches_its_stored_hash_from_kubernetes_1_33_or_1_34(stored, served):
     live = build_statefulset(served, staged=stored, state="paused")
     view = views.parse_statefulset(live, PROFILES["contract"])
     assert view.annotations[names.STAGED_ANNOTATION] == view.template_hash
@@ -67,7 +67,7 @@ def test_staged_template_is_recognised_by_a_hash_from_either_kubernetes_version(
 
 
 @pytest.mark.parametrize("stored", STORED_HASHES)
-def test_changed_template_does_not_match_the_staged_hash(stored):
+def test_pod_template_with_a_changed_image_no_longer_matches_its_stored_hash(stored):
     live = build_statefulset(TEMPLATE_1_34, staged=stored)
     live["spec"]["template"]["spec"]["containers"][0]["image"] = "another:1"
     view = views.parse_statefulset(live, PROFILES["contract"])
@@ -75,7 +75,7 @@ def test_changed_template_does_not_match_the_staged_hash(stored):
     assert StagedTemplate(live, live, {}).changed
 
 
-def test_a_cluster_that_hibernated_on_1_33_wakes():
+def test_waking_a_cluster_hibernated_on_kubernetes_1_33_reports_no_template_change_on_1_34():
     stored = hash_like_earlier_release(convert_to_1_33(build_step_state().statefulset["spec"]["template"]))
     record = state_annotations.HibernationRecord(
         1, 2, stored, ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": 5000}] * 3
@@ -92,7 +92,7 @@ def test_a_cluster_that_hibernated_on_1_33_wakes():
     )
 
 
-def test_scaling_that_began_on_1_33_continues():
+def test_pod_template_hashed_for_scaling_on_kubernetes_1_33_counts_as_unchanged_on_1_34():
     state = build_step_state()
     assert peers.is_template_unchanged(
         state, hash_like_earlier_release(convert_to_1_33(state.statefulset["spec"]["template"]))

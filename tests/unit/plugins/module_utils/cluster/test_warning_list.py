@@ -7,7 +7,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 
 
-def test_warnings_are_merged_only_if_several_members_have_the_same_code():
+def test_warnings_with_the_same_code_for_several_members_are_merged_into_one_and_others_are_kept():
     findings = [("a", 1), ("b", 2), ("a", 2), ("a", 3), ("a", None)]
     merged = merge_by_code([{"code": code, "member": n, "message": f"{code}{n}."} for code, n in findings])
     assert [each["message"] for each in merged] == ["a1. This also affects members 2, 3.", "b2.", "aNone."]

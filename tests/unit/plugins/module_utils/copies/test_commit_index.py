@@ -203,7 +203,7 @@ def test_member_with_a_terminating_pvc_is_not_chosen_as_the_copy_source(
     )
 
 
-def test_requested_member_is_the_copy_source_only_if_the_member_qualifies() -> None:
+def test_member_requested_as_the_copy_source_is_used_unless_it_is_a_learner_or_does_not_exist() -> None:
     state, health = observe_cluster(m3={"state": "Learner"})
     assert [
         get_ordinal_or_code(commit_index.choose_voter_to_copy(state, health, LIMITS, ordinal))

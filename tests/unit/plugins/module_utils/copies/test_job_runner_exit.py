@@ -145,7 +145,7 @@ def test_killed_movers_exit_code_is_returned_when_deleting_its_pod_is_forbidden(
     assert run_job(api).exit_code == 137
 
 
-def test_job_with_an_injected_sidecar_is_equivalent_but_changed_arguments_are_not() -> None:
+def test_existing_mover_job_matches_the_desired_job_despite_a_sidecar_but_not_with_other_arguments() -> None:
     desired, live = jobs.build_job(MOVER, TASK), jobs.build_job(MOVER, TASK)
     live["spec"]["template"]["spec"]["containers"].insert(0, {"name": "mesh-proxy", "image": "proxy:1"})
     assert jobs.is_equivalent_job(live, desired)

@@ -49,13 +49,13 @@ def test_rejected_pod_creation_is_waited_for_only_if_the_cause_may_be_temporary(
         ('pod_unschedulable: 0/1 nodes are available: persistentvolumeclaim "bakcups" not found.', 20),
     ],
 )
-def test_image_config_crash_and_missing_pvc_problems_get_a_short_pending_timeout(
+def test_mover_pod_with_a_bad_image_bad_config_crash_loop_or_missing_pvc_times_out_within_a_minute(
     problem: str, seconds: float
 ) -> None:
     assert job_runner.choose_pending_timeout(problem) == seconds
 
 
-def test_pod_that_waits_for_a_node_gets_no_shortened_pending_timeout() -> None:
+def test_mover_pod_that_waits_for_a_free_node_gets_no_shortened_pending_timeout() -> None:
     assert job_runner.choose_pending_timeout("pod_unschedulable: 0/3 nodes are available") == math.inf
 
 

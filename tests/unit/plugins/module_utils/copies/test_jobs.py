@@ -200,7 +200,7 @@ def test_pod_failure_policy_fails_the_job_on_permanent_errors_and_ignores_evicti
     assert spec["template"]["spec"]["restartPolicy"] == "Never"  # podFailurePolicy requires it
 
 
-def test_mover_tasks_pass_the_expected_arguments_to_restic_and_rclone() -> None:
+def test_restic_and_rclone_arguments_back_up_restore_and_hash_the_data_directory() -> None:
     assert TASKS["storing"].args == (
         "--json",
         "backup",

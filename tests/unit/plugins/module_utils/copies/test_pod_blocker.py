@@ -49,7 +49,9 @@ def test_member_pod_is_recreated_if_it_stays_unscheduled_after_the_blocker_is_de
     assert blocker.find_blocker_pod() is None and (kube.live["Pod", "pc-2"] is not waiting) is is_recreated
 
 
-def test_unblocking_creates_the_source_members_pod_if_it_is_missing(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unblocking_a_members_pod_scheduling_creates_only_that_members_missing_pod(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(member_pods, "SCHEDULING_WAIT_SECONDS", 0)
     kube, blocker = build_blocker()
     blocker.unblock_pod_scheduling(2)
@@ -57,7 +59,7 @@ def test_unblocking_creates_the_source_members_pod_if_it_is_missing(monkeypatch:
 
 
 @pytest.mark.parametrize("is_revision_intact", [True, False], ids=["intact revision", "overwritten revision"])
-def test_member_pod_below_the_partition_is_created_from_the_current_revision_if_intact(
+def test_member_pod_below_the_update_partition_is_created_from_the_current_revision_unless_damaged(
     is_revision_intact: bool,
 ) -> None:
     kube, blocker = build_blocker()

@@ -50,7 +50,7 @@ def test_custom_restic_image_may_use_any_repository_type(repository: str) -> Non
 
 
 @pytest.mark.parametrize("kind", ["s3", "rest", "azure", "gs", "b2", "swift", "pvc"])
-def test_the_published_image_may_use_the_back_ends_that_restic_has_built_in(kind: str) -> None:
+def test_default_restic_image_is_accepted_for_repository_types_that_are_built_into_restic(kind: str) -> None:
     assert check_repository_type(f"{kind}:place", mover_options.DEFAULT_RESTIC_IMAGE) is None
 
 
@@ -62,7 +62,7 @@ def build_pod(mover: jobs.DataMoverConfig, task: jobs.DataMoverTask) -> dict[str
     )
 
 
-def test_only_restic_gets_the_service_account_and_the_secret() -> None:
+def test_only_restic_jobs_get_the_configured_service_account_and_the_repository_secret() -> None:
     mover = replace(MOVER, service_account="movers", repository="azure:container:/pc")
     restic, rclone = build_pod(mover, RESTIC_TASK), build_pod(mover, RCLONE_TASK)
     assert restic["spec"]["serviceAccountName"] == "movers"
@@ -78,14 +78,16 @@ def test_restic_job_defaults_to_the_members_service_account_without_a_token() ->
 
 
 @pytest.mark.parametrize("change", [{"service_account": "movers"}, {"security_context": {"runAsUser": 7}}])
-def test_a_killed_runs_job_is_not_reused_under_another_identity(change: dict[str, t.Any]) -> None:
+def test_existing_mover_job_is_not_reused_if_the_service_account_or_security_context_changed(
+    change: dict[str, t.Any],
+) -> None:
     existing = {"spec": {"template": build_pod(MOVER, RESTIC_TASK)}}
     assert jobs.is_equivalent_job(existing, jobs.build_job(MOVER, RESTIC_TASK))
     assert not jobs.is_equivalent_job(existing, jobs.build_job(replace(MOVER, **change), RESTIC_TASK))
 
 
 @pytest.mark.parametrize("name", ["arn:aws:iam::1:role/backup", "me@project.iam.example", "ns/name", "A"])
-def test_a_cloud_identity_is_not_a_service_account_name(name: str) -> None:
+def test_service_account_option_rejects_cloud_iam_identities_and_other_invalid_names(name: str) -> None:
     params = {key: option.get("default") for key, option in mover_options.MOVER_SPEC.items()}
     kube = SimpleNamespace(get=lambda *args: None)
     ctx = SimpleNamespace(params={**params, "service_account": name}, namespace="ns", name="pc", kube=kube)
@@ -93,12 +95,12 @@ def test_a_cloud_identity_is_not_a_service_account_name(name: str) -> None:
         mover_options.build_data_mover_config(t.cast(t.Any, ctx), {}, {})
 
 
-def test_a_credentials_file_is_not_blamed_for_its_trailing_newline() -> None:
+def test_trailing_newline_in_the_repository_secret_is_reported_for_variables_but_not_for_files() -> None:
     values = {"aws.ini": "[default]\n", "AWS_SHARED_CREDENTIALS_FILE": "/credentials/aws.ini\n"}
     data = {key: base64.b64encode(value.encode()).decode() for key, value in values.items()}
     assert job_runner.find_keys_with_trailing_newline(data) == ["AWS_SHARED_CREDENTIALS_FILE"]
 
 
-def test_missing_credentials_are_reported_as_a_problem_of_the_credentials() -> None:
+def test_restic_failure_for_missing_credentials_is_classified_as_repository_forbidden() -> None:
     log = "Fatal: unable to open repository at s3:host/pc: s3.getCredentials: no credentials found."
     assert mover_output.classify_failure("restic", 1, log).code == "repository_forbidden"

@@ -200,7 +200,7 @@ def test_opened_copy_must_have_the_commit_index_term_and_voters_of_the_backup(
 
 
 @given(st.integers(0, 200), st.integers(0, 9), st.integers(0, 200))
-def test_opened_copy_has_a_problem_exactly_when_its_log_is_short_or_its_term_is_older(
+def test_volume_copy_fails_verification_exactly_when_its_raft_log_or_term_lags_the_backup_start(
     last_log: int, term: int, commit_index_at_start: int
 ) -> None:
     problems = commit_index.find_raft_problems_in_copy(

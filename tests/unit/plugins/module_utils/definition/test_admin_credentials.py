@@ -307,7 +307,7 @@ def test_cluster_with_a_first_generation_config_gets_a_warning_instead_of_an_adm
     [{"values": {"admin": {"token_ttl_hours": 4}}}, {"admin_secret": "mine"}],
     ids=["another key", "a named Secret"],
 )
-def test_older_cluster_gets_the_admin_secret_with_the_next_requested_config_change(
+def test_cluster_with_a_first_release_config_gets_the_admin_secret_at_the_next_config_change(
     change: dict[str, t.Any],
 ) -> None:
     old_config = deploy_config.render_config_files(

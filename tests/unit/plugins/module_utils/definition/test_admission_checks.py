@@ -113,7 +113,7 @@ def test_error_reports_that_deleting_the_new_namespace_was_forbidden() -> None:
         create_namespace_and_dry_run(api)
 
 
-def test_existing_namespace_causes_no_extra_requests() -> None:
+def test_admission_dry_runs_are_skipped_when_no_namespace_has_to_be_created() -> None:
     api = FakeKube()
     assert (
         admission_checks.create_namespace_and_dry_run_objects(

@@ -69,7 +69,7 @@ def build_object(kind: str, name: str) -> dict[str, t.Any]:
     return {"kind": kind, "metadata": {"name": name}}
 
 
-def test_only_config_copies_that_are_neither_current_nor_in_a_revision_are_unreferenced() -> None:
+def test_config_map_or_secret_copy_is_listed_as_unused_only_if_not_current_and_in_no_revision() -> None:
     existing = [
         *(build_object("ConfigMap", f"pc-config-000000000{n}") for n in range(3)),
         *(build_object("Secret", f"pc-admin-000000000{n}") for n in range(3)),

@@ -115,7 +115,9 @@ OPTIONAL_FIELDS = {
 
 
 @pytest.mark.parametrize("name", OPTIONAL_FIELDS)
-def test_an_omitted_field_restarts_the_members_only_if_this_release_declared_it(name: str) -> None:
+def test_omitting_a_pod_template_option_restarts_members_only_if_its_field_is_recorded_as_declared(
+    name: str,
+) -> None:
     options, owned = OPTIONAL_FIELDS[name]
     current = add_owner(build_statefulset(**options), FIELD_MANAGER, owned)
     assert plan_template_change(current) == (False, [name])
@@ -125,13 +127,15 @@ def test_an_omitted_field_restarts_the_members_only_if_this_release_declared_it(
 
 
 @pytest.mark.parametrize("name", OPTIONAL_FIELDS)
-def test_a_field_that_another_manager_also_owns_is_not_undeclared(name: str) -> None:
+def test_omitted_pod_template_field_is_not_listed_for_removal_if_another_field_manager_owns_it_too(
+    name: str,
+) -> None:
     options, owned = OPTIONAL_FIELDS[name]
     current = add_owner(add_owner(build_statefulset(**options), FIELD_MANAGER, owned), "kubectl-edit", owned)
     assert field_ownership.find_undeclared_fields(current, get_template(build_statefulset())) == []
 
 
-def test_an_omitted_spread_option_undoes_only_a_hard_constraint_that_this_release_was_asked_for() -> None:
+def test_omitting_the_spread_option_relaxes_a_hard_constraint_only_if_the_user_had_requested_it() -> None:
     hard = build_statefulset(spread="DoNotSchedule")
     for option, expected in (("DoNotSchedule", "ScheduleAnyway"), ("auto", "DoNotSchedule")):
         facts = plan.DeployFacts({}, field_ownership.record_declared_fields(hard, None, option), None, None)
@@ -145,12 +149,14 @@ def test_an_omitted_spread_option_undoes_only_a_hard_constraint_that_this_releas
 
 
 @pytest.mark.parametrize("text", ["", "{}", "[1, []]", "[" * 5000])
-def test_a_damaged_declared_fields_annotation_is_read_as_empty(text: str) -> None:
+def test_damaged_annotation_that_lists_the_declared_pod_template_fields_is_read_as_an_empty_list(
+    text: str,
+) -> None:
     statefulset = {"metadata": {"annotations": {DECLARED_FIELDS_ANNOTATION: text}}}
     assert field_ownership.read_field_names(statefulset, DECLARED_FIELDS_ANNOTATION) == set()
 
 
-def test_a_template_that_mixes_the_forms_of_several_releases_is_kept() -> None:
+def test_deploy_keeps_a_pod_template_whose_boolean_env_vars_differ_only_in_capitalization() -> None:
     env = {"A": True, "B": True}
     current = build_statefulset(config.FIRST_GENERATION, env=env)
     assert plan_template_change(current, env=env) == (False, [])
@@ -161,14 +167,14 @@ def test_a_template_that_mixes_the_forms_of_several_releases_is_kept() -> None:
     assert plan_template_change(current, env={"A": True, "B": False}) == (True, [])
 
 
-def test_probe_options_are_not_mistaken_for_the_first_releases_probes() -> None:
+def test_deploy_with_different_probe_options_counts_as_a_pod_template_change() -> None:
     assert plan_template_change(
         build_statefulset(config.FIRST_GENERATION), probes={"startup": {"periodSeconds": 2}}
     )[0]
     assert plan_template_change(build_statefulset(probes="tcp"), probes="basic")[0]
 
 
-def test_the_order_of_variables_matters_only_if_one_refers_to_another() -> None:
+def test_env_var_order_makes_pod_templates_differ_only_if_one_variable_refers_to_another() -> None:
     for value, expected in (("1", True), ("$(A)", False)):
         first, second = (
             get_template(build_statefulset(env=env))
@@ -192,7 +198,7 @@ def test_an_upgrade_with_the_deployed_options_changes_nothing(generation: int) -
     assert not upgrade.has_config_values(CLUSTER, files, values, "debug", None)
 
 
-def test_an_upgrade_keeps_the_first_releases_probes_after_an_image_update_switched_the_handler() -> None:
+def test_upgrade_with_the_same_preset_keeps_first_release_probes_that_an_image_update_made_http() -> None:
     old = get_template(
         build_statefulset(config.FIRST_GENERATION, image="ghcr.io/robustmq/robustmq:v0.4.11", probes="tuned")
     )
@@ -217,14 +223,16 @@ def plan_config(files: Object, values: Object, level: str) -> Object:
 
 
 @pytest.mark.parametrize("level", ["", "debug"])
-def test_a_deployment_keeps_a_first_release_configuration_that_an_upgrade_has_changed(level: str) -> None:
+def test_deploy_keeps_first_release_config_files_that_an_upgrade_changed_with_the_same_options(
+    level: str,
+) -> None:
     values = {"runtime": {"server_worker_threads": 8}}
     first = config.render_config_files(CLUSTER, {}, "", None, config.FIRST_GENERATION)
     upgraded = upgrade.build_config_maps(CLUSTER, first, values, level, None)[-1]["data"]
     assert plan_config(upgraded, values, level) == upgraded
 
 
-def test_a_log_level_takes_effect_on_a_first_release_configuration() -> None:
+def test_deploy_writes_a_requested_log_level_into_config_files_of_the_collections_first_release() -> None:
     first = config.render_config_files(CLUSTER, {}, "", None, config.FIRST_GENERATION)
     assert plan_config(first, {}, "") == first
     assert "debug" in plan_config(first, {}, "debug")["logger.toml"]
@@ -248,7 +256,7 @@ def complete_upgrade_template(
     return member_settings.complete_template(statefulset, requested, options)
 
 
-def test_an_upgrade_adds_member_settings_once_and_records_them() -> None:
+def test_upgrade_adds_pod_labels_and_scheduling_settings_once_and_records_them_in_an_annotation() -> None:
     current = field_ownership.record_declared_fields(build_statefulset(), None, "auto")
     template, warnings = complete_upgrade_template(current, member_settings=SETTINGS)
     patch = field_ownership.build_annotation_patch_for_update(current, template)
@@ -265,7 +273,7 @@ def test_an_upgrade_adds_member_settings_once_and_records_them() -> None:
         complete_upgrade_template(current, member_settings={"labels": {"app": "other"}})
 
 
-def test_member_settings_alone_never_restart_members_that_an_earlier_release_deployed() -> None:
+def test_upgrade_of_only_pod_labels_and_scheduling_is_refused_for_an_earlier_releases_statefulset() -> None:
     with pytest.raises(Refused) as refusal:
         complete_upgrade_template(build_statefulset(), member_settings=SETTINGS)
     assert refusal.value.reason == "template_changed" and "labels.team" in str(refusal.value)
@@ -275,14 +283,14 @@ def test_member_settings_alone_never_restart_members_that_an_earlier_release_dep
     assert template["spec"]["priorityClassName"] == "high"
 
 
-def test_member_settings_stay_off_the_members_of_another_tool() -> None:
+def test_upgrade_warns_and_adds_no_pod_labels_or_scheduling_settings_to_a_statefulset_from_helm() -> None:
     adopted = build_statefulset()
     adopted["metadata"]["managedFields"].append({"manager": "helm", "fieldsV1": OWNS_SELECTOR})
     template, (warning,) = complete_upgrade_template(adopted, member_settings=SETTINGS)
     assert template == get_template(adopted) and "nodeSelector" in warning
 
 
-def test_an_upgrade_removes_reported_leftovers_only_if_it_restarts_the_members_anyway() -> None:
+def test_upgrade_removes_a_leftover_env_var_only_with_an_image_change_that_does_not_set_it_again() -> None:
     current = add_owner(build_statefulset(env={"X": "1"}), FIELD_MANAGER, in_container(ENV_X))
     current["metadata"]["annotations"][LEFTOVER_FIELDS_ANNOTATION] = '["env.X"]'
 
@@ -318,7 +326,7 @@ def test_undeclared_labels_are_removed_unless_another_manager_owns_them() -> Non
     assert sorted(cleaned["metadata"]["labels"]) == ["app", "shared"]
 
 
-def test_a_storage_class_gets_no_labels_or_annotations() -> None:
+def test_default_labels_and_annotations_are_not_added_to_a_storage_class() -> None:
     storage_class = {"kind": "StorageClass", "metadata": {"name": "ssd"}}
     defaults = object_defaults.parse_object_default_options(SETTINGS)
     assert object_defaults.apply_defaults(copy.deepcopy(storage_class), defaults, "n") == storage_class

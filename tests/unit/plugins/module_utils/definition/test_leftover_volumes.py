@@ -135,7 +135,7 @@ def test_deploy_refuses_when_a_member_would_start_empty_next_to_existing_data(
 @pytest.mark.parametrize(
     "finalizer, is_guard", [(names.GUARD_FINALIZER, True), ("somebody.example/x", False)]
 )
-def test_hint_for_a_terminating_pvc_offers_recover_only_for_the_guard_finalizer(
+def test_hint_for_a_terminating_pvc_suggests_recover_only_if_the_finalizer_is_this_collections(
     finalizer: str, is_guard: bool
 ) -> None:
     (error,) = leftover_volumes.check_leftover_storage(

@@ -64,7 +64,7 @@ def test_each_port_admits_its_own_clients_and_the_api_server_reaches_grpc_and_ht
     }
 
 
-def test_only_the_engine_rule_of_our_own_policy_is_changed() -> None:
+def test_engine_port_patch_changes_only_that_network_policy_rule_and_ignores_a_policy_from_helm() -> None:
     spec = build_cluster_spec("v0_4")
 
     def build_live_policy(manager: str, *ports: int) -> t.Any:
@@ -102,7 +102,7 @@ def test_policy_admits_only_members_and_the_api_server_during_a_restore(client: 
     assert not client_isolation.describe_cidrs_not_blocked(policy, ["10.0.0.1/32"])
 
 
-def test_cidrs_stay_open_and_are_reported_when_the_api_server_address_is_unknown() -> None:
+def test_blocking_clients_leaves_cidrs_open_and_reports_them_if_the_api_server_address_is_unknown() -> None:
     policy = network.build_network_policy(build_cluster_spec("contract"), [CIDR_CLIENT], [], ["10.0.0.1/32"])
     del policy["metadata"]["annotations"]  # an earlier release did not record the API server's CIDRs
     restricted_rules = client_access.build_patch_to_block_clients(policy, "b")["spec"]["ingress"]
@@ -124,7 +124,7 @@ def test_blocking_clients_in_a_custom_policy_still_admits_members_and_the_api_se
     ]
 
 
-def test_blocking_clients_also_admits_a_new_api_server_address() -> None:
+def test_network_policy_patch_that_blocks_clients_also_admits_a_new_api_server_address() -> None:
     policy = network.build_network_policy(build_cluster_spec("contract"), [], [], ["10.0.0.1/32"])
     restricted_rules = client_access.build_patch_to_block_clients(
         policy, "b", ["10.0.0.1/32", "10.0.0.2/32"]
@@ -156,7 +156,7 @@ def test_other_network_policies_that_admit_traffic_to_members_are_named() -> Non
     )
 
 
-def test_a_restore_names_the_monitoring_policy_only_if_it_admits_more_than_prometheus() -> None:
+def test_restore_warns_about_the_monitoring_network_policy_only_if_it_admits_more_than_prometheus() -> None:
     for peer, is_named in ((DEFAULT_SCRAPER_PEER, False), ({"podSelector": {}}, True)):
         policy = build_other_policy("pc-monitoring", {}, [{"from": [peer]}])
         assert bool(client_isolation.describe_other_ingress_policies([policy], "pc", {})) == is_named

@@ -99,7 +99,7 @@ def test_default_engine_port_and_topic_counts_match_each_server_release(
     )
 
 
-def test_a_variable_overrides_only_a_key_that_the_file_has() -> None:
+def test_env_var_overrides_the_engine_port_only_if_the_config_file_sets_that_port() -> None:
     env = {"ROBUST_MQ_SERVER_STORAGE_RUNTIME_TCP_PORT": "2000"}
     assert defaults.resolve_effective_settings(PROFILE, TABLES, None, env)[ENGINE_PORT_KEY] == 1779
     assert (
@@ -110,7 +110,7 @@ def test_a_variable_overrides_only_a_key_that_the_file_has() -> None:
     )
 
 
-def test_a_new_cluster_has_every_setting_in_its_file() -> None:
+def test_config_file_of_a_new_cluster_sets_the_engine_port_and_topic_counts_explicitly() -> None:
     written = defaults.read_settings_from_config(
         PROFILE, toml.parse(render_deployed_files(NEW_CLUSTER)["server.toml"])
     )
@@ -130,7 +130,7 @@ def test_deploy_keeps_the_config_files_of_an_existing_cluster(patch: int, values
 
 
 @pytest.mark.parametrize("explicit", [False, True])
-def test_deleted_config_maps_are_created_as_they_were(explicit: bool) -> None:
+def test_deploy_recreates_a_deleted_config_map_with_the_same_config_files(explicit: bool) -> None:
     files = render_deployed_files(NEW_CLUSTER) if explicit else render_implicit_files()
     facts = build_running_facts(files, 6)
     env = node_address.build_dns_name_env_var(CLUSTER, files)
@@ -138,7 +138,7 @@ def test_deleted_config_maps_are_created_as_they_were(explicit: bool) -> None:
     assert render_deployed_files(dataclasses.replace(facts, config_map=None, active_configs=missing)) == files
 
 
-def test_unrelated_config_change_writes_the_effective_settings_explicitly() -> None:
+def test_any_config_change_writes_the_engine_port_and_topic_counts_in_use_into_the_config_file() -> None:
     before = render_implicit_files({"storage_runtime": {"tcp_port": 2000}})
     after = render_deployed_files(build_running_facts(before, 6), {"runtime": {"pprof_enable": True}})
     assert get_port_and_topic_counts(
@@ -164,7 +164,7 @@ def get_advertised_address(files):
     return env.get(PROFILE.advertised_address_env_var)
 
 
-def test_members_register_the_names_by_which_raft_knows_them():
+def test_member_of_a_new_cluster_advertises_the_dns_name_from_its_raft_peer_address():
     address = get_advertised_address(render_deployed_files(NEW_CLUSTER))
     assert (
         address.replace(f"$({PROFILE.node_id_env_var})", "2")
@@ -215,7 +215,7 @@ def build_facts_with_dns_names(values=None):
         (build_facts_with_dns_names(REPLICATED), UNRELATED_CHANGE, True, 30_000),
     ],
 )
-def test_dns_name_and_node_timeout_depend_on_the_existing_config_and_the_overrides(
+def test_members_get_dns_names_only_with_a_disabled_heartbeat_timeout_or_a_new_replicated_cluster(
     facts, values, has_name, timeout_ms
 ):
     files = render_deployed_files(facts, values)
@@ -225,7 +225,7 @@ def test_dns_name_and_node_timeout_depend_on_the_existing_config_and_the_overrid
     ) == (has_name, timeout_ms)
 
 
-def test_an_upgrade_rejects_a_timeout_under_which_members_with_dns_names_reset_shards():
+def test_upgrade_rejects_a_heartbeat_timeout_for_members_with_dns_names_and_unreplicated_topics():
     with pytest.raises(BadInput) as caught:
         template.build_config_maps(CLUSTER, render_deployed_files(NEW_CLUSTER), TIMEOUT, "", (0, 4, 11))
     assert caught.value.reason == "config_invalid"
@@ -268,7 +268,7 @@ def build_facts_with_kept_pvcs(recorded: t.Mapping[str, int]) -> DeployFacts:
     return dataclasses.replace(NEW_CLUSTER, pvcs=pvcs)
 
 
-def test_deploy_on_kept_pvcs_uses_the_recorded_values_or_the_defaults_of_their_image() -> None:
+def test_deploy_on_kept_pvcs_uses_the_server_settings_recorded_on_them_or_their_images_defaults() -> None:
     recorded = defaults.build_new_cluster_settings(PROFILE) | {
         ENGINE_PORT_KEY: 2000,
         TOPIC_PARTITIONS_KEY: 4,
@@ -318,14 +318,14 @@ def test_upgrade_preserves_settings_whose_defaults_would_change(
     assert template.find_settings_to_preserve(CLUSTER, current, values, (0, 4, after)) == expected
 
 
-def test_deploy_accepts_the_files_that_an_upgrade_wrote() -> None:
+def test_deploy_leaves_the_config_files_that_an_upgrade_wrote_unchanged() -> None:
     config_maps = template.build_config_maps(
         CLUSTER, render_implicit_files(), {}, "", (0, 4, 8), {TOPIC_REPLICAS_KEY: 2}
     )
     assert render_deployed_files(build_running_facts(config_maps[-1]["data"], 8)) == config_maps[-1]["data"]
 
 
-def test_a_release_without_the_topic_keys_accepts_their_neutral_values() -> None:
+def test_server_release_without_topic_count_settings_accepts_one_topic_replica_but_not_three() -> None:
     new = toml.parse(render_deployed_files(NEW_CLUSTER)["server.toml"])
     del new["meta_runtime"]["meta_worker_threads"]
     assert config.find_unsupported_key(PROFILE, new, (0, 4, 4)) == ""
@@ -351,7 +351,7 @@ def build_member_config(port: int | None, mutable: bool = False) -> MemberConfig
     ],
     ids=["corrected", "rolling", "a pod is missing", "mutable", "a ConfigMap is missing", "unknown"],
 )
-def test_open_engine_ports_cover_every_port_that_a_member_may_use(
+def test_network_policy_opens_every_storage_engine_port_that_a_member_may_be_using(
     in_use: ActiveConfigs, open_now: list[int], expected: list[int]
 ) -> None:
     assert preserved_settings.list_engine_ports(PROFILE, in_use, open_now) == expected
@@ -367,7 +367,7 @@ def test_invalid_engine_port_or_raft_group_count_is_rejected(invalid_settings: d
     assert raised.value.reason == "config_invalid"
 
 
-def test_only_a_new_cluster_gets_short_request_queues_and_keeps_them():
+def test_request_queue_size_is_set_only_for_a_new_cluster_and_stays_set_in_later_deployments():
     new, earlier = (
         render_deployed_files(NEW_CLUSTER),
         config.render_config_files(CLUSTER, {}, "", None, generates_mqtt_password=True),

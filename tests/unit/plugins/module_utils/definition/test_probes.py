@@ -179,7 +179,7 @@ CHOICES: dict[str, tuple[str, t.Any, t.Any, str]] = {
 
 
 @pytest.mark.parametrize("profile, existing, option, expected", CHOICES.values(), ids=list(CHOICES))
-def test_probe_preset_is_chosen_from_the_option_the_existing_pods_and_the_profile(
+def test_probe_preset_comes_from_the_option_then_the_existing_pods_then_the_server_profile(
     profile: str, existing: t.Any, option: t.Any, expected: str
 ) -> None:
     pod_spec = build_pod_spec(existing) if existing else None
@@ -188,7 +188,9 @@ def test_probe_preset_is_chosen_from_the_option_the_existing_pods_and_the_profil
 
 @pytest.mark.parametrize("default, other", [("tuned", "quick"), ("quick", "tuned")])
 @pytest.mark.parametrize("count", range(6))
-def test_unchanged_overrides_change_no_probe(default: str, other: str, count: int) -> None:
+def test_upgrade_with_the_deployed_probe_timing_overrides_leaves_the_pod_template_unchanged(
+    default: str, other: str, count: int
+) -> None:
     """The overrides have the other preset's values, so that the probe resembles that preset."""
     values = probes.PROBE_PRESETS[other]["readiness"][:count]
     option = {"readiness": dict(zip(probes._PROBE_TIMING_FIELDS, values))}
@@ -201,14 +203,14 @@ def test_unchanged_overrides_change_no_probe(default: str, other: str, count: in
 
 
 @pytest.mark.parametrize("image, is_kept", [("robustmq:v0.4.11", True), ("robustmq:v0.4.10", False)])
-def test_a_probe_keeps_an_earlier_script_until_the_image_changes(image, is_kept):
+def test_readiness_probe_keeps_its_deployed_script_text_until_the_image_changes(image, is_kept):
     current, desired = (build_pod_spec("raft")["containers"][0] for _index in range(2))
     current["readinessProbe"]["exec"]["command"][2], current["image"] = "earlier", image
     probes.keep_script_texts(desired, current)
     assert ("earlier" in desired["readinessProbe"]["exec"]["command"]) == is_kept
 
 
-def test_an_image_without_bash_gets_the_preset_quick():
+def test_removing_the_script_probes_leaves_the_probes_of_the_preset_named_quick():
     spec = build_pod_spec("raft")
     probes.remove_script_probes(PROFILES["v0_4"], spec["containers"][0])
     assert spec == build_pod_spec("quick")

@@ -34,7 +34,7 @@ def build_cluster_spec(profile: str = "contract") -> settings.ClusterSpec:
     return settings.ClusterSpec("robustmq", "placement-center", 3, "cluster.local", PROFILES[profile])
 
 
-def test_default_statefulset_equals_the_contract_plus_the_listed_additions() -> None:
+def test_default_statefulset_equals_the_specified_manifest_plus_a_fixed_list_of_additions() -> None:
     statefulset = render.build_statefulset(build_cluster_spec(), DEFAULTS, "placement-center-config", {})
     assert statefulset == overlay(CONTRACT_SET, ADDED)
 
@@ -48,7 +48,7 @@ def test_first_generation_statefulset_has_no_startup_probe() -> None:
     assert statefulset == overlay(CONTRACT_SET, first)
 
 
-def test_default_storage_class_equals_the_contract_plus_delayed_binding() -> None:
+def test_default_storage_class_equals_the_specified_manifest_plus_wait_for_first_consumer() -> None:
     storage_class = render.build_storage_class(STORAGE, "ebs.csi.aws.com")
     assert storage_class == {**CONTRACT_CLASS, "volumeBindingMode": "WaitForFirstConsumer"}
 
@@ -86,7 +86,7 @@ WARNING_CASES: list[tuple[str, str, dict[str, t.Any], dict[str, t.Any], str]] = 
     [c[1:] for c in WARNING_CASES],
     ids=[c[0] for c in WARNING_CASES],
 )
-def test_options_that_are_probably_unintended_get_a_warning(
+def test_deploy_warns_about_config_options_that_the_server_ignores_and_an_image_without_a_version(
     profile: str, config: dict[str, t.Any], statefulset_options: dict[str, t.Any], expected: str
 ) -> None:
     params = {
@@ -120,7 +120,7 @@ def test_root_filesystem_is_read_only_when_the_config_writes_only_to_the_volume(
 
 
 @pytest.mark.parametrize("profile", ["v0_1", "v0_4"])
-def test_robustmq_gets_its_id_from_the_pods_index(profile: str) -> None:
+def test_statefulset_passes_the_pod_index_starting_at_one_to_robustmq_as_its_node_id(profile: str) -> None:
     statefulset = render.build_statefulset(build_cluster_spec(profile), DEFAULTS, "c", {})
     env = statefulset["spec"]["template"]["spec"]["containers"][0]["env"]
     assert statefulset["spec"]["ordinals"] == {"start": 1}

@@ -46,7 +46,7 @@ INVALID_OPTIONS: list[tuple[dict[str, t.Any], str, str]] = [
 
 
 @pytest.mark.parametrize("options, reason, value", INVALID_OPTIONS, ids=[case[1] for case in INVALID_OPTIONS])
-def test_deploy_names_the_invalid_value_and_gives_a_hint(
+def test_deploy_rejects_an_invalid_option_with_its_value_a_reason_code_and_a_hint(
     options: dict[str, t.Any], reason: str, value: str
 ) -> None:
     params = {**PARAMS, **options}

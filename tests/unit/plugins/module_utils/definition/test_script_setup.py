@@ -51,7 +51,9 @@ def choose(current, settings=(), **options):
         (BOTH, {"messages_on_broker": False}, [LOG_HOLD]),
     ],
 )
-def test_a_new_cluster_gets_both_scripts_and_an_existing_one_only_on_request(current, options, expected):
+def test_log_hold_and_engine_role_scripts_are_default_for_a_new_cluster_and_opt_in_for_an_old_one(
+    current, options, expected
+):
     assert choose(current, **options) == (expected, [])
 
 
@@ -64,13 +66,13 @@ def test_a_new_cluster_gets_both_scripts_and_an_existing_one_only_on_request(cur
         {"settings": {defaults.NODE_TIMEOUT_KEY: 30_000}},
     ],
 )
-def test_unsuitable_cluster_keeps_messages_on_members_and_a_request_gets_a_warning(obstacle):
+def test_messages_on_broker_is_ignored_with_a_warning_if_the_image_or_config_does_not_support_it(obstacle):
     assert choose(None, **obstacle) == ([] if obstacle.get("image") == "robustmq:v0.4.7" else [LOG_HOLD], [])
     scripts, (warning,) = choose([], messages_on_broker=True, **obstacle)
     assert not scripts and warning.startswith("messages_on_members:")
 
 
-def test_members_keep_an_earlier_script_text_until_they_restart_anyway():
+def test_members_keep_their_deployed_startup_script_text_until_the_image_or_script_list_changes():
     current = build_spec([LOG_HOLD])
     current["containers"][0]["command"][2] = "earlier"
     assert build_spec([LOG_HOLD], current) == current
@@ -80,20 +82,24 @@ def test_members_keep_an_earlier_script_text_until_they_restart_anyway():
 
 
 @pytest.mark.parametrize("replicas", [1, 2])
-def test_a_broker_that_replicates_topics_needs_the_members(replicas):
+def test_messages_are_stored_on_the_broker_alone_only_if_its_topics_have_one_replica(replicas):
     members = {"spec": {"template": {"spec": build_spec(BOTH)}}}
     config = f"{defaults.TOPIC_REPLICAS_KEY} = {replicas}"
     assert message_placement.is_wanted(V0_4, members, config) == (replicas == 1)
 
 
 @pytest.mark.parametrize("metadata, scripts", [({}, BOTH), ({"uid": "of an early release"}, [LOG_HOLD])])
-def test_a_cluster_that_is_recovered_without_its_pvcs_gets_the_scripts(metadata, scripts):
+def test_recovered_cluster_gets_the_engine_role_script_unless_its_pvcs_are_from_an_early_release(
+    metadata, scripts
+):
     settings = preserved_settings.read_settings_from_pvcs(V0_4, [{"metadata": metadata}], IMAGE)
     assert choose(None, settings)[0] == scripts
 
 
 @pytest.mark.parametrize("replicas, scripts", [(1, BOTH), (2, [LOG_HOLD])])
-def test_an_upgrade_to_replicated_topics_lets_the_members_store_them(replicas, scripts):
+def test_upgrade_to_replicated_topics_warns_and_removes_the_script_that_keeps_messages_off_members(
+    replicas, scripts
+):
     spec = build_spec(BOTH)
     text = f"{defaults.TOPIC_REPLICAS_KEY} = {replicas}\n{defaults.NODE_TIMEOUT_KEY} = {10**12}"
     warnings = script_setup.remove_if_config_is_unsuitable(

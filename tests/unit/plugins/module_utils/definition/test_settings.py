@@ -270,7 +270,9 @@ def test_first_generation_config_is_one_file_without_a_log_section() -> None:
 
 
 @pytest.mark.parametrize("profile", sorted(PROFILES))
-def test_every_profile_renders_its_own_keys_and_every_peer(profile: str) -> None:
+def test_config_file_of_every_server_profile_has_only_valid_keys_and_lists_every_peer_address(
+    profile: str,
+) -> None:
     spec = parse_cluster(profile)
     server_profile = PROFILES[profile]
     text = config.render_config_files(spec, {}, "", None)[server_profile.config_file]
@@ -297,7 +299,7 @@ QUANTITIES = [("20Gi", 20 * 2**30), ("500m", 0.5), ("1e3", 1000), ("1.5k", 1500)
 
 
 @pytest.mark.parametrize("text, value", QUANTITIES)
-def test_quantities_are_exact(text: str, value: float) -> None:
+def test_kubernetes_quantity_string_is_parsed_to_its_exact_value(text: str, value: float) -> None:
     assert parse_quantity(text) == value
 
 

@@ -51,7 +51,9 @@ def test_valid_ebs_parameters_are_written_as_given(driver: str, parameters: Obje
         {"zone": "eu-central-1a"},
     ],
 )
-def test_parameters_that_the_driver_rejects_or_misreads_are_refused(driver: str, parameters: Object) -> None:
+def test_storage_class_parameters_that_the_ebs_driver_would_reject_or_misread_are_rejected(
+    driver: str, parameters: Object
+) -> None:
     with pytest.raises(BadInput) as error:
         storage_class.parse_parameters(driver, parameters)
     assert error.value.reason == "class_parameter"
@@ -65,7 +67,9 @@ def test_parameters_that_the_driver_rejects_or_misreads_are_refused(driver: str,
         (set(), EBS_DRIVER),
     ],
 )
-def test_eks_auto_mode_gets_its_driver_and_the_default_parameters(drivers: set[str], expected: str) -> None:
+def test_storage_class_uses_the_eks_auto_mode_driver_only_if_it_is_the_only_ebs_driver_installed(
+    drivers: set[str], expected: str
+) -> None:
     facts = plan.DeployFacts(None, None, None, None, frozenset(drivers))
     built = render.build_storage_class(OPTIONS, plan.choose_provisioner("", facts))
     assert (built["provisioner"], built["parameters"]) == (expected, DEFAULT_PARAMETERS)

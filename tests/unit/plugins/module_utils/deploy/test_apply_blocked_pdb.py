@@ -19,7 +19,7 @@ CLUSTER = ClusterSpec("ns", "pc", 3, "cluster.local", PROFILES["contract"])
 FACTS = DeployFacts({}, None, None, None)
 
 
-def test_blocked_pdb_is_unchanged_for_deploy_and_unblocked_by_the_next_lease_holder() -> None:
+def test_deploy_sees_no_change_in_a_pdb_that_blocks_evictions_and_the_next_operation_unblocks_it() -> None:
     kube = t.cast(t.Any, test_disruption_budget.FakeKube({"maxUnavailable": 1}))
     disruption_budget.block_evictions(kube, "ns", "pc")
     changes = apply.dry_run_objects(kube, CLUSTER, [render.build_pdb(CLUSTER)], FACTS, force=False)

@@ -95,7 +95,7 @@ def test_bootstrap_waits_until_the_started_members_form_one_healthy_cluster(memb
     assert isinstance(decide(*members), Wait)
 
 
-def test_a_member_without_data_stops_while_no_earlier_member_answers() -> None:
+def test_bootstrap_stops_a_member_without_data_while_no_earlier_member_answers() -> None:
     assert decide(build_observed_member(1, None), build_observed_member(2, None)) == Scale(1)
     assert decide(build_observed_member(1, None), with_raft_fields(TWO_MEMBERS[1], **NO_DATA)) == Scale(1)
     assert isinstance(
@@ -103,7 +103,7 @@ def test_a_member_without_data_stops_while_no_earlier_member_answers() -> None:
     )
 
 
-def test_voters_that_cannot_elect_without_the_next_member_do_not_wait_for_a_leader() -> None:
+def test_bootstrap_starts_the_next_member_without_a_leader_if_an_election_needs_that_member() -> None:
     assert decide(v0_1.load_v0_1_observation("one-alone").members[0]) == Scale(2)
     assert decide(*v0_1.load_v0_1_observation("whole").members[:2]) == Scale(3)
     assert decide(with_raft_fields(ALL_MEMBERS[0], state="Candidate", leader=None)) == Scale(2)
@@ -124,7 +124,7 @@ def test_bootstrap_is_blocked_when_the_next_member_could_not_join() -> None:
     assert isinstance(action, Wait) and action.blocked and action.reason.code == "join_blocked"
 
 
-def test_a_join_that_was_interrupted_before_the_member_had_data_is_blocked() -> None:
+def test_bootstrap_reports_join_blocked_when_a_half_joined_member_without_data_keeps_crashing() -> None:
     joining = with_raft_fields(FIRST_MEMBER, ["metadata_0"], voters=(frozenset({1}), frozenset({1, 2})))
     starting = build_observed_member(2, None, ready=False)
     crashing = dataclasses.replace(
@@ -137,7 +137,9 @@ def test_a_join_that_was_interrupted_before_the_member_had_data_is_blocked() -> 
 
 
 @pytest.mark.parametrize(("seconds_running", "is_blocked"), [(None, True), (2, True), (60, False)])
-def test_a_join_stays_blocked_between_two_back_offs(seconds_running: int | None, is_blocked: bool) -> None:
+def test_bootstrap_still_reports_a_blocked_join_while_the_crash_looping_member_briefly_runs(
+    seconds_running: int | None, is_blocked: bool
+) -> None:
     joining = with_raft_fields(FIRST_MEMBER, ["metadata_0"], voters=(frozenset({1}), frozenset({1, 2})))
     newest = build_observed_member(2, None, ready=False)
     pod = dataclasses.replace(newest.pod, restart_count=4, container_running=False, started_at="")
@@ -161,7 +163,7 @@ def test_bootstrap_statefulset_starts_with_one_replica_and_ends_as_the_final_sta
     assert bootstrap.build_bootstrapping_statefulset(final, first)["spec"]["replicas"] == 2
 
 
-def test_split_brain_guard_is_the_last_peer_and_removing_it_restores_the_config() -> None:
+def test_split_brain_guard_adds_a_dummy_last_peer_to_the_config_and_removing_it_restores_the_file() -> None:
     spec = build_cluster_spec("v0_4")
     files = config.render_config_files(spec, {}, "", None)
     guarded = bootstrap.set_split_brain_guard(spec.profile, files, True)

@@ -56,7 +56,9 @@ DIGEST = "@sha256:" + "a" * 64
         ("registry.example.com/my-robustmq:v0.4.11", "profile_unknown"),
     ],
 )
-def test_the_image_selects_the_profile(image: str, expected: str) -> None:
+def test_server_profile_is_detected_from_the_image_and_an_unknown_image_needs_pc_profile(
+    image: str, expected: str
+) -> None:
     try:
         assert member_startup.choose_desired_profile(None, AUTO_PROFILE, image).name == expected
     except Refused as error:
@@ -73,14 +75,14 @@ def test_the_image_selects_the_profile(image: str, expected: str) -> None:
         (PUBLISHED_IMAGE, {"image": "team/own:1.0.0"}, "team/own:1.0.0"),
     ],
 )
-def test_the_configurations_image_counts_only_if_it_is_known_and_no_members_are_deployed(
+def test_config_image_option_selects_the_profile_only_if_recognized_and_without_statefulset_options(
     config_image: str | None, statefulset: dict[str, str] | None, expected: str
 ) -> None:
     params = {"config": {"image": config_image}, "statefulset": statefulset}
     assert member_startup.choose_image_for_profile(params) == expected
 
 
-def test_a_configuration_alone_is_checked_against_the_release_of_its_image() -> None:
+def test_config_only_deploy_rejects_keys_that_the_server_release_of_its_image_does_not_have() -> None:
     values = {"mqtt_runtime": {"protocol": {"receive_max": 100}}}
     options = {"values": values, "log_level": "", "admin_secret": ""}
     params = {"storage": None, "statefulset": None, "config": {**options, "image": PUBLISHED_IMAGE}}
@@ -100,7 +102,7 @@ def test_a_configuration_alone_is_checked_against_the_release_of_its_image() -> 
         ("v0_1", "team/placement-center:0.1.28", "", "v0_1"),
     ],
 )
-def test_a_statefulset_keeps_its_profile_unless_the_image_is_of_another_server(
+def test_statefulset_keeps_its_server_profile_unless_the_new_image_belongs_to_another_profile(
     profile: str, current_image: str, requested_image: str, expected: str
 ) -> None:
     live = render.build_statefulset(
@@ -158,13 +160,13 @@ PVC_CASES = {
 
 
 @pytest.mark.parametrize("member_pvc, pods, expected", PVC_CASES.values(), ids=PVC_CASES)
-def test_pvc_counts_as_untouched_only_when_the_server_provably_never_ran_on_it(
+def test_pvc_counts_as_unused_only_when_it_is_certain_that_robustmq_never_ran_on_it(
     member_pvc: t.Any, pods: list[t.Any], expected: bool
 ) -> None:
     assert unused_volumes.are_pvcs_untouched_by_server([member_pvc], pods) is expected
 
 
-def test_a_missing_driver_names_the_usable_classes_with_the_default_first() -> None:
+def test_hint_for_a_missing_csi_driver_lists_usable_storage_classes_and_suggests_the_default_one() -> None:
     desired = {"metadata": {"name": "ssd"}, "provisioner": "ebs.csi.aws.com"}
     default = {"name": "standard", "annotations": {storage_class.DEFAULT_CLASS_ANNOTATION: "true"}}
     classes = [

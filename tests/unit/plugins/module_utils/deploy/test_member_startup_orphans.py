@@ -104,7 +104,7 @@ def test_new_statefulset_gets_the_template_that_the_orphaned_pods_run(running: O
     assert service.desired == {"kind": "Service"} and change.dry_run_result == running
 
 
-def test_orphans_with_another_template_are_refused_with_their_image_and_the_difference() -> None:
+def test_adopting_orphaned_pods_with_another_template_is_refused_naming_their_image_and_the_field() -> None:
     with pytest.raises(Refused) as caught:
         adopt_orphans(OTHER)
     assert caught.value.reason == "members_orphaned"
@@ -112,7 +112,9 @@ def test_orphans_with_another_template_are_refused_with_their_image_and_the_diff
 
 
 @pytest.mark.parametrize("last_pod_revision", ["r2", "gone"])
-def test_orphans_on_different_revisions_are_not_adopted(last_pod_revision: str) -> None:
+def test_adopting_orphaned_pods_that_run_different_statefulset_revisions_is_refused(
+    last_pod_revision: str,
+) -> None:
     mixed = {**FACTS.orphaned_pods, 2: build_pod(f"{NAME}-2", revision_hash=last_pod_revision)}
     with pytest.raises(Refused) as caught:
         adopt_orphans(NEW, dataclasses.replace(FACTS, orphaned_pods=mixed))
@@ -125,7 +127,7 @@ def test_orphans_on_different_revisions_are_not_adopted(last_pod_revision: str) 
     "pod_ordinals, pvc_ordinals, previous_replicas",
     [(range(5), (), 5), (range(1), (), 1), (range(2), range(5), 5)],
 )
-def test_adopting_orphans_with_a_different_replica_count_is_refused(
+def test_adopting_orphaned_pods_with_a_different_replica_count_is_refused(
     pod_ordinals: t.Iterable[int], pvc_ordinals: t.Iterable[int], previous_replicas: int
 ) -> None:
     facts = dataclasses.replace(
@@ -140,7 +142,7 @@ def test_adopting_orphans_with_a_different_replica_count_is_refused(
     )
 
 
-def test_orphans_are_adopted_when_one_pod_is_missing_but_its_pvc_exists() -> None:
+def test_orphaned_pods_are_adopted_when_one_pod_is_missing_but_its_pvc_exists() -> None:
     two_pods = {o: build_pod(f"{NAME}-{o}") for o in range(2)}
     pvcs: dict[str, Object] = {f"data-{NAME}-{o}": {} for o in range(3)}
     assert adopt_orphans(NEW, dataclasses.replace(FACTS, orphaned_pods=two_pods, pvcs=pvcs))

@@ -32,7 +32,7 @@ PVC_NAMES = [f"data-placement-center-{ordinal}" for ordinal in range(3)]
         (None, [], False),
     ],
 )
-def test_first_start_is_unfinished_only_without_a_ready_member_and_a_second_pvc(
+def test_first_deployment_counts_as_unfinished_only_with_no_ready_member_and_no_second_member_pvc(
     live: t.Any, pvc_names: list[str], expected: bool
 ) -> None:
     assert plan.is_first_start_unfinished(CLUSTER, live, pvc_names) is expected

@@ -220,7 +220,7 @@ def test_each_failed_deploy_precondition_has_a_reason_code_and_a_hint(
     assert all(str(r) and r.hint for r in errors)
 
 
-def test_profile_change_is_refused_for_a_single_member_that_may_have_served() -> None:
+def test_server_profile_change_is_refused_for_a_single_member_even_if_its_first_start_is_unfinished() -> None:
     single_member = {
         **build_statefulset_with_profile("v0_4"),
         "spec": {**CONTRACT_SET["spec"], "replicas": 1},

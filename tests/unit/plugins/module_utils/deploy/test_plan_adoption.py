@@ -48,13 +48,13 @@ OWN_APPLY_ENTRY = {"manager": rest.FIELD_MANAGER, "operation": "Apply"}
         ((OWN_CREATE_ENTRY,), False),
     ],
 )
-def test_statefulset_is_external_unless_this_collection_created_or_applied_it(
+def test_statefulset_counts_as_created_by_another_tool_unless_this_collection_created_or_applied_it(
     managers: tuple[dict[str, t.Any], ...], expected: bool
 ) -> None:
     assert is_externally_created(build_statefulset_managed_by(*managers)) is expected
 
 
-def test_missing_statefulset_is_not_external() -> None:
+def test_missing_statefulset_does_not_count_as_created_by_another_tool() -> None:
     assert not is_externally_created(None)
 
 

@@ -13,7 +13,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence import collect
 
 
-def test_all_entries_are_in_a_directory_named_after_the_archive(tmp_path: pathlib.Path) -> None:
+def test_support_bundle_archive_is_private_and_has_its_files_in_a_directory_named_after_it(
+    tmp_path: pathlib.Path,
+) -> None:
     path = tmp_path / "made" / "a-b.tar.gz"
     collect.ensure_writable_directory(str(path.parent))
     size = collect.write_archive(str(path), {"x.json": b"{}", "logs/y.log": b"yes"}, 1000)

@@ -49,7 +49,7 @@ def test_token_is_passed_to_the_cli_in_a_private_temporary_kubeconfig() -> None:
     assert "t0ken-of-mine" in credentials.list_used_secrets()
 
 
-def test_a_credential_plugin_is_left_to_the_cli() -> None:
+def test_kubeconfig_written_for_oc_or_kubectl_keeps_the_credential_plugin_command() -> None:
     fields = read_provided_kubeconfig({"kubeconfig": CONFIG, "host": "https://other"}, {})
     assert (fields["server"], fields["exec"]) == ("https://other", {"command": "login"})
 
@@ -78,7 +78,7 @@ def test_cli_kubeconfig_includes_certificates_given_by_content_or_by_path() -> N
     assert config["users"][0]["user"] == {"client-certificate": "/c.pem", "client-key-data": "aw=="}
 
 
-def test_the_ca_is_omitted_when_verification_is_off() -> None:
+def test_kubeconfig_written_for_oc_or_kubectl_omits_the_ca_when_tls_verification_is_off() -> None:
     cluster = oc.build_kubeconfig(ConnectionSettings("https://api", verify=False, ca=b"pem"))["clusters"][0][
         "cluster"
     ]
@@ -106,7 +106,7 @@ def build_fake_client(folder: pathlib.Path, text: str) -> oc.CliClient:
     return oc.CliClient(str(path), "/k", "ns", 1)
 
 
-def test_the_command_line_has_the_kubeconfig_namespace_and_flags(tmp_path: pathlib.Path) -> None:
+def test_oc_or_kubectl_is_run_with_the_kubeconfig_and_namespace_flags(tmp_path: pathlib.Path) -> None:
     output = build_fake_client(tmp_path, 'echo "$@"').run_command("logs", "pod/a")
     assert output.split() == ["logs", "--kubeconfig=/k", "--namespace=ns", "pod/a"]
 
@@ -119,7 +119,7 @@ ANSWERS = [
 
 
 @pytest.mark.parametrize("text, objects", [a[1:] for a in ANSWERS], ids=[a[0] for a in ANSWERS])
-def test_get_objects_always_returns_a_list(
+def test_kubectl_get_output_is_parsed_into_a_list_for_no_object_one_object_or_a_list(
     tmp_path: pathlib.Path, text: str, objects: list[dict[str, str]]
 ) -> None:
     assert build_fake_client(tmp_path, f"printf '{text}'").get_objects("pods") == objects

@@ -65,7 +65,7 @@ def test_support_bundle_selects_only_the_clusters_objects(kind: str, obj: Object
     assert selection.belongs_to_cluster(kind, obj, CLUSTER) is is_selected
 
 
-def test_without_a_statefulset_pods_are_selected_by_label() -> None:
+def test_support_bundle_selects_pods_by_label_when_the_statefulset_is_missing() -> None:
     cluster = selection.build_cluster_identity(NAME, [])
     assert selection.belongs_to_cluster("Pod", build_object("placement-center-0", labels=LABELS), cluster)
     assert not selection.belongs_to_cluster(
@@ -81,7 +81,7 @@ def test_resource_names_include_their_api_group_and_archive_paths_do_not() -> No
     assert selection.get_archive_path("EndpointSlice") == "objects/endpointslices.json"
 
 
-def test_each_node_volume_and_storage_class_is_listed_once() -> None:
+def test_support_bundle_lists_each_node_volume_and_storage_class_in_use_once() -> None:
     pods = [{"spec": {"nodeName": "n1"}}, {"spec": {"nodeName": "n1"}}, {"spec": {}}]
     pvcs = [
         {"spec": {"volumeName": "v1", "storageClassName": "ssd"}},
@@ -120,7 +120,7 @@ def test_support_bundle_requests_only_container_logs_that_exist(status: Object, 
     ]
 
 
-def test_a_pod_without_a_status_has_no_log() -> None:
+def test_support_bundle_requests_no_log_of_a_pod_without_a_status() -> None:
     assert selection.list_container_logs([{"metadata": {"name": "p"}}]) == []
 
 

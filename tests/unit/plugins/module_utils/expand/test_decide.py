@@ -139,7 +139,7 @@ PVC_WITH_WARNING = build_member_pvc(
         (build_storage_observation(sts=None), False),
     ],
 )
-def test_has_pvc_for_every_member_is_false_without_a_pvc_members_or_statefulset(
+def test_pvcs_count_as_incomplete_if_one_is_missing_or_the_statefulset_is_absent_or_has_no_members(
     storage: StorageObservation, expected: bool
 ) -> None:
     assert has_pvc_for_every_member(storage) is expected
@@ -269,7 +269,7 @@ DECISION_CASES: list[tuple[str, ExpandState, type, str]] = [
 @pytest.mark.parametrize(
     "state, kind, reason", [row[1:] for row in DECISION_CASES], ids=[row[0] for row in DECISION_CASES]
 )
-def test_expansion_chooses_the_expected_action_for_each_state(
+def test_next_volume_expansion_action_and_reason_code_match_the_decision_table_in_each_state(
     state: ExpandState, kind: type, reason: str
 ) -> None:
     action = decide(state, OPTIONS)
@@ -470,7 +470,7 @@ STEPS = st.lists(
 
 
 @given(STEPS)
-def test_expansion_resizes_one_pvc_at_a_time_and_the_template_last_for_any_events(
+def test_expansion_resizes_one_pvc_at_a_time_and_the_pvc_template_last_in_any_order_of_events(
     steps: list[tuple[str, int]],
 ) -> None:
     """Requested PVCs grow, fail and are measured in any order, while the cluster's health comes and goes."""

@@ -75,24 +75,24 @@ def build_policy(*sources: t.Any, is_configured: bool = False) -> Object:
         ),
     ],
 )
-def test_only_single_addresses_of_control_plane_nodes_are_discovered(
+def test_api_server_address_discovery_adds_only_single_ip_addresses_of_control_plane_nodes(
     node: Object, extra_cidrs: set[str]
 ) -> None:
     assert discover([node]) == tuple(sorted({ENDPOINT, *extra_cidrs}))
 
 
-def test_the_host_network_peer_is_added_only_on_openshift() -> None:
+def test_api_server_address_discovery_adds_the_host_network_policy_peer_only_on_openshift() -> None:
     assert discover([]) == (ENDPOINT,)
     assert discover([], "security.openshift.io") == (ENDPOINT, peers.OPENSHIFT_HOST_PEER)
 
 
-def test_overlay_addresses_survive_a_run_that_cannot_list_nodes() -> None:
+def test_discovered_api_server_overlay_addresses_stay_in_the_policy_when_nodes_cannot_be_listed() -> None:
     assert discover(None, policy=build_policy("10.42.0.0/32", ENDPOINT)) == ("10.42.0.0/32", ENDPOINT)
     assert discover([], policy=build_policy("10.42.0.0/32", ENDPOINT)) == (ENDPOINT,)
     assert discover(None, policy=build_policy("10.42.0.0/32", ENDPOINT, is_configured=True)) == (ENDPOINT,)
 
 
-def test_addresses_cidrs_and_peers_can_be_configured() -> None:
+def test_configured_api_server_sources_may_be_ip_addresses_cidrs_or_network_policy_peers() -> None:
     configured = ["192.0.2.7", "10.9.0.0/16", TUNNEL_PEER, {"podSelector": {"matchLabels": {}}}]
     assert peers.parse_configured_sources(configured) == (
         "192.0.2.7/32",
@@ -113,7 +113,7 @@ def test_invalid_api_server_cidrs_entry_is_rejected(value: object) -> None:
 @pytest.mark.parametrize(
     "sources", [(TUNNEL_PEER,), (ENDPOINT, peers.OPENSHIFT_HOST_PEER)], ids=["tunnel", "OpenShift"]
 )
-def test_a_peer_stays_admitted_while_clients_are_blocked_and_is_not_taken_for_a_client(
+def test_api_server_selector_in_the_network_policy_is_not_treated_as_a_client_when_blocking_clients(
     sources: t.Any,
 ) -> None:
     policy = build_policy(*sources, is_configured=sources == (TUNNEL_PEER,))
@@ -133,12 +133,14 @@ def test_a_peer_stays_admitted_while_clients_are_blocked_and_is_not_taken_for_a_
         pytest.param(build_policy(), [], id="no addresses"),
     ],
 )
-def test_only_discovered_addresses_go_stale(policy: Object, new_cidrs: list[str]) -> None:
+def test_network_policy_gets_a_changed_api_server_address_only_if_the_old_one_was_auto_discovered(
+    policy: Object, new_cidrs: list[str]
+) -> None:
     assert peers.list_unadmitted_cidrs(policy, [ENDPOINT]) == new_cidrs
     assert (peers.add_current_sources(policy, [ENDPOINT]) == policy) is not bool(new_cidrs)
 
 
-def test_a_stale_policy_gets_the_new_address_on_the_ports_of_the_api_server_only() -> None:
+def test_new_api_server_address_is_added_only_to_the_network_policy_rules_for_the_api_server() -> None:
     renewed = peers.add_current_sources(build_policy("192.0.2.8/32"), [ENDPOINT])
     new_peer = {"ipBlock": {"cidr": ENDPOINT}}
     assert [new_peer in rule["from"] for rule in renewed["spec"]["ingress"]] == [True, True, False]

@@ -180,14 +180,14 @@ def test_connection_settings_equal_the_settings_of_kubernetes_core(
     ]
 
 
-def test_variables_from_a_windows_file_lose_their_carriage_returns() -> None:
+def test_trailing_carriage_returns_are_stripped_from_k8s_auth_environment_variables() -> None:
     values = {"HOST": "https://h", "API_KEY": "k", "VERIFY_SSL": "False", "IMPERSONATE_USER": "eve"}
     settings = auth.read_connection_settings({}, {f"K8S_AUTH_{name}": f"{v}\r" for name, v in values.items()})
     assert (settings.host, settings.verify) == ("https://h", False)
     assert settings.build_headers() == [("Impersonate-User", "eve"), ("Authorization", "Bearer k")]
 
 
-def test_a_templated_true_in_an_inline_kubeconfig_turns_verification_off() -> None:
+def test_insecure_skip_tls_verify_as_the_string_true_in_an_inline_kubeconfig_turns_verification_off() -> None:
     config = copy.deepcopy(KUBECONFIG)
     config["clusters"][0]["cluster"] = {"server": "https://api", "insecure-skip-tls-verify": "True"}
     assert not auth.read_connection_settings({"kubeconfig": config}, {}).verify
@@ -227,12 +227,14 @@ def test_proxy_comes_from_the_option_then_the_kubeconfig_then_the_environment(
         ("https://[fd00::1]:6443", "fd00::/8", True),
     ],
 )
-def test_no_proxy_covers_domains_ports_and_ranges(server: str, exceptions: str, is_direct: bool) -> None:
+def test_http_proxy_is_bypassed_when_no_proxy_matches_the_servers_domain_port_or_ip_range(
+    server: str, exceptions: str, is_direct: bool
+) -> None:
     env = {"HTTPS_PROXY": "http://p", "NO_PROXY": exceptions}
     assert proxies.choose_proxy(server, "", "", "", env) == ("" if is_direct else "http://p")
 
 
-def test_the_secrets_of_a_kubeconfig_include_all_that_kubernetes_core_finds() -> None:
+def test_secret_values_found_in_a_kubeconfig_are_the_same_that_kubernetes_core_finds() -> None:
     provider = {"config": {"access-token": "access1", "refresh-token": "refresh1", "idp": "issuer1"}}
     config = {"users": [{"user": {"password": "password1", "token": "token1", "auth-provider": provider}}]}
     secrets = {"access1", "refresh1", "password1", "token1"}

@@ -308,7 +308,7 @@ def test_kubectl_prefix_has_the_flags_to_reach_the_same_cluster(
     assert kubectl_commands.build_kubectl_prefix(options, env) == f"kubectl{flags}"
 
 
-def test_kubectl_gets_several_files_through_its_environment() -> None:
+def test_suggested_kubectl_command_passes_several_kubeconfig_files_in_the_kubeconfig_env_var() -> None:
     prefix = kubectl_commands.build_kubectl_prefix({"kubeconfig": "/a:/b", "context": "eu"}, {})
     assert prefix == "env KUBECONFIG=/a:/b kubectl --context=eu"
 

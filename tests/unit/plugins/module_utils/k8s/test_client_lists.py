@@ -46,7 +46,9 @@ def kube(server: RecordingApiServer, tmp_path: pathlib.Path) -> client.Kube:
     return client.Kube({"host": server.url, "api_key": "k", "ca_cert": str(tmp_path / "ca")}, 30)
 
 
-def test_every_page_is_read_with_the_same_selector(server: RecordingApiServer, kube: client.Kube) -> None:
+def test_listing_objects_reads_every_page_with_the_same_label_selector(
+    server: RecordingApiServer, kube: client.Kube
+) -> None:
     listing = kube.list_objects("Pod", "n", "a=b")
     assert [pod["metadata"]["name"] for pod in listing.items] == [f"p{number}" for number in range(1200)]
     assert listing.resource_version == "7"
@@ -55,7 +57,9 @@ def test_every_page_is_read_with_the_same_selector(server: RecordingApiServer, k
     ] * 3
 
 
-def test_a_page_is_requested_only_when_it_is_needed(server: RecordingApiServer, kube: client.Kube) -> None:
+def test_next_page_of_an_object_list_is_not_requested_until_the_caller_reads_it(
+    server: RecordingApiServer, kube: client.Kube
+) -> None:
     assert len(next(kube.iter_pages("Pod", "n", first_page_size=10)).items) == 10
     assert len(server.requests) == 1
 
@@ -76,7 +80,9 @@ FIRST_PAGE = respond_with_json(200, metadata={"continue": "next"}, items=[{"meta
 @pytest.mark.parametrize(
     "second_page", [respond_with_error(410, "too old"), respond_with_error(500, "etcd"), FIRST_PAGE]
 )
-def test_a_list_that_cannot_be_finished_is_never_returned_in_part(second_page: Answer) -> None:
+def test_listing_objects_fails_instead_of_returning_a_partial_list_when_a_later_page_fails(
+    second_page: Answer,
+) -> None:
     with serve_responses(FIRST_PAGE, *[second_page] * rest.MAX_ATTEMPTS) as kube, pytest.raises(Unreachable):
         kube.list_objects("Pod", "n")
 
@@ -132,6 +138,8 @@ def test_retry_after_is_followed_as_far_as_the_timeout_allows(
 
 @given(st.text())
 @example("🚀 Größe 笺 \x7f\x85\u2028\ufffe\\ud83d")
-def test_any_text_means_the_same_to_a_json_and_a_yaml_parser(text: str) -> None:
+def test_any_text_in_an_api_request_body_is_decoded_unchanged_by_both_json_and_yaml_parsers(
+    text: str,
+) -> None:
     body = rest.encode_request_body({"note": text})
     assert json.loads(body) == yaml.load(body, yaml.CSafeLoader) == {"note": text}

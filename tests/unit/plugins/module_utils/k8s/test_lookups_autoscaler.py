@@ -34,7 +34,7 @@ class FakeKube:
 @pytest.mark.parametrize(
     "group, is_autoscaled", [("karpenter.sh", True), ("argoproj.io", False), (None, False)]
 )
-def test_node_size_error_is_dropped_only_when_karpenter_is_installed(
+def test_error_that_nodes_are_too_small_for_the_pods_is_dropped_only_when_karpenter_is_installed(
     group: str | None, is_autoscaled: bool
 ) -> None:
     errors = drop_node_size_error_if_autoscaled(
@@ -43,7 +43,7 @@ def test_node_size_error_is_dropped_only_when_karpenter_is_installed(
     assert errors == ([QUOTA_EXCEEDED] if is_autoscaled else [NODE_TOO_SMALL, QUOTA_EXCEEDED])
 
 
-def test_autoscaler_is_not_looked_up_without_a_node_size_error() -> None:
+def test_karpenter_is_not_looked_up_when_no_check_reported_that_the_nodes_are_too_small() -> None:
     kube = FakeKube("karpenter.sh")
     assert (
         drop_node_size_error_if_autoscaled(t.cast(t.Any, kube), [QUOTA_EXCEEDED]) == [QUOTA_EXCEEDED]

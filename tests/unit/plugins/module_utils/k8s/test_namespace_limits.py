@@ -55,7 +55,7 @@ def test_container_resources_are_fitted_to_the_limit_range(item: Object, expecte
     assert SMALL_RESOURCES["limits"] == {"memory": "1Gi"}, "the input must not be modified"
 
 
-def test_resources_are_unchanged_without_a_container_limit_range() -> None:
+def test_helper_pod_resources_are_unchanged_when_no_limit_range_applies_to_containers() -> None:
     assert (
         fit_resources_to_limit_ranges(SMALL_RESOURCES, []) == SMALL_RESOURCES
         and fit_resources_to_limit_ranges(MEMORY, build_limit_ranges({})) == MEMORY

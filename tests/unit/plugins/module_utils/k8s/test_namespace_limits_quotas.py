@@ -63,7 +63,7 @@ def test_quota_applies_only_when_its_scopes_match_the_pod(
 
 
 @pytest.mark.parametrize("name", ["pods", "count/pods"])
-def test_pod_quota_is_checked_under_both_resource_names(name: str) -> None:
+def test_exceeded_pod_quota_is_detected_whether_it_is_named_pods_or_count_pods(name: str) -> None:
     quota = {"metadata": {"name": "q"}, "status": {"hard": {name: "4"}, "used": {name: "2"}}}
     ((message, _rest),) = find_exceeded_quotas([quota], {"pods": parse_quantity(3)}, POD_WITH_REQUESTS)
     assert name in message and not list(

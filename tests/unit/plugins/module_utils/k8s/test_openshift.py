@@ -22,7 +22,9 @@ PROJECT = {"metadata": {"annotations": ANNOTATIONS}}
     "text, uids",
     [("100/10", range(100, 110)), ("100-109", range(100, 110)), ("", range(0)), ("x/1", range(0))],
 )
-def test_both_notations_of_a_uid_range_are_read(text: str, uids: range) -> None:
+def test_openshift_uid_range_is_parsed_from_start_and_size_or_from_first_and_last_uid(
+    text: str, uids: range
+) -> None:
     namespace = {"metadata": {"annotations": {security.OPENSHIFT_UID_RANGE_ANNOTATION: text}}}
     assert security.read_uid_range(namespace) == uids
 
@@ -112,7 +114,9 @@ class ApiServer:
         ({}, False),
     ],
 )
-def test_only_a_new_namespace_on_openshift_is_waited_for(settings: Object, has_range: bool) -> None:
+def test_uid_range_annotation_is_waited_for_only_in_a_newly_created_openshift_namespace(
+    settings: Object, has_range: bool
+) -> None:
     kube = t.cast(t.Any, ApiServer(**settings))
     namespace = openshift.wait_for_uid_range(kube, kube.get("Namespace", "new"))
     assert bool(security.read_uid_range(namespace)) == has_range

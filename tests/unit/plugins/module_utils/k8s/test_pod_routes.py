@@ -154,7 +154,7 @@ def stream(kube: Kube) -> bytes:
     return b"".join(chunks)
 
 
-def test_no_port_forward_is_opened_while_the_proxy_answers() -> None:
+def test_no_port_forward_is_opened_while_the_pod_answers_through_the_api_server_proxy() -> None:
     with serve(scenario := Scenario()) as kube:
         assert [read(kube), write(kube), stream(kube)] == [b"proxied"] * 3
     assert scenario.handshakes == 0
@@ -163,7 +163,7 @@ def test_no_port_forward_is_opened_while_the_proxy_answers() -> None:
 @pytest.mark.parametrize("first", [read, stream])
 @pytest.mark.parametrize("reply", [OK, CHUNKED], ids=["with a length", "chunked"])
 @pytest.mark.parametrize("proxy", ["drops", "rejects"])
-def test_a_blocked_proxy_is_tried_only_for_the_first_request(
+def test_after_the_pod_proxy_is_found_blocked_later_requests_go_straight_to_the_port_forward(
     proxy: str, reply: bytes, first: t.Callable[[Kube], bytes]
 ) -> None:
     with serve(scenario := Scenario(proxy, reply=reply)) as kube:
@@ -182,26 +182,26 @@ def test_many_concurrent_requests_share_a_few_port_forwards() -> None:
     assert scenario.handshakes <= port_forward.MAX_BUSY_PER_PORT
 
 
-def test_a_port_that_opens_between_the_two_attempts_keeps_the_proxy() -> None:
+def test_pod_proxy_stays_in_use_if_it_failed_only_because_the_pods_port_was_not_open_yet() -> None:
     with serve(Scenario("rejects twice")) as kube:
         assert read(kube) == b"forwarded"
         assert read(kube) == b"proxied"
 
 
 @pytest.mark.parametrize("proxy", ["drops", "resets"])
-def test_a_write_that_the_proxy_may_have_delivered_is_not_sent_again(proxy: str) -> None:
+def test_write_that_the_pod_proxy_may_have_delivered_fails_without_being_sent_again(proxy: str) -> None:
     with serve(scenario := Scenario(proxy)) as kube, pytest.raises(Unreachable):
         write(kube)
     assert (scenario.proxied, scenario.handshakes) == (1, 0)
 
 
-def test_a_write_that_the_proxy_could_not_connect_for_takes_the_port_forward() -> None:
+def test_write_is_sent_through_a_port_forward_when_the_pod_proxy_cannot_connect_to_the_pod() -> None:
     with serve(scenario := Scenario("rejects")) as kube:
         assert write(kube) == b"forwarded"
     assert len(scenario.forwarded) == 1 and scenario.forwarded[0].endswith(b"\r\n\r\nvalue")
 
 
-def test_a_reused_port_forward_that_breaks_repeats_a_read_but_not_a_write() -> None:
+def test_when_a_reused_port_forward_breaks_a_read_is_retried_but_a_write_fails() -> None:
     with serve(scenario := Scenario("rejects", "answers once")) as kube:
         assert [read(kube), read(kube)] == [b"forwarded"] * 2
         proxied = scenario.proxied
@@ -224,7 +224,7 @@ def test_a_reused_port_forward_that_breaks_repeats_a_read_but_not_a_write() -> N
         ("rejects", "kubelet down", "port_closed", "kubelet down"),
     ],
 )
-def test_a_pod_that_answers_on_neither_path_costs_one_timeout_and_keeps_its_reason_code(
+def test_pod_unreachable_by_proxy_and_port_forward_fails_within_two_timeouts_with_the_proxys_reason(
     proxy: str, forward: str, code: str, inconclusive: str | None
 ) -> None:
     with serve(Scenario(proxy, forward)) as kube:
@@ -254,7 +254,7 @@ def test_polling_a_member_that_restarts_does_not_open_a_port_forward_each_time()
     assert scenario.handshakes == 1
 
 
-def test_the_proxy_is_used_again_if_no_port_forward_can_be_opened() -> None:
+def test_requests_fall_back_to_the_pod_proxy_when_no_port_forward_can_be_opened() -> None:
     with serve(scenario := Scenario(forward="kubelet down")) as kube:
         kube.pod_router.routes.needs_port_forward[POD] = True
         assert [read(kube), read(kube)] == [b"proxied"] * 2
@@ -274,7 +274,7 @@ def test_a_damaged_port_forward_response_is_an_error(reply: bytes, error: str) -
         read(kube)
 
 
-def test_a_response_is_cut_off_at_the_size_limit_and_its_rest_reaches_no_later_request() -> None:
+def test_oversized_port_forward_response_is_truncated_and_the_next_request_uses_a_new_connection() -> None:
     with serve(scenario := Scenario("rejects")) as kube:
         kube.pod_router.routes.needs_port_forward[POD] = True
         assert kube.proxy(*POD, 1, "/read", max_bytes=4).body == b"forw"

@@ -34,7 +34,7 @@ def wait_for_snapshot(monkeypatch: pytest.MonkeyPatch, ready_at: float, error: s
     return lines
 
 
-def test_an_error_that_stays_until_the_snapshot_is_ready_is_logged_once(
+def test_repeated_volume_snapshot_error_is_logged_once_while_waiting_for_the_snapshot(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     (line,) = wait_for_snapshot(monkeypatch, 600, ERROR)

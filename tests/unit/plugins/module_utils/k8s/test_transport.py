@@ -244,7 +244,7 @@ def test_rejected_token_is_reported_as_unauthorized_with_a_hint() -> None:
         )
 
 
-def test_hanging_members_do_not_hold_up_the_others() -> None:
+def test_requests_that_hang_on_members_do_not_delay_other_api_requests() -> None:
     """Seven members hang on three requests each, while twenty other requests are sent."""
     arrived, released = threading.Semaphore(0), threading.Event()
 
@@ -265,7 +265,7 @@ def test_hanging_members_do_not_hold_up_the_others() -> None:
             released.set()
 
 
-def test_a_last_attempt_that_runs_out_of_time_does_not_hide_the_earlier_failure():
+def test_api_request_reports_the_earlier_disconnect_when_its_last_retry_times_out():
     def disconnect_late(request):
         time.sleep(DEADLINE - 0.9)
         disconnect(request)

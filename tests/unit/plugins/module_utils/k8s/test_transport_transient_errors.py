@@ -84,7 +84,9 @@ def test_persistent_denial_is_retried_briefly_and_later_requests_fail_immediatel
 
 
 @pytest.mark.parametrize("act, reason", [(read, "forbidden"), (write, "unreachable")])
-def test_a_last_retry_that_times_out_does_not_hide_a_denied_read(monkeypatch, act, reason):
+def test_denied_request_whose_retry_times_out_is_forbidden_for_a_read_and_unreachable_for_a_write(
+    monkeypatch, act, reason
+):
     """The write may have been applied, so it must not be reported as denied."""
     monkeypatch.setattr(transport, "ACCESS_DENIED_RETRY_SECONDS", DEADLINE)
     monkeypatch.setattr(transport, "SHORT_ATTEMPT_SECONDS", DEADLINE)
@@ -95,7 +97,7 @@ def test_a_last_retry_that_times_out_does_not_hide_a_denied_read(monkeypatch, ac
     assert caught.value.reason == reason
 
 
-def test_no_write_is_repeated_beyond_its_deadline(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_denied_api_write_is_not_retried_after_the_request_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     """Another run may have the Lease by then."""
     monkeypatch.setattr(transport, "ACCESS_DENIED_RETRY_SECONDS", 60.0)
     with serve_responses(OK, *[FORBIDDEN] * 500) as kube:

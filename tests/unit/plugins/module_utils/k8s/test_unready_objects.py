@@ -47,19 +47,21 @@ CASES = {
 
 
 @pytest.mark.parametrize("pod, events, expected", CASES.values(), ids=list(CASES))
-def test_a_pod_is_explained_by_what_blocks_it_now(pod, events, expected):
+def test_progress_message_for_an_unready_pod_names_its_current_cause_and_not_an_outdated_event(
+    pod, events, expected
+):
     lines = explain_unready_objects("pc", [pod], [], events)
     assert ["pc-1" in line and expected in line for line in lines] == ([True] if expected else [])
 
 
-def test_a_running_helper_pod_is_not_reported():
+def test_progress_message_about_unready_pods_omits_a_running_helper_pod():
     pod = build_pod()
     pod["spec"]["activeDeadlineSeconds"] = 600
     pod["status"]["conditions"].append({"type": "ContainersReady", "status": "True"})
     assert explain_unready_objects("pc", [pod], [], [STARTUP]) == []
 
 
-def test_only_an_unbound_pvc_is_explained():
+def test_progress_message_lists_a_pending_pvc_with_its_event_and_omits_a_bound_pvc():
     pvcs = [
         {"metadata": {"name": f"data-pc-{ordinal}", "uid": "u"}, "status": {"phase": phase}}
         for ordinal, phase in enumerate(("Bound", "Pending"))

@@ -95,7 +95,7 @@ def test_volume_patch_is_retried_a_limited_number_of_times_after_conflicts() -> 
         set_pv_reclaim_policy_to_delete(t.cast(Kube, FakeKube(REF, conflicts=99)), build_pvc())
 
 
-def test_missing_volume_is_ignored_for_deletion_but_is_a_conflict_for_other_patches() -> None:
+def test_missing_volume_is_ignored_when_setting_reclaim_policy_delete_but_a_conflict_for_retain() -> None:
     kube = FakeKube(REF)
     kube.live = None
     set_pv_reclaim_policy_to_delete(t.cast(Kube, kube), build_pvc())
@@ -134,7 +134,9 @@ def test_volume_patch_keeps_the_resource_version_that_the_caller_set() -> None:
 @pytest.mark.parametrize(
     "uid, matches", [("u1", True), ("", True), ("u2", False)], ids=["bound", "reserved", "another UID"]
 )
-def test_claim_ref_matches_by_name_and_by_uid_when_both_uids_are_set(uid: str, matches: bool) -> None:
+def test_claim_ref_matches_a_pvc_of_the_same_name_unless_their_uids_are_set_and_differ(
+    uid: str, matches: bool
+) -> None:
     assert make_claim_ref_matcher(OWN_PVC)(OWN_PVC._replace(uid=uid)) is matches
     assert make_claim_ref_matcher(OWN_PVC._replace(uid=""))(OWN_PVC._replace(uid=uid))
     assert not make_claim_ref_matcher(OWN_PVC)(OWN_PVC._replace(uid=uid, name="other"))
@@ -154,7 +156,9 @@ def test_deletion_patch_releases_a_volume_that_is_reserved_but_not_bound() -> No
         pytest.param("u2", "2026-01-01T09:59:59Z", False, id="volume of another PVC"),
     ],
 )
-def test_only_a_volume_that_is_newer_than_the_deletion_of_its_pvc_counts_as_unused(uid, deleted_at, expected):
+def test_volume_counts_as_never_used_only_if_it_was_created_while_its_pvc_was_terminating(
+    uid, deleted_at, expected
+):
     volume = {"metadata": {"creationTimestamp": "2026-01-01T10:00:00Z"}, "spec": {"claimRef": {"uid": "u1"}}}
     pvc = {"metadata": {"uid": uid, "deletionTimestamp": deleted_at}}
     assert is_bound_after_pvc_deletion(volume, pvc) == expected

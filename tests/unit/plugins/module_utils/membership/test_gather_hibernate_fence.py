@@ -81,7 +81,7 @@ ONE_UNHEALTHY = OPTIONS._replace(unhealthy_ordinals=frozenset({3}))
         ),
     ],
 )
-def test_gather_stops_a_leader_only_if_that_is_needed_and_safe(
+def test_gathering_leaders_on_one_member_stops_a_leader_only_if_one_must_move_and_stopping_is_safe(
     state: StepState, options: gather.GatherLeadersOptions, expected: str
 ) -> None:
     assert describe(gather.decide_next_election_action(state, options)) >= set(expected.split())
@@ -115,7 +115,7 @@ def count_rounds(rng: random.Random) -> int:
     return rounds
 
 
-def test_limit_on_rounds_stops_fewer_than_one_in_a_thousand_gather_runs() -> None:
+def test_gathering_leaders_exceeds_the_election_round_limit_in_under_one_in_1000_simulated_runs() -> None:
     rng = random.Random(1)
     needed = [rounds for _run in range(20_000) if (rounds := count_rounds(rng))]
     assert round(statistics.mean(needed)) == 3
@@ -138,13 +138,13 @@ def test_gather_messages_name_the_member_and_how_long_its_groups_accept_no_write
     assert mentions(no_majority, "pc-2", 50) and "data_0" not in no_majority, "every group stops"
 
 
-def test_gather_needs_a_cloned_volume_for_a_leader_only_under_write_load() -> None:
+def test_leader_stopped_to_gather_leaders_needs_a_cloned_volume_under_write_load_but_not_when_idle() -> None:
     reseeded = gather.find_leader_needing_cloned_volume(build_step_state(leaders="112", rate=30), OPTIONS)
     assert reseeded and reseeded.ordinal == 2
     assert gather.find_leader_needing_cloned_volume(build_step_state(leaders="112"), OPTIONS) is None
 
 
-def test_gather_needs_a_cloned_volume_for_a_leader_whose_log_replay_is_too_slow() -> None:
+def test_leader_stopped_to_gather_leaders_needs_a_cloned_volume_if_its_log_replay_is_too_slow() -> None:
     state = build_step_state(leaders="112", rate=5)
     aged = OPTIONS._replace(costs=RestartCosts(2500, PROFILE.election_timeout_range_ms, replay_ms=150_000))
     assert gather.find_leader_needing_cloned_volume(state, OPTIONS) is None
@@ -152,7 +152,9 @@ def test_gather_needs_a_cloned_volume_for_a_leader_whose_log_replay_is_too_slow(
 
 
 @given(st.floats(0.1, 500))
-def test_gather_blocker_pod_expires_before_the_stopped_member_falls_behind_the_log(rate: float) -> None:
+def test_pod_that_keeps_a_leader_stopped_expires_before_the_raft_entries_it_missed_are_purged(
+    rate: float,
+) -> None:
     action = gather.decide_next_election_action(build_step_state(leaders="112", rate=rate), OPTIONS)
     if not isinstance(action, gather.RequestVolumeClone):
         assert isinstance(action, steps.Create)
@@ -179,14 +181,14 @@ def build_state_with_pending_member(leaders, message, *other_pods):
 
 
 @pytest.mark.parametrize("leaders", ["111", "112"])
-def test_gather_recreates_a_pod_that_stays_pending_after_a_killed_round(leaders) -> None:
+def test_gathering_leaders_deletes_a_member_pod_that_a_killed_run_left_pending(leaders) -> None:
     state, options = build_state_with_pending_member(leaders, BLOCKED)
     assert gather.check_preconditions(state, options) == []
     assert mentions(gather.build_election_plan(state, options)[0], "pc-3")
     assert describe(gather.decide_next_election_action(state, options)) >= {"Delete", "pc-3"}
 
 
-def test_gather_treats_a_pod_that_is_pending_for_another_reason_as_unhealthy() -> None:
+def test_gathering_leaders_halts_if_a_member_is_pending_for_lack_of_cpu_or_because_it_is_fenced() -> None:
     affinity = pod_specs.build_anti_affinity_to_block_scheduling(build_step_state().statefulset, [3])
     fence_pod = build_owned_object("Pod", "pc-fence", spec={"affinity": affinity})
     for cause in (["0/1 nodes are available: 1 Insufficient cpu."], [BLOCKED, fence_pod]):
@@ -256,7 +258,7 @@ def test_hibernate_stops_the_leader_last_and_records_the_current_applied_index(
         ),
     ],
 )
-def test_wake_finishes_only_with_the_recorded_volumes_template_and_applied_index(
+def test_wake_from_hibernation_finishes_only_with_the_recorded_volumes_template_and_applied_index(
     state: StepState, expected: str
 ) -> None:
     assert describe(hibernate.choose_action_to_wake_cluster(state, ())) >= set(expected.split())
@@ -288,13 +290,13 @@ def build_fenced_state(end: int, *others: Member, missing_object: str = "") -> S
         ),
     ],
 )
-def test_unfence_does_not_start_a_member_on_its_own_volume_if_the_log_may_be_purged(
+def test_unfence_does_not_start_a_member_that_missed_more_entries_than_the_raft_log_keeps(
     state: StepState, expected: str
 ) -> None:
     assert describe(fence.choose_action_to_unfence_member(state, 2)) >= set(expected.split())
 
 
-def test_fence_accepts_an_unhealthy_member_and_refuses_another_that_quorum_needs() -> None:
+def test_fence_may_stop_an_unhealthy_member_but_not_a_healthy_member_that_quorum_needs() -> None:
     state = build_step_state(member_overrides=[build_silent_member(2)])
     assert not list(fence.check_preconditions(state, 2, True))
     assert "would_break_quorum" in {reason.code for reason in fence.check_preconditions(state, 3, True)}

@@ -215,14 +215,14 @@ CASES: dict[str, tuple[StepState, int, str]] = {
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_scaling_chooses_the_expected_next_action(case: str) -> None:
+def test_each_state_of_a_scale_out_or_scale_in_leads_to_its_next_step_a_wait_or_a_stop(case: str) -> None:
     state, replicas, expected = CASES[case]
     assert describe(
         scale.decide_next_scaling_action(state, joins.ScaleOptions(replicas, use_seed=True))
     ) >= set(expected.split())
 
 
-def test_each_cause_of_an_undone_join_has_its_own_progress_line() -> None:
+def test_scale_out_that_removes_a_joining_member_again_logs_a_different_line_for_each_cause() -> None:
     cases = [(state, replicas) for state, replicas, expected in CASES.values() if expected == JOIN_UNDONE]
     assert are_distinct(
         *(
@@ -252,7 +252,7 @@ def test_scale_out_configuration_lists_every_future_member() -> None:
         (build_step_state(voters=5), 3, "voter_unexpected"),
     ],
 )
-def test_scaling_preconditions_report_the_expected_reason_code(
+def test_each_obstacle_to_scaling_fails_the_preconditions_with_only_its_own_reason_code(
     state: StepState, replicas: int, code: str
 ) -> None:
     assert {
@@ -278,7 +278,7 @@ def test_scaling_rejects_an_annotation_with_a_value_of_the_wrong_type(field: str
 @pytest.mark.parametrize(
     "running, voters, can_write", [(3, 5, True), (2, 5, False), (5, 5, False), (2, 3, False)]
 )
-def test_a_frozen_acknowledgement_time_is_ignored_only_while_one_of_many_voters_is_down(
+def test_leader_with_a_stale_quorum_ack_counts_as_writable_only_with_over_3_voters_and_a_minority_down(
     running, voters, can_write
 ):
     leader = build_healthy_member(1, voters=voters, quorum_ack_ms=20000)

@@ -86,7 +86,9 @@ def decide_after_stop(
 
 
 @pytest.mark.parametrize("completed_writes", [CALLED, ()], ids=["the same run", "a later run, or no shards"])
-def test_a_stopped_member_is_unregistered_once(completed_writes: tuple[UnregisterStorageNode, ...]) -> None:
+def test_scale_in_unregisters_a_stopped_member_as_a_storage_node_once_per_run(
+    completed_writes: tuple[UnregisterStorageNode, ...],
+) -> None:
     call = decide_after_stop(completed_writes)
     assert (
         isinstance(call, UnregisterStorageNode) and call.stopped and call.call.body == b"\0\0\0\0\x02\x18\x05"

@@ -377,7 +377,9 @@ def assert_alerts_fire(changes: Series, expected: str, folder: pathlib.Path, tar
     run_queries(changes, [check], folder, target)
 
 
-def test_the_broker_alerts_on_memory_and_a_day_before_its_volume_is_full(tmp_path: pathlib.Path) -> None:
+def test_alerts_fire_if_the_broker_nears_its_memory_limit_and_its_volume_will_be_full_in_a_day(
+    tmp_path: pathlib.Path,
+) -> None:
     volume = {"persistentvolumeclaim": "data-broker-101"}
     changes = use_memory("broker-101", 90) | {
         format_series("kubelet_volume_stats_capacity_bytes", **volume): always(1000),
@@ -392,14 +394,18 @@ def test_the_broker_alerts_on_memory_and_a_day_before_its_volume_is_full(tmp_pat
     [({}, "BrokerDown"), ({REPLICAS: always(0), READY: always(0)}, ""), (hold_lease("restore", MINUTES), "")],
     ids=["outage", "hibernation", "restore"],
 )
-def test_an_unready_broker_alerts_without_a_status_run_unless_that_is_planned(changes, expected, tmp_path):
+def test_broker_down_alert_fires_for_an_unready_broker_except_during_hibernation_or_a_restore(
+    changes, expected, tmp_path
+):
     ready = {format_series("kube_statefulset_status_replicas_ready", statefulset="pc-broker"): during(0, 1)}
     target = dataclasses.replace(TARGET, broker_pvc="data-pc-broker-101")
     assert_alerts_fire(changes | ready, expected, tmp_path, target)
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS)
-def test_exactly_the_expected_alerts_fire(scenario: str, tmp_path: pathlib.Path) -> None:
+def test_each_simulated_cluster_scenario_fires_its_own_prometheus_alerts_and_no_others(
+    scenario: str, tmp_path: pathlib.Path
+) -> None:
     assert_alerts_fire(*SCENARIOS[scenario], tmp_path)
 
 
@@ -430,7 +436,9 @@ def test_the_alerts_work_without_the_metrics_that_openshift_drops(
     assert_alerts_fire(series | dropped, expected, tmp_path)
 
 
-def test_a_healthy_cluster_of_the_same_name_does_not_silence_an_alert(tmp_path: pathlib.Path) -> None:
+def test_no_leader_alert_fires_even_if_another_cluster_of_the_same_name_has_a_leader(
+    tmp_path: pathlib.Path,
+) -> None:
     own = push_from_fleet(lambda minute: 60 * minute + 1, "asia.1", raft_leaders=0)
     other = push_from_fleet(lambda minute: 60 * minute + 2, "asia-1", raft_leaders=1)
     assert_alerts_fire(
@@ -438,7 +446,9 @@ def test_a_healthy_cluster_of_the_same_name_does_not_silence_an_alert(tmp_path: 
     )
 
 
-def test_the_dashboard_colours_the_newest_result(tmp_path: pathlib.Path) -> None:
+def test_dashboard_stat_panels_show_the_newest_value_in_the_colour_of_its_severity(
+    tmp_path: pathlib.Path,
+) -> None:
     expected = {
         "Ready members": (80, "orange"),
         "Healthy at last status": (0, "red"),
@@ -466,12 +476,12 @@ def test_the_dashboard_colours_the_newest_result(tmp_path: pathlib.Path) -> None
     run_queries(earlier | {name: always(value) for name, value in values.items()}, checks, tmp_path)
 
 
-def test_monitoring_queries_know_every_documented_metric_label() -> None:
+def test_metric_labels_that_monitoring_queries_expect_match_the_labels_in_the_metrics_documentation() -> None:
     cells = re.findall(r"\* - ``\w+``\n     - (``.*)", (ROOT / "docs/docsite/rst/metrics.rst").read_text())
     assert set(re.findall(r"\w+", " ".join(cells))) == set(SAMPLE_LABELS) - {"exported_pod"}
 
 
-def test_every_alert_fires_in_a_scenario() -> None:
+def test_every_prometheus_alert_is_expected_to_fire_in_at_least_one_test_scenario() -> None:
     covered = {rules.ALERT_PREFIX + name for _changes, names in SCENARIOS.values() for name in names.split()}
     assert covered == {rule["alert"] for rule in list_rules()}
 
@@ -505,13 +515,13 @@ def test_every_alert_names_its_runbook_section() -> None:
         )
 
 
-def test_the_ignored_backup_failures_are_reason_codes() -> None:
+def test_every_backup_failure_code_that_alerts_ignore_is_a_defined_or_documented_reason_code() -> None:
     page = (ROOT / "docs/docsite/rst/reason_codes.rst").read_text()
     unknown = [code for code in rules.TRANSIENT_BACKUP_FAILURES if code not in reasons.RULES]
     assert all(f"\n``{code}``" in page for code in unknown)
 
 
-def test_alerts_without_a_limit_or_a_source_are_omitted() -> None:
+def test_alert_rules_are_omitted_if_their_age_limit_is_zero_or_the_server_has_no_metrics_path() -> None:
     bare = dataclasses.replace(TARGET, metrics_path=None, backup_max_age_hours=0, restore_test_max_age_days=0)
     omitted = {rule["alert"] for rule in list_rules()} - {rule["alert"] for rule in list_rules(bare)}
     assert omitted == {

@@ -83,14 +83,14 @@ def test_prometheus_rule_gets_and_keeps_the_labels_that_the_servers_select(
         ([build_server_matching({MONITORING_LABEL: "other"})], "pc_monitoring_labels"),
     ],
 )
-def test_prometheus_rule_that_may_not_be_loaded_gets_a_warning(
+def test_warning_names_the_setting_to_fix_if_prometheus_might_not_select_the_prometheus_rule(
     servers: list[Object] | None, advice: str
 ) -> None:
     metadata, warning = plan_metadata(servers, {})
     assert not metadata["labels"] and advice in warning
 
 
-def test_configured_monitoring_labels_win_until_an_empty_dictionary_discards_them() -> None:
+def test_user_set_prometheus_rule_labels_override_detected_labels_until_set_to_an_empty_dictionary() -> None:
     servers = [build_server_matching(STACK)]
     metadata, warning = plan_metadata(servers, {"labels": {"earlier": "yes"}}, OTHER)
     assert metadata["labels"] == OTHER and "stack" in warning
@@ -98,10 +98,12 @@ def test_configured_monitoring_labels_win_until_an_empty_dictionary_discards_the
     assert plan_metadata(servers, metadata, {})[0]["labels"] == STACK
 
 
-def test_an_account_without_the_cluster_role_keeps_the_labels_of_an_earlier_release() -> None:
+def test_prometheus_rule_keeps_its_labels_if_the_account_may_not_list_prometheus_servers() -> None:
     assert plan_metadata(None, {"labels": STACK})[0]["labels"] == STACK
 
 
-def test_empty_monitoring_labels_end_the_warning_about_the_cluster_role() -> None:
+def test_empty_monitoring_labels_option_silences_the_warning_that_prometheus_servers_cannot_be_listed() -> (
+    None
+):
     metadata, warning = plan_metadata(None, {}, {})
     assert not warning and plan_metadata(None, metadata) == (metadata, "")

@@ -115,7 +115,7 @@ def test_drain_of_a_deleted_node_reports_only_node_missing() -> None:
     ],
     ids=["a node-local volume", "no schedulable node", "the pod tolerates the cordon"],
 )
-def test_drain_precondition_hint_fits_the_reason_that_the_member_cannot_move(
+def test_drain_error_for_a_member_that_cannot_move_gives_the_hint_for_that_specific_obstacle(
     layout: NodeLayout, code: str, facts: tuple[str, ...]
 ) -> None:
     (error,) = check_drain_preconditions("pc", layout, "b", True, plan_member_moves(layout, "b"))

@@ -18,16 +18,16 @@ def build_term(key, value):
     return {"matchExpressions": [{"key": key, "operator": "In", "values": [value]}]}
 
 
-def test_missing_request_defaults_to_the_limit():
+def test_container_without_resource_requests_is_counted_as_requesting_its_limits():
     assert fit.sum_requests(build_pod("2Gi", field="limits")) == {"memory": 2 * GIB, "cpu": Fraction(1)}
 
 
-def test_pod_that_needs_no_more_than_it_frees_needs_no_placeholder():
+def test_capacity_check_needs_no_placeholder_pod_if_the_new_pod_requests_no_more_than_the_old():
     for memory in ("1Gi", "2Gi"):
         assert fit.plan_growth_in_place([fit.Successor(build_pod("2Gi"), build_pod(memory))]) is None
 
 
-def test_placeholder_requests_the_growth_of_all_pods_on_their_own_node():
+def test_capacity_placeholder_pod_requests_the_sum_of_the_pods_increases_on_their_current_node():
     successors = [fit.Successor(build_pod("1Gi", name), build_pod("3Gi")) for name in ("pc-0", "pc-1")]
     placeholder = fit.plan_growth_in_place(successors)
     assert placeholder.pod_names == ("pc-0", "pc-1") and placeholder.requests == {"memory": 4 * GIB, "cpu": 0}
@@ -36,7 +36,7 @@ def test_placeholder_requests_the_growth_of_all_pods_on_their_own_node():
     ]
 
 
-def test_placeholder_of_a_moving_pod_obeys_both_its_affinity_and_its_volume():
+def test_capacity_placeholder_for_a_moving_pod_has_the_node_affinity_of_both_the_pod_and_its_volume():
     pools = {"nodeSelectorTerms": [build_term("pool", "a"), build_term("pool", "b")]}
     affinity = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": pools}}
     volume = {"spec": {"nodeAffinity": {"required": {"nodeSelectorTerms": [build_term("zone", "z")]}}}}

@@ -73,7 +73,7 @@ GROUPS = ("data_0", "metadata_0", "offset_0")
         ("two-of-three-quorum", "n0", GROUPS, ()),
     ],
 )
-def test_outage_impact_depends_on_the_leaders_and_on_the_healthy_members(
+def test_simulated_node_or_zone_outage_reports_which_raft_groups_stop_and_which_elect_a_new_leader(
     recording: str, place: str, stopped: tuple[str, ...], elections: tuple[str, ...]
 ) -> None:
     state = load_recorded_observation(recording)

@@ -26,7 +26,9 @@ def build_node(ready="Unknown", taints=()):
         (build_node(taints=[power_off.SHUTDOWN_TAINT]), False, "forbidden", None),
     ],
 )
-def test_node_is_off_only_if_its_kubelet_and_its_broker_are_silent(node, is_responding, error, expected_code):
+def test_node_counts_as_powered_off_only_if_neither_its_kubelet_nor_its_broker_responds(
+    node, is_responding, error, expected_code
+):
     broker = power_off.Resident("the broker", is_responding, ProbeResult(ok=False, reason=error))
     problem = power_off.find_sign_of_life("one", node, [broker])
     assert (problem and problem.code) == expected_code

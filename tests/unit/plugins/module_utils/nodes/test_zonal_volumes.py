@@ -64,7 +64,7 @@ def build_dead_node_state(*zones: str) -> dead_node.DeadNodeState:
     )
 
 
-def test_a_member_of_a_dead_node_needs_a_schedulable_node_in_its_zone() -> None:
+def test_dead_node_evacuation_asks_to_add_a_node_if_none_is_schedulable_in_the_volumes_zones() -> None:
     state = build_dead_node_state("b", "c")
     state.topology.nodes["n1"]["spec"]["unschedulable"] = True
     reason = dead_node.check_preconditions(state, test_dead_node.OPTIONS)

@@ -144,7 +144,7 @@ def test_pdb_left_blocked_is_restored_by_the_next_operation(closes: bool) -> Non
 
 
 @pytest.mark.parametrize("blocks_evictions", [True, False])
-def test_min_available_is_restored_after_an_earlier_release_switched_the_field(
+def test_pdb_that_an_older_release_blocked_with_max_unavailable_gets_its_min_available_back(
     blocks_evictions: bool,
 ) -> None:
     cluster = FakeKube({"maxUnavailable": 0})
@@ -227,7 +227,7 @@ def build_blocked_cluster(*observations: t.Any) -> FakeKube:
 @pytest.mark.parametrize("blocks_evictions", [True, False])
 @pytest.mark.parametrize("becomes_healthy", [True, False])
 @pytest.mark.parametrize("observation", [SCALED_DOWN, MEMBER_STARTING, Forbidden("may not list pods")])
-def test_an_inherited_block_stays_until_the_cluster_is_healthy(
+def test_pdb_left_blocked_by_an_earlier_run_is_unblocked_only_once_the_cluster_is_healthy(
     monkeypatch, observation, becomes_healthy, blocks_evictions
 ):
     monkeypatch.setattr(run_context, "SETTLE_SECONDS", 0)
@@ -242,7 +242,7 @@ def test_an_inherited_block_stays_until_the_cluster_is_healthy(
     assert becomes_healthy or "PodDisruptionBudget pc" in lines[-1]
 
 
-def test_a_run_lifts_its_own_block_without_a_health_check():
+def test_run_that_blocked_evictions_in_the_pdb_allows_them_again_without_a_health_check():
     cluster = FakeKube({"maxUnavailable": 1})
     cluster.observations = [AssertionError("the cluster was observed")]
     run_operation(cluster)
@@ -250,14 +250,16 @@ def test_a_run_lifts_its_own_block_without_a_health_check():
 
 
 @pytest.mark.parametrize("replicas, stays_blocked", [(0, False), (3, True)])
-def test_a_hibernated_cluster_needs_no_block_but_a_waking_cluster_does(replicas, stays_blocked):
+def test_pdb_left_blocked_by_a_killed_run_is_unblocked_during_hibernation_but_not_while_waking(
+    replicas, stays_blocked
+):
     sts = replace(HEALTHY.sts, replicas=replicas, annotations={HIBERNATION_ANNOTATION: "{}"})
     cluster = build_blocked_cluster(replace(HEALTHY, sts=sts, members=HEALTHY.members[:replicas]))
     assert run_context.lift_block_of_killed_run(build_context(cluster, []), "deploy", 0) is not stays_blocked
     assert cluster.is_blocked is stays_blocked
 
 
-def test_the_block_is_lifted_when_the_member_returns_and_a_second_run_takes_no_lease():
+def test_pdb_left_blocked_is_unblocked_once_all_members_are_healthy_and_a_rerun_takes_no_lease():
     cluster = build_blocked_cluster(MEMBER_STARTING, MEMBER_STARTING, HEALTHY)
     assert (
         run_context.lift_block_of_killed_run(build_context(cluster, []), "deploy") and not cluster.is_blocked
@@ -267,6 +269,6 @@ def test_the_block_is_lifted_when_the_member_returns_and_a_second_run_takes_no_l
     assert "Lease" not in cluster.objects
 
 
-def test_a_run_without_the_lease_lifts_no_block():
+def test_run_without_the_lease_does_not_unblock_a_pdb_that_an_earlier_run_left_blocked():
     cluster = build_blocked_cluster(HEALTHY)
     assert not RunContext(build_context(cluster, []), "restart").lift_inherited_block() and cluster.is_blocked

@@ -159,7 +159,7 @@ def test_first_downtime_forecast_uses_the_setup_time_of_the_existing_pods(
         ([86400, 86400, 86400], 2500),  # all members were briefly unready a day later
     ],
 )
-def test_slow_member_startup_raises_the_downtime_estimate_and_outliers_do_not(
+def test_slow_member_startups_raise_the_downtime_estimate_but_extreme_startup_times_are_ignored(
     seconds: list[int | None], expected: int
 ) -> None:
     pods = [
@@ -196,7 +196,7 @@ LIMIT_CASES: list[tuple[str, list[dict[str, t.Any]], float]] = [
 
 
 @pytest.mark.parametrize("receipts, expected", [c[1:] for c in LIMIT_CASES], ids=[c[0] for c in LIMIT_CASES])
-def test_downtime_limit_comes_from_the_estimate_and_from_undelayed_restarts(
+def test_member_downtime_limit_is_3_times_the_estimate_unless_slower_normal_restarts_were_measured(
     receipts: list[dict[str, t.Any]], expected: float
 ) -> None:
     limits = downtime_estimates.compute_downtime_limits(INITIAL_ESTIMATE_MS, receipts)

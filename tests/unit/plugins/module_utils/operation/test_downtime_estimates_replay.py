@@ -16,13 +16,13 @@ def estimate_seconds(*used_gib, capacity_gib=20):
 
 
 @pytest.mark.parametrize("used_gib", [(), (0,), (0.4, 0.1)])
-def test_unmeasured_and_nearly_empty_volumes_add_no_replay_time(used_gib):
+def test_estimated_log_replay_time_is_zero_for_unmeasured_or_nearly_empty_volumes(used_gib):
     assert estimate_seconds(*used_gib) == 0
 
 
-def test_replay_estimate_depends_on_the_fullest_volume():
+def test_estimated_log_replay_time_grows_with_the_fullest_volume_and_ignores_the_others():
     assert estimate_seconds(1, 5, 2) == estimate_seconds(5) > 2 * estimate_seconds(2) > 0
 
 
-def test_data_beyond_the_largest_write_ahead_files_adds_no_time():
+def test_estimated_log_replay_time_stops_growing_once_data_exceeds_the_maximum_write_ahead_log_size():
     assert estimate_seconds(15, capacity_gib=100) == estimate_seconds(90, capacity_gib=100)

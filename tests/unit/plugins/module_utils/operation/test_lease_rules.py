@@ -73,13 +73,13 @@ CASES: list[tuple[str, dict[str, t.Any] | None, float, bool, str]] = [
 @pytest.mark.parametrize(
     "current, unchanged_seconds, was_renewed, action", [c[1:] for c in CASES], ids=[c[0] for c in CASES]
 )
-def test_lease_action_depends_on_the_holder_the_renewals_and_the_duration(
+def test_lease_is_taken_only_if_it_is_free_expired_or_already_owned_by_this_run(
     current: dict[str, t.Any] | None, unchanged_seconds: float, was_renewed: bool, action: str
 ) -> None:
     assert decide_lease_action(current, OWN_IDENTITY, NOW, unchanged_seconds, was_renewed).action == action
 
 
-def test_lease_wait_lasts_for_the_rest_of_the_lease_duration() -> None:
+def test_run_waits_for_another_holders_lease_for_the_rest_of_the_lease_duration() -> None:
     assert decide_lease_action(build_lease(), OWN_IDENTITY, NOW, unchanged_seconds=5).wait_seconds == 10
 
 

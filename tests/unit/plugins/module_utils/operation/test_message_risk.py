@@ -51,7 +51,7 @@ def test_failed_write_count_is_read_only_from_exactly_one_complete_metric_sample
         (5, "new", 5, 5),
     ],
 )
-def test_failed_writes_are_never_counted_as_zero_after_a_restart_or_a_missing_reading(
+def test_failed_write_count_is_never_reported_as_zero_after_a_server_restart_or_a_missing_reading(
     first: int | None, process: str, last: int | None, count: int | None
 ) -> None:
     before, after = message_risk.FailureCounter("same", first), message_risk.FailureCounter(process, last)
@@ -69,7 +69,7 @@ def test_failed_writes_are_never_counted_as_zero_after_a_restart_or_a_missing_re
         (shards.PROBE_TOPICS[0], 2, False),
     ],
 )
-def test_the_plan_warns_only_about_clients_topics_on_stopped_members(
+def test_message_risk_warning_is_given_only_for_client_topics_on_members_that_will_be_stopped(
     topic: str, node: int, is_at_risk: bool
 ) -> None:
     shard = shards.Shard("shard", topic, 0, node, (node,), (node,))

@@ -103,7 +103,7 @@ def test_elections_are_counted_from_observed_leader_changes_not_term_differences
     )
 
 
-def test_repeated_delay_reason_is_recorded_once() -> None:
+def test_receipt_records_a_repeated_reason_for_a_steps_delay_once_with_its_first_message() -> None:
     step = STEP.record_delay_reasons(
         Reason("lagging", "9 behind", 2, "g"), Reason("lagging", "8 behind", 2, "g")
     ).record_delay_reasons(Reason("lagging", "7 behind", 2, "g"))

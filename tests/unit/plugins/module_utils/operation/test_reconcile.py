@@ -160,14 +160,14 @@ def test_reconcile_loop_returns_the_final_action_and_the_number_of_writes(
     assert (result.action, result.write_count, result.rollback_cause) == (final_action, write_count, None)
 
 
-def test_a_field_conflict_is_never_retried() -> None:
+def test_reconcile_loop_raises_a_field_ownership_conflict_without_retrying_the_write() -> None:
     operation = ScriptedOperation([Write(FieldConflict("helm owns the field")), Write()])
     with pytest.raises(FieldConflict):
         run_loop(operation)
     assert operation.act_count == 1
 
 
-def test_without_the_lease_nothing_is_written() -> None:
+def test_reconcile_loop_writes_nothing_if_it_does_not_get_the_lease() -> None:
     operation = ScriptedOperation([Write(), Write()])
     result, _lines = run_loop(operation, FakeLease(held=False))
     assert (operation.act_count, result.write_count) == (0, 0)
@@ -201,7 +201,7 @@ def test_loop_does_not_take_the_lease_while_it_only_waits() -> None:
     assert lease.take_count == 0
 
 
-def test_loop_observes_again_after_a_long_wait_for_the_lease(
+def test_reconcile_loop_observes_the_cluster_again_before_writing_after_a_long_wait_for_the_lease(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     times = iter([0.0, 5.0, 5.0, 6.0, 6.1, 7.0])
@@ -232,7 +232,7 @@ def test_duration_of_a_long_write_does_not_count_toward_the_api_outage_timeout(
     assert run_loop(SlowOperation([Write()], failing_observations=1))[0].write_count == 1
 
 
-def test_loop_fails_when_the_first_observation_fails() -> None:
+def test_reconcile_loop_fails_without_a_retry_if_the_api_is_unreachable_at_the_first_observation() -> None:
     class UnreachableOperation(ScriptedOperation):
         def observe(self, previous: Iteration[State] | None) -> State:
             raise Unreachable("away")
@@ -241,7 +241,7 @@ def test_loop_fails_when_the_first_observation_fails() -> None:
         run_loop(UnreachableOperation([]))
 
 
-def test_failed_write_is_raised_when_the_operation_cannot_roll_back() -> None:
+def test_reconcile_loop_raises_the_error_of_a_failed_write_if_the_operation_cannot_roll_back() -> None:
     operation = ScriptedOperation([Write(), Write(Forbidden("no"))])
     loop = ReconcileLoop(operation, FakeLease(), FakeProgress())
     with pytest.raises(Forbidden):
@@ -250,7 +250,9 @@ def test_failed_write_is_raised_when_the_operation_cannot_roll_back() -> None:
 
 
 @pytest.mark.parametrize("failing", [Write(Forbidden("no")), HOLD], ids=["a failure", "a hold"])
-def test_failure_or_hold_starts_a_rollback_when_the_operation_supports_it(failing: t.Any) -> None:
+def test_reconcile_loop_rolls_back_after_a_failed_write_or_a_safety_stop_if_the_operation_can(
+    failing: t.Any,
+) -> None:
     result, _lines = run_loop(ScriptedOperation([Write(), failing, Write()], can_roll_back=True))
     assert result.state.is_rolling_back and result.write_count == 2 and isinstance(result.action, Done)
     assert result.rollback_cause is not None and result.rollback_cause.reason == (
@@ -258,7 +260,7 @@ def test_failure_or_hold_starts_a_rollback_when_the_operation_supports_it(failin
     )
 
 
-def test_watcher_is_called_in_every_iteration_before_the_write() -> None:
+def test_reconcile_loop_notifies_its_watchers_in_every_iteration_before_it_writes() -> None:
     class Watcher:
         def __init__(self) -> None:
             self.iterations_seen: list[tuple[str, int]] = []
@@ -271,7 +273,7 @@ def test_watcher_is_called_in_every_iteration_before_the_write() -> None:
     assert watcher.iterations_seen == [("Write", 0), ("Wait", 1), ("Done", 1)]
 
 
-def test_api_outage_after_a_partial_write_is_raised_instead_of_retried() -> None:
+def test_reconcile_loop_fails_instead_of_retrying_if_an_api_outage_interrupts_a_half_done_write() -> None:
     half_done = Unreachable("away")
     half_done.partial_result["changed"] = True
     with pytest.raises(Unreachable):
@@ -317,7 +319,7 @@ DURATION_CASES: list[tuple[str, float, float, float]] = [
     [c[1:] for c in DURATION_CASES],
     ids=[c[0] for c in DURATION_CASES],
 )
-def test_condition_duration_starts_at_the_first_observation_and_caps_long_gaps(
+def test_time_that_a_condition_has_held_counts_from_its_first_observation_and_caps_long_poll_gaps(
     previous_seconds: float, elapsed_seconds: float, expected: float
 ) -> None:
     assert update_condition_duration_seconds(previous_seconds, elapsed_seconds) == expected

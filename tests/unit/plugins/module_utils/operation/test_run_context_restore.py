@@ -62,7 +62,7 @@ def start_operation(kube: FakeKube, operation: str) -> None:
     assert kube.released
 
 
-def test_backups_continue_until_the_restore_stops_members():
+def test_backup_may_start_during_an_unfinished_restore_only_until_the_restore_stops_the_members():
     start_operation(FakeKube(journal.build_unsigned_config_map(UNFINISHED_JOURNAL)), "backup")
     with pytest.raises(Refused, match=BACKUP_ID):
         start_operation(
@@ -79,5 +79,5 @@ def test_other_operations_are_refused_while_a_restore_is_unfinished(operation: s
     start_operation(FakeKube(None), operation)
 
 
-def test_restore_may_take_the_lease_while_a_restore_is_unfinished() -> None:
+def test_unfinished_restore_does_not_prevent_another_restore_run_from_starting() -> None:
     start_operation(FakeKube(journal.build_unsigned_config_map(UNFINISHED_JOURNAL)), "restore")

@@ -141,7 +141,7 @@ def run_to_failure(procedure):
     return failure.value
 
 
-def test_a_success_leaves_a_receipt_and_releases_the_lease():
+def test_successful_operation_stores_a_receipt_creates_an_event_and_releases_the_lease():
     kube = FakeKube()
     result = run_procedure(ScriptedProcedure(kube, [WRITE, Done()]))
     assert (result["changed"], result["state"], result["summary"]) == (True, "done", "finished")
@@ -154,21 +154,25 @@ def test_a_success_leaves_a_receipt_and_releases_the_lease():
     "actions, check_mode, changed, state",
     [([], False, False, "done"), ([], True, False, "planned"), ([WRITE, Done()], True, True, "planned")],
 )
-def test_check_mode_and_an_empty_plan_write_nothing(actions, check_mode, changed, state):
+def test_operation_in_check_mode_or_with_an_empty_plan_creates_no_kubernetes_object(
+    actions, check_mode, changed, state
+):
     kube = FakeKube()
     result = run_procedure(ScriptedProcedure(kube, actions, check_mode))
     assert (result["changed"], result["state"], kube.created) == (changed, state, {})
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
-def test_a_failed_precondition_writes_nothing(check_mode):
+def test_operation_that_fails_a_precondition_creates_no_kubernetes_object(check_mode):
     kube = FakeKube()
     error = run_to_failure(ScriptedProcedure(kube, [WRITE], check_mode, Refused("lagging", "It lags.")))
     assert (error.reason, error.partial_result, kube.created) == ("lagging", {}, {})
 
 
 @pytest.mark.parametrize("problems, created", [((), {"Lease"}), (STOP.reasons, set())])
-def test_an_empty_plan_takes_the_lease_if_it_can_lift_a_killed_runs_block(monkeypatch, problems, created):
+def test_operation_with_an_empty_plan_takes_the_lease_only_if_it_can_unblock_a_pdb_left_blocked(
+    monkeypatch, problems, created
+):
     monkeypatch.setattr(RunContext, "read_reasons_to_keep_block", lambda _run: problems)
     kube = FakeKube()
     assert not run_procedure(ScriptedProcedure(kube, [], evictions_blocked=True))["changed"]
@@ -202,7 +206,7 @@ def test_a_failure_after_a_write_leaves_a_receipt_and_an_event_without_secrets(a
 
 
 @pytest.mark.parametrize("actions", [[STOP], [InvalidObject("No.")], [Conflict("Changed."), STOP]])
-def test_a_failure_before_the_first_write_leaves_no_receipt(actions):
+def test_operation_that_fails_before_its_first_write_reports_no_change_and_stores_no_receipt(actions):
     kube = FakeKube()
     assert not run_to_failure(ScriptedProcedure(kube, actions)).partial_result["changed"]
     assert kube.created.keys() == {"Lease"}
@@ -213,7 +217,7 @@ def test_a_receipt_that_cannot_be_stored_is_a_warning_and_hides_no_failure():
     assert (error.reason, len(error.partial_result["concerns"])) == ("invalid_object", 2)
 
 
-def test_an_error_drops_the_values_that_describe_the_end_of_the_run():
+def test_failed_operation_omits_end_of_run_result_keys_from_its_error_and_its_receipt():
     kube = FakeKube()
     procedure = ScriptedProcedure(kube, [WRITE, InvalidObject("No.")])
     procedure.final_keys = ("plan",)
@@ -221,7 +225,7 @@ def test_an_error_drops_the_values_that_describe_the_end_of_the_run():
     assert kube.read_receipt()["facts"] == {}
 
 
-def test_a_held_run_returns_all_its_reasons():
+def test_operation_stopped_by_a_safety_check_returns_state_held_and_every_reason_for_the_stop():
     error = run_to_failure(ScriptedProcedure(FakeKube(), [STOP]))
     assert error.partial_result["state"] == "held" and str(error) == "The test stopped: It lags."
     assert error.partial_result["reasons"] == [

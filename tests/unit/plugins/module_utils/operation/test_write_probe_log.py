@@ -70,13 +70,15 @@ LOST_WRITE_CASES = [
 @pytest.mark.parametrize(
     "history, stored_number, is_lost", [c[1:] for c in LOST_WRITE_CASES], ids=[c[0] for c in LOST_WRITE_CASES]
 )
-def test_write_is_lost_when_the_stored_value_is_neither_the_newest_nor_unconfirmed(
+def test_write_probe_reports_a_loss_if_the_stored_value_is_neither_last_acknowledged_nor_unconfirmed(
     history: KeyWriteHistory, stored_number: int, is_lost: bool
 ) -> None:
     assert history.has_lost_write(stored_number) is is_lost
 
 
-def test_unconfirmed_write_switches_to_a_new_key_once_the_key_has_an_acknowledged_write() -> None:
+def test_write_probe_moves_to_a_new_key_after_an_unconfirmed_write_to_a_key_with_an_acknowledged_one() -> (
+    None
+):
     log = WriteLog()
     for outcome in ("doubt", "doubt", "ack", "ack", "doubt", "doubt", "ack"):
         number, key_index = log.allocate_write_number()

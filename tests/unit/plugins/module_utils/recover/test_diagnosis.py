@@ -175,7 +175,7 @@ def test_recovery_stops_when_the_requested_replica_count_differs_from_the_cluste
     assert describe(action) == {"Hold", "replicas_changed"}
 
 
-def test_recovery_plan_that_only_rebinds_volumes_also_reports_the_loss_that_follows() -> None:
+def test_recovery_plan_that_rebinds_a_volume_also_reports_the_data_loss_of_the_later_steps() -> None:
     state = build_down_state(missing_objects=["data-pc-3"])
     binding, loss = diagnosis.format_plan_lines(state, diagnosis.assess_volume_loss(state, ORDINALS, [1, 2]))
     assert mentions(binding, "pc-3", "pv-3") and mentions(loss, [3])

@@ -94,20 +94,20 @@ def test_recovery_accepts_only_volumes_that_belonged_to_the_same_cluster(recorde
 
 
 @pytest.mark.parametrize("recorded", ["ab", ""])
-def test_a_killed_recovery_continues_only_with_the_same_cluster(recorded):
+def test_resumed_recovery_refuses_volumes_of_a_different_cluster_than_the_killed_run_had_chosen(recorded):
     storage = Storage(recorded)
     del storage.volumes["a0"]["spec"]["claimRef"]["uid"]
     storage.volumes["a0"]["status"]["phase"] = "Available"
     assert storage.accepts("a0", "a1", "a2") and not storage.accepts("a0", "b1", "b2")
 
 
-def test_volumes_without_a_record_are_accepted_after_a_member_replacement():
+def test_recovery_accepts_a_newer_replacement_volume_if_no_volume_records_which_cluster_it_was_in():
     storage = Storage("")
     storage.add("c2")
     assert storage.accepts("b0", "b1", "c2") and storage.accepts("a0", "a1", "a2")
 
 
-def test_outdated_or_damaged_pvc_record_on_a_volume_is_ignored():
+def test_recovery_ignores_an_outdated_or_damaged_record_of_which_volumes_were_used_together():
     storage = Storage()
     storage.add("c2")
     assert not storage.accepts("a0", "a1", "c2")
@@ -116,7 +116,7 @@ def test_outdated_or_damaged_pvc_record_on_a_volume_is_ignored():
     assert storage.accepts("a0", "a1", "c2")
 
 
-def test_a_repeated_destroy_keeps_the_record_unless_a_volume_has_changed():
+def test_repeated_destroy_rewrites_the_record_of_volumes_used_together_only_if_a_volume_changed():
     storage = Storage("a")
     storage.record("a1", "a2")
     assert storage.write_count == 4
@@ -125,14 +125,14 @@ def test_a_repeated_destroy_keeps_the_record_unless_a_volume_has_changed():
     assert storage.accepts("a0", "a1", "c2") and not storage.accepts("a0", "a1", "a2")
 
 
-def test_an_account_that_may_not_patch_volumes_gets_one_warning():
+def test_destroy_without_permission_to_annotate_volumes_gives_one_warning_that_names_them_all():
     storage = Storage("")
     storage.may_patch = False
     (warning,) = storage.record("a0", "a1", "a2")
     assert mentions(warning, "a0", "a1", "a2")
 
 
-def test_the_broker_gets_the_volume_of_the_members_cluster():
+def test_recovery_gives_the_broker_only_a_volume_from_the_same_destroyed_cluster_as_the_members():
     storage = Storage()
     assert storage.accepts("a0", "a1", "a2", "a3") and not storage.accepts("a0", "a1", "a2", "b3")
     volumes = list(storage.volumes.values())

@@ -100,7 +100,7 @@ def test_recovery_asks_the_user_to_confirm_unrecorded_volumes_that_may_be_intact
     assert all("pc_volumes=new" in reason.hint and "restore" not in reason.hint for reason in reasons)
 
 
-def test_a_cluster_that_serves_without_usable_pvcs_is_not_advised_a_restore() -> None:
+def test_recovery_error_does_not_suggest_a_restore_if_the_cluster_still_serves_with_lost_pvcs() -> None:
     state = build_step_state(
         sts_annotations=RECORD,
         extra_objects=build_new_pvcs(*ORDINALS, phase="Lost"),

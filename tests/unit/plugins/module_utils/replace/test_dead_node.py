@@ -100,7 +100,9 @@ CASES: dict[str, tuple[Object, t.Any]] = {
 
 
 @pytest.mark.parametrize("overrides, expected", CASES.values(), ids=CASES)
-def test_dead_node_evacuation_chooses_the_expected_next_action(overrides: Object, expected: t.Any) -> None:
+def test_dead_node_evacuation_taints_and_evicts_only_while_the_node_shows_no_sign_of_life(
+    overrides: Object, expected: t.Any
+) -> None:
     action = dead_node.decide_next_evacuation_action(build_state(**overrides), OPTIONS)
     assert expected in ((action.reasons[0].code,) if isinstance(action, Hold) else (action, type(action)))
 

@@ -597,7 +597,9 @@ ACTION_CASES: list[tuple[str, ReplaceState, type, str]] = [
 @pytest.mark.parametrize(
     "state, kind, reason", [row[1:] for row in ACTION_CASES], ids=[row[0] for row in ACTION_CASES]
 )
-def test_replacement_chooses_the_expected_next_action(state: ReplaceState, kind: type, reason: str) -> None:
+def test_each_state_of_a_member_replacement_leads_to_its_next_step_a_wait_or_a_stop_with_a_reason(
+    state: ReplaceState, kind: type, reason: str
+) -> None:
     action = decide_next_replacement_action(state, REPLACE_OPTIONS)
     assert isinstance(action, kind) and get_reason_code(action) == reason, action
 
@@ -706,7 +708,7 @@ def test_replacement_starts_again_for_a_member_with_data_that_no_raft_group_list
         (None, ""),
     ],
 )
-def test_run_history_tracks_how_long_a_join_is_stalled_and_resets_on_a_write(
+def test_replacement_counts_the_seconds_that_a_join_is_stalled_and_resets_them_after_an_api_write(
     raft: dict[str, RaftGroupView] | None, expected_kind: str
 ) -> None:
     observed = observe_half_joined()
@@ -776,7 +778,7 @@ PRECONDITION_CASES: list[tuple[str, ReplaceState, dict[str, t.Any] | None, set[s
     [row[1:] for row in PRECONDITION_CASES],
     ids=[row[0] for row in PRECONDITION_CASES],
 )
-def test_replacement_preconditions_report_every_reason_code(
+def test_each_obstacle_to_a_member_replacement_fails_the_preconditions_with_its_own_reason_codes(
     state: ReplaceState, statefulset: dict[str, t.Any] | None, expected: set[str]
 ) -> None:
     assert {r.reason for r in check_preconditions(state, REPLACE_OPTIONS, statefulset)} == expected
@@ -833,7 +835,7 @@ def test_replacement_plan_lists_only_the_remaining_steps() -> None:
     ]
 
 
-def test_discard_option_that_names_another_pod_is_rejected_before_any_api_request() -> None:
+def test_replacement_rejects_a_discard_option_that_names_the_wrong_pod_before_any_api_request() -> None:
     params = {name: option.get("default") for name, option in pc_replace_member.SPEC.items()}
     ctx = ModuleContext({**params, "namespace": "n", "name": "pc", "ordinal": 1, "discard": "pc-0"}, False)
     with pytest.raises(BadInput, check=lambda error: mentions(error, "discard", "pc-0", "pc-1")) as refused:
@@ -907,7 +909,9 @@ def test_replacement_logs_exactly_one_progress_line_for_each_step() -> None:
 
 
 @pytest.mark.parametrize("seed, action", [("", Hold), ("copy", Wait)])
-def test_leaders_on_different_members_stop_a_slow_start_only_if_the_member_has_to_join(seed, action) -> None:
+def test_replacement_with_split_leaders_stops_for_a_slow_empty_member_but_waits_for_a_cloned_one(
+    seed, action
+) -> None:
     record = build_record(PHASE_RELEASED)._replace(seed=seed)
     starting = observe_cluster(pvc=replace(OLD_PVC, uid="new", volume=seed), record=record, leaders=(1, 3))
     assert isinstance(
@@ -921,7 +925,9 @@ def test_leaders_on_different_members_stop_a_slow_start_only_if_the_member_has_t
 @pytest.mark.parametrize(
     "restarts, running_seconds, action", [(2, 1, SaveReplacementRecord), (1, 1, Hold), (2, 30, Hold)]
 )
-def test_a_start_between_two_crashes_does_not_count_as_an_intact_volume(restarts, running_seconds, action):
+def test_crash_looping_member_is_replaced_even_if_its_container_has_just_started_again(
+    restarts, running_seconds, action
+):
     started_at = datetime.fromtimestamp(observe_cluster().timestamp - running_seconds, UTC).isoformat()
     state = build_state(
         observe_cluster(pod=replace(CRASHING_POD, restart_count=restarts, started_at=started_at))

@@ -88,7 +88,7 @@ def test_pvc_is_not_deleted_if_a_message_arrives_after_the_replacement_started()
     assert raised.value.reason == "messages_at_risk" and not kube.mock_calls
 
 
-def test_volume_is_not_copied_before_the_shard_handover() -> None:
+def test_replacement_copies_no_volume_while_the_stopped_member_still_leads_a_message_shard() -> None:
     stopped = observe_cluster(
         pod=None, pvc=TERMINATING_PVC, record=build_record(PHASE_HELD)._replace(by_copy=True)
     )
@@ -112,13 +112,13 @@ def test_volume_is_not_copied_before_the_shard_handover() -> None:
         (None, False),
     ],
 )
-def test_member_can_be_kept_stopped_only_by_a_live_pvc_or_a_finalizer_of_the_collection(
+def test_replacement_can_keep_a_member_stopped_only_if_its_pvc_is_undeleted_or_has_our_finalizer(
     pvc: Pvc | None, expected: bool
 ) -> None:
     assert message_shards.can_keep_member_stopped(build_member(1, None, pvc=pvc)) == expected
 
 
-def test_message_loss_error_reports_when_an_intact_volume_cannot_be_repaired() -> None:
+def test_message_loss_error_says_that_repair_loses_messages_only_for_a_member_with_missing_records() -> None:
     observation = state_builders.build_step_state(
         content_comparisons={1: RecordComparison(9, missing=1)}
     ).observation

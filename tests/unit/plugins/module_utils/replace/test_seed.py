@@ -215,7 +215,7 @@ def test_replacement_by_copy_survives_kills_elections_and_outages_without_an_emp
     assert run_to_end(world) == "done" and world.missing == 0
 
 
-def test_member_that_starts_too_late_gets_another_copy() -> None:
+def test_replacement_copies_the_volume_again_if_the_member_starts_too_late_to_catch_up() -> None:
     world = build_world(rate=25)
     run = SeedRun(world)
     while world.copies == 0:
@@ -226,7 +226,9 @@ def test_member_that_starts_too_late_gets_another_copy() -> None:
     assert world.copies == 2 and world.volumes == 2
 
 
-def test_a_new_run_repairs_a_member_after_every_copy_of_the_first_run_lost_records() -> None:
+def test_second_replacement_run_repairs_a_member_that_still_missed_records_after_three_volume_copies() -> (
+    None
+):
     world = build_world(snapshots_to_send=4)
     assert run_to_end(world) == "begun_anew" and world.copies == 3 and world.is_up(TARGET)
     assert run_to_end(world) == "done" and world.copies == 5 and world.missing == 0
@@ -318,7 +320,7 @@ def test_requested_clone_source_is_rejected_unless_it_is_another_intact_member(
     "fill, source, expected",
     [("auto", None, "auto"), ("auto", 2, "seed"), ("seed", 0, "seed"), ("join", 2, ""), ("auto", 1, "")],
 )
-def test_seed_from_implies_a_copy_and_conflicts_with_join_or_the_target_ordinal(
+def test_seed_from_option_selects_cloning_and_is_rejected_with_fill_join_or_the_replaced_member(
     fill: str, source: int | None, expected: str
 ) -> None:
     params = {"fill": fill, "seed_from": source, "ordinal": 1}
@@ -330,7 +332,7 @@ def test_seed_from_implies_a_copy_and_conflicts_with_join_or_the_target_ordinal(
 
 
 @pytest.mark.parametrize("source, copied", [(None, 2), (0, 0), (2, 2)])
-def test_requested_source_member_is_copied_and_the_default_is_a_follower(
+def test_replacement_clones_the_volume_of_the_requested_member_or_by_default_of_a_follower(
     source: int | None, copied: int
 ) -> None:
     world = build_world()
@@ -368,7 +370,7 @@ def test_write_rate_that_rises_during_the_replacement_causes_at_most_three_copie
     [(SNAPSHOT_EMPTY, 0, False), (SNAPSHOT_EMPTY, 5, True), (SNAPSHOT_KEEPS_DELETED, 5, False)],
     ids=["missing records", "may be the only member with the records", "kept deleted records"],
 )
-def test_member_with_surplus_records_counts_as_intact_only_if_snapshots_are_empty(
+def test_member_with_extra_records_counts_as_intact_only_on_servers_that_send_empty_raft_snapshots(
     snapshot_kind: str, surplus: int, expected: bool
 ) -> None:
     observed = build_world().observe()
@@ -381,7 +383,7 @@ def test_member_with_surplus_records_counts_as_intact_only_if_snapshots_are_empt
     assert has_all_records(observed.members[1], observed) is expected
 
 
-def test_cloning_is_possible_with_the_default_replace_options() -> None:
+def test_default_replacement_options_pass_the_preconditions_for_cloning_a_volume() -> None:
     world = build_world()
     observed = world.observe()
     state = ReplaceState(
@@ -404,7 +406,7 @@ def test_first_of_two_members_with_missing_records_can_be_repaired() -> None:
     assert names.read_unfinished_replacement(world.annotations) is None
 
 
-def test_late_member_is_not_stopped_again_for_a_copy_that_would_be_outdated() -> None:
+def test_replacement_fails_and_leaves_the_member_running_if_a_second_volume_copy_would_be_outdated() -> None:
     world = build_world()
     run = SeedRun(world)
     while not world.volumes:

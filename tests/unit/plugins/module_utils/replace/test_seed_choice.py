@@ -90,7 +90,7 @@ FILL_CASES: list[tuple[str, RaftSnapshotBehavior, int | None, tuple[int, ...], b
 
 
 @pytest.mark.parametrize("fill, snapshots, purged, leaders, expected", FILL_CASES)
-def test_volume_is_cloned_if_the_other_members_might_not_fill_an_empty_member(
+def test_replacement_clones_a_volume_if_requested_or_if_raft_cannot_send_an_empty_member_all_records(
     fill: str,
     snapshots: RaftSnapshotBehavior,
     purged: int | None,
@@ -161,7 +161,7 @@ def test_member_stuck_installing_a_snapshot_is_replaced_without_confirmation() -
     ), "a stuck snapshot is reason enough for a copy"
 
 
-def test_reconnect_time_lowers_the_write_rate_at_which_cloning_is_possible() -> None:
+def test_long_reconnect_time_makes_cloning_a_volume_impossible_at_an_otherwise_safe_write_rate() -> None:
     history_with_writes = RunHistory(Stability(write_rate=WriteRate(entries_per_second=(20.0,))))
     state = replace(
         evaluate_state(replace(build_world().observe(), snapshot_behavior=KEEPS_DELETED)),
@@ -172,7 +172,7 @@ def test_reconnect_time_lowers_the_write_rate_at_which_cloning_is_possible() -> 
     assert [reason.code for reason in reasons] == ["log_window"]
 
 
-def test_member_that_gets_stuck_in_a_snapshot_after_a_copy_gets_another_copy() -> None:
+def test_replacement_copies_the_volume_again_if_the_member_gets_stuck_installing_a_raft_snapshot() -> None:
     record = names.ReplacementRecord(1, "old", ("before",), PHASE_RELEASED, by_copy=True, seed="v0", seeds=1)
     world = build_world(
         missing=0,

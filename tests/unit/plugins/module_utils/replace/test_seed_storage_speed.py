@@ -48,7 +48,7 @@ FILE_COPY = replace(NO_PAUSE, file_copy_bytes=60 << 20, is_file_copy_requested=T
         "an implausibly fast timing does not relax the limit",
     ],
 )
-def test_a_copy_that_would_be_outdated_is_refused(
+def test_cloning_a_volume_is_refused_if_the_raft_log_would_be_purged_before_the_copy_is_ready(
     rate: float, timings: CopyTimings | None, codes: list[str]
 ) -> None:
     reasons = seed.list_reasons_cloning_is_impossible(
@@ -57,7 +57,7 @@ def test_a_copy_that_would_be_outdated_is_refused(
     assert [reason.code for reason in reasons] == codes
 
 
-def test_the_offered_pause_covers_the_measured_copy_and_the_restart() -> None:
+def test_write_pause_suggested_for_slow_storage_covers_the_measured_volume_copy_and_the_restart() -> None:
     state, options = build_state_at_write_rate(20), replace(NO_PAUSE, copy_timings=EBS)
     estimate = write_pause.estimate_pause_duration(state, options)
     (refusal,) = seed.list_reasons_cloning_is_impossible(state, options)
@@ -73,7 +73,7 @@ def test_the_offered_pause_covers_the_measured_copy_and_the_restart() -> None:
     }
 
 
-def test_a_pause_that_is_shorter_than_the_measured_copy_is_not_started() -> None:
+def test_cloning_a_volume_is_refused_if_the_allowed_write_pause_is_shorter_than_the_measured_copy() -> None:
     reasons = seed.list_reasons_cloning_is_impossible(
         build_state_at_write_rate(20), replace(PAUSE_ALLOWED, copy_timings=EBS)
     )
@@ -115,7 +115,7 @@ MEASUREMENT_CASES = {
 @pytest.mark.parametrize(
     "rate, options, record, is_needed", MEASUREMENT_CASES.values(), ids=MEASUREMENT_CASES
 )
-def test_a_trial_copy_is_made_only_if_a_decision_depends_on_it(
+def test_replacement_measures_storage_speed_only_if_it_is_unknown_and_matters_for_the_next_copy(
     rate: float, options: ReplaceOptions, record: names.ReplacementRecord | None, is_needed: bool
 ) -> None:
     annotations = (
@@ -129,7 +129,7 @@ def test_a_trial_copy_is_made_only_if_a_decision_depends_on_it(
     )
 
 
-def test_no_trial_copy_delays_the_end_of_a_write_pause() -> None:
+def test_replacement_does_not_measure_storage_speed_while_writes_are_paused() -> None:
     patch = names.build_replacement_annotation_patch("1", HELD_RECORD._replace(source=2))
     state = build_state_at_write_rate(0, build_world(annotations=patch["metadata"]["annotations"]))
     paused = replace(state, blocker_pod=state.observation.members[0].pod)

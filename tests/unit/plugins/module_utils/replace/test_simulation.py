@@ -473,7 +473,7 @@ def test_member_that_never_joins_stops_the_replacement_after_at_most_two_new_vol
     assert note is not None and len(note.volumes) <= 2, "every retired volume is recorded"
 
 
-def test_member_that_needs_an_explicit_join_is_added_in_one_round() -> None:
+def test_replacement_needs_only_one_new_volume_for_a_member_that_waits_to_be_added_to_raft() -> None:
     world = build_world(1, waits_for_join=True)
     _assert_replacement_finishes(world)
     assert world.volumes == 1 and world.now < 60

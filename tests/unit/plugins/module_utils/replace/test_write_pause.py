@@ -138,7 +138,7 @@ def test_reasons_against_a_write_pause_are_reported_before_any_member_stops(
     assert all(message_part in reason.message for reason in reasons)
 
 
-def test_write_pause_that_the_error_suggests_is_long_enough_for_the_copy() -> None:
+def test_cloning_refused_for_a_high_write_rate_is_allowed_with_the_write_pause_the_error_suggests() -> None:
     (refusal,) = seed.list_reasons_cloning_is_impossible(build_state_at_write_rate(FAST), NO_PAUSE)
     (seconds,) = re.findall(r"pc_pause_writes=(\d+)", refusal.message)
     assert not list(
@@ -168,7 +168,7 @@ def test_replacement_plan_has_a_write_pause_only_if_a_pause_helps_and_is_allowed
 
 
 @pytest.mark.parametrize("updated, source", [(None, 2), (2, 0)])
-def test_member_that_would_restart_on_another_revision_is_not_stopped_as_the_source(
+def test_member_that_would_restart_on_another_pod_revision_is_not_chosen_as_the_clone_source(
     updated: int | None, source: int
 ) -> None:
     def change_revision(m: Member) -> Member:
@@ -188,7 +188,9 @@ def test_member_that_would_restart_on_another_revision_is_not_stopped_as_the_sou
 
 
 @pytest.mark.parametrize("source", [1, 7, -1])
-def test_invalid_source_in_the_annotation_is_cleared_and_creates_no_pod(source: int) -> None:
+def test_invalid_clone_source_in_the_replacement_annotation_is_cleared_and_creates_no_pod(
+    source: int,
+) -> None:
     forged = names.build_replacement_annotation_patch("1", HELD_RECORD._replace(source=source))["metadata"][
         "annotations"
     ]
@@ -319,7 +321,7 @@ def test_one_copy_with_one_write_pause_repairs_a_member_at_a_high_write_rate(lea
     assert 0 < world.paused_seconds <= PAUSE_ALLOWED.max_write_pause_seconds
 
 
-def test_health_reports_member_held_first_while_the_source_is_stopped() -> None:
+def test_first_health_reason_is_member_held_while_a_member_is_stopped_to_have_its_volume_copied() -> None:
     world = OrderedWorld([Group(1)])
     run_until(world, until=lambda: world.source)
     first = evaluate_state(world.observe()).health.reasons[0]
@@ -340,7 +342,7 @@ def test_replacement_with_a_write_pause_finishes_after_a_kill_at_any_point_and_a
     assert all(map(world.is_up, IDS)) and (world.missing, world.blocker_expires_at) == (0, None)
 
 
-def test_copy_restores_quorum_if_the_source_never_restarts() -> None:
+def test_replaced_member_starts_with_all_records_even_if_the_stopped_clone_source_never_restarts() -> None:
     world = OrderedWorld([Group(1)])
     run_until(world, until=lambda: world.copy)
     world.source, world.blocker_expires_at, world.down[3] = None, None, 10_000
@@ -348,7 +350,7 @@ def test_copy_restores_quorum_if_the_source_never_restarts() -> None:
     assert world.is_up(TARGET) and world.missing == 0
 
 
-def test_source_is_not_stopped_if_its_node_was_cordoned_after_it_was_chosen() -> None:
+def test_clone_source_member_is_not_stopped_if_its_node_was_cordoned_after_it_was_chosen() -> None:
     source = build_state_at_write_rate(0).observation.members[2]
     assert write_pause.require_clone_source_can_stop(source, build_state_at_write_rate(0)) == source.pod
     with pytest.raises(Refused, match="cordoned"):
@@ -374,7 +376,9 @@ def test_forged_annotation_does_not_stop_a_member_that_quorum_needs() -> None:
     assert run_until(world) == "step_timeout" and world.pod == "p0"
 
 
-def test_write_pause_is_not_suggested_if_it_cannot_help() -> None:
+def test_cloning_error_suggests_no_write_pause_if_the_write_rate_or_reconnect_time_is_too_high_for_one() -> (
+    None
+):
     cases = [(900, PAUSE_ALLOWED), (20, replace(PAUSE_ALLOWED, reconnect_seconds=140)), (FAST, NO_PAUSE)]
     too_fast, cut_off, offered = (
         next(iter(seed.list_reasons_cloning_is_impossible(build_state_at_write_rate(rate), options)))

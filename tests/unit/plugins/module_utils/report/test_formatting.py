@@ -37,7 +37,9 @@ DURATIONS += [(184.04, "3 min 4 s"), (3600, "1 h"), (3905, "1 h 5 min")]
 
 
 @pytest.mark.parametrize("seconds, expected", DURATIONS)
-def test_screen_layout_of_durations(seconds: float, expected: str) -> None:
+def test_report_rounds_durations_and_shows_them_in_milliseconds_seconds_or_minutes(
+    seconds: float, expected: str
+) -> None:
     assert formatting.format_duration(seconds).replace("\u00a0", " ") == expected
 
 
@@ -52,7 +54,9 @@ AGES = [
 
 
 @pytest.mark.parametrize("created, expected", AGES)
-def test_screen_layout_of_ages_counts_full_hours(created: float | None, expected: str) -> None:
+def test_report_shows_ages_in_full_hours_or_days_and_a_missing_time_as_unknown(
+    created: float | None, expected: str
+) -> None:
     assert formatting.format_age(created, NOW) == expected
 
 
@@ -67,7 +71,7 @@ HEADLINES = [
 ]
 
 
-def test_each_operation_result_has_a_distinct_headline_with_its_facts() -> None:
+def test_report_gives_each_operation_outcome_a_different_headline_that_includes_its_key_facts() -> None:
     lines = [
         formatting.format_operation_result(dataclasses.replace(load_operation_report(name), state=state))
         for name, state, _facts in HEADLINES
@@ -92,7 +96,7 @@ def test_operation_title_names_the_operation_and_the_change() -> None:
         )
 
 
-def test_write_metric_distinguishes_lost_writes_no_loss_and_unknown_loss() -> None:
+def test_report_shows_the_write_count_differently_for_lost_writes_no_loss_and_unknown_loss() -> None:
     def format_writes(**fields: int | None) -> str:
         receipt = load_sample_json("update")
         del receipt["writer"]["lost"]
@@ -125,7 +129,7 @@ def test_backup_summary_describes_the_newest_usable_backup_with_a_severity() -> 
     assert formatting.summarize_newest_backup(backups[:1], NOW)[1] == "note"
 
 
-def test_screen_layout_of_the_tables() -> None:
+def test_report_tables_have_the_expected_captions_a_cell_per_column_and_are_not_too_wide() -> None:
     tables = [
         table
         for name in SAMPLE_RECEIPT_NAMES

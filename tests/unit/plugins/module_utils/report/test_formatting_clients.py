@@ -26,7 +26,7 @@ def test_mqtt_figures_are_shown_for_the_operation_and_each_member() -> None:
     assert (metrics["MQTT publish gap"], metrics["MQTT delivery delay"]) == table.rows[0][1:] == expected
 
 
-def test_the_reason_for_missing_mqtt_figures_is_shown() -> None:
+def test_report_notes_the_reason_if_mqtt_client_impact_was_not_measured() -> None:
     operation = parse_receipt(
         {**load_sample_json("update"), "clients": {"measured": False, "reason": "The cause."}}
     )

@@ -57,17 +57,17 @@ def test_parsed_text_is_one_line_without_control_characters(value: t.Any, line: 
     assert parse_text(value) == line
 
 
-def test_long_text_is_truncated_with_an_ellipsis() -> None:
+def test_report_parser_truncates_overlong_text_with_an_ellipsis() -> None:
     assert len(parse_text("x" * 10**6)) == MAX_TEXT_CHARS and parse_text("x" * 10**6).endswith("…")
 
 
 @pytest.mark.parametrize("value", [True, "7", None, float("nan"), float("inf"), 1e300, 10**400, [], {}])
-def test_non_numeric_or_out_of_range_value_is_parsed_as_unknown(value: t.Any) -> None:
+def test_report_parser_returns_none_for_a_non_numeric_or_out_of_range_number(value: t.Any) -> None:
     assert parse_number(value) is None and parse_int(value) is None
     assert parse_number_dict({"a": value, "b": 2}) == {"b": 2.0}
 
 
-def test_dict_parsers_drop_non_string_keys_and_non_dict_rows() -> None:
+def test_report_parser_drops_non_string_dictionary_keys_and_list_items_that_are_not_dictionaries() -> None:
     assert (
         parse_dict([1]) == {}
         and parse_dict({1: 2, "a": 3}) == {"a": 3}
@@ -85,7 +85,9 @@ TIMESTAMPS = [
 
 
 @pytest.mark.parametrize("value, expected", TIMESTAMPS)
-def test_timestamp_is_parsed_as_utc_or_is_unknown(value: t.Any, expected: float | None) -> None:
+def test_report_parser_reads_timestamps_as_utc_and_returns_none_for_invalid_ones(
+    value: t.Any, expected: float | None
+) -> None:
     assert parse_timestamp(value) == expected
 
 
@@ -112,7 +114,7 @@ def test_member_restart_is_split_into_phases_at_the_recorded_times() -> None:
     assert split_restart_into_phases(10.0, 10.0, {}) == ()
 
 
-def test_leadership_period_ends_when_the_led_groups_or_terms_change() -> None:
+def test_report_starts_a_new_leadership_period_when_a_members_led_raft_groups_or_their_terms_change() -> None:
     changes = [
         LeaderChange(0, "g", 1, 4),
         LeaderChange(0, "h", 1, 2),
@@ -162,7 +164,7 @@ def test_sample_receipts_have_the_same_keys_as_real_receipts() -> None:
         assert all(set(s) == set(real["steps"][0]) for s in receipt["steps"]), name
 
 
-def test_sample_receipts_and_backups_parse_to_the_expected_values() -> None:
+def test_report_parser_reads_the_steps_pvc_durations_and_backup_grades_from_the_sample_files() -> None:
     hold, update = load_operation_report("hold"), load_operation_report("update")
     assert (
         [s.ordinal for s in update.steps] == [2, 1, 0]
@@ -193,7 +195,7 @@ def test_sample_receipts_and_backups_parse_to_the_expected_values() -> None:
     "value",
     [None, [], "x", {}, {"operation": "update-1"}, {"operation": "u", "started": "soon", "state": "done"}],
 )
-def test_value_that_is_not_a_receipt_is_parsed_as_none(value: t.Any) -> None:
+def test_receipt_parser_returns_none_for_a_value_that_is_not_a_receipt(value: t.Any) -> None:
     assert parse_receipt(value) is None
 
 

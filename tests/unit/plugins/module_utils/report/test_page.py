@@ -97,7 +97,7 @@ def test_report_has_no_active_content_and_loads_no_external_resources(report: Re
         assert "url(" not in text and "@import" not in text
 
 
-def test_hostile_text_is_shown_as_text() -> None:
+def test_html_report_shows_injected_script_tags_and_template_syntax_as_plain_text() -> None:
     text = render_page(build_hostile_content())
     assert (
         "<script" not in text
@@ -151,14 +151,14 @@ def test_page_lists_backups_or_the_error_that_prevented_listing_them() -> None:
     )
 
 
-def test_screen_layout_of_a_page_without_backups_or_receipts() -> None:
+def test_html_report_omits_backups_if_they_were_not_listed_and_says_when_no_receipts_were_found() -> None:
     assert "Backups" in render_page(build_report_content()) and "Backups" not in render_page(
         build_report_content()._replace(backups=None)
     )
     assert "No receipts (operation records) were found" in render_page(build_report_content())
 
 
-def test_a_page_stays_below_a_megabyte() -> None:
+def test_html_report_omits_receipts_to_stay_below_a_megabyte_and_says_how_many() -> None:
     twenty = build_report_content(*SAMPLE_RECEIPT_NAMES * 5)
     assert len(render_page(twenty).encode()) < files.MAX_PAGE_BYTES / 2
     full = load_sample_json("update")
@@ -181,7 +181,7 @@ def test_a_page_stays_below_a_megabyte() -> None:
 
 
 @pytest.mark.parametrize("fitting, shown", [(0, 1), (1, 1), (2, 2), (37, 37), (99, 99), (100, 100)])
-def test_the_page_is_rendered_only_a_few_times_to_find_how_many_receipts_fit(
+def test_html_report_is_rendered_at_most_nine_times_to_find_how_many_of_100_receipts_fit(
     fitting: int, shown: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     rendered = []
@@ -276,7 +276,9 @@ class FakeKube:
         }
 
 
-def test_receipts_are_found_by_operation_or_key() -> None:
+def test_report_selects_stored_receipts_by_operation_id_or_config_map_key_and_fails_on_an_unknown_id() -> (
+    None
+):
     kube: t.Any = FakeKube(*SAMPLE_RECEIPT_NAMES)
     assert [op.id for op in files.read_stored_receipts(kube, "n", "pc", [])] == [
         "rollback-91e5aa",
@@ -314,7 +316,7 @@ def test_missing_report_library_is_reported_in_one_line_with_the_pip_command(
     )
 
 
-def test_page_changes_when_backup_ages_advance_by_an_hour() -> None:
+def test_html_report_is_identical_for_the_same_time_and_differs_when_the_backups_are_an_hour_older() -> None:
     report = build_report_content("update")
     assert (
         render_page(report)

@@ -197,7 +197,9 @@ def test_time_outside_the_axis_range_is_clamped_to_the_edge(at: float) -> None:
 
 
 @given(st.floats(1, 2000), st.floats(4, 60), st.floats(3, 20))
-def test_hatching_stays_inside_its_box(across: float, high: float, gap: float) -> None:
+def test_hatch_pattern_in_a_timeline_chart_stays_inside_the_box_that_it_fills(
+    across: float, high: float, gap: float
+) -> None:
     left, top, right, bottom = get_bounding_box(draw_hatching(Box(5, 7, across, high, ""), "", gap))
     assert left >= 0 and top >= 0 and right <= 5 + across + 0.01 and bottom <= 7 + high + 0.01
 

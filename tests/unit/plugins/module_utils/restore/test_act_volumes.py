@@ -86,7 +86,7 @@ STATEFULSET = StatefulSetView("pc", "u", 3, 0, True, 0, "r", "r", "img:1")
         (None, range(3), False),
     ],
 )
-def test_restored_cluster_exists_only_while_its_statefulset_and_all_pvcs_exist(
+def test_restored_cluster_counts_as_existing_only_with_an_undeleted_statefulset_and_all_member_pvcs(
     statefulset: StatefulSetView | None, ordinals: t.Iterable[int], exists: bool
 ) -> None:
     pvcs = t.cast(t.Any, {f"data-pc-{ordinal}": None for ordinal in ordinals})

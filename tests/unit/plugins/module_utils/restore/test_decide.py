@@ -366,7 +366,7 @@ def test_restore_starts_the_members_with_the_longest_log_first_even_if_killed(wo
     assert world.first_ordinal == 0
 
 
-def test_restore_rollback_while_only_the_first_members_run_resets_the_ordinals() -> None:
+def test_restore_rollback_after_only_some_members_started_resets_the_start_ordinal_and_replicas() -> None:
     world, run_options, tracker = (
         WorldWithUnequalCopies(),
         replace(OPTIONS, start_first_ordinals=(1, 2)),

@@ -85,7 +85,9 @@ def test_drill_dry_run_sends_every_object_kind_to_the_production_namespace() -> 
     assert {kind for kind, _namespace in server.requests[1:]} == kinds
 
 
-def test_drill_dry_run_uses_a_prepared_namespace_and_fails_on_its_quota_or_a_conflict() -> None:
+def test_drill_dry_run_in_a_user_prepared_namespace_fails_on_an_exceeded_quota_or_an_existing_object() -> (
+    None
+):
     server, journal = FakeKube(), replace(JOURNAL, prepared_namespace="drills")
     run_dry_run(server, journal)
     assert {namespace for _kind, namespace in server.requests} == {"prod", "drills"}

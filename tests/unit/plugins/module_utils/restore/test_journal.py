@@ -186,7 +186,7 @@ VOLUME_CASES: list[tuple[str, Object, bool, bool]] = [
     [v[1:] for v in VOLUME_CASES],
     ids=[v[0] for v in VOLUME_CASES],
 )
-def test_volumes_own_claim_ref_and_metadata_decide_whether_a_restore_may_change_or_delete_it(
+def test_restore_may_change_only_its_clusters_volumes_and_delete_only_unretained_ones_that_it_created(
     persistent_volume: Object, is_owned: bool, is_deletable: bool
 ) -> None:
     assert (

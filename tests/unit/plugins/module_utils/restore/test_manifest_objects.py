@@ -54,14 +54,18 @@ FOREIGN_OBJECTS = [
 ]
 
 
-def test_manifest_may_contain_the_statefulset_and_its_supporting_objects() -> None:
+def test_restore_accepts_a_backup_manifest_with_only_the_clusters_statefulset_and_supporting_objects() -> (
+    None
+):
     assert manifest_objects.check_for_unexpected_objects({"objects": OWN_OBJECTS}, "pc") == []
 
 
 @pytest.mark.parametrize(
     "foreign_object", FOREIGN_OBJECTS, ids=lambda o: f"{o['kind']} {o['metadata']['name']}"
 )
-def test_manifest_with_an_object_of_an_unexpected_kind_or_name_is_refused(foreign_object: Object) -> None:
+def test_restore_refuses_a_backup_manifest_with_an_object_of_an_unexpected_kind_or_name(
+    foreign_object: Object,
+) -> None:
     errors = manifest_objects.check_for_unexpected_objects({"objects": [*OWN_OBJECTS, foreign_object]}, "pc")
     assert [error.reason for error in errors] == ["object_foreign"]
 
@@ -77,12 +81,12 @@ def test_manifest_with_an_object_of_an_unexpected_kind_or_name_is_refused(foreig
         {**STS, "spec": {"template": {"spec": {"volumes": ["x"]}}}},
     ],
 )
-def test_manifest_with_a_malformed_object_is_refused(damage: t.Any) -> None:
+def test_restore_refuses_a_backup_manifest_with_a_malformed_object(damage: t.Any) -> None:
     errors = manifest_objects.check_for_unexpected_objects({"objects": [*OWN_OBJECTS, damage]}, "pc")
     assert [error.reason for error in errors] == ["object_foreign"]
 
 
-def test_object_is_recreated_in_the_restores_namespace_regardless_of_the_manifest() -> None:
+def test_object_is_restored_into_the_target_namespace_even_if_the_backup_manifest_names_another() -> None:
     prepared = manifest_objects.prepare_object_to_be_recreated(build_object("Service", "pc"), NEW_JOURNAL)
     assert prepared["metadata"]["namespace"] == NEW_JOURNAL.namespace
 
@@ -121,7 +125,9 @@ def test_restore_refuses_a_pod_template_with_a_privilege_that_the_members_do_not
     assert manifest_objects.check_for_added_privileges(desired, desired) == []
 
 
-def test_ordinary_pod_template_has_no_added_privileges() -> None:
+def test_restore_privilege_check_accepts_a_pod_template_without_host_access_or_privileged_containers() -> (
+    None
+):
     plain = build_statefulset(
         serviceAccountName="default", hostNetwork=False, **build_containers(privileged=False)
     )

@@ -403,7 +403,7 @@ def test_member_id_rewrite_changes_the_id_and_address_but_not_the_raft_vote() ->
     )
 
 
-def test_files_in_one_job_log_are_identified_by_their_hashes() -> None:
+def test_restore_extracts_each_file_from_a_job_log_by_its_hash_in_the_backup_manifest() -> None:
     texts = {"a/b": "one\n", "c": "two"}
     rows = [{"path": p, "size": 0, "sha256": verify._compute_sha256(text)} for p, text in texts.items()]
     log = "two\n--\none\n\n--\n"

@@ -63,7 +63,7 @@ MEMBER_CASES: list[tuple[str, RecordLists, int, int, int]] = [
     [c[1:] for c in MEMBER_CASES],
     ids=[c[0] for c in MEMBER_CASES],
 )
-def test_restored_member_must_have_the_records_of_the_backup(
+def test_restore_verification_reports_content_lost_for_a_member_missing_records_of_the_backup(
     records: RecordLists, applied: int, missing_with_writes: int, missing_without_writes: int
 ) -> None:
     for missing, no_writes in ((missing_with_writes, False), (missing_without_writes, True)):
@@ -161,7 +161,7 @@ def test_drill_repeats_the_record_check_until_members_have_exactly_the_backups_r
     ]
 
 
-def test_a_restored_member_that_is_missing_sessions_of_the_backup_is_named() -> None:
+def test_restore_verification_reports_content_lost_for_a_member_missing_sessions_of_the_backup() -> None:
     copy = {
         **BACKUP_RECORDS,
         "sessions": build_record_lists(s="abc")["s"],

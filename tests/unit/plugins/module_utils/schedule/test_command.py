@@ -35,7 +35,7 @@ def run_script(folder, playbook, variables="{}", **env):
         ("backup", "mover_failed", "operation_running", 2, 1),
     ],
 )
-def test_only_the_reason_code_of_this_run_skips_or_repeats_a_job(
+def test_scheduled_job_skips_or_retries_on_its_own_reason_code_and_ignores_one_quoted_in_a_message(
     tmp_path, writer, playbook, reason, quoted_reason, exit_code, attempts
 ):
     programs = {

@@ -37,7 +37,7 @@ def test_next_run_times_follow_the_cron_expression_and_time_zone(expression, exp
     "expression, zone",
     [("61 * * * *", "UTC"), ("*/0 * * * *", "UTC"), ("x", "UTC"), ("@daily", "../x"), ("@daily", "")],
 )
-def test_the_times_of_an_invalid_schedule_are_unknown(expression, zone):
+def test_invalid_cron_expression_or_time_zone_yields_no_run_times(expression, zone):
     assert cron.list_run_times(expression, zone, NOW, 1) is None
 
 
@@ -52,7 +52,7 @@ def test_the_times_of_an_invalid_schedule_are_unknown(expression, zone):
         (0, {"schedule": "0 0 30 FEB *"}, {}, True),
     ],
 )
-def test_a_schedule_that_starts_no_job_is_reported(minutes, spec, status, warns):
+def test_overdue_suspended_or_never_due_cronjob_gets_a_schedule_stopped_warning(minutes, spec, status, warns):
     metadata = {"name": "pc-backup", "namespace": "ns", "creationTimestamp": FRIDAY}
     cronjob = {
         "metadata": metadata,

@@ -58,7 +58,9 @@ WRITES_OF_EVERY_COPY = {"jobs", "persistentvolumeclaims", "persistentvolumes", "
         ("drill", "auto", "", "leases"),
     ],
 )
-def test_a_job_can_change_only_what_its_backup_source_needs(playbook, source, any_object, named_objects):
+def test_rbac_rules_let_a_scheduled_job_patch_or_delete_only_what_its_backup_source_needs(
+    playbook, source, any_object, named_objects
+):
     variables = {"pc_backup_source": source}
     granted = {
         "Role": flatten_rules(rights.build_namespace_rules(playbook, NAME, variables)),
@@ -73,7 +75,7 @@ def test_a_job_can_change_only_what_its_backup_source_needs(playbook, source, an
     assert (("", "nodes", "list", "") in granted["ClusterRole"]) == (source == "cold")
 
 
-def test_a_drill_gets_the_documented_role_in_its_own_namespace():
+def test_rbac_rules_for_the_namespace_of_a_scheduled_restore_drill_match_the_documented_role():
     assert flatten_rules(
         (*rights.DRILL_NAMESPACE_RULES, *rights.DRILL_BROKER_RULES)
     ) == read_documented_rules("Role", "drill")
@@ -87,7 +89,7 @@ def test_scheduled_status_job_only_reads_and_has_no_access_to_secrets():
     )
 
 
-def test_schedule_playbook_passes_every_variable_that_a_job_can_get():
+def test_schedule_playbook_forwards_exactly_the_variables_that_scheduled_jobs_accept():
     passed = yaml.safe_load((ROOT / "playbooks/vars/names.yml").read_text())["schedule_variables"]
     assert set(passed) == {options.SIGNING_KEY_FILE}.union(*options.VARIABLES_BY_PLAYBOOK.values())
 
@@ -118,7 +120,7 @@ def test_schedule_creates_a_pushgateway_unless_a_pushgateway_url_is_set(dest, ha
     assert json.loads(container["command"][-1])["pc_metrics_dest"] == expected
 
 
-def test_only_a_job_that_calls_the_users_pushgateway_stays_in_a_mesh():
+def test_scheduled_pods_disable_service_mesh_injection_unless_they_push_to_the_users_pushgateway():
     def list_annotations(objects):
         workloads = [
             obj["spec"].get("jobTemplate", obj) for obj in objects if obj["kind"] in ("CronJob", "Deployment")
@@ -132,7 +134,7 @@ def test_only_a_job_that_calls_the_users_pushgateway_stays_in_a_mesh():
     assert "linkerd.io/inject" not in status and status["sidecar.istio.io/nativeSidecar"] == "true"
 
 
-def test_a_job_expires_once_the_next_job_must_have_ended():
+def test_ttl_of_a_finished_scheduled_job_lasts_until_the_deadline_of_the_next_job():
     jobs = [
         obj["spec"]["jobTemplate"]["spec"] for obj in build_schedule_objects() if obj["kind"] == "CronJob"
     ]
@@ -165,13 +167,15 @@ def test_invalid_schedules_are_rejected(schedules):
         ("status", {"pc_metrics_dest": "https://me:hunter2@gw"}),
     ],
 )
-def test_variables_that_cannot_work_in_a_job_are_rejected(playbook, variables):
+def test_schedule_rejects_invalid_missing_or_secret_job_variables_without_showing_the_secret(
+    playbook, variables
+):
     with pytest.raises(BadInput) as error:
         options.select_variables(playbook, variables)
     assert "hunter2" not in error.value.full_message
 
 
-def test_a_job_gets_only_its_own_variables_and_keeps_false_and_zero():
+def test_scheduled_job_gets_only_the_variables_of_its_playbook_including_false_and_zero_values():
     given = {"pc_backup_verify": False, "pc_keep_last": 0, "pc_step_timeout": "1h", "pc_backup_max_age": "2d"}
     assert options.select_variables("backup", given) == {
         "pc_backup_verify": False,

@@ -48,7 +48,9 @@ def describe_failures(jobs, pods=(), events=()):
         ([build_job("a", 3, "Complete")], [build_failed_create_event("cron", 2)], ""),
     ],
 )
-def test_newest_job_outcome_decides_whether_a_schedule_is_reported_as_failed(jobs, events, expected):
+def test_schedule_is_reported_as_failed_only_if_its_latest_job_failed_or_could_not_start(
+    jobs, events, expected
+):
     message = describe_failures(jobs, events=events)
     assert expected in message and bool(message) == bool(expected)
 

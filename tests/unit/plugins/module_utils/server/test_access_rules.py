@@ -29,7 +29,7 @@ def test_access_rule_without_effect_is_reported_by_name(change):
     assert RULE.name in describe_ineffective_rules([RULE._replace(**change)], USERS)
 
 
-def test_effective_access_rules_are_not_reported():
+def test_mqtt_access_rules_that_take_effect_cause_no_warning_about_ineffective_rules():
     rules = [RULE, RULE._replace(topic="own", permission="Allow"), RULE._replace(topic="*")]
     assert not describe_ineffective_rules(rules, USERS)
 

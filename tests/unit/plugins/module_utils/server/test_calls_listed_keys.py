@@ -65,7 +65,7 @@ def test_key_with_any_first_character_is_listed_exactly_once(profile: str, key: 
     assert count_listed_records(FakeMember(key), profile) == 1
 
 
-def test_internal_records_on_v0_1_hide_only_keys_with_the_same_prefix() -> None:
+def test_key_listing_on_v0_1_misses_only_user_keys_that_share_a_prefix_with_internal_records() -> None:
     internal_keys = ["/mqtt/user/c/u", "/clusters/c"]
     assert (
         count_listed_records(FakeMember("a", "/x", "/yours", "/é", internal_keys=internal_keys), "v0_1") == 3
@@ -121,7 +121,7 @@ def test_record_comparison_rereads_only_the_key_prefixes_that_differ() -> None:
     )
 
 
-def test_internal_key_prefix_is_listable_on_v0_4_but_not_on_v0_1() -> None:
+def test_slash_is_a_listable_key_prefix_in_the_v0_4_server_profile_but_not_in_v0_1() -> None:
     """The check before bootstrapping again counts records only if the server can list all its keys."""
     assert "/" not in PROFILES["v0_1"].listable_key_prefixes and "/" in PROFILES["v0_4"].listable_key_prefixes
 

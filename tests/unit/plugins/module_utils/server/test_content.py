@@ -187,7 +187,7 @@ def test_record_comparison_does_not_assume_that_the_leader_is_correct(
     }
 
 
-def test_records_only_on_the_leader_are_surplus_if_snapshots_keep_deleted_records() -> None:
+def test_records_that_both_followers_lack_count_as_leader_surplus_if_snapshots_keep_deleted_records() -> None:
     followers = {2: build_difference("abc"), 3: build_difference("abd")}
     results = build_comparison_result_per_member(10, 1, followers, keeps_deleted=True)
     assert results == {1: RecordComparison(8, 0, 2), 2: RecordComparison(8, 1), 3: RecordComparison(8, 1)}
@@ -221,7 +221,7 @@ SHORT_LISTS = st.lists(st.integers(0, 9), max_size=12)
 
 
 @given(SHORT_LISTS, SHORT_LISTS, st.integers(0, 600), st.integers(0, 600))
-def test_common_prefix_and_suffix_of_two_hash_lists_hide_no_difference(
+def test_diff_of_two_record_hash_lists_is_exact_even_if_they_share_a_long_prefix_and_suffix(
     one: list[int], other: list[int], before: int, after: int
 ) -> None:
     leader_hashes, member_hashes = (

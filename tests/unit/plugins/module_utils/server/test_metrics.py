@@ -90,7 +90,7 @@ def test_liveness_reply_of_a_dead_member_gives_the_reason(reason: str) -> None:
     assert metrics.parse_liveness_reply(200, b'{"status":"alive","uptime":3}').ok
 
 
-def test_raft_metrics_of_the_contract_and_v0_1_profiles_parse_to_the_same_view() -> None:
+def test_raft_metrics_parse_to_the_same_result_whether_keyed_by_raft_group_or_in_the_v0_1_format() -> None:
     new = metrics.parse_raft_status_reply(
         CONTRACT, 200, {}, encode_reply(json.dumps({"metadata_0": METRICS}))
     )

@@ -18,7 +18,7 @@ from tests.integration.support.members.broker_records import NO, YES, encode_bin
 
 
 @pytest.mark.parametrize("listeners", [["host:1883"] * 6, ["host:1883"] * 11, ["host:1228", *[""] * 10]])
-def test_a_broker_is_decoded_with_any_number_of_listeners(listeners):
+def test_broker_registration_decodes_to_its_id_and_host_with_any_number_of_listeners(listeners):
     record = encode_bincode(2, "broker", "engine", *listeners, 102, "host", "host:1228")
     assert shards.decode_broker(record) == (102, "host")
     for length in range(len(record)):
@@ -26,7 +26,7 @@ def test_a_broker_is_decoded_with_any_number_of_listeners(listeners):
             shards.decode_broker(record[:length])
 
 
-def test_user_with_a_salted_hash_accepts_the_default_password_and_hides_the_hash():
+def test_decoded_mqtt_user_checks_a_password_against_its_salted_hash_and_omits_the_hash_from_repr():
     digest = hashlib.sha256(b"saltrobustmq").hexdigest()
     user = mqtt_records.decode_user(encode_bincode("default", "admin", digest, YES, "salt", NO, 0))
     assert user.accepts("robustmq") and not user.accepts(digest) and digest not in repr(user)
@@ -41,7 +41,9 @@ def test_user_with_a_salted_hash_accepts_the_default_password_and_hides_the_hash
         ("other", 60, 90, False),
     ],
 )
-def test_subscription_belongs_only_to_the_current_persistent_session(tenant, expiry, created_at, is_sent):
+def test_mqtt_subscription_belongs_only_to_a_persistent_session_of_its_tenant_that_is_not_newer(
+    tenant, expiry, created_at, is_sent
+):
     session = mqtt_records.decode_session(encode_bincode(tenant, "client", expiry, YES, YES, 5, created_at))
     subscription = mqtt_records.decode_subscription(encode_bincode("default", "client", "news", 101, 100))
     assert subscription.belongs_to(session) == is_sent

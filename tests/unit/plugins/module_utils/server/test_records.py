@@ -118,7 +118,7 @@ def test_record_comparison_finds_a_missing_session(differing_member: int, same_r
 
 @pytest.mark.parametrize("differing_member", [0, 2], ids=["the leader", "a follower"])
 @pytest.mark.parametrize("same_release", [True, False])
-def test_stale_password_is_found_while_keys_change_only_if_members_run_the_same_release(
+def test_record_comparison_finds_a_member_with_an_old_password_only_if_all_run_the_same_release(
     differing_member: int, same_release: bool
 ) -> None:
     counter = itertools.count()
@@ -193,7 +193,7 @@ def test_consumer_groups_are_derived_from_subscriptions(topic_filter: str, prefi
     assert [group.name_prefix.decode() for group in groups] == ["g/flat", *prefixes]
 
 
-def test_a_health_check_reads_a_limited_number_of_groups_and_a_backup_reads_all() -> None:
+def test_health_check_reads_the_offsets_of_a_limited_number_of_consumer_groups_and_backup_of_all() -> None:
     subscriptions = [
         encode_subscription(f"c{number}", "t") for number in range(calls.MAX_CONSUMER_GROUPS + 50)
     ]
@@ -205,7 +205,7 @@ def test_a_health_check_reads_a_limited_number_of_groups_and_a_backup_reads_all(
     assert len(read_records(members[0])[records.OFFSETS]) == len(subscriptions)
 
 
-def test_a_copy_need_not_have_the_records_of_a_client_that_reconnected_meanwhile() -> None:
+def test_backup_copy_may_lack_the_subscription_of_a_client_that_reconnected_during_the_backup() -> None:
     def build_member(since: int) -> FakeMember:
         return FakeMember(
             ListSubscribe=[encode_subscription("idle", "t"), encode_subscription("c", "t", since)],
@@ -241,7 +241,7 @@ def test_a_copy_need_not_have_the_records_of_a_client_that_reconnected_meanwhile
         ("subscriptions", 0, 10, 1, 10),
     ],
 )
-def test_a_restored_member_may_only_be_missing_what_can_have_expired(
+def test_broker_record_missing_after_a_restore_counts_as_lost_unless_it_can_have_expired(
     kind: str, restored_count: int, peer_count: int, new_entries: int, lost_count: int
 ) -> None:
     def build_digest(number: int, applied: int) -> content.RecordDigest:
@@ -256,7 +256,7 @@ def test_a_restored_member_may_only_be_missing_what_can_have_expired(
     assert content.count_missing_keys(backup, restored, no_writes_since=True) == 0
 
 
-def test_backup_digest_without_broker_records_requires_no_broker_records() -> None:
+def test_restore_reports_no_lost_broker_records_if_the_backups_record_digest_lists_none() -> None:
     older_digest = {"k": [0, f"{0:016x}"]}
     digest = content.build_record_digest(
         read_records(FakeMember(ListTopic=[encode_topic("t")]), older_digest)

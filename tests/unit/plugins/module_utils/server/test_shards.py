@@ -107,7 +107,7 @@ def test_grpc_stream_is_accepted_only_if_it_ends_with_success() -> None:
             shards.split_grpc_reply_into_messages(status, {}, body)
 
 
-def test_shard_offsets_are_returned_only_if_the_node_knows_the_shard() -> None:
+def test_shard_offsets_reply_decodes_to_a_range_or_to_none_if_the_server_does_not_know_the_shard() -> None:
     known = protocol.encode_uint_field(4, 1)
     assert shards.decode_offsets([known]) == OffsetRange(0, 0)
     assert shards.decode_offsets(

@@ -41,7 +41,9 @@ def create_groups(leaders, names):
 
 @settings(deadline=None, max_examples=50)
 @given(COUNTS, COUNTS)
-def test_after_a_repair_the_broker_leads_all_share_groups_and_the_next_200(placeholders, used):
+def test_share_group_repair_makes_the_broker_lead_all_subscription_groups_and_the_next_200_created(
+    placeholders, used
+):
     leaders = {
         f"{prefix}{node}-{number}": node
         for prefix, counts in ((PREFIX, placeholders), ("workers/", used))
@@ -63,7 +65,7 @@ def test_after_a_repair_the_broker_leads_all_share_groups_and_the_next_200(place
     assert sum(name.startswith("workers/") for name in leaders) == sum(used.values())
 
 
-def test_unregistered_broker_needs_no_placeholder_share_groups():
+def test_share_group_plan_creates_placeholder_groups_only_for_registered_nodes():
     assert build_plan({}, {1, 2, 3}).placeholders_to_create * 4 == build_plan({}).placeholders_to_create * 3
 
 

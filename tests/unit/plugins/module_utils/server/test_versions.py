@@ -34,7 +34,7 @@ VERSION_CHANGES: list[tuple[str, list[str], str, list[str]]] = [
 
 
 @pytest.mark.parametrize("profile, running, target, expected_reasons", VERSION_CHANGES)
-def test_version_change_is_allowed_or_rejected_according_to_the_profile(
+def test_version_change_check_returns_the_rejection_reasons_that_the_server_profile_defines(
     profile: str, running: list[str], target: str, expected_reasons: list[str]
 ) -> None:
     errors = versions.check_version_change(PROFILES[profile], running, target, False, False)
@@ -57,7 +57,9 @@ def test_hint_for_unreadable_data_names_the_image_that_wrote_it_and_no_upgrade_v
 
 
 @pytest.mark.parametrize("same_format", [[0], [1], [2, 3], [4], [5], [6], [7], [8], [9, 10, 11, 12]], ids=str)
-def test_with_both_allow_flags_only_a_storage_format_change_is_rejected(same_format: list[int]) -> None:
+def test_storage_format_change_is_rejected_even_if_downgrades_and_unknown_versions_are_allowed(
+    same_format: list[int],
+) -> None:
     for current in same_format:
         running = [f"mq:v0.4.{current}", "mq@sha256:00"]  # an unknown version must not hide the known one
         allowed = [
@@ -71,5 +73,5 @@ def test_with_both_allow_flags_only_a_storage_format_change_is_rejected(same_for
 
 
 @pytest.mark.parametrize("image", [*(f"mq:v0.4.{patch}" for patch in range(12)), "mq@sha256:00"])
-def test_an_image_can_always_read_its_own_backup(image: str) -> None:
+def test_restore_compatibility_check_accepts_the_same_image_that_wrote_the_backup(image: str) -> None:
     assert ImageFacts(PROFILES["v0_4"]).check_image_can_read_data(image, image) == []

@@ -69,7 +69,7 @@ def test_waiting_fleet_checks_do_not_block_other_checks_from_starting() -> None:
     assert fleet.map_while_idle(check, clusters) == clusters
 
 
-def test_fleet_passes_the_same_health_options_as_status() -> None:
+def test_fleet_playbook_passes_the_same_health_check_options_as_the_status_role() -> None:
     names = yaml.safe_load((ROOT / "playbooks/vars/names.yml").read_text())
     task = yaml.safe_load((ROOT / "roles/status/tasks/main.yml").read_text())[-1]["block"][0]
     handled_elsewhere = {"namespace", "name", "must_pass", "show", "metrics_dest"}

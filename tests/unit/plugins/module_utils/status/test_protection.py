@@ -50,7 +50,9 @@ def test_status_reports_the_newest_usable_backup(newer, keys, expected):
 
 
 @pytest.mark.parametrize(("profile", "is_complete"), [("contract", True), ("v0_4", False)])
-def test_a_backup_of_one_volume_is_incomplete_if_members_store_messages(profile, is_complete):
+def test_status_reports_a_single_volume_backup_as_incomplete_if_members_store_mqtt_messages(
+    profile, is_complete
+):
     summary = summarize(
         [build_stored_backup({"cluster": {**build_stored_backup().manifest["cluster"], "profile": profile}})]
     )
@@ -58,7 +60,7 @@ def test_a_backup_of_one_volume_is_incomplete_if_members_store_messages(profile,
     assert ("INCOMPLETE" in protection.format_protection_lines(summary, [], NOW)[0]) != is_complete
 
 
-def test_unprotected_entry_count_is_unknown_if_the_raft_log_is_shorter_than_the_backup():
+def test_count_of_raft_entries_since_the_backup_is_unknown_if_the_backup_is_ahead_of_the_cluster():
     group = HEALTH.groups[0].name
     applied = summarize([])["unprotected_entries"][group]
     for saved, expected in ((applied - 2, 2), (applied, 0), (applied + 1, None), ("7", None)):
@@ -117,7 +119,9 @@ def build_update(state, finished="old"):
         ({names.SCALING_ANNOTATION: "{}"}, None, None),
     ],
 )
-def test_an_operation_is_unfinished_only_if_no_run_continues_it(annotations, leases, unfinished):
+def test_status_reports_an_operation_as_unfinished_only_if_it_stopped_unplanned_and_no_run_is_active(
+    annotations, leases, unfinished
+):
     assert summarize_operations(annotations, leases)["unfinished"] is unfinished
 
 
@@ -143,7 +147,7 @@ def test_last_run_summary_ignores_malformed_records_and_reports_an_invalid_reaso
     assert (run["operation"], run["reason"], run["succeeded"]) == ("upgrade", "unknown", False)
 
 
-def test_label_values_are_escaped_and_each_metric_is_described_once():
+def test_prometheus_output_escapes_label_values_and_declares_each_metric_type_once():
     failure = {"failed": True, "reason": "forbidden"}
     text = metrics.render_metrics([({"host": 'a"\\\n'}, failure), ({"host": "b"}, failure)], NOW)
     assert 'placement_center_healthy{host="a\\"\\\\\\n"} 0\nplacement_center_healthy{host="b"} 0\n' in text

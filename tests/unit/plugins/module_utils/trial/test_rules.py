@@ -29,12 +29,14 @@ ALL_FAILED = ImageFacts(
         (pod_scripts.LOAD_SUBSCRIPTIONS, "pc_allow_unknown_version"),
     ],
 )
-def test_protection_that_failed_the_image_trial_is_waived_only_by_the_variable_in_its_hint(script, variable):
+def test_allow_unknown_version_waives_a_script_failure_in_the_image_trial_only_if_the_hint_says_so(
+    script, variable
+):
     (error,) = rules.check_protections(ALL_FAILED, IMAGE, [script], allow_unknown_version=False)
     assert variable in error.hint and "it broke" in str(error)
     is_allowed = not rules.check_protections(ALL_FAILED, IMAGE, [script], allow_unknown_version=True)
     assert is_allowed == (variable == "pc_allow_unknown_version")
 
 
-def test_failed_image_trial_does_not_block_a_cluster_that_uses_no_protections():
+def test_image_on_which_all_helper_scripts_failed_is_accepted_if_the_cluster_uses_none_of_them():
     assert not rules.check_protections(ALL_FAILED, IMAGE, [], allow_unknown_version=False)

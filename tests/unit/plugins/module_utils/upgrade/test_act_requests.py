@@ -113,19 +113,21 @@ def test_polling_an_unchanged_restarting_member_takes_two_api_requests() -> None
     assert cluster.seconds == pytest.approx(act.FULL_OBSERVATION_SECONDS, abs=0.2)
 
 
-def test_a_member_that_has_caught_up_is_not_polled() -> None:
+def test_upgrade_watches_instead_of_polling_a_restarted_member_that_has_caught_up_with_the_leader() -> None:
     cluster, _stability = follow_restart({0: observe_rollout("aab", 2, m2=UNREADY), 9: READY})
     assert cluster.requests == ["watch", "StatefulSet"]
 
 
-def test_an_unimportant_pod_event_causes_no_full_observation() -> None:
+def test_pod_event_that_changes_nothing_does_not_end_the_wait_for_a_restarted_member() -> None:
     caught_up = observe_rollout("aab", 2, m2=UNREADY)
     cluster, _stability = follow_restart({0: caught_up, 1: caught_up, 9: READY})
     assert 9 < cluster.seconds < 10
 
 
 @pytest.mark.parametrize("leader, queried", [(1, {"pc-0", "pc-2"}), (2, {"pc-0", "pc-1", "pc-2"})])
-def test_the_catch_up_target_is_the_current_log_of_the_current_leader(leader: int, queried: set[str]) -> None:
+def test_catch_up_target_of_a_restarted_member_is_the_latest_log_index_of_the_current_leader(
+    leader: int, queried: set[str]
+) -> None:
     ahead = {"raft": {"last_log": 400, "applied": 400}}
     cluster, stability = follow_restart(
         {
@@ -148,7 +150,7 @@ CHANGES = {
 
 @pytest.mark.parametrize("member", [SILENT, LAGGING, UNREADY], ids=["silent", "lagging", "caught up"])
 @pytest.mark.parametrize("changed", CHANGES.values(), ids=list(CHANGES))
-def test_relevant_cluster_change_ends_the_wait_for_a_restart_within_a_second(
+def test_wait_for_a_restarted_member_ends_within_a_second_of_a_pod_health_or_statefulset_change(
     member: dict[str, t.Any], changed: Observation
 ) -> None:
     cluster, _stability = follow_restart({0: observe_rollout("aab", 2, m2=member), 4: changed})

@@ -33,7 +33,7 @@ UNREGISTERED = ProbeStatus("no broker", NoBrokerRegistered())
         (ProbeStatus("creating topics"), False, False, 10, "skip"),
     ],
 )
-def test_update_requires_mqtt_traffic_only_if_messages_flowed_before(
+def test_update_waits_for_stalled_mqtt_traffic_to_resume_only_if_messages_flowed_before(
     status: ProbeStatus, has_flowed: bool, flowed_earlier: bool, rollback_seconds: float | None, expected: str
 ) -> None:
     check = client_rules.check_clients(status, has_flowed, flowed_earlier, rollback_seconds)
@@ -43,7 +43,7 @@ def test_update_requires_mqtt_traffic_only_if_messages_flowed_before(
     assert bool(check and check.is_required) == (expected == "clients_stalled")
 
 
-def test_flow_marker_is_the_same_for_a_resumed_restart_and_differs_for_another_operation() -> None:
+def test_marker_that_mqtt_messages_flowed_is_equal_for_a_resumed_restart_but_not_another_operation() -> None:
     build = client_rules.build_flow_marker
     assert build("t", "all uid-1 uid-2") == build("t", "all uid-2")
     assert len({build("t", "all uid-1"), build("t", "1 uid-1"), build("t", ""), build("other", "")}) == 4

@@ -317,7 +317,7 @@ STEPS: list[tuple[str, Observation, tuple[t.Any, ...]]] = [
 
 
 @pytest.mark.parametrize("observed, expected", [c[1:] for c in STEPS], ids=[c[0] for c in STEPS])
-def test_upgrade_chooses_the_expected_action_after_the_stable_window(
+def test_upgrade_picks_the_expected_next_step_for_each_rollout_state_after_waiting_for_stability(
     observed: Observation, expected: tuple[t.Any, ...]
 ) -> None:
     assert (
@@ -401,7 +401,7 @@ def test_upgrade_stops_at_max_updated_members_once_the_cluster_is_stable() -> No
     )
 
 
-def test_measured_write_gap_stops_the_next_restart_but_not_a_finished_upgrade() -> None:
+def test_excessive_write_outage_stops_an_upgrade_only_if_members_remain_to_be_restarted() -> None:
     gap = (Reason("write_gap", "4,000 ms"),)
     assert summarize_action(decide_when_stable(observe_rollout("aab", 2), gap=gap)) == ("hold", "write_gap")
     assert summarize_action(decide_when_stable(observe_rollout("bbb", 0), gap=gap)) == ("done",)
@@ -626,7 +626,7 @@ STABILITY_CASES: list[tuple[str, list[tuple[float, dict[str, t.Any]]], float, se
     [c[1:] for c in STABILITY_CASES],
     ids=[c[0] for c in STABILITY_CASES],
 )
-def test_stability_tracks_healthy_seconds_and_lagging_members_across_observations(
+def test_stability_tracker_counts_seconds_of_uninterrupted_health_and_lists_lagging_members(
     steps: list[tuple[float, dict[str, t.Any]]], healthy_seconds: float, lagging_ordinals: set[int]
 ) -> None:
     stability = track_stability(*steps)
@@ -647,7 +647,7 @@ def test_lagging_old_member_delays_the_next_restart_even_without_a_stable_window
     assert summarize_action(action) == ("wait", "not_caught_up")
 
 
-def test_stall_timer_is_reset_by_progress_and_not_by_api_writes() -> None:
+def test_upgrades_no_progress_timer_is_reset_by_rollout_progress_but_not_by_api_writes() -> None:
     observed = observe_rollout("aaa")
     stability = update_stability_and_progress(
         Stability(), observed, evaluate_health(observed, LIMITS), UPGRADE_OPTIONS
@@ -732,7 +732,7 @@ CLIENTS_STALLED = ClientCheck(Reason("clients_stalled", "No message arrives."), 
         (observe_rollout("aaa", m2=CRASHING), CLIENTS_STALLED, 900, ReplacePod),
     ],
 )
-def test_stalled_clients_delay_every_upgrade_action_except_a_repair_or_pause(
+def test_stalled_mqtt_clients_make_an_upgrade_wait_unless_it_is_paused_or_replaces_a_crashed_pod(
     observed: Observation, clients: ClientCheck, step_timeout: int, expected: type
 ) -> None:
     options = dataclasses.replace(UPGRADE_OPTIONS, stable_seconds=0, step_timeout=step_timeout)

@@ -123,13 +123,13 @@ def test_drain_moves_a_follower_and_the_leader_in_12_seconds_each_at_34_writes_p
     assert [ordinal for _second, ordinal in world.restarts] == [1, 0] and not world.damaged_ordinals
 
 
-def test_pods_that_waited_12_seconds_for_their_volumes_can_restart_at_34_writes_per_second() -> None:
+def test_downtime_limit_after_a_slow_drain_still_fits_the_raft_log_at_34_writes_per_second() -> None:
     receipts = [{"operation": "drain-1a2b3c", "steps": [{"away_ms": 60_000}]}]
     assert 34 * downtime_estimates.compute_downtime_limits(12_000, receipts).max_seconds < LOG_ENTRIES
 
 
 @pytest.mark.parametrize("is_measured", [True, False])
-def test_drain_refuses_a_move_that_outlasts_the_log_and_succeeds_with_the_suggested_pause(
+def test_drain_refuses_a_move_longer_than_the_raft_log_covers_until_a_write_pause_is_allowed(
     is_measured: bool,
 ) -> None:
     world = DrainedWorld(34, 55, {0, 1})
@@ -144,7 +144,7 @@ def test_drain_refuses_a_move_that_outlasts_the_log_and_succeeds_with_the_sugges
     assert len(world.restarts) == 2 and not world.damaged_ordinals
 
 
-def test_drain_offers_no_write_pause_if_every_member_must_move() -> None:
+def test_refused_drain_does_not_suggest_pausing_writes_if_all_three_members_must_change_nodes() -> None:
     refusal = drain(DrainedWorld(34, 55, {0, 1, 2}), max_write_pause_seconds=600)
     assert isinstance(refusal, Hold) and "pc_pause_writes" not in refusal.reasons[0].message
 
@@ -170,7 +170,7 @@ def test_drain_waits_for_the_stable_window_of_a_pod_that_has_just_become_ready()
 @given(
     st.integers(0, 280), st.integers(0, 90), st.sets(st.integers(0, 2), min_size=1), st.sampled_from([0, 300])
 )
-def test_a_drain_either_finishes_without_damage_or_moves_no_member(
+def test_drain_either_moves_all_affected_members_without_data_loss_or_restarts_none(
     write_rate: int, move_seconds: int, moving: set[int], pause_seconds: int
 ) -> None:
     world = DrainedWorld(write_rate, move_seconds, moving)

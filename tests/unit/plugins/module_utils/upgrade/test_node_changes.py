@@ -69,13 +69,15 @@ def test_node_change_prediction_finds_members_that_must_move_and_members_that_co
         ({"awsElasticBlockStore": {}}, True),
     ],
 )
-def test_only_an_attached_volume_must_be_detached(spec: Object, needs_detach: bool) -> None:
+def test_moving_a_member_needs_a_volume_detach_for_block_storage_but_not_for_nfs_or_efs(
+    spec: Object, needs_detach: bool
+) -> None:
     layout = build_drain_layout(volumes={0: {"spec": spec}})
     layout.nodes["a"]["status"] = {"volumesAttached": [{"name": "kubernetes.io/csi/ebs^attached"}]}
     assert node_changes.needs_detach(layout, MemberMove(0, "a", ("d",))) == needs_detach
 
 
-def test_a_member_that_the_scheduler_could_move_is_anchored() -> None:
+def test_upgrade_keeps_a_restarting_member_on_its_node_if_the_scheduler_could_move_it() -> None:
     options = replace(NO_PAUSE, node_changes=NodeChanges(movable_ordinals=frozenset({2})))
     anchored, free = (
         decide_at_write_rate(observe_rollout("aaa"), 100.0, options),
@@ -92,7 +94,7 @@ def test_a_volume_is_mounted_in_a_helper_pod_before_its_member_restarts():
     assert isinstance(action, ReplacePod) and action.anchored_ordinals == ()
 
 
-def test_the_volume_of_a_member_that_moves_is_not_kept_mounted():
+def test_upgrade_does_not_mount_the_volume_in_a_helper_pod_if_the_member_will_change_nodes():
     options = replace(
         NO_PAUSE, keeps_volumes=True, node_changes=NodeChanges(frozenset({2}), costs=MOVE_COSTS)
     )
@@ -107,7 +109,9 @@ def test_the_volume_of_a_member_that_moves_is_not_kept_mounted():
         ({"conditions": {"NodeResizeError": "code = FailedPrecondition"}}, False),
     ],
 )
-def test_volumes_stay_mounted_unless_a_pvc_is_readwriteoncepod_or_has_a_resize_error(pvc_fields, is_kept):
+def test_helper_pod_keeps_volumes_mounted_unless_a_pvc_is_readwriteoncepod_or_has_a_resize_error(
+    pvc_fields, is_kept
+):
     observation = observe_rollout("aaa")
     members = tuple(replace(member, pvc=replace(member.pvc, **pvc_fields)) for member in observation.members)
     assert (
@@ -126,7 +130,9 @@ def test_volumes_stay_mounted_unless_a_pvc_is_readwriteoncepod_or_has_a_resize_e
         ({"uid": "new"}, False),
     ],
 )
-def test_a_volume_is_released_when_the_new_pod_runs_or_gets_another_node(pod_fields, is_needed):
+def test_helper_pod_mount_is_needed_until_the_members_new_pod_runs_or_is_scheduled_on_another_node(
+    pod_fields, is_needed
+):
     before = observe_rollout("aaa")
     first, *others = before.members
     after = replace(before, members=(replace(first, pod=replace(first.pod, **pod_fields)), *others))
@@ -150,20 +156,20 @@ def test_an_upgrade_stops_before_its_first_member_if_a_later_member_could_not_mo
     )
 
 
-def test_a_member_whose_node_is_cordoned_during_an_upgrade_is_assumed_to_move_for_a_minute() -> None:
+def test_upgrade_assumes_a_minute_of_downtime_for_a_member_whose_node_was_cordoned_meanwhile() -> None:
     observation = replace(observe_rollout("aaa"), displaced_ordinals=frozenset({2}))
     assert isinstance(decide_at_write_rate(observation, 16.0, NO_PAUSE), ReplacePod)
     assert isinstance(decide_at_write_rate(observation, 17.0, NO_PAUSE), Hold)
 
 
-def test_write_probe_counts_toward_the_write_rate_before_the_probe_starts() -> None:
+def test_upgrade_stops_if_the_planned_test_writes_would_push_the_write_rate_over_the_safe_limit() -> None:
     assert isinstance(decide_at_write_rate(observe_rollout("aaa"), 320.0, NO_PAUSE), ReplacePod)
     assert isinstance(
         decide_at_write_rate(observe_rollout("aaa"), 320.0, replace(NO_PAUSE, has_write_probe=True)), Hold
     )
 
 
-def test_completed_move_is_measured_as_the_sandbox_setup_time_of_a_pod_on_a_new_node() -> None:
+def test_duration_of_a_members_move_to_another_node_is_taken_from_its_pod_sandbox_setup_time() -> None:
     before = observe_rollout("aaa")
     first, *others = before.members
     assert first.pod

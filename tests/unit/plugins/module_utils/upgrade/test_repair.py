@@ -138,13 +138,13 @@ CASES = {
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_a_repair_replaces_only_crashed_members(case: str) -> None:
+def test_repair_of_an_unhealthy_cluster_replaces_only_the_pods_of_crashed_members(case: str) -> None:
     state, is_needed, action = CASES[case]
     assert repair.is_repair_needed(state) == is_needed
     assert describe(repair.decide_next_repair_action(state, state.sts.template_hash)) >= set(action.split())
 
 
-def test_a_repair_stops_if_another_tool_changes_the_template() -> None:
+def test_repair_of_crashed_members_stops_if_another_tool_changes_the_pod_template() -> None:
     action = repair.decide_next_repair_action(
         build_staged_state(build_crashed_member(2), build_crashed_member(3)), "another"
     )
@@ -193,7 +193,7 @@ def test_a_member_has_crashed_only_if_it_keeps_failing_and_cannot_vote(
         ),
     ],
 )
-def test_a_template_is_accepted_for_crashed_members_unless_it_has_a_new_version(
+def test_update_may_start_with_crashed_members_unless_it_changes_the_server_version(
     members: list[Member], image: str, codes: list[str]
 ) -> None:
     state = build_step_state(member_overrides=members)

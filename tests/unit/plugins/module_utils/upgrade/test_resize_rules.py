@@ -39,7 +39,7 @@ def explain_restart(limits: Object, **container_fields: t.Any) -> str:
     return resize_rules.explain_why_resize_needs_restart(old, new)
 
 
-def test_more_memory_or_another_cpu_limit_needs_no_restart() -> None:
+def test_raising_the_memory_limit_or_changing_the_cpu_limit_needs_no_pod_restart() -> None:
     assert explain_restart(HIGHER_LIMITS) == explain_restart({"cpu": "500m", "memory": "2Gi"}) == ""
 
 
@@ -64,7 +64,7 @@ def test_change_that_includes_the_image_is_not_a_resource_only_change() -> None:
     "leader_last_gap_ms, reconnect_seconds, order",
     [(3, 0, "leader_last"), (5, 0, "ordinal"), (3, 140, "ordinal")],
 )
-def test_leader_last_order_is_chosen_only_if_it_is_less_disruptive(
+def test_leader_restarts_last_only_if_that_shortens_the_write_outage_and_members_reconnect_at_once(
     leader_last_gap_ms: int, reconnect_seconds: int, order: str
 ) -> None:
     forecasts = {"ordinal": {"write_gap_ms": 5}, "leader_last": {"write_gap_ms": leader_last_gap_ms}}

@@ -225,7 +225,7 @@ def test_restart_resumes_an_interrupted_restart_only_if_the_scope_is_the_same() 
         ("a new pod without a creation time", {"uid": "new", "created_at": ""}, False),
     ],
 )
-def test_member_counts_as_restarted_by_a_killed_run_only_if_its_pod_is_recent_and_not_broken(
+def test_resumed_restart_skips_a_member_only_if_its_pod_was_recently_replaced_and_is_not_broken(
     description: str, pod_fields: dict[str, str], is_restarted: bool
 ) -> None:
     noon = 1767268800.0
@@ -291,7 +291,7 @@ STALE_STAGED_SPEC = {"annotations": {STAGED_ANNOTATION: "of an update before som
         ),
     ],
 )
-def test_restart_chooses_the_expected_action_after_the_stable_window(
+def test_restart_replaces_the_next_pod_of_a_stable_cluster_and_stops_if_the_pod_template_changes(
     description: str, observed: Observation, expected: tuple[t.Any, ...]
 ) -> None:
     assert summarize_action(decide_when_stable(observed, options=RESTART_OPTIONS)) == expected, description
@@ -320,7 +320,7 @@ def test_restart_refuses_an_unknown_ordinal_or_a_cluster_without_members(
     assert refused.value.reason == code
 
 
-def test_restart_at_a_high_write_rate_stops_or_pauses_writes_by_restarting_a_second_member() -> None:
+def test_restart_at_a_high_write_rate_stops_unless_it_may_pause_writes_by_stopping_a_second_member() -> None:
     observed = observe_rollout("bbb", 0, spec={**NO_UPDATE, "restart_pod_uids": ALL_POD_UIDS})
     stopped = decide_at_write_rate(observed, FAST, NO_PAUSE)
     assert isinstance(stopped, Hold) and stopped.reasons[0].code == "log_window"
@@ -328,7 +328,7 @@ def test_restart_at_a_high_write_rate_stops_or_pauses_writes_by_restarting_a_sec
     assert isinstance(paused, ReplacePod) and paused.companion and not paused.companion.needs_partition
 
 
-def test_restart_checks_allow_only_the_selected_member_to_be_unhealthy_and_no_running_update() -> None:
+def test_restart_is_refused_if_an_unselected_member_is_unhealthy_or_an_update_is_in_progress() -> None:
     def list_error_codes(observed: Observation, *ordinals: int) -> list[str]:
         selected = [m for m in observed.members if m.ordinal in ordinals]
         errors = [

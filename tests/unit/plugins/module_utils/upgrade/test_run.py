@@ -19,7 +19,7 @@ CONTRACT_CONTEXT = t.cast(t.Any, types.SimpleNamespace(profile=PROFILES["contrac
 
 
 @pytest.mark.parametrize("requested, expected", [(0, 0), (3, 5), (7, 7)])
-def test_nonzero_rest_partition_is_raised_to_at_least_the_replica_count(
+def test_nonzero_partition_to_set_after_an_upgrade_is_raised_to_at_least_the_replica_count(
     requested: int, expected: int
 ) -> None:
     observed = observe_rollout("aaa", 0)

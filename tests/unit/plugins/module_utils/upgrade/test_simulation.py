@@ -435,7 +435,9 @@ def run_to_completion(script: Script) -> Driver:
         Script(first_ordinal=1, rollback_at=30),
     ],
 )
-def test_update_interrupted_after_any_observation_or_write_ends_in_the_same_state(script: Script) -> None:
+def test_update_interrupted_at_any_step_ends_in_the_same_state_as_an_uninterrupted_update(
+    script: Script,
+) -> None:
     uninterrupted = run_to_completion(script)
     for number in range(1, uninterrupted.observation_count + 1):
         assert (
@@ -504,7 +506,7 @@ def test_pause_stops_the_update_between_members_and_a_later_run_finishes() -> No
     assert isinstance(driver.finish(), Done)
 
 
-def test_foreign_template_stops_the_update_and_reaches_only_the_pod_replaced_immediately() -> None:
+def test_template_change_by_another_tool_stops_the_update_and_reaches_only_one_pod() -> None:
     driver = Driver(Script(faults=(Fault(30, "template", 0, 0),)))
     stopped = driver.run(MAX_SECONDS)
     assert isinstance(stopped, Hold) and stopped.reasons[0].code == "foreign_change"

@@ -64,7 +64,7 @@ def test_unfinished_update_between_storage_formats_can_only_be_rolled_back(case)
 
 
 @pytest.mark.parametrize("written_by", ["888", "889"])
-def test_kept_pvcs_can_be_deployed_only_with_the_version_from_before_the_update(written_by):
+def test_pvcs_left_by_an_unfinished_storage_format_update_can_be_reused_only_with_the_old_version(written_by):
     values = [json.dumps({"image": f"mq:v0.4.{patch}", "members": 3}) for patch in written_by]
     pvcs = [
         {

@@ -44,7 +44,7 @@ HOOKS: list[tuple[str, dict[str, t.Any], dict[str, t.Any], dict[str, t.Any] | No
 ]
 
 
-def test_staging_clears_the_finished_annotation_and_only_the_done_state_sets_it() -> None:
+def test_finished_annotation_is_cleared_by_a_new_pod_template_and_set_only_when_the_update_is_done() -> None:
     statefulset = {"metadata": {"resourceVersion": "7"}, "spec": {"template": {}}, "status": {}}
     annotations = upgrade_template.build_template_patch_without_restart(
         statefulset, {}, "digest", False, "rolling"
@@ -96,7 +96,7 @@ def test_boolean_env_value_is_written_in_lowercase_and_equals_its_string_form() 
     assert upgrade_template.build_updated_template(CLUSTER_SPEC, updated, as_written, "") == updated
 
 
-def test_each_patch_of_the_statefulset_has_its_version_as_a_precondition():
+def test_statefulset_template_and_state_patches_carry_the_resource_version_as_a_precondition():
     statefulset = {"metadata": {"resourceVersion": "7"}, "spec": {"replicas": 3, "template": {}}}
     patches = (
         upgrade_template.build_template_patch_without_restart(statefulset, {}, "digest", False, "rolling"),

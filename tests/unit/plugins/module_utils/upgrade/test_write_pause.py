@@ -166,7 +166,7 @@ def test_update_restarts_a_second_member_only_if_a_write_pause_is_needed_and_all
     "observed, options",
     [(observe_rollout("aaa"), NO_PAUSE), (observe_rollout("aaa", 0, spec=ON_DELETE), ROLLBACK)],
 )
-def test_log_window_error_suggests_a_write_pause_that_lets_the_update_continue(
+def test_error_for_a_too_high_write_rate_suggests_a_write_pause_that_lets_the_update_continue(
     observed: Observation, options: t.Any
 ) -> None:
     message = decide_at_write_rate(observed, FAST, options).reasons[0].message
@@ -182,7 +182,7 @@ def test_log_window_error_suggests_a_write_pause_that_lets_the_update_continue(
         (observe_rollout("aaa", 0, spec=ON_DELETE), FAST, "keeps its node and its revision."),
     ],
 )
-def test_log_window_error_explains_why_no_write_pause_is_suggested(
+def test_error_for_a_too_high_write_rate_explains_why_if_pausing_writes_is_not_an_option(
     observed: Observation, rate: float, explanation: str
 ) -> None:
     message = decide_at_write_rate(observed, rate, PAUSE_ALLOWED).reasons[0].message
@@ -258,7 +258,7 @@ def test_write_pause_deletes_the_higher_ordinal_first_so_the_controller_recreate
     ]
 
 
-def test_rollback_with_a_write_pause_sets_the_partition_between_the_two_members() -> None:
+def test_rollback_with_a_write_pause_sets_the_partition_between_two_pods_and_then_deletes_both() -> None:
     observed = observe_rollout("aaa", 0, spec=ON_DELETE)
     action = decide_at_write_rate(observed, FAST, ROLLBACK_WITH_PAUSE)
     assert isinstance(action, ReplacePod)

@@ -168,7 +168,7 @@ class FakePvcApi:
 
 
 @pytest.mark.parametrize("conflicts", [0, 1, 2])
-def test_only_member_pvcs_are_annotated_once_despite_write_conflicts(conflicts: int) -> None:
+def test_data_annotation_is_written_once_to_each_member_pvc_despite_write_conflicts(conflicts: int) -> None:
     kube: t.Any = FakePvcApi(conflicts)
     names = ["data-pc-1", "data-pc-2", "data-pc-3"]
     annotations = data_annotations.build_pvc_annotations_from_members(build_three_members())
@@ -273,7 +273,7 @@ INTERRUPTED_DEPLOYMENTS = [
     [s[1:] for s in INTERRUPTED_DEPLOYMENTS],
     ids=[s[0] for s in INTERRUPTED_DEPLOYMENTS],
 )
-def test_pvcs_of_an_interrupted_first_deployment_are_reusable_without_the_later_members(
+def test_pvcs_of_an_interrupted_first_deployment_are_reusable_even_if_later_members_have_no_volume(
     volumes: list[str], replicas: int, annotations: Object, members: int, is_rejected: bool
 ) -> None:
     pvcs = [build_pvc(ordinal, volume=volume) for ordinal, volume in enumerate(volumes)]
@@ -311,7 +311,7 @@ def test_writing_data_annotations_raises_conflict_after_repeated_conflicts() -> 
         )
 
 
-def test_pvc_needs_an_annotation_unless_it_records_the_statefulsets_image_and_replicas() -> None:
+def test_pvc_is_listed_for_annotation_unless_already_annotated_with_the_current_image_and_replicas() -> None:
     containers = [{"name": "placement-center", "image": "r/pc:0.4.0"}]
     live = {
         "metadata": {"name": "pc"},

@@ -367,7 +367,7 @@ def test_pvc_check_reports_each_warning_without_failing(
     assert list_codes(evaluated.concerns) == expected and evaluated.reasons == ()
 
 
-def test_the_command_that_retains_a_volume_names_the_volume() -> None:
+def test_hint_for_reclaim_policy_delete_has_a_kubectl_patch_command_with_the_pv_name() -> None:
     (finding,) = volumes_findings.evaluate_pvcs(
         with_volume(reclaim_policy="Delete"), MIN_FREE_PERCENT
     ).concerns
@@ -385,7 +385,7 @@ def test_leftover_pvc_with_another_statefulsets_labels_is_foreign_and_not_orphan
     assert evaluated.reasons == () and mentions(evaluated.orphaned_pvcs[0].message, "data-pc-4", "pc-4")
 
 
-def test_pvc_check_covers_every_template_and_any_start_ordinal() -> None:
+def test_pvc_check_expects_a_pvc_for_each_volume_claim_template_and_ordinal_from_the_start_ordinal() -> None:
     owner = replace(
         STORAGE_STATEFULSET,
         ordinals=range(2, 4),
@@ -487,7 +487,7 @@ def apply_fault(storage: StorageObservation, field: str, fault: t.Any, ordinal: 
 
 
 @given(st.lists(st.tuples(st.sampled_from(FAULTS), st.integers(0, 2)), min_size=1, max_size=6))
-def test_pvc_check_never_passes_after_faults_are_added_or_facts_removed(
+def test_pvc_check_fails_for_any_combination_of_storage_faults_and_missing_information(
     history: list[tuple[tuple[str, t.Any], int]],
 ) -> None:
     storage = build_storage_observation()

@@ -162,7 +162,7 @@ def test_failed_read_of_any_storage_kind_fails_the_pvc_check_with_its_error() ->
         assert any(str(error) in r.message for r in evaluated.reasons), kind
 
 
-def test_events_are_read_only_if_a_pvc_is_in_transition() -> None:
+def test_storage_observer_reads_kubernetes_events_for_a_resizing_pvc_but_not_for_settled_pvcs() -> None:
     api = FakeApi(Event=Forbidden("no events"))
     storage = observe.StorageObserver(t.cast(t.Any, api), "ns", "pc")
     assert storage.observe().read_failures == ()
@@ -172,7 +172,7 @@ def test_events_are_read_only_if_a_pvc_is_in_transition() -> None:
     assert storage.observe().read_failures == (Reason("forbidden", "no events"),)
 
 
-def test_pvc_mount_has_an_ordinal_only_if_the_pod_is_a_member_by_owner_and_name() -> None:
+def test_pod_that_mounts_a_pvc_counts_as_a_member_only_if_its_owner_and_name_match_the_statefulset() -> None:
     pods = [
         build_pod("pc-1", "a"),
         build_pod("pc-2", "a", owned=False),

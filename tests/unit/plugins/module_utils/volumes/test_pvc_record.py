@@ -137,7 +137,7 @@ UNRECORDED_CASES: list[tuple[str, dict[str, PvcBinding], dict[str, str], tuple[s
     [case[1:] for case in UNRECORDED_CASES],
     ids=[case[0] for case in UNRECORDED_CASES],
 )
-def test_pvc_is_unrecorded_if_it_is_missing_or_differs_from_the_record(
+def test_pvc_is_listed_as_unrecorded_if_it_is_missing_or_differs_from_the_statefulset_annotation(
     bindings: dict[str, PvcBinding], annotations: dict[str, str], expected: tuple[str, ...]
 ) -> None:
     assert pvc_record.list_unrecorded_pvcs(PVC_NAMES, bindings, annotations) == expected
@@ -153,7 +153,9 @@ def test_pvc_is_unrecorded_if_it_is_missing_or_differs_from_the_record(
         ([("content_missing", 2), ("no_answer", 2)], False),
     ],
 )
-def test_an_empty_volume_explains_only_its_own_missing_records(problems, expected):
+def test_empty_volume_counts_as_the_cause_only_if_the_sole_problem_is_its_members_missing_records(
+    problems, expected
+):
     reasons = [Reason(code, "", member) for code, member in problems]
     assert pvc_record.are_explained_by_empty_volumes(reasons, [2]) == expected
 
@@ -234,7 +236,7 @@ def record_pvcs(api: FakeCluster, check_mode: bool = False) -> pvc_record.PvcRec
     return pvc_record_act.record_pvcs_on_statefulset(t.cast(t.Any, api), check_mode)
 
 
-def test_pvc_record_is_written_once_and_a_second_run_queries_no_member() -> None:
+def test_pvcs_are_recorded_on_the_statefulset_once_and_a_second_run_queries_no_member() -> None:
     api = FakeCluster({"of": "somebody else"})
     assert record_pvcs(api) == pvc_record.PvcRecordUpdateResult(changed=True)
     assert (
@@ -252,7 +254,7 @@ def test_check_mode_writes_the_pvc_record_only_as_a_dry_run() -> None:
     )
 
 
-def test_no_pvc_is_recorded_while_a_pvc_is_missing() -> None:
+def test_no_pvc_is_recorded_on_the_statefulset_while_one_member_pvc_is_missing() -> None:
     api = FakeCluster(pvc_count=2)
     assert (
         record_pvcs(api) == pvc_record.PvcRecordUpdateResult(unrecorded_pvcs=tuple(PVC_NAMES))
@@ -279,7 +281,7 @@ def test_pvc_recording_waits_for_a_member_that_is_starting_on_a_new_volume() -> 
     )
 
 
-def test_pvc_recording_does_not_wait_without_a_new_volume_in_check_mode_or_for_missing_records() -> None:
+def test_recording_pvcs_skips_the_wait_if_no_volume_is_new_in_check_mode_or_if_a_member_lacks_data() -> None:
     """The deployment continues to the steps that may fix the problem."""
     api = FakeCluster({}, joined_at=4)
     assert record_pvcs(api).blockers and api.observation_count == 1
@@ -294,7 +296,7 @@ def test_pvc_recording_does_not_wait_without_a_new_volume_in_check_mode_or_for_m
     assert [r.code for r in record_pvcs(api).blockers] == ["content_missing"] and api.observation_count == 1
 
 
-def test_forbidden_observation_during_pvc_recording_is_a_warning_and_not_a_failure(
+def test_permission_error_while_recording_pvcs_on_the_statefulset_causes_only_a_warning(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     def raise_forbidden(_api: FakeCluster) -> t.NoReturn:

@@ -46,7 +46,9 @@ def build_pvc(uid: str = "u", version: str = "1") -> Object:
 
 
 @pytest.mark.parametrize("conflict_count", [0, 1, 2])
-def test_guarded_pvc_is_deleted_despite_a_few_conflicting_updates(conflict_count: int) -> None:
+def test_deleting_a_pvc_with_a_guard_finalizer_succeeds_despite_up_to_two_write_conflicts(
+    conflict_count: int,
+) -> None:
     kube = FakeKube(conflict_count)
     delete_pvc(t.cast(t.Any, kube), build_pvc())
     assert kube.deleted_uid == "u"

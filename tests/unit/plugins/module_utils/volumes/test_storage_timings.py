@@ -18,7 +18,7 @@ def read_timings(text: str) -> dict[str, float]:
     return storage_timings.read_storage_timings(annotations, "copy", "ssd", ("snapshot", "clone"), NOW)
 
 
-def test_valid_storage_timings_are_returned() -> None:
+def test_stored_snapshot_and_clone_durations_are_read_and_unknown_keys_are_ignored() -> None:
     assert read_timings(json.dumps({**VALID, "added_by_a_later_release": []})) == {
         "snapshot": 180.0,
         "clone": 2.5,
@@ -45,5 +45,7 @@ def test_storage_timings_that_are_not_a_json_object_mean_not_measured(text: str)
     ],
     ids=str,
 )
-def test_one_unusable_value_discards_all_storage_timings(change: dict[str, object]) -> None:
+def test_stored_snapshot_and_clone_durations_are_ignored_if_invalid_outdated_or_for_other_storage(
+    change: dict[str, object],
+) -> None:
     assert not read_timings(json.dumps({**VALID, **change}))

@@ -61,7 +61,7 @@ def broker() -> DocumentedBroker:
         ("", "mq", False),
     ],
 )
-def test_broker_address_selects_only_a_unique_running_pod(
+def test_broker_address_resolves_to_a_pod_only_if_exactly_one_running_pod_has_that_ip_or_dns_name(
     broker: DocumentedBroker, host: str, namespace: str, is_found: bool
 ) -> None:
     assert broker_pod.get_namespace_of_host(host, "mq") == namespace
@@ -70,7 +70,7 @@ def test_broker_address_selects_only_a_unique_running_pod(
     assert not broker_pod.find_pod(host, [{**broker.pod, "status": {"phase": "Pending"}}])
 
 
-def test_login_for_the_documented_broker_is_read_from_its_pod_without_options(
+def test_mqtt_probe_reads_port_and_credentials_from_a_broker_pod_that_is_set_up_as_documented(
     broker: DocumentedBroker,
 ) -> None:
     login = broker.build_login()
@@ -79,21 +79,27 @@ def test_login_for_the_documented_broker_is_read_from_its_pod_without_options(
 
 
 @pytest.mark.parametrize("env", [[], [{"name": PASSWORD_VARIABLE, "value": "'s3cret"}]])
-def test_a_pod_without_its_own_password_receives_none(broker: DocumentedBroker, env: list[t.Any]) -> None:
+def test_mqtt_probe_is_unusable_if_the_broker_pod_has_no_valid_password_setting(
+    broker: DocumentedBroker, env: list[t.Any]
+) -> None:
     broker.container["env"] = env
     with pytest.raises(ProbeUnusable) as raised:
         broker.build_login()
     assert "s3cret" not in str(raised.value)
 
 
-def test_the_password_can_come_from_env_from(broker: DocumentedBroker) -> None:
+def test_mqtt_probe_resolves_a_broker_password_that_refers_to_a_secret_in_env_from(
+    broker: DocumentedBroker,
+) -> None:
     broker.container["env"] = [{"name": PASSWORD_VARIABLE, "value": "'$(X_password)$$(X_password)'"}]
     broker.container["envFrom"] = [{"prefix": "X_", "secretRef": {"name": "other"}}]
     assert broker.build_login().password == "other$(X_password)"
 
 
 @pytest.mark.parametrize("table", ["mqtt_runtime.auth", "mqtt_runtime"])
-def test_the_configuration_can_be_one_key_of_a_secret(broker: DocumentedBroker, table: str) -> None:
+def test_mqtt_probe_reads_port_and_password_from_a_broker_config_file_mounted_from_a_secret_key(
+    broker: DocumentedBroker, table: str
+) -> None:
     mount = {"name": "c", "mountPath": "/robustmq/config/server.toml", "subPath": "file"}
     broker.container |= {"env": [], "ports": [], "volumeMounts": [mount]}
     source = {"secretName": "c", "items": [{"key": "k", "path": "file"}]}
@@ -113,7 +119,7 @@ def test_the_configuration_can_be_one_key_of_a_secret(broker: DocumentedBroker, 
         ("broker", "", False),
     ],
 )
-def test_other_credentials_go_only_to_a_pod_with_their_labels(
+def test_mqtt_probe_sends_credentials_from_a_users_secret_only_to_a_pod_with_the_required_labels(
     broker: DocumentedBroker, component: str, labels: str | None, is_sent: bool
 ) -> None:
     broker.pod["metadata"]["labels"]["component"] = component
@@ -131,7 +137,9 @@ def test_missing_broker_credentials_secret_is_named_in_the_error(broker: Documen
         broker.build_login("absent")
 
 
-def test_a_broker_in_another_namespace_must_belong_to_this_cluster(broker: DocumentedBroker) -> None:
+def test_mqtt_probe_uses_a_broker_in_another_namespace_only_if_its_meta_addrs_name_this_cluster(
+    broker: DocumentedBroker,
+) -> None:
     with pytest.raises(ProbeUnusable, match="meta_addrs"):
         broker.build_login(cluster_namespace="copy")
     broker.config["server.toml"] = broker.config["server.toml"].replace(":1228", ".copy.svc:1228")

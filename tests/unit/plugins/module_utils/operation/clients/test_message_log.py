@@ -34,7 +34,7 @@ def build_delivered_messages(*times: float) -> list[Message]:
         ),
     ],
 )
-def test_publish_gap_and_delivery_delay_come_from_the_worst_topic(
+def test_mqtt_probe_reports_the_publish_gap_and_delivery_delay_of_its_worst_topic(
     messages: list[Message], gap_ms: int, delay_ms: int
 ) -> None:
     figures = MessageLog(messages={"good": build_delivered_messages(*range(10)), "other": messages}).measure(
@@ -43,7 +43,7 @@ def test_publish_gap_and_delivery_delay_come_from_the_worst_topic(
     assert (figures["publish_gap_ms"], figures["delivery_delay_ms"]) == (gap_ms, delay_ms)
 
 
-def test_an_outage_of_the_api_server_is_not_a_gap() -> None:
+def test_mqtt_probe_does_not_count_an_api_server_outage_toward_the_publish_gap() -> None:
     figures = MessageLog(1, {"t": build_delivered_messages(1, 9)}, [(2, 9)]).measure(0, 10)
     assert (figures["publish_gap_ms"], figures["excused_ms"]) == (1000, 7000)
 
@@ -61,7 +61,7 @@ def test_an_outage_of_the_api_server_is_not_a_gap() -> None:
         (build_delivered_messages(98, 99), 2, 90, True),
     ],
 )
-def test_topic_counts_as_flowing_only_with_recently_delivered_messages(
+def test_mqtt_probe_counts_a_topic_as_working_only_if_its_recent_messages_were_delivered(
     messages: list[Message], partitions: int, since: float, is_flowing: bool
 ) -> None:
     assert MessageLog(messages={"t": messages}).is_flowing("t", partitions, since, 100) == is_flowing

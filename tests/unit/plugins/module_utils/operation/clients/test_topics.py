@@ -28,7 +28,7 @@ def build_shard(topic: str, node: int, available: bool = True) -> Shard:
         ({1: 500, 2: 500, 3: 500, 101: 0}, len(PROBE_TOPICS), set()),
     ],
 )
-def test_topics_are_created_only_while_they_can_cover_a_member(
+def test_mqtt_probe_creates_topics_only_while_a_new_topic_could_land_on_a_member_that_has_none(
     load: dict[int, int], created_count: int, covered: set[int]
 ) -> None:
     members = load.keys() - {101}
@@ -39,13 +39,13 @@ def test_topics_are_created_only_while_they_can_cover_a_member(
     assert sorted(topics.choose_topics(shards, members).values()) == [[node] for node in sorted(covered)]
 
 
-def test_one_topic_with_partitions_covers_several_members_unless_one_is_unavailable() -> None:
+def test_mqtt_probe_picks_one_topic_that_spans_the_members_and_has_no_unavailable_partition() -> None:
     first, second, third = PROBE_TOPICS[:3]
     shards = [build_shard(topic, node) for topic in (first, second, third) for node in (1, 2)]
     assert topics.choose_topics([*shards, build_shard(first, 4, False)], (1, 2)) == {second: [1, 2]}
 
 
-def test_one_topic_is_enough_if_only_the_broker_gets_topics() -> None:
+def test_mqtt_probe_stops_creating_topics_once_the_broker_has_one_if_no_member_gets_new_topics() -> None:
     shards = [build_shard("sensor", 1), build_shard(PROBE_TOPICS[0], 2), build_shard(PROBE_TOPICS[1], 5)]
     assert topics.choose_topic_to_create(shards, {101}) == PROBE_TOPICS[2]
     shards.append(build_shard(PROBE_TOPICS[2], 101))
@@ -53,7 +53,7 @@ def test_one_topic_is_enough_if_only_the_broker_gets_topics() -> None:
     assert list(topics.choose_topics(shards, {1, 2, 3, 101}).values()) == [[2], [101]]
 
 
-def test_engines_are_the_members_with_that_role_and_the_probes_own_broker() -> None:
+def test_mqtt_probe_expects_new_topics_only_on_members_with_the_engine_role_and_on_its_own_broker() -> None:
     records = [build_record(1, ("meta",)), build_record(2), build_record(5)]
     records += [build_record(node, ("broker", "engine"), f"b{node}") for node in (101, 102)]
     assert topics.find_engines(records, (1, 2), "b101") == {2, 101}
@@ -61,5 +61,7 @@ def test_engines_are_the_members_with_that_role_and_the_probes_own_broker() -> N
 
 
 @pytest.mark.parametrize("nodes, count", [([101], 1), ([2, 101], 2), ([1, 2, 3], 2), ([1, 2, 3, 101], 3)])
-def test_only_the_topic_of_a_stopped_member_pauses(nodes: list[int], count: int) -> None:
+def test_mqtt_probe_expects_all_topics_but_that_of_the_stopped_member_to_keep_delivering(
+    nodes: list[int], count: int
+) -> None:
     assert topics.count_working_topics({str(node): [node] for node in nodes}, (1, 2, 3)) == count
