@@ -104,7 +104,7 @@ bench-next:  ## Measure an upgrade to an unknown release on four nodes; takes SE
 	@$(INSIDE) python -m tools.bench.next_release $(OPTIONS)
 
 chaos: up  ## Test with damaged input, then inject random faults and check that the cluster recovers and loses no write
-	@INPUTS=100000 $(INSIDE) pytest -n 2 -q -k damaged_documents tests/unit/plugins/module_utils/test_untrusted.py
+	@INPUTS=100000 $(INSIDE) pytest -n 2 -q -k corrupted_documents tests/unit/plugins/module_utils/test_untrusted.py
 	@$(INSIDE) python -m tools.bench.chaos
 
 real:  ## Test a real RobustMQ server: SERVER=PATH [NEXT=PATH] are binaries or image archives; CORE=1 runs only the core tests

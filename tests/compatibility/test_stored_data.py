@@ -356,7 +356,7 @@ def test_fence_annotation_of_release_0_1_0_loads_and_is_reported_as_member_fence
     assert [reason.code for reason in members.check_unfinished_operations(annotations)] == ["member_fenced"]
 
 
-def test_scaling_annotation_of_release_0_1_0_loads_with_the_joining_member_in_every_phase():
+def test_scaling_annotations_written_by_release_0_1_0_still_say_which_member_is_joining():
     versions = [annotations_of(statefulset) for statefulset in load(SECOND, "scale", "StatefulSet")]
     *running, finished = [
         state_annotations.read_record_from_annotation(

@@ -70,7 +70,10 @@ def test_broker_playbook_moves_the_broker_off_a_dead_node_shared_with_a_member_a
         stop_node(node, "kubelet")
         assert run_expecting_refusal(members, "broker", pc_node_off=node) == "node_alive"
         testbed.STOP_ACTIONS["all"](topology.find_node(node))
-        assert f"broker -e pc_node_off={node}" in run_status(members)["output"]
+        output = wait_until(  # the node may have held the raft leader
+            lambda: run_status(members)["output"], lambda text: "no_leader" not in text, seconds=120
+        )
+        assert f"broker -e pc_node_off={node}" in output, output
         for variables in ({}, {"pc_broker_action": "restart"}):
             assert run_expecting_refusal(members, "broker", **variables) == "node_not_ready"
         assert members.get("statefulset", "broker")["spec"]["replicas"] == 1

@@ -40,6 +40,6 @@ def test_every_command_block_of_the_disaster_runbook_is_used_by_a_cluster_test()
     assert sorted(names) == sorted(find_blocks_used_by_tests())
 
 
-def test_every_command_in_the_disaster_runbook_is_in_a_named_block() -> None:
+def test_every_disaster_runbook_command_is_in_a_code_block_with_a_name_by_which_tests_can_run_it() -> None:
     other_text = CODE_BLOCK.sub(lambda block: "" if block["name"] else block[0], TEXT)
     assert COMMAND.findall(other_text) == [] and not re.search(r"(?m)^ *\$ ", other_text)

@@ -27,7 +27,7 @@ def read_stop_settings(cluster: Cluster) -> Object:
 
 
 @pytest.mark.long
-def test_pre_stop_handler_stops_a_server_that_ignores_sigterm_and_can_be_removed(
+def test_pre_stop_hook_stops_a_server_that_ignores_sigterm_until_the_user_turns_the_hook_off(
     cluster: Cluster,
 ) -> None:
     variables: Object = {"pc_profile": "v0_1", "pc_image": shell_image.load_shell_image()}

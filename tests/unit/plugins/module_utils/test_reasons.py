@@ -110,7 +110,7 @@ def test_reason_code_table_suppresses_an_operations_waiting_message_for_exactly_
     assert quiet == set(QUIET[operation].split())
 
 
-def test_every_property_of_a_reason_code_rule_is_tested() -> None:
+def test_reason_code_table_has_no_field_that_these_tests_leave_out() -> None:
     assert set(reasons.Rule._fields) == {"hint", "sort_rank", "silent_in_operations", *CODES}
     assert {o for rule in reasons.RULES.values() for o in rule.silent_in_operations} == QUIET.keys()
 

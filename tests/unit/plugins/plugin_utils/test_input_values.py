@@ -66,7 +66,7 @@ STRUCTURES: list[tuple[str, t.Any, t.Any, t.Any]] = [
 @pytest.mark.parametrize(
     "value, default, expected", [s[1:] for s in STRUCTURES], ids=[s[0] for s in STRUCTURES]
 )
-def test_list_or_dictionary_input_is_parsed_from_text_or_gets_the_default(
+def test_list_or_dictionary_variable_is_parsed_from_text_and_gets_its_default_if_empty(
     value: t.Any, default: t.Any, expected: t.Any
 ) -> None:
     assert parse_list_or_dict(value, default) == expected

@@ -210,7 +210,7 @@ def test_readiness_probe_keeps_its_deployed_script_text_until_the_image_changes(
     assert ("earlier" in desired["readinessProbe"]["exec"]["command"]) == is_kept
 
 
-def test_removing_the_script_probes_leaves_the_probes_of_the_preset_named_quick():
+def test_probes_equal_the_quick_preset_after_those_that_need_bash_are_removed():
     spec = build_pod_spec("raft")
     probes.remove_script_probes(PROFILES["v0_4"], spec["containers"][0])
     assert spec == build_pod_spec("quick")

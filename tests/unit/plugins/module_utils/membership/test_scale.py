@@ -222,7 +222,7 @@ def test_each_state_of_a_scale_out_or_scale_in_leads_to_its_next_step_a_wait_or_
     ) >= set(expected.split())
 
 
-def test_scale_out_that_removes_a_joining_member_again_logs_a_different_line_for_each_cause() -> None:
+def test_scale_out_that_undoes_a_failed_join_logs_a_different_line_for_each_kind_of_failure() -> None:
     cases = [(state, replicas) for state, replicas, expected in CASES.values() if expected == JOIN_UNDONE]
     assert are_distinct(
         *(

@@ -72,7 +72,7 @@ def test_dead_node_evacuation_asks_to_add_a_node_if_none_is_schedulable_in_the_v
     assert "Add a node in zone b or c" in reason.message and "pc_discard" not in reason.message
 
 
-def test_plan_for_the_last_node_of_a_zone_explains_how_to_keep_the_volume() -> None:
+def test_replace_member_warns_how_to_keep_the_volume_if_the_dead_node_was_the_last_in_its_zone() -> None:
     (warning,) = dead_node.explain_how_to_keep_volume(build_dead_node_state("c"), test_dead_node.OPTIONS)
     assert "in zone c" in warning
     assert not dead_node.explain_how_to_keep_volume(build_dead_node_state("b", "c"), test_dead_node.OPTIONS)

@@ -125,7 +125,7 @@ def test_restarting_the_leader_last_never_causes_more_disruption_than_ordinal_or
     )
 
 
-def test_rollout_plan_is_formatted_as_restart_forecast_and_note_lines() -> None:
+def test_printed_rollout_plan_has_lines_for_the_restarts_then_the_forecast_then_the_notes() -> None:
     members = [
         {"ordinal": 1, "name": "pc-1", "from": "0.3.0", "to": "0.4.0", "leads": []},
         {"ordinal": 0, "name": "pc-0", "from": None, "to": "0.4.0", "leads": ["g"]},
