@@ -4,6 +4,7 @@
 
 import os
 import pathlib
+import re
 import time
 
 import pytest
@@ -73,7 +74,7 @@ def test_broker_playbook_moves_the_broker_off_a_dead_node_shared_with_a_member_a
         output = wait_until(  # the node may have held the raft leader
             lambda: run_status(members)["output"], lambda text: "no_leader" not in text, seconds=120
         )
-        assert f"broker -e pc_node_off={node}" in output, output
+        assert re.search(rf"placement_center\.broker .* -e pc_node_off={node}\n", output), output
         for variables in ({}, {"pc_broker_action": "restart"}):
             assert run_expecting_refusal(members, "broker", **variables) == "node_not_ready"
         assert members.get("statefulset", "broker")["spec"]["replicas"] == 1

@@ -116,6 +116,13 @@ def add_health_problems(health: Health, reasons: t.Sequence[Reason]) -> Health:
     return replace(health, healthy=health.healthy and not reasons, reasons=health.reasons + tuple(reasons))
 
 
+def add_broker_problems(health: Health, reasons: t.Sequence[Reason]) -> Health:
+    """Return a copy with the broker's problems, which come first if the members can serve the broker."""
+    if not (health.groups and all(group.writes_possible for group in health.groups)):
+        return add_health_problems(health, reasons)
+    return replace(health, healthy=health.healthy and not reasons, reasons=(*reasons, *health.reasons))
+
+
 def remove_health_problems(health: Health, codes: t.Container[str]) -> Health:
     """Return a copy of the health result without the problems that have these reason codes.
 

@@ -157,7 +157,7 @@ def _build_health_report(ctx: ModuleContext) -> Object:
     if broker := _find_broker(ctx):
         outage = find_outage(ctx.kube, broker) if observation.sts and observation.sts.replicas else None
         health, view = (
-            evaluation.add_health_problems(health, [outage] if outage else []),
+            evaluation.add_broker_problems(health, [outage] if outage else []),
             build_view(broker, not outage),
         )
 

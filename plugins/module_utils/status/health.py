@@ -222,7 +222,7 @@ def _explain_and_report(
         details["broker_failed_writes"] = mqtt.failed_writes
         details |= mqtt.details
         volume = check_broker_pvc(ctx, managed_broker, params["min_free_percent"])
-        health = evaluation.add_health_problems(health, [*volume.reasons, *mqtt.problems])
+        health = evaluation.add_broker_problems(health, [*volume.reasons, *mqtt.problems])
         warnings += [*volume.concerns, *mqtt.warnings]
         warnings += restart_protection.check_protection(
             observer.profile,

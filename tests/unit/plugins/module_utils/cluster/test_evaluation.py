@@ -576,3 +576,11 @@ def test_adding_raft_faults_never_restores_health_or_allows_more_restarts(
         safe_now = sum(r.is_safe for r in health.restart_safety)
         assert safe_now <= safe_before
         safe_before = safe_now
+
+
+@pytest.mark.parametrize("down, position", [(["m3"], 0), (["m2", "m3"], -1)])
+def test_broker_outage_is_reported_before_a_members_problem_unless_the_quorum_is_lost(down, position):
+    health = evaluation.evaluate_health(build_three_members(**dict.fromkeys(down)), LIMITS)
+    outage = Reason("clients_stalled", "MQTT clients cannot connect.")
+    reasons = evaluation.add_broker_problems(health, [outage]).reasons
+    assert len(reasons) > 1 and reasons[position] == outage
