@@ -86,6 +86,8 @@
         results: "{{ statefulset_results + [statefulset_back if statefulset_update_failed else {}] }}"
         notes:
           - "{{ statefulset_admin_note if statefulset_applied.admin_secret.made | default(false) and not ansible_check_mode else '' }}"
-          - "{{ statefulset_applied.broker.summary | default('') if not (statefulset_wait_failed or statefulset_applied.managed_broker | default(false)) else '' }}"
+          - >-
+            {{ '' if statefulset_wait_failed or statefulset_applied.managed_broker | default(false) else
+               statefulset_applied.broker.summary | default('') }}
           - "{{ upgrade_rollback_note | default('') if statefulset_update_failed else '' }}"
           - "{{ evidence_note | default('') if statefulset_wait_failed and statefulset_evidence | robustmq.placement_center.given(true) else '' }}"
