@@ -321,17 +321,13 @@ releases:
   0.4.0:
     changes:
       bugfixes:
-      - restore - a damaged folder in a restic backup is reported as ``data_damaged``,
-        not as ``mover_failed``.
-      - gather - after a run was killed at the end of an election round, the next run
-        starts the member whose pod stayed Pending. It used to fail with ``writes_would_stop``.
-      - A second ``deploy`` works with a managed StorageClass that has no parameters,
-        which is the default for drivers other than EBS. It failed with ``invalid_object``.
-      - A first start with a deadlocked raft join ends with ``join_blocked``. It could
-        wait for the whole timeout and then report ``pod_not_ready``.
       - A cluster that is recovered from its PersistentVolumes alone no longer gets
         the server's heartbeat timeout.
       - A failed read of the consumer offsets no longer leaves the broker stopped.
+      - A first start with a deadlocked raft join ends with ``join_blocked``. It could
+        wait for the whole timeout and then report ``pod_not_ready``.
+      - A second ``deploy`` works with a managed StorageClass that has no parameters,
+        which is the default for drivers other than EBS. It failed with ``invalid_object``.
       - After a restore, persistent sessions no longer skip new messages on the broker's
         own topics.
       - Evictions that a killed run has blocked stay blocked until the cluster is
@@ -368,11 +364,15 @@ releases:
       - broker - reject a new certificate that has expired or is not valid yet.
       - broker - restoring the subscriptions after a crash needs only a quorum of
         members.
+      - drain - a run that resumes a killed write pause no longer fails with ``pod_unschedulable``
+        and leaves a member Pending.
+      - gather - after a run was killed at the end of an election round, the next
+        run starts the member whose pod stayed Pending. It used to fail with ``writes_would_stop``.
       - recover - refuse a mixture of the volumes of two destroyed clusters. ``destroy``
         records which volumes belong together, and warns if it may not patch PersistentVolumes.
         Volumes without that record can still be recovered.
-      - drain - a run that resumes a killed write pause no longer fails with ``pod_unschedulable``
-        and leaves a member Pending.
+      - restore - a damaged folder in a restic backup is reported as ``data_damaged``,
+        not as ``mover_failed``.
       known_issues:
       - At ten new topics a second, a few messages can be lost while a member restarts.
       - RobustMQ 0.4.11 never sends the last will of an MQTT 3.1.1 client with a clean
@@ -382,12 +382,10 @@ releases:
         MQTT messages on the managed broker. Connected clients no longer notice a
         member's outage. An existing cluster opts in with ``pc_messages_on_broker=true``.
       minor_changes:
-      - restore - the plan warns with ``volumes_left`` if the last volumes of the cluster
-        still exist. If the latest backup lacks only its signing key, the error asks
-        for that key.
       - A new RobustMQ 0.4 cluster gets the probe preset ``raft``. A member is Ready
         only when it has caught up and its volume is writable, and is restarted when
         raft has stopped. ``status`` offers the switch to existing clusters (``restarts_unprotected``).
+      - A new cluster of RobustMQ 0.4.8 or 0.4.9 also has the log hold.
       - A suggested command no longer repeats a default namespace or name, or a namespace,
         name, kubeconfig or context from your variables files or static inventory,
         unless the command confirms a risk or you must add arguments. A command for
@@ -448,12 +446,14 @@ releases:
         returns ``broker_outage_seconds``.
       - replace_member - check for messages again just before the PVC is deleted,
         and ask for a restart of the broker only if the member stores topics.
+      - restore - the plan warns with ``volumes_left`` if the last volumes of the
+        cluster still exist. If the latest backup lacks only its signing key, the
+        error asks for that key.
       - status - no longer warns with ``leaders_apart`` if all topics are on the managed
         broker.
       - status - report the broker's failed writes, for which MQTT 3.1.1 clients get
         no error. See the result and the metric ``broker_failed_writes``, the warning
         ``broker_writes_failed`` and the alert ``PlacementCenterBrokerWritesFailed``.
-      - A new cluster of RobustMQ 0.4.8 or 0.4.9 also has the log hold.
       release_summary: 'A new RobustMQ 0.4 cluster keeps its connected MQTT clients
         working while a member is down, and recovers from node upgrades and crashes
         without a playbook. The managed broker gets declared users, a choice of listeners,
@@ -486,3 +486,147 @@ releases:
       name: pc_mqtt_users
       namespace: ''
     release_date: '2027-01-02'
+  0.5.0:
+    changes:
+      bugfixes:
+      - A failed ``broker`` run no longer leaves the broker scaled to zero, and declared
+        users no longer block the repair of a broker.
+      - A playbook variable that is ``omit`` counts as unset on ansible-core 2.19
+        and newer too.
+      - A stored subscription of 1 MiB or more no longer keeps the broker from starting.
+      - A variable that refers to an undefined variable, at any depth, now stops every
+        playbook and role that reads it, before any change. It used to count as unset,
+        so ``broker`` could report success without creating the declared users. Give
+        an optional inner variable a ``default``.
+      - AWX - an artifact's ``message`` no longer ends in the middle of a hint or
+        command. It also names the changes of earlier tasks, such as the numbers of
+        changed MQTT users.
+      - AWX - the surveys offer every choice, such as ``move_topics``, and the variables
+        that messages ask for, such as ``pc_status_probe``, ``pc_broker_storage_size``
+        and ``pc_adopt``. Import ``assets.yml`` again.
+      - An unchanged ``deploy`` no longer starts its stability wait because a request
+        to the API server timed out while all pods were Ready. The health check is
+        repeated instead.
+      - 'Corrected result: ``status`` is unhealthy while the managed broker has lost
+        its subscriptions or subscribers skip new messages, and ``recover`` fails
+        with the cause if only the broker is down.'
+      - 'Corrected result: an upgrade to an unknown image reported success even if
+        it lost stored messages or the cluster''s protections. It now fails before
+        the first restart. It also fails if the trial cannot finish, unless ``pc_allow_unknown_version``
+        is true, and needs a recent backup if the image cannot be rolled back.'
+      - Every broker gets a startup probe when a playbook next starts the broker.
+        Its liveness probe could kill a server that was still replaying its write-ahead
+        files.
+      - Forecasts and write rate limits allow for the time in which a restarted ``v0_4``
+        member reads its write-ahead files, if the account may read the kubelets'
+        statistics.
+      - Ignored ``group_vars`` and ``host_vars`` are also reported next to a playbook
+        that imports one of the collection's, and in JSON and vault files.
+      - In check mode, the ``statefulset`` role no longer fails with ``class_missing``
+        or ``config_missing`` if the roles ``storage`` and ``config`` would have created
+        those objects earlier in the run.
+      - Inline vault values and dates work again in module options on ansible-core
+        2.16 to 2.18. Inline vault values also work in variables that are paths, lists
+        or dictionaries.
+      - Jobs no longer hang with ansible-runner 2.4.0 and ansible-core 2.16 to 2.18.
+      - The examples of the roles and modules name only images that RobustMQ has published.
+      - The manual no longer advises clients to subscribe at every connect, which
+        makes RobustMQ deliver messages twice. It lists further defects of the broker,
+        above all that a crashed subscriber delays all deliveries.
+      - The warning of ``restore`` about kept volumes includes the volume of a deleted
+        broker that had another name.
+      - '``broker`` no longer gives the broker the image of an unfinished update of
+        the members.'
+      - '``upgrade``, ``deploy`` and ``broker`` no longer stop a working pod if no
+        node can run the new pod. ``restore``, ``recover``, ``replace_member`` and
+        ``scale`` first name any pod that keeps a PVC from being deleted, even a finished
+        one.'
+      minor_changes:
+      - A new broker accepts more than 5,000 connections from one address. An existing
+        broker keeps that limit until you set ``cluster_limit.max_connection_per_ip``
+        in ``pc_broker_config``.
+      - A new broker keeps retained messages and last wills without a time limit,
+        instead of 7 days.
+      - A play with the roles ``storage``, ``config`` and ``statefulset`` needs only
+        ``statefulset_image`` to deploy RobustMQ 0.4. The ``config`` role reads that
+        variable, and ``pc_apply`` has the new option ``config.image``.
+      - A power loss of the broker's node takes at most two seconds of acknowledged
+        messages, and subscribers no longer skip new messages afterwards. An existing
+        broker gets this at its next restart by a playbook, which ``status`` offers.
+      - AWX - the name of each survey question shows its variable. The manual lists
+        the inventory variables, and shows how to pass device passwords.
+      - After a member was OOMKilled, the warning ``restarted`` advises a higher memory
+        limit.
+      - New members, and a broker that a playbook starts, get ``MALLOC_ARENA_MAX``
+        and ``MALLOC_MMAP_THRESHOLD_``, which lower their memory use.
+      - The members and the broker of a new ``v0_4`` cluster request 1Gi of memory
+        and have a limit of 3Gi. A new broker's volume has 100Gi if the members have
+        the default size. Existing clusters keep their values.
+      - The members of a new ``v0_4`` cluster have shorter request queues, which the
+        server allocates at its start.
+      - The new alert ``PlacementCenterMemoryHigh`` fires when a member or the managed
+        broker uses 85% of its memory limit. It needs the kubelets' ``/metrics/cadvisor``.
+      - '``PlacementCenterDiskFilling`` looks 30 hours ahead, and watches the broker''s
+        volume once it is 20% full, so that it fires a day before that volume is full.'
+      - '``broker`` applies ``pc_broker_resources`` in place where Kubernetes can,
+        so that no client is disconnected. That needs two new optional rights in ``docs/permissions/broker.yml``.
+        Without them, the broker restarts as before.'
+      - '``broker`` with ``pc_node_off`` moves the broker off a dead node. If its
+        disk died too, ``restore`` and ``pc_discard_messages`` work.'
+      - '``deploy --check`` says when the members would restart, and ``destroy`` says
+        what it has deleted. A real run labels its steps ``step:`` instead of ``plan:``,
+        and ``deploy`` prints the settings for brokers only without a managed broker.'
+      - '``drill`` starts a broker on the restored copy and reads its messages. With
+        ``pc_drill_next_image``, it also rehearses an upgrade. Apply ``drill.yml``
+        or ``drill-anywhere.yml`` again, and then run ``schedule`` again.'
+      - '``pc_broker_message_retention`` shortens the time for which the managed broker
+        keeps messages, from 7 days down to 10 minutes.'
+      - '``restore`` switches the PVCs in parallel.'
+      - '``status`` has a row for the managed broker, the support bundle has its pod,
+        log and PVC, and the new alert ``PlacementCenterBrokerDown`` needs no scheduled
+        ``status``.'
+      - '``status`` shows each server''s memory use. ``status``, ``deploy``, ``upgrade``
+        and ``broker`` warn with ``undersized`` about a memory limit or a volume that
+        is too small for RobustMQ 0.4, and a limit with which the server cannot start
+        is rejected.'
+      - '``upgrade``, ``deploy`` and ``broker`` test a RobustMQ 0.4 image that the
+        collection does not know on temporary pods. An image that passes keeps the
+        log hold, message placement and subscription loading. Bind the new Role in
+        ``image-trial.yml``; without it, the playbooks warn and skip the trial.'
+      release_summary: 'A new RobustMQ 0.4 cluster has memory and volumes for months
+        of use. An upgrade tests an unknown image before it trusts it. The managed
+        broker
+
+        survives a power loss, and one command moves it off a dead node.
+
+
+        An existing cluster keeps its sizes, which are too small: see the warning
+        ``undersized``. To upgrade from 0.4.0 or earlier, follow
+
+        ``docs/docsite/rst/collection_upgrade.rst``.
+
+        '
+      security_fixes:
+      - Errors no longer print passwords. An invalid template in one password could
+        print all of ``pc_broker_users``, and an unquoted number with a leading zero
+        was printed from role variables.
+      - Verbose output no longer prints secret settings in ``pc_broker_config``, ``pc_config``
+        and ``pc_env``, or a URL's password with a space or a quote.
+    fragments:
+    - 0.5.0.yml
+    - awx-advice.yml
+    - broker-defects.yml
+    - broker-failures.yml
+    - broker-startup-probe.yml
+    - connection-limit.yml
+    - image-trial.yml
+    - memory-alert.yml
+    - message-retention.yml
+    - oom-advice.yml
+    - output.yml
+    - short-queues.yml
+    - sizes.yml
+    - three-roles.yml
+    - unchanged-deploy.yml
+    - variables.yml
+    release_date: '2027-01-03'

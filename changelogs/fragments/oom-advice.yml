@@ -1,5 +1,0 @@
----
-# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
-# SPDX-License-Identifier: GPL-3.0-or-later
-minor_changes:
-  - After a member was OOMKilled, the warning ``restarted`` advises a higher memory limit.
