@@ -40,6 +40,7 @@ from tools.bench.report import (
 from tools.environment import ROOT
 
 Change = t.Literal["image", "configuration"]
+# With these variables, release 0.3.0 deploys pods that have no scripts, and only check their ports.
 PLAIN: Object = {"pc_member_services": False, "pc_probes": "tcp"}
 NO_SCRIPTS: Object = {"pc_log_hold": False, "pc_messages_on_broker": False}
 MAX_GAP_SECONDS = 5

@@ -3,7 +3,7 @@
 """`make bench-unattended`: measure what MQTT clients see of evictions and crashes while no playbook runs.
 
 SERVER=PATH selects a real server instead of the reference member. The cluster has default variables, except
-for a node port and small volumes that take 50 seconds to leave a node.
+for a node port and small volumes that take 50 seconds (or MOVE_SECONDS) to leave a node.
 """
 
 from __future__ import annotations
@@ -37,8 +37,7 @@ PARTS = ("cost", *EVENTS, "random")
 SENSOR_COUNT = 40
 MAX_RESUME_SECONDS, MAX_CORE_PERCENT, MAX_MEBIBYTES = 5, 5, 20
 SWITCH: Object = {"pc_probes": "raft", "pc_log_hold": True, "pc_messages_on_broker": True}
-# With these variables, release 0.3.0 deploys pods that have no scripts, and only check their ports.
-PLAIN_TIMEOUT_SECONDS = 60  # lost messages never arrive
+LOSS_TIMEOUT_SECONDS = 60  # where a loss is expected, because lost messages never arrive
 
 
 def deploy_cluster(stack: contextlib.ExitStack, options: argparse.Namespace) -> RealCluster:
@@ -77,7 +76,7 @@ def measure_event(cluster: RealCluster, sensors: Sensors, name: str) -> bool:
     is_met = event.run(cluster) is not False
     ready_at = time.monotonic()
     leaders = sorted(group["leader"] for group in cluster.wait_until_healthy()["groups"])
-    figures = sensors.measure(DELIVERY_TIMEOUT_SECONDS)
+    figures = sensors.measure(LOSS_TIMEOUT_SECONDS if event.max_lost_seconds else DELIVERY_TIMEOUT_SECONDS)
     sensors.log.disconnects -= figures.disconnects
     text = f"{name} ({ready_at - start:.0f} s; then led by {leaders}): {figures}"
     if event.max_gap_seconds:
@@ -114,7 +113,7 @@ def run_part(
         print(f"without an event: {sensors.measure()}", flush=True)
     elif options.plain:
         EVENTS[part].run(cluster)
-        print(f"{part}, on a plain StatefulSet: {sensors.measure(PLAIN_TIMEOUT_SECONDS)}", flush=True)
+        print(f"{part}, on a plain StatefulSet: {sensors.measure(LOSS_TIMEOUT_SECONDS)}", flush=True)
     elif part == "random":
         generator, deadline = random.Random(options.seed), time.monotonic() + 60 * options.minutes
         names: list[str] = []

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import os
 import random
 import signal
 import time
@@ -21,7 +22,7 @@ from tools.bench.report import check_at_most, check_strictly, report_result
 
 POD_LABEL = "benchmark"  # a drain evicts only the pods whose label has the namespace's name
 ENTRY_NODE = "node-1"  # the sensors connect to its node port
-DETACH_SECONDS = 50
+DETACH_SECONDS = int(os.environ.get("MOVE_SECONDS", "50"))
 MAX_LOST_SECONDS, MAX_DEAD_NODE_SECONDS = 2, 45
 MOMENTS = random.Random()  # ``--seed`` sets this too
 
