@@ -72,11 +72,24 @@ keep_syncing() {
   done
 }
 
+# A container ends with its first process, and the server often exits before the next sync. So this script stays
+# the first process, passes SIGTERM on, and exits with the server's status. Arguments: the server's command.
+supervise() {
+  local server status is_stopping=
+  "$@" 3<&- &
+  server=$!
+  trap 'is_stopping=1; kill -TERM "$server"' TERM
+  while wait "$server"; status=$?; kill -0 "$server" 2>/dev/null; do :; done
+  [[ $is_stopping ]] && sync -f "$data" && echo "$token" >"$data/.clean-stop"
+  exit "$status"
+}
+
 if mkdir -p "$folder"; then
   wait_for_members find_leader metadata_0
   has_all_writes || check_offsets "$@"
   wait_for_members store_token
   echo "$token" >"$folder/token"
   keep_syncing </dev/null 2>/dev/null &
+  (($$ != 1)) || supervise "$@"
 fi
 exec "$@" 3<&-

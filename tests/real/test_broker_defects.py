@@ -5,14 +5,15 @@
 from __future__ import annotations
 
 import contextlib
+import pathlib
 import resource
 import socket
 import time
 
 import pytest
 
-from tests.integration.support.cluster import kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.member_processes import find_server_pid_in_pod
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.mqtt import PORT
 from tests.real.support.raw_mqtt import RawClient
@@ -133,7 +134,7 @@ def test_a_returning_client_can_get_a_message_before_its_connack(broker, connect
 
 
 def read_cpu_ticks(members):
-    stat = kubectl("exec", POD, "-n", members.namespace, "--", "bash", "-c", 'echo "$(</proc/1/stat)"')
+    stat = pathlib.Path(f"/proc/{find_server_pid_in_pod(members, POD)}/stat").read_text()
     return sum(map(int, stat.rpartition(")")[2].split()[11:13]))
 
 

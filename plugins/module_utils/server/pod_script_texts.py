@@ -13,7 +13,7 @@ source grpc.sh
 timeout_seconds=10
 print_frame | post broker.BrokerService/UpdateCache "127.0.0.1:$1" >/dev/null && exit
 read -r _ _ _ limit _ <<<"$(grep '^Max open files' /proc/1/limits)"
-set -- /proc/1/fd/*
+set -- /proc/[0-9]*/fd/* # the server need not be the first process
 (($# + 100 > limit)) && exit
 echo "no_answer: the broker has not answered within $timeout_seconds seconds"
 exit 1
@@ -471,12 +471,22 @@ echo "$token" >"$data/.clean-stop" && has_served=
 fi
 done
 }
+supervise() {
+local server status is_stopping=
+"$@" 3<&- &
+server=$!
+trap 'is_stopping=1; kill -TERM "$server"' TERM
+while wait "$server"; status=$?; kill -0 "$server" 2>/dev/null; do :; done
+[[ $is_stopping ]] && sync -f "$data" && echo "$token" >"$data/.clean-stop"
+exit "$status"
+}
 if mkdir -p "$folder"; then
 wait_for_members find_leader metadata_0
 has_all_writes || check_offsets "$@"
 wait_for_members store_token
 echo "$token" >"$folder/token"
 keep_syncing </dev/null 2>/dev/null &
+(($$ != 1)) || supervise "$@"
 fi
 exec "$@" 3<&-
 """,

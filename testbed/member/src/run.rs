@@ -19,8 +19,6 @@ use crate::settings::{self, Environment, Roles, Settings, Shape};
 use crate::{admin, api, broker, entry, first_start, grpc, health, reach, watchdog};
 
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
-/// RobustMQ's broker closes its MQTT port at once, but exits only seconds later.
-const BROKER_EXIT_DELAY: Duration = Duration::from_secs(3);
 
 /// The `fault` subcommand.
 pub fn fault(args: &[String]) -> Result<String, String> {
@@ -41,12 +39,8 @@ pub fn serve(args: &[String]) -> Result<(), String> {
     let runtime = tokio::runtime::Runtime::new().map_err(|e| e.to_string())?;
     // RobustMQ 0.4 waits for blocking tasks, such as a held snapshot build, until its watchdog exits.
     let exit_timeout = Duration::from_secs(if settings.shape == Shape::V0_4 { 20 } else { 0 });
-    let is_broker = settings.is_broker();
     let outcome = runtime.block_on(run_until_signal(settings, faults));
     runtime.shutdown_timeout(exit_timeout);
-    if is_broker && outcome.is_ok() {
-        std::thread::sleep(BROKER_EXIT_DELAY);
-    }
     outcome
 }
 
