@@ -21,6 +21,7 @@ from tools.bench.aged_usage import MEMBERS, PODS, Sampler
 from tools.bench.report import check_at_most, check_strictly, report_result
 
 SENSOR_COUNT = 40
+NODES_IN_ONE_ZONE = ("node-1", "node-4")
 MAX_GAP_SECONDS, MAX_CONNECTION_WAIT_SECONDS = 2, 5
 
 
@@ -142,13 +143,9 @@ def kill(aged: AgedCluster, pod: str) -> bool:
 
 
 def drain(aged: AgedCluster) -> bool:
-    """Move a member, preferably an aged follower, away from a node that does not run the broker."""
-    nodes = {pod: aged.cluster.get("pod", pod)["spec"]["nodeName"] for pod in PODS}
-    leader = aged.find_leader_pod()
-    pod = max(
-        (each for each in MEMBERS if nodes[each] != nodes[POD]),
-        key=lambda each: (aged.sampler.measure(each).write_ahead >= aged.aged_bytes, each != leader),
-    )
+    """Move a member to the other node of its zone, because its volume cannot leave that zone."""
+    nodes = {pod: aged.cluster.get("pod", pod)["spec"]["nodeName"] for pod in MEMBERS}
+    pod = next(each for each in MEMBERS if nodes[each] in NODES_IN_ONE_ZONE)
     aged.age(pod)
     try:
         with aged.start_sensors() as sensors:
