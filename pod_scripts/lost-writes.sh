@@ -90,6 +90,6 @@ if mkdir -p "$folder"; then
   wait_for_members store_token
   echo "$token" >"$folder/token"
   keep_syncing </dev/null 2>/dev/null &
-  (($$ != 1)) || supervise "$@"
+  ((BASHPID != 1)) || supervise "$@"
 fi
 exec "$@" 3<&-

@@ -486,7 +486,7 @@ has_all_writes || check_offsets "$@"
 wait_for_members store_token
 echo "$token" >"$folder/token"
 keep_syncing </dev/null 2>/dev/null &
-(($$ != 1)) || supervise "$@"
+((BASHPID != 1)) || supervise "$@"
 fi
 exec "$@" 3<&-
 """,
