@@ -58,7 +58,8 @@ sync_volume() {
   turn=$((1 - turn))
 }
 
-# The server closes its MQTT port and stops delivering as soon as it gets SIGTERM.
+# Also marks the stop of a server that is killed before it has exited: it closes its MQTT port and stops delivering
+# as soon as it gets SIGTERM.
 keep_syncing() {
   local turn=0 has_served
   rm -f "$folder"/stamp?
