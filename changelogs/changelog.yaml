@@ -498,6 +498,8 @@ releases:
         playbook and role that reads it, before any change. It used to count as unset,
         so ``broker`` could report success without creating the declared users. Give
         an optional inner variable a ``default``.
+      - After a restore, a controller that is short of CPU no longer skips the check
+        of the consumer offsets.
       - AWX - an artifact's ``message`` no longer ends in the middle of a hint or
         command. It also names the changes of earlier tasks, such as the numbers of
         changed MQTT users.

@@ -58,14 +58,15 @@ def read_node_records(kube: Kube, namespace: str, pod: str, profile: Profile) ->
 
 
 def read_shard_offsets(
-    kube: Kube, namespace: str, pod: str, profile: Profile, shard: Shard
+    kube: Kube, namespace: str, pod: str, profile: Profile, shard: Shard, timeout_seconds: float | None = None
 ) -> OffsetRange | None:
     """Return the offsets of this member's own copy of a shard, or None if the member has no record of it.
 
     :raises Forbidden, Unreachable, MalformedReply: the request failed, or the server does not have the call.
     """
+    request = shards.build_shard_offsets_request(shard)
     return shards.decode_offsets(
-        call_streaming_method(kube, namespace, pod, profile, shards.build_shard_offsets_request(shard))
+        call_streaming_method(kube, namespace, pod, profile, request, timeout_seconds)
     )
 
 

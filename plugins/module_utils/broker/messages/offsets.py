@@ -17,6 +17,7 @@ from ...errors import Refused, Unreachable
 from ...k8s.http.connections import MAX_POOL_CONNECTIONS
 from ...operation.run_context import RunContext
 from ...server import consumer_offsets
+from ...server.calls import LONG_LIST_TIMEOUT_SECONDS
 from ...server.consumer_offsets import Group, Offset
 from ...server.protocol import GrpcCall, MalformedReply
 from ...server.shard_calls import read_shard_offsets
@@ -80,16 +81,19 @@ def _find_past_end(
     if not shards:
         return []
 
+    # On a controller that is short of CPU, dozens of parallel TLS handshakes outlast the usual timeout.
+    timeout_seconds = None if is_sample else LONG_LIST_TIMEOUT_SECONDS
+
     def read_offsets(group: Group) -> list[tuple[Group, Offset]]:
         check()
-        offsets = mqtt.read_list(group.build_read_request(), consumer_offsets.decode_offset)
+        offsets = mqtt.read_list(group.build_read_request(), consumer_offsets.decode_offset, timeout_seconds)
         return [(group, offset) for offset in offsets if offset.shard in shards and offset.position]
 
     def read_end(name: str) -> int:
         check()
         shard = shards[name]
         if stored := read_shard_offsets(
-            mqtt.kube, mqtt.namespace, pod_by_id[shard.leader], mqtt.profile, shard
+            mqtt.kube, mqtt.namespace, pod_by_id[shard.leader], mqtt.profile, shard, timeout_seconds
         ):
             return stored.end
         return 0 if shard.leader == BROKER_ID and not is_sample else UNKNOWN_END

@@ -277,8 +277,8 @@ def _rewind_to_own_volume(
             run.waiter.check()
             run.ctx.warnings.append(
                 "unknown_fact: Persistent MQTT sessions may skip new messages."
-                f" {end_sentence(str(error))} This check needs the"
-                " Role in docs/permissions/port-forward.yml."
+                f" {end_sentence(str(error))} Run the status playbook, which also checks the offsets."
+                " Both checks need the Role in docs/permissions/port-forward.yml."
             )
         stop(run.kube, running, run.waiter)
         _rewind(run, members, rewinds)
