@@ -95,7 +95,7 @@ class RealCluster(Cluster):
         """Wait until every raft group has a leader, and return the leader's ordinal by group."""
         health = wait_until(
             self.probe_health,
-            lambda now: now["groups"] and all(group["leader"] is not None for group in now["groups"]),
+            lambda now: now.get("groups") and all(group["leader"] is not None for group in now["groups"]),
             60,
         )
         return {group["name"]: group["leader"] for group in health["groups"]}
