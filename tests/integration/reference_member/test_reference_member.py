@@ -125,8 +125,14 @@ class LocalCluster:
                 all(m and all(list_voters(g) == [1, 2, 3] for g in m.values()) for m in metrics.values())
                 and all(len({(m or {})[g]["current_leader"] for m in metrics.values()}) == 1 for g in GROUPS)
                 and find_leaders(metrics).keys() == GROUPS
+                and not any(map(self.is_joining, metrics))
             )
         )
+
+    def is_joining(self, member: int) -> bool:
+        """Return whether a member still awaits the reply to its join. It exits if the leader dies then."""
+        log = (self.folder / f"{member}.log").read_text()
+        return log.rfind("entry: joining") > log.rfind("entry: joined")
 
     def start_all(self) -> dict[int, Metrics | None]:
         for member in (1, 2, 3):
