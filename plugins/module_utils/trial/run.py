@@ -111,6 +111,7 @@ class ImageTrial:
             return {}
         with self._create_servers("upgrading and rolling back a test cluster") as servers:
             failures = data_checks.find_failures(servers, old, new)
+        self._log_if_passed(failures, "the upgrade and the rollback kept the test data")
         if UPGRADE in failures:  # an image that fails without data says nothing about the data
             with self._create_servers("starting a server on an empty folder") as servers:
                 servers.add(1, new)
@@ -124,7 +125,9 @@ class ImageTrial:
         def test_without(failures: dict[str, str]) -> dict[str, str]:
             scripts = rules.PROTECTIONS.keys() - failures.keys()
             with self._create_servers("checking the pod scripts in a test cluster") as servers:
-                return failures | script_checks.find_failures(servers, new.reference, other_name, scripts)
+                failures = failures | script_checks.find_failures(servers, new.reference, other_name, scripts)
+            self._log_if_passed(failures, "all pod scripts work")
+            return failures
 
         if not new.has_bash:
             return test_without(
@@ -139,6 +142,10 @@ class ImageTrial:
                 if script in failures:
                     raise
                 failures[script] = f"with {rules.PROTECTIONS[script].name}, {error}"
+
+    def _log_if_passed(self, failures: t.Mapping[str, str], result: str) -> None:
+        if not failures:
+            self.run.log(f"trial of image {self.image}: passed, {result}")
 
     @contextlib.contextmanager
     def _create_servers(self, purpose: str) -> t.Iterator[Servers]:

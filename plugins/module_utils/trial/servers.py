@@ -183,7 +183,7 @@ class Servers:
         last_error: Exception | None = None
         self._refresh()
         for _attempt in self.waiter.poll(POLL_SECONDS, seconds):
-            describe_wait(f"In the test cluster, so far, {failure}.")
+            describe_wait(f"The test cluster is not ready yet: {failure}.")
             try:
                 if result := attempt():
                     return result

@@ -43,7 +43,8 @@ def test_unknown_but_compatible_image_keeps_the_member_and_broker_scripts_after_
     image, earlier_backup = tag_in_mirror(members, members.server.next), create_backup(members, **key)["id"]
     assert "in a trial" in members.play_successfully("upgrade", "--check", pc_image=image).output
     canary = members.play_successfully("upgrade", pc_image=image, pc_canary=True)
-    assert TRIAL_LINE.format(image) in canary.output and "version_unknown" not in canary.output
+    assert canary.output.count(f"{TRIAL_LINE.format(image)}passed") == 2, canary.output
+    assert "version_unknown" not in canary.output
     assert members.play_successfully("broker").changed == 0
 
     output = members.play_successfully("upgrade", pc_image=image).output
