@@ -65,9 +65,8 @@ def describe_for_plan(observation: Observation) -> list[str]:
     notes = []
     if rooms := observation.snapshot_behavior.hold_room_entries:
         notes.append(
-            "The members keep the raft log entries that a restarting member needs to catch up (the log"
-            " hold). You need not limit the write rate while the log has space left. It can still keep"
-            f" {_format_rooms(rooms)}."
+            "No write rate limit applies to a raft group whose log the members keep for a restarting member"
+            f" (the log hold), while that log has space left. They can still keep {_format_rooms(rooms)}."
         )
     if groups := _list_unconfirmed_groups(observation):
         notes.append(
