@@ -22,7 +22,7 @@ from ..operation.clients.pod_stream import read_served_certificate
 from ..server import engine_role, shards
 from ..server.listeners import MQTT, Listener, PodPorts, decode_pod_ports
 from ..server.mqtt_calls import MqttClient
-from ..wait import describe_wait
+from ..wait import describe_wait, wait_scope
 
 if t.TYPE_CHECKING:
     from ..operation.clients.probe import ClientProbe
@@ -62,9 +62,9 @@ class ListenerCheck:
             )
             self.problems.append(Reason("clients_stalled", text, hint=hint))
         for listener, port in ports.items():
-            describe_wait(f"The broker's listener {listener.name} has not answered yet.")
             self.is_serving[listener.name] = None
-            with self._record_failure(listener):
+            with wait_scope(), self._record_failure(listener):
+                describe_wait(f"The broker's listener {listener.name} has not answered yet.")
                 self._test_listener(listener, port, probe)
 
     @property

@@ -29,6 +29,7 @@ from .topics import list_shards
 UNKNOWN_END = 2**64
 RETRY_SECONDS = 15.0
 SAMPLE_SIZE = 40  # each offset costs two requests
+SAMPLE_THREADS = 8  # each further thread costs a TLS handshake
 
 T = t.TypeVar("T")
 
@@ -105,7 +106,7 @@ def _find_past_end(
     groups = {group for each in select(subscriptions) for group in consumer_offsets.list_groups(each, topics)}
     if not is_sample:
         groups.update(mqtt.read_list(consumer_offsets.LIST_SHARE_GROUPS, consumer_offsets.decode_share_group))
-    with ThreadPoolExecutor(MAX_POOL_CONNECTIONS) as pool:
+    with ThreadPoolExecutor(SAMPLE_THREADS if is_sample else MAX_POOL_CONNECTIONS) as pool:
         offsets = select(pair for pairs in pool.map(read_offsets, select(groups)) for pair in pairs)
         names = sorted({offset.shard for _group, offset in offsets})
         ends = dict(zip(names, pool.map(read_end, names)))
