@@ -25,7 +25,12 @@ BAD_INPUTS: list[tuple[str, Object, str, str]] = [
         "variable_unknown",
         "pc_image",
     ),
-    ("a name from an undefined variable", {"pc_name": "{{ misspelled }}"}, "bad_input", "'misspelled'"),
+    (
+        "a name from an undefined variable",
+        {"pc_name": "{{ misspelled }}"},
+        "bad_input",
+        "the undefined variable misspelled",
+    ),
     ("even replicas", {"pc_replicas": 4}, "replicas_even", "4 for option replicas"),
     ("an image of unknown origin", {"pc_image": "team/metadata:1.2.3"}, "profile_unknown", "pc_profile"),
     (
