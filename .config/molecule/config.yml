@@ -2,11 +2,11 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# What every scenario shares. Without a prerun, because that installs a copy of the collection into the user's home,
-# which then hides the checkout under test.
-# The sequence is that of a role that can be run twice on a cluster that is there; a scenario with another one says so.
-# Each role has a scenario of its own name, in which it runs by itself as its README shows it, in a namespace of its own; 'default' is a whole
-# deployment, 'refusals' what the roles refuse. Scenarios run on the cluster of 'make up', as anybody would: the driver makes nothing, the playbooks do.
+# The settings that all scenarios share. Scenarios run on the cluster of 'make up', so the driver creates nothing.
+# Each role has a scenario of the same name, which runs the role alone, as in its README, in a separate namespace.
+# 'default' tests a complete deployment, and 'refusals' tests invalid requests.
+# The test sequence suits a role that can run twice on an existing cluster. Other scenarios override the sequence.
+# The prerun is off, because it installs a copy of the collection in the user's home, which hides the checkout under test.
 prerun: false
 scenario:
   test_sequence: [cleanup, prepare, converge, idempotence, verify, cleanup]
@@ -27,7 +27,7 @@ provisioner:
             ansible_python_interpreter: "{{ ansible_playbook_python }}"
             scenario_namespace: molecule-{{ lookup('env', 'MOLECULE_SCENARIO_NAME') | replace('_', '-') }}
             scenario_folder: "{{ lookup('env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}"
-            # What playbooks are told; a role alone is told by its scenario.
+            # Variables for playbooks. A scenario that runs a role sets that role's variables.
             pc_namespace: "{{ scenario_namespace }}"
             pc_storage_size: 1Gi
             pc_probes: {preset: basic, readiness: {initialDelaySeconds: 1, periodSeconds: 1}}
@@ -35,6 +35,6 @@ provisioner:
             pc_stable_seconds: 1
   playbooks:
     prepare: ../shared/prepare.yml
-    cleanup: ../shared/cleanup.yml  # not destroy, which several scenarios at a time leave out
+    cleanup: ../shared/cleanup.yml  # molecule skips the destroy step when scenarios run in parallel
 verifier:
   name: ansible

@@ -11,8 +11,8 @@
         - {api: apps/v1, kind: StatefulSet}
         - {api: v1, kind: Pod}
         - {api: v1, kind: PersistentVolumeClaim}
-      register: left
+      register: remaining
 
     - name: Assert that the members are deleted and their data is kept
       ansible.builtin.assert:
-        that: left.results | map(attribute='resources') | map('length') == [0, 0, 3]
+        that: remaining.results | map(attribute='resources') | map('length') == [0, 0, 3]

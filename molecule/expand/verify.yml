@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Verify the cluster with an independent observer
-  ansible.builtin.import_playbook: ../shared/whole.yml
+  ansible.builtin.import_playbook: ../shared/verify_health.yml
 
 - name: Verify
   hosts: localhost
@@ -10,8 +10,8 @@
   tasks:
     - name: Read the PVCs
       kubernetes.core.k8s_info: {api_version: v1, kind: PersistentVolumeClaim, namespace: "{{ scenario_namespace }}"}
-      register: claims
+      register: pvcs
 
     - name: Assert that all PVCs are expanded
       ansible.builtin.assert:
-        that: claims.resources | map(attribute='status.capacity.storage') == ['2Gi', '2Gi', '2Gi']
+        that: pvcs.resources | map(attribute='status.capacity.storage') == ['2Gi', '2Gi', '2Gi']

@@ -17,4 +17,4 @@
     pc_fence: false
 
 - name: Verify the cluster with an independent observer
-  ansible.builtin.import_playbook: ../shared/whole.yml
+  ansible.builtin.import_playbook: ../shared/verify_health.yml

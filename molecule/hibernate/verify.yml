@@ -14,4 +14,4 @@
   ansible.builtin.import_playbook: robustmq.placement_center.wake
 
 - name: Verify the cluster with an independent observer
-  ansible.builtin.import_playbook: ../shared/whole.yml
+  ansible.builtin.import_playbook: ../shared/verify_health.yml

@@ -5,5 +5,5 @@
   ansible.builtin.import_playbook: ../shared/prepare.yml
 
 - name: Record the state of the cluster
-  ansible.builtin.import_playbook: look.yml
-  vars: {look_into: before}
+  ansible.builtin.import_playbook: record_state.yml
+  vars: {state_name: before}

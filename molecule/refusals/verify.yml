@@ -2,8 +2,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Read the state of the cluster again
-  ansible.builtin.import_playbook: look.yml
-  vars: {look_into: after}
+  ansible.builtin.import_playbook: record_state.yml
+  vars: {state_name: after}
 
 - name: Verify
   hosts: localhost

@@ -7,12 +7,12 @@
   pre_tasks:
     - name: List the backups
       robustmq.placement_center.pc_backup_info: {namespace: "{{ scenario_namespace }}"}
-      register: known
+      register: backup_info
   roles:
     - role: robustmq.placement_center.restore
       vars:
         restore_namespace: "{{ scenario_namespace }}"
-        restore_backup_id: "{{ known.newest.id }}"
+        restore_backup_id: "{{ backup_info.newest.id }}"
         restore_confirm_name: placement-center
-        restore_confirm_id: "{{ known.newest.id }}"
+        restore_confirm_id: "{{ backup_info.newest.id }}"
         restore_stable_seconds: 1

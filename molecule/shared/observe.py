@@ -58,7 +58,7 @@ def main() -> None:
             {
                 "ready": sorted(ready),
                 "images": sorted({c["image"] for p in pods for c in p["spec"]["containers"]}),
-                "claims": sorted(c["metadata"]["name"] for c in pvcs),
+                "pvcs": sorted(c["metadata"]["name"] for c in pvcs),
                 "volumes": [c["spec"]["volumeName"] for c in pvcs],
                 "endpoints": [
                     a

@@ -164,8 +164,8 @@ def test_each_request_of_the_refusals_scenario_names_a_role_and_a_documented_rea
     setup_play, request_play = load_yaml(ROOT / "molecule/refusals/converge.yml")
     requests = setup_play["vars"]["requests"]
     assert len({request["name"] for request in requests}) == len(requests) >= 28
-    assert {request["asked"] for request in requests} <= set(ROLES)
-    assert {request["refused"] for request in requests} <= find_codes_on_page()
+    assert {request["runs"] for request in requests} <= set(ROLES)
+    assert {request["reason"] for request in requests} <= find_codes_on_page()
     given = {name for request in requests for name in request}
     assert not given & request_play["vars"].keys(), "a play's variable hides a host's"
 

@@ -256,7 +256,7 @@ READERS = {
     "a refusal": Reader(rest.parse_status_object, "refusal"),
     "a manifest": Reader(adapt_text_parser(read_manifest), "manifest"),
     "a manifest of all volumes": Reader(adapt_text_parser(read_manifest), "all volumes"),
-    "a proof": Reader(
+    "a restore test record": Reader(
         adapt_text_parser(lambda content: manifests.read_restore_test_time(content, "b", (KEY,))), "proof"
     ),
     "a compressed manifest": Reader(decompress, "manifest"),
@@ -270,7 +270,7 @@ READERS = {
         adapt_config_map_parser(names.get_backup_id_of_unfinished_restore, "pc-restore", names.JOURNAL_KEY),
         "journal",
     ),
-    "a set to make again": Reader(READ_RECREATION, "set", (Refused,)),
+    "a StatefulSet to recreate": Reader(READ_RECREATION, "set", (Refused,)),
     "a replacement": Reader(
         adapt_text_parser(
             lambda content: names.parse_replacement_annotation({names.REPLACING_ANNOTATION: content})

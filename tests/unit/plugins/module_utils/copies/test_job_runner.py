@@ -49,7 +49,7 @@ class FakeKube:
         return ObjectList(self.pods, "1")
 
     def read_pod_log(self, _namespace: str, pod_name: str, _container: str, _lines: int) -> str:
-        return f"said by {pod_name}"
+        return f"log of {pod_name}"
 
     def delete(self, _obj: Object) -> None:
         self.job = None
@@ -72,7 +72,7 @@ FOREIGN_OWNERS = {
 def test_job_runner_ignores_a_newer_pod_that_has_the_jobs_label_but_another_owner(owner: Object) -> None:
     foreign_pod = build_pod("planted", "2026-12-01T00:00:01Z", **owner)
     kube = FakeKube(build_pod("own", "2026-12-01T00:00:00Z", uid="j1"), foreign_pod)
-    assert build_runner(kube).run_or_raise(TASK).log == "said by own"
+    assert build_runner(kube).run_or_raise(TASK).log == "log of own"
 
 
 def test_image_without_the_restic_binary_fails_the_job_with_the_kubelets_message() -> None:

@@ -105,7 +105,7 @@ FAILURES: list[tuple[str, int, str, str, str]] = [
         "does not exist",
     ),
     (
-        "another program has it",
+        "the repository is locked",
         11,
         build_exit_error_line(11, LOCKED),
         "repository_locked",
@@ -186,7 +186,7 @@ FAILURES: list[tuple[str, int, str, str, str]] = [
         "no space left",
     ),
     (
-        "the volume that is filled is full",
+        "the target volume is full",
         1,
         build_error_line("write /data/raft/logs/1: no space left on device"),
         "mover_failed",
@@ -286,7 +286,7 @@ FAILURES: list[tuple[str, int, str, str, str]] = [
         "repository_full",
         "minimum free drive",
     ),
-    ("it was told to stop", 1, STOPPED, "mover_killed", "signal terminated received"),
+    ("restic received SIGTERM", 1, STOPPED, "mover_killed", "signal terminated received"),
     (
         "nothing to back up",
         1,
@@ -309,7 +309,7 @@ FAILURES: list[tuple[str, int, str, str, str]] = [
         "mover_failed",
         "backpack",
     ),
-    ("nothing was said", 1, "", "mover_failed", "restic"),
+    ("no output", 1, "", "mover_failed", "restic"),
 ]
 
 
@@ -345,13 +345,13 @@ def test_only_restic_failures_that_may_succeed_in_a_new_pod_are_retried() -> Non
         if not mover_output.is_permanent_failure(mover_output.classify_failure("restic", code, log))
     }
     assert retried == {
-        "another program has it",
-        "it was told to stop",
+        "the repository is locked",
+        "restic received SIGTERM",
         "nothing to back up",
         "no password at all",
-        "the volume that is filled is full",
+        "the target volume is full",
         "a host whose name has a pack in it",
-        "nothing was said",
+        "no output",
     }
 
 

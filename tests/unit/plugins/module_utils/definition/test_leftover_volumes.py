@@ -59,10 +59,10 @@ UNBOUND_REF = {"uid": None}
             [build_pv("used since", 0, meta={"annotations": {names.RETIRED_VOLUME_ANNOTATION: "older"}})],
             {"data-pc-0": leftover_volumes.LeftoverVolume("used since")},
         ),
-        ([build_pv("goes with its claim", 0, persistentVolumeReclaimPolicy="Delete")], {}),
-        ([build_pv("goes now", 0, meta={"deletionTimestamp": "now"})], {}),
+        ([build_pv("deleted with its PVC", 0, persistentVolumeReclaimPolicy="Delete")], {}),
+        ([build_pv("being deleted", 0, meta={"deletionTimestamp": "now"})], {}),
         ([build_pv("of another namespace", 0, ref={"namespace": "m"})], {}),
-        ([build_pv("of no member", 3), build_pv("of a claim that is there", 2)], {}),
+        ([build_pv("of no member", 3), build_pv("of an existing PVC", 2)], {}),
         ([{"metadata": {"name": "free"}, "spec": RETAIN}], {}),
     ],
 )

@@ -57,11 +57,11 @@ def dump_kubeconfig_with_user(**fields: str) -> str:
 
 
 # Case, content of the file (None: no file), other options, facts in the message, facts in the hint.
-# FILE stands for the file, HERE for its folder, and ANEW for the hint to fetch the kubeconfig again.
+# FILE stands for the file, HERE for its folder, and FETCH for the hint to fetch the kubeconfig again.
 CASES: list[tuple[str, str | None, Map, str, str]] = [
     ("no file", None, {}, "FILE kubeconfig", "pc_kubeconfig=PATH"),
     ("an empty file", " \n", {}, "FILE", "pc_kubeconfig=PATH"),
-    ("not YAML", f"users:\n- token: {SECRET}\n  x: ]", {}, "FILE YAML 3", "ANEW"),
+    ("not YAML", f"users:\n- token: {SECRET}\n  x: ]", {}, "FILE YAML 3", "FETCH"),
     ("not text", "\udcff", {}, "FILE UTF-8", "UTF-8"),
     ("YAML that is not a mapping", "just words", {}, "FILE", "pc_kubeconfig=PATH"),
     ("no contexts", "kind: Pod", {}, "FILE contexts", "pc_kubeconfig=PATH"),
@@ -84,30 +84,30 @@ CASES: list[tuple[str, str | None, Map, str, str]] = [
         dump_kubeconfig(clusters=None),
         {},
         "FILE c",
-        "ANEW",
+        "FETCH",
     ),
     (
         "no certificate",
         dump_kubeconfig_with_user(**{"client-certificate": "pki/me.crt"}),
         {},
         "HERE/pki/me.crt FILE client-certificate",
-        "ANEW",
+        "FETCH",
     ),
     (
         "not PEM",
         dump_kubeconfig_with_user(**{"client-certificate-data": "aGVsbG8="}),
         {},
         "FILE client-certificate-data PEM",
-        "ANEW",
+        "FETCH",
     ),
     (
         "not base64",
         dump_kubeconfig_with_user(**{"client-certificate-data": "%"}),
         {},
         "FILE client-certificate-data base64",
-        "ANEW",
+        "FETCH",
     ),
-    ("no token file", dump_kubeconfig_with_user(tokenFile="gone"), {}, "HERE/gone FILE tokenFile", "ANEW"),
+    ("no token file", dump_kubeconfig_with_user(tokenFile="gone"), {}, "HERE/gone FILE tokenFile", "FETCH"),
     ("a token of two lines", dump_kubeconfig_with_user(token=f"{SECRET}\nmore"), {}, "FILE token", "line"),
     (
         "two users of one name",
@@ -116,7 +116,7 @@ CASES: list[tuple[str, str | None, Map, str, str]] = [
         "FILE users u",
         "rename",
     ),
-    ("users as a mapping", dump_kubeconfig(users={"u": SECRET}), {}, "FILE users", "ANEW"),
+    ("users as a mapping", dump_kubeconfig(users={"u": SECRET}), {}, "FILE users", "FETCH"),
     (
         "as-groups as a string",
         dump_kubeconfig_with_user(**{"as": "me", "as-groups": "a"}),
@@ -223,7 +223,7 @@ def test_unusable_kubeconfig_is_reported_with_the_fault_and_a_hint(
         [
             fact.replace("FILE", str(path))
             .replace("HERE", str(tmp_path))
-            .replace("ANEW", kubeconfig.REFETCH_KUBECONFIG_HINT)
+            .replace("FETCH", kubeconfig.REFETCH_KUBECONFIG_HINT)
             for fact in facts.split()
         ]
         for facts in (problem, hint)

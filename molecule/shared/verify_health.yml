@@ -15,13 +15,13 @@
     - name: Assert that three members have their own volumes and agree on one leader per group
       ansible.builtin.assert:
         that:
-          - seen.ready == pods
-          - seen.claims == pods | map('regex_replace', '^', 'data-') | list
-          - seen.volumes | unique | length == 3
-          - seen.endpoints | length == 3
-          - seen.groups | dict2items | map(attribute='value.leaders') | map('length') | unique == [1]
-          - seen.groups | dict2items | map(attribute='value.voters') | unique == [[[1, 2, 3]]]
-          - seen.images == [scenario_image | default('robustmq/placement-center:0.3.0')]
+          - cluster.ready == pods
+          - cluster.pvcs == pods | map('regex_replace', '^', 'data-') | list
+          - cluster.volumes | unique | length == 3
+          - cluster.endpoints | length == 3
+          - cluster.groups | dict2items | map(attribute='value.leaders') | map('length') | unique == [1]
+          - cluster.groups | dict2items | map(attribute='value.voters') | unique == [[[1, 2, 3]]]
+          - cluster.images == [scenario_image | default('robustmq/placement-center:0.3.0')]
       vars:
-        seen: "{{ observed.stdout | from_json }}"
+        cluster: "{{ observed.stdout | from_json }}"
         pods: "{{ scenario_ordinals | default([0, 1, 2]) | map('regex_replace', '^', 'placement-center-') | list }}"

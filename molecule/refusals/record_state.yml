@@ -7,22 +7,22 @@
   tasks:
     - name: Read the members' objects
       kubernetes.core.k8s_info: {kind: Pod, namespace: "{{ scenario_namespace }}", label_selectors: [component=placement-center]}
-      register: look_pods_found
+      register: pods
 
     - name: Read the StatefulSet
       kubernetes.core.k8s_info: {api_version: apps/v1, kind: StatefulSet, namespace: "{{ scenario_namespace }}"}
-      register: look_set
+      register: statefulsets
 
     - name: Read the PVCs
       kubernetes.core.k8s_info: {kind: PersistentVolumeClaim, namespace: "{{ scenario_namespace }}"}
-      register: look_claims_found
+      register: pvcs
 
     - name: Save the state
       ansible.builtin.copy:
-        dest: "{{ scenario_folder }}/{{ look_into }}.json"
-        content: "{{ {'pods': look_pods, 'sets': look_sets, 'claims': look_claims} | to_json }}"
+        dest: "{{ scenario_folder }}/{{ state_name }}.json"
+        content: "{{ {'pods': pod_uids, 'statefulsets': statefulset_specs, 'pvcs': pvc_specs} | to_json }}"
         mode: "0600"
       vars:
-        look_pods: "{{ look_pods_found.resources | map(attribute='metadata.uid') | sort }}"
-        look_sets: "{{ look_set.resources | items2dict(key_name='kind', value_name='spec') }}"
-        look_claims: "{{ look_claims_found.resources | map(attribute='spec') | list }}"
+        pod_uids: "{{ pods.resources | map(attribute='metadata.uid') | sort }}"
+        statefulset_specs: "{{ statefulsets.resources | items2dict(key_name='kind', value_name='spec') }}"
+        pvc_specs: "{{ pvcs.resources | map(attribute='spec') | list }}"
