@@ -20,7 +20,10 @@ CORE = "integration CORE=1 TESTS=tests/integration"
         ([EXPAND, "tests/integration/expand/test_expand.py"], ["integration TESTS=tests/integration/expand"]),
         (["plugins/module_utils/nodes/deleted.py"], ["nodes TESTS=tests/nodes"]),
         (["tests/integration/expand/test_deleted.py"], []),
-        (["roles/wake/tasks/main.yml", "molecule/shared/verify_health.yml"], ["molecule SCENARIOS=default wake"]),
+        (
+            ["roles/wake/tasks/main.yml", "molecule/shared/verify_health.yml"],
+            ["molecule SCENARIOS=default wake"],
+        ),
         (["plugins/module_utils/wait.py"], [CORE]),
         (["testbed/dns.py"], [CORE]),
         (["tests/integration/support/cluster.py"], [CORE]),

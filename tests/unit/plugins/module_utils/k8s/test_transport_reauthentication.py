@@ -33,8 +33,8 @@ import json, pathlib
 here = pathlib.Path(__file__).parent
 (here / "logins").open("a").write("x")
 token = (here / "token").read_text()
-reply = {"apiVersion": "client.authentication.k8s.io/v1", "kind": "ExecCredential", "status": {"token": token}}
-print(json.dumps(reply))
+body = {"apiVersion": "client.authentication.k8s.io/v1", "kind": "ExecCredential", "status": {"token": token}}
+print(json.dumps(body))
 """
 
 
