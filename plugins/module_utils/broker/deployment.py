@@ -157,7 +157,7 @@ def _choose_image(ctx: ModuleContext, members: Members, current: Broker | None) 
     if current and current.container["image"] != image and has_unfinished_rollout(members.statefulset):
         image = current.container["image"]
         ctx.warnings.append(
-            f"broker_outdated: The broker keeps image {image}, because an update of the members is"
+            f"revisions_differ: The broker keeps image {image}, because an update of the members is"
             " unfinished. Finish or roll back that update, and run the broker playbook again."
         )
     return image

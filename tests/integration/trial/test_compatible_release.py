@@ -45,7 +45,9 @@ def test_unknown_but_compatible_image_keeps_the_member_and_broker_scripts_after_
     canary = members.play_successfully("upgrade", pc_image=image, pc_canary=True)
     assert canary.output.count(f"{TRIAL_LINE.format(image)}passed") == 2, canary.output
     assert "version_unknown" not in canary.output
-    assert members.play_successfully("broker").changed == 0
+    too_early = members.play_successfully("broker")
+    assert too_early.changed == 0 and "revisions_differ" in too_early.output, too_early.output
+    assert "ansible-playbook robustmq.placement_center.broker" not in too_early.output, too_early.output
 
     output = members.play_successfully("upgrade", pc_image=image).output
     assert "broker_outdated" in run_status(members)["codes"] and read_image(members, POD) != image
