@@ -583,7 +583,8 @@ releases:
         or ``drill-anywhere.yml`` again, and then run ``schedule`` again.'
       - '``pc_broker_message_retention`` shortens the time for which the managed broker
         keeps messages, from 7 days down to 10 minutes.'
-      - '``restore`` switches the PVCs in parallel.'
+      - '``restore`` switches the PVCs in parallel, and its summary names the image
+        that the members run.'
       - '``status`` has a row for the managed broker, the support bundle has its pod,
         log and PVC, and the new alert ``PlacementCenterBrokerDown`` needs no scheduled
         ``status``.'

@@ -51,18 +51,20 @@ def build_journal_entry(ctx: ModuleContext, manifest: Object, member_settings: O
     return entry
 
 
-def format_plan_lines(journal: RestoreJournal, profile: Profile) -> list[str]:
+def list_plan_lines(ctx: ModuleContext, journal: RestoreJournal, profile: Profile) -> list[str]:
     """Return the lines that say what happens to the brokers and to the MQTT superuser."""
     if not has_message_storage(profile):
         return []
-    restart = (
-        lifecycle.describe_restart(journal.broker["name"])
-        if journal.broker
-        else "after the restore, restart every broker, because brokers load topics and offsets only at"
-        " startup"
-    )
+    if not journal.broker:
+        step = (
+            "after the restore, restart every broker, because brokers load topics and offsets only at startup"
+        )
+    elif find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
+        step = lifecycle.describe_restart(journal.broker["name"])
+    else:
+        step = f"StatefulSet/{journal.broker['name']} is missing and will be recreated"
     secret = broker_names.get_login_secret_name(journal.name)
-    return [f"  {restart}", f"  if Secret {secret} exists, its MQTT password replaces the one in the backup"]
+    return [f"  {step}", f"  if Secret {secret} exists, its MQTT password replaces the one in the backup"]
 
 
 def restore_mqtt_service(

@@ -178,7 +178,8 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     plan = _build_plan_from_cluster_state(ctx, backup, manifest, journal, stored_journal, signer)
     if not plan.is_already_restored:
         update_lines += class_change.format_plan_lines(manifest, journal)
-        plan = replace(plan, lines=(*plan.lines, *update_lines, *broker.format_plan_lines(journal, profile)))
+        update_lines += broker.list_plan_lines(ctx, journal, profile)
+        plan = replace(plan, lines=(*plan.lines, *update_lines))
     if statefulset and target.statefulset is None:
         fitted = fit_statefulset_to_namespace(ctx.kube, statefulset, ctx.namespace)
         user_lines = [f"  {line}" for line in describe_security_context_change(statefulset, fitted)]

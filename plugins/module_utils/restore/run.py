@@ -167,6 +167,8 @@ class _RestoreProcedure(Procedure[RestoreState]):
             # Do this before the receipt is written, because a repeated run would not get this far again.
             self.add_concerns(_store_backup_manifest_in_namespace(self._ctx, self._plan))
             summary = f"The cluster was restored from backup {backup_id}."
+            if sts := ended.state.sts:  # a recreated StatefulSet has the backup's image, which can be older
+                summary += f" The members run image {sts.image}."
             if self._can_lose_messages():
                 summary += " Messages that members or a managed broker stored after that backup are lost."
             return Ending(DONE, summary)

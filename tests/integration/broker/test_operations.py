@@ -65,6 +65,9 @@ def test_restore_of_a_deleted_namespace_recovers_the_broker_its_messages_and_its
     delete_namespace_and_volumes(members)
     output = restore(members, backup["id"], **key).output
     assert "moved 1 consumer offset(s)" in output, output
+    assert "StatefulSet/broker is missing" in output and f"restart pod {POD}" not in output, output
+    image = members.get("pod", f"{NAME}-1")["spec"]["containers"][0]["image"]
+    assert image in output.partition("Summary of ")[2], output
     assert broker.superuser == superuser
     assert_new_topics_go_to_the_broker(members, broker)
     assert_messages_kept(broker)
