@@ -66,11 +66,13 @@ def list_or_delete_kept_storage(ctx: ModuleContext) -> Object:
         if storage.is_last_usable_backup_among(found):
             storage.warnings.append("No usable backup of this cluster is left after the deletion.")
         if latest := [name for name in found if storage.is_latest_volume(name)]:
+            effect = "may have destroyed" if is_confirmed else "may destroy"
             storage.warnings.append(
-                f"Deleting these volumes may destroy the cluster's latest data: {', '.join(latest)}."
+                f"Deleting these volumes {effect} the cluster's latest data: {', '.join(latest)}."
             )
         result["warnings"] = storage.warnings
-        ctx.progress.log_changes([f"plan: {line}" for line in plan])
+        effective_ctx = replace(ctx, check_mode=not is_confirmed)  # an unconfirmed run only plans
+        effective_ctx.progress.log_changes([f"plan: {line}" for line in plan])
         if not found:
             return {**result, "summary": "There is nothing to delete."}
         if not is_confirmed:
