@@ -94,7 +94,7 @@ kept_copies:
   returned: success
   sample: ["VolumeSnapshot placement-center-seed-1-4f3a9c"]
 summary:
-  description: One-line summary of what is kept.
+  description: One-line summary of what is deleted and what is kept.
   type: str
   returned: always
 reason:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.warning_list import (
@@ -56,6 +57,8 @@ FLEET_ADVICE = (
 SELECT_CLUSTER_ADVICE = "First check that this run selected the right cluster; see the last warning above."
 NEEDS_NO_CHECK = ("destroy", "drill", "history", "monitoring", "pause", "status")
 READ_ONLY = ("history", "status")
+# pc_destroy returns one long line. On the screen, each sentence and each kept volume starts a row.
+DESTROY_ROW_END = re.compile(r"(?<=\.) |(?<=\),) ")
 
 
 class SummaryRow(t.NamedTuple):
@@ -146,7 +149,9 @@ def _describe_success(run: PlaybookRun, results: t.Sequence[Result]) -> list[Sum
     rows = [SummaryRow("Result", outcome)]
     for result in results:
         summary = result.get("summary") or []
-        rows += [SummaryRow("", line) for line in ([summary] if isinstance(summary, str) else summary)]
+        if isinstance(summary, str):
+            summary = DESTROY_ROW_END.split(summary) if run.operation == "destroy" else [summary]
+        rows += [SummaryRow("", line) for line in summary]
     path = "" if run.check_mode else last.get("path") or ""
     return [
         *dict.fromkeys(rows),
