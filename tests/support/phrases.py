@@ -50,6 +50,8 @@ class Phrase(enum.StrEnum):
     GATHER_USES_COPY = "so it restarts on a copy"
 
     # Results and warnings that have no reason code of their own.
+    BROKER_SETTINGS = "for brokers: "
+    WOULD_RESTART = "The members would restart"
     ROLLED_BACK = "The members were rolled back"
     NO_EVIDENCE = "support bundle could not be collected"
     EVICTIONS_NOT_BLOCKED = "Members can be evicted during this operation"

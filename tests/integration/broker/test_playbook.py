@@ -13,6 +13,7 @@ from tests.integration.support.members.messages import Messages, call_grpc, enco
 from tests.integration.support.playbooks.backup_runs import RESTIC, create_backup, create_repository
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.real.support.broker import POD, Broker, ManagedBroker
+from tests.support.phrases import Phrase
 
 from .support import PUBLISHED, can_log_in, restore, run_status
 
@@ -23,7 +24,8 @@ def test_broker_playbook_is_idempotent_rejects_bad_input_and_accepts_special_pas
     members, operator
 ):
     account = {"pc_kubeconfig": operator("observe", "broker").kubeconfig}
-    assert "placement_center.broker" in members.play_successfully("deploy").output
+    output = members.play_successfully("deploy").output
+    assert "placement_center.broker" in output and Phrase.BROKER_SETTINGS in output
     before = members.read_resource_versions()
     planned = members.play_successfully("broker", "--check", "--diff", **account)
     login.apply_secret(members, "malformed", **{"tls.crt": "text"})
@@ -57,7 +59,9 @@ def test_broker_playbook_is_idempotent_rejects_bad_input_and_accepts_special_pas
     assert "disconnects all MQTT clients" in run.output and "to any node, on port" in run.output
     status = run_status(members, pc_status_probe=True)
     assert status["messages_flow"] and status["broker"]["summary"] not in status["output"]
-    assert members.play_successfully("broker").changed == members.play_successfully("deploy").changed == 0
+    assert members.play_successfully("broker").changed == 0
+    run = members.play_successfully("deploy")
+    assert run.changed == 0 and Phrase.BROKER_SETTINGS not in run.output
 
     topics = [f"old/{number}" for number in range(12)]
     for topic in topics:

@@ -13,6 +13,8 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import r
 
 from tests.integration.support.cluster import COLLECTION, NAME, Cluster
 from tests.integration.support.playbooks import playbook_runs
+from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.support.phrases import Phrase
 
 
 def read_summary(screen: str) -> str:
@@ -53,10 +55,27 @@ def test_successful_playbooks_end_with_a_summary_and_skip_no_task(cluster: Clust
         run = cluster.play(playbook, *flags, **variables)
         assert run.exit_code == 0 and "``" not in run.output, run.output
         assert flags or "skipping:" not in run.output, run.output
+        assert flags or " plan: " not in run.output, run.output
         summaries[playbook] = read_summary(run.output)
         assert "Next:" in summaries[playbook] and summaries[playbook].count("Duration:") == 1
     assert run_summary.WARNING_BY_BACKUP_LEVEL[1] in summaries["backup"]
-    assert "Kept:" in summaries["destroy"]
+    assert f"Deleted: StatefulSet {NAME}" in summaries["destroy"] and "Kept:" in summaries["destroy"]
+    assert sum("PersistentVolume " in row for row in summaries["destroy"].splitlines()) == 3
+
+
+def test_deploy_in_check_mode_announces_a_restart_only_if_the_pod_template_changes(cluster: Cluster) -> None:
+    cluster.play_successfully("deploy")
+    assert Phrase.WOULD_RESTART not in cluster.play_successfully("deploy", "--check").output
+    run = cluster.play_successfully("deploy", "--check", pc_image="robustmq/placement-center:0.4.0")
+    assert Phrase.WOULD_RESTART in read_summary(run.output)
+
+
+def test_backup_deletion_is_printed_as_a_plan_until_it_is_confirmed(cluster: Cluster) -> None:
+    cluster.play_successfully("deploy")
+    backup_id = create_backup(cluster)["id"]
+    for confirmation, label in (({}, "plan"), ({"pc_confirm": NAME}, "step")):
+        run = cluster.play_successfully("backup", pc_delete_kept=backup_id, **confirmation)
+        assert f" {label}: delete backup {backup_id}" in run.output, run.output
 
 
 @pytest.mark.parametrize(
