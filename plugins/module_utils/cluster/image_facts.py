@@ -143,7 +143,8 @@ class ImageFacts(t.NamedTuple):
 
     def check_trial(self, old_image: str, image: str) -> list[Refused]:
         """Return an error if a trial has shown that this change of image loses data."""
-        forward, backward = self.find_record(image, old_image), self.find_record(old_image, image)
+        forward = self.find_record(image, old_image)
+        backward = self.find_record(image=old_image, old_image=image)
         cause = forward.explain(UPGRADE) if forward else backward and backward.explain(ROLLBACK)
         text = f"Cannot run image {image} on the data of image {old_image}: {cause}"
         return [Refused("storage_format_moved", text)] if cause else []
@@ -174,5 +175,6 @@ class ImageFacts(t.NamedTuple):
         return [Refused(error.reason, str(error), hint) for error in errors]
 
     def _is_change_tried(self, old_image: str, image: str) -> bool:
-        backward = self.find_record(old_image, image)  # that trial ends early if its upgrade fails
+        # The trial of the opposite change ends early if its upgrade fails.
+        backward = self.find_record(image=old_image, old_image=image)
         return bool(self.find_record(image, old_image) or (backward and UPGRADE not in backward.failures))

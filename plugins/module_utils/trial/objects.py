@@ -17,18 +17,17 @@ from ..server import toml
 from ..server.profiles import Profile
 
 DEADLINE_SECONDS = 1200  # ends the pod of a killed run
-SCRATCH_VOLUME: Object = {"emptyDir": {}}
 
 
 def build_pod(
-    members: Object, profile: Profile, suffix: str, fields: Object, volume: Object = SCRATCH_VOLUME
+    members: Object, profile: Profile, suffix: str, fields: Object, volume: Object | None = None
 ) -> Object:
     """Return the pod, which runs where a member could, and has no DNS.
 
     :param members: their StatefulSet.
     :param suffix: makes the pod's name unique.
     :param fields: the container's image and resources, and any other fields.
-    :param volume: the source of the data folder.
+    :param volume: the source of the data folder; an emptyDir by default.
     """
     metadata = pod_specs.build_helper_metadata(members["metadata"]["name"], TRIAL_ROLE)
     name = metadata["name"] = metadata.pop("generateName") + suffix
@@ -47,7 +46,10 @@ def build_pod(
         **pod_specs.build_short_lived_pod_spec(members, profile, container, "", DEADLINE_SECONDS),
         **pod_specs.extract_inherited_fields(members["spec"]["template"]["spec"]),
         **copy.deepcopy(DISABLED_DNS_SETTINGS),
-        "volumes": [{"name": "files", "secret": {"secretName": name}}, {"name": "data", **volume}],
+        "volumes": [
+            {"name": "files", "secret": {"secretName": name}},
+            {"name": "data", **(volume or {"emptyDir": {}})},
+        ],
     }
     return pod_specs.build_helper_pod(members, metadata, spec)
 
