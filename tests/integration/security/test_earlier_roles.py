@@ -31,7 +31,7 @@ from tools.stored_data import BROKER_SETTINGS, V0_4_DEPLOY
 pytestmark = pytest.mark.long
 
 each_release = pytest.mark.parametrize(
-    "release", [releases.FIRST, releases.THIRD, releases.FOURTH, releases.FIFTH]
+    "release", [releases.FIRST, releases.THIRD, releases.FOURTH, releases.FIFTH, releases.SIXTH]
 )
 
 
@@ -131,7 +131,7 @@ def test_roles_of_an_earlier_release_allow_upgrade_expand_replace_member_and_des
     assert ("docs/permissions/deploy.yml" in run.output) is (release == releases.FIRST)
 
 
-@pytest.mark.parametrize("release", [releases.THIRD, releases.FOURTH, releases.FIFTH])
+@pytest.mark.parametrize("release", [releases.THIRD, releases.FOURTH, releases.FIFTH, releases.SIXTH])
 @pytest.mark.parametrize("deployed_by", ["release", "today"])
 def test_roles_of_an_earlier_release_allow_restore_upgrade_and_destroy_on_v0_4(
     cluster, use_only_roles, release, deployed_by, tmp_path
@@ -175,7 +175,7 @@ def read_last_working_copy(cluster):
     return last_working.read(ctx, Broker(cluster.get("statefulset", "broker"), None))
 
 
-@pytest.mark.parametrize("release", [releases.FIFTH])
+@pytest.mark.parametrize("release", [releases.FIFTH, releases.SIXTH])
 def test_broker_deployed_by_an_earlier_release_keeps_its_users_and_settings(
     cluster, use_only_roles, release, tmp_path
 ):
