@@ -298,6 +298,14 @@ RULES: t.Mapping[str, Rule] = {
         " rises, check the members and the free space on the broker's volume. The count returns to 0 when"
         " the broker restarts."
     ),
+    "topic_unusable": Rule(
+        "Wait two minutes: the broker's pod repairs a topic that has had no shard for a minute. If the topic"
+        " stays unusable, run the ``broker`` playbook."
+    ),
+    "sync_stalled": Rule(
+        "Check the free space and the speed of the broker's volume, and read the broker's log. Until the"
+        " volume is synced again, a power loss can take more acknowledged messages than usual."
+    ),
     "messages_on_members": Rule(
         "To keep new topics off the members, use RobustMQ 0.4.10 or 0.4.11 with the managed broker, and set"
         ' ``pc_messages_on_broker`` to true. The documentation page "Messages on the broker" has the steps.'
