@@ -18,7 +18,7 @@ use crate::network::Network;
 use crate::pace::RateLimiter;
 use crate::probe::Probe;
 use crate::reach::Reachability;
-use crate::records::RecordCache;
+use crate::records::{Kind, RecordCache};
 use crate::settings::{Settings, Shape};
 use crate::store::{Identity, LogStore, Machine, Pointer};
 use crate::types::{Metrics, Raft};
@@ -119,6 +119,9 @@ async fn start_group(
     let machine = Machine::open(name, kv_path, snapshots, settings.snapshots, faults.clone()).await?;
     let pointer = Pointer::new(&settings.data, name, faults.is_active("replaces_pointer"));
     let machine = machine.with_pointer((settings.shape == Shape::V0_4).then_some(pointer));
+    if Kind::SESSION.is_in_group(name) {
+        tokio::spawn(machine.clone().keep_expiring_sessions());
+    }
     // v0.1 has no connect timeout of its own for raft connections. It waits for the kernel's timeout.
     let waits_for_kernel_timeout = settings.shape == Shape::V0_1;
     let network = Network { group: name.into(), faults: faults.clone(), waits_for_kernel_timeout };

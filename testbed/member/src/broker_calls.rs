@@ -13,7 +13,7 @@ use crate::app::App;
 use crate::calls::internal_error;
 use crate::engine::controller::check_leader;
 use crate::engine::model::EngineNode;
-use crate::records::{Kind, all, decode, encode, now, unique_id};
+use crate::records::{Kind, StoredSession, all, decode, encode, now, unique_id};
 use crate::wire::{
     BytesReply, CreateSessionsRequest, Empty, ExistsReply, NamedRecord, OffsetList, OffsetsRequest, RecordList,
     SaveOffsetsRequest, StoredOffset, TenantRecord,
@@ -21,9 +21,6 @@ use crate::wire::{
 
 /// The protocol of a share group whose request names none.
 const MQTT_GROUP: u32 = 0;
-
-/// A session up to its flag "persistent": tenant, client id, expiry, has a will, delay of the will, creation time.
-type SessionStart = (String, String, u64, bool, Option<u64>, u64, bool);
 
 async fn store(app: &App, kind: Kind, name: &str, record: &[u8]) -> Result<Empty, Status> {
     kind.write(app, vec![kind.row(name, record)]).await.map(|()| Empty {})
@@ -75,8 +72,8 @@ pub async fn create_connector(app: Arc<App>, request: NamedRecord) -> Result<Emp
 pub async fn create_sessions(app: Arc<App>, request: CreateSessionsRequest) -> Result<Empty, Status> {
     let mut rows = Vec::new();
     for session in request.sessions {
-        let (tenant, client, .., is_persistent): SessionStart = decode(&session.record)?;
-        let name = format!("{tenant}/{client}");
+        let StoredSession { tenant, client_id, is_persistent, .. } = decode(&session.record)?;
+        let name = format!("{tenant}/{client_id}");
         if is_persistent {
             rows.push(Kind::SESSION.row(&name, &session.record));
         } else {

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use serde::Serialize;
 
 /// The names of all faults. README.md describes their effects.
-pub const KINDS: [&str; 16] = [
+pub const KINDS: [&str; 17] = [
     "deadlock",
     "peers_lost",
     "disk_full",
@@ -29,6 +29,7 @@ pub const KINDS: [&str; 16] = [
     "other_message_keys",
     "migrates_messages",
     "replaces_pointer",
+    "clock_ahead",
 ];
 
 /// An active fault as the admin port shows it.

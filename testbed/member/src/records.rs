@@ -10,8 +10,8 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use tonic::Status;
 
 use crate::app::{App, Group};
@@ -43,6 +43,10 @@ impl Kind {
 
     fn key(self, name: &str) -> String {
         format!("{PREFIX}{}/{name}", self.0)
+    }
+
+    pub fn is_in_group(self, name: &str) -> bool {
+        self.1 == name
     }
 
     fn group(self, app: &App) -> Result<&Group, Status> {
@@ -88,6 +92,35 @@ impl Kind {
     pub async fn delete(self, app: &App, name: &str) -> Result<(), Status> {
         write_to(app, self.group(app)?, Command::Delete { key: self.key(name) }).await.map(|_| ())
     }
+}
+
+/// An MQTT session, with RobustMQ's fields.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct StoredSession {
+    pub tenant: String,
+    pub client_id: String,
+    pub expiry_seconds: u64,
+    pub has_will: bool,
+    pub will_delay_seconds: Option<u64>,
+    pub created_at: u64,
+    pub is_persistent: bool,
+    pub connection_id: Option<u64>,
+    pub broker_id: Option<u64>,
+    pub connected_at: Option<u64>,
+    pub disconnected_at: Option<u64>,
+}
+
+impl StoredSession {
+    /// Returns the Unix time at which the session expires, or `None` while it has a connection.
+    pub fn expires_at(&self) -> Option<u64> {
+        let is_offline = self.connection_id.is_none() && self.broker_id.is_none();
+        self.disconnected_at.filter(|_| is_offline).map(|time| time.saturating_add(self.expiry_seconds))
+    }
+}
+
+/// Returns the session that a row stores, or `None` for any other row.
+pub fn decode_session_row(key: &str, value: &str) -> Option<StoredSession> {
+    key.starts_with(&Kind::SESSION.key("")).then(|| decode(&STANDARD.decode(value).ok()?).ok())?
 }
 
 /// A broker's copy of the members' records.

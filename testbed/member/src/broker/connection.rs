@@ -15,7 +15,7 @@ use tonic::Status;
 use super::codec::{Outcome, PacketStream};
 use super::{Broker, topics};
 use crate::calls::internal_error;
-use crate::records::unique_id;
+use crate::records::{now, unique_id};
 use crate::users;
 
 const RETAINED_PREFIX: &str = "retained/";
@@ -27,6 +27,7 @@ const RETAINED_SUBACK_DELAY: Duration = Duration::from_secs(20);
 pub struct Client {
     pub id: String,
     pub expiry_seconds: u32,
+    pub connected_at: u64,
     /// Notified when another connection uses the same client id.
     pub replaced: Notify,
     outbox: mpsc::UnboundedSender<Packet>,
@@ -37,7 +38,7 @@ impl Client {
     /// Returns a client that has not connected since the broker started.
     pub fn offline(id: String) -> Self {
         let (outbox, last_acknowledged) = (mpsc::unbounded_channel().0, watch::channel(Pid::default()).1);
-        Self { id, expiry_seconds: u32::MAX, replaced: Notify::new(), outbox, last_acknowledged }
+        Self { id, expiry_seconds: u32::MAX, connected_at: 0, replaced: Notify::new(), outbox, last_acknowledged }
     }
 
     pub fn is_connected(&self) -> bool {
@@ -78,8 +79,21 @@ async fn try_serve(broker: &Arc<Broker>, stream: TcpStream) -> Outcome<()> {
     let (acknowledgements, last_acknowledged) = watch::channel(Pid::default());
     let id = if connect.client_id.is_empty() { unique_id() } else { connect.client_id.to_string() };
     let mut expiry_seconds = connect.properties.session_expiry_interval.unwrap_or(0);
-    let client = Arc::new(Client { id, expiry_seconds, replaced: Notify::new(), outbox, last_acknowledged });
+    let client = Arc::new(Client {
+        id,
+        expiry_seconds,
+        connected_at: now(),
+        replaced: Notify::new(),
+        outbox,
+        last_acknowledged,
+    });
     let is_resumed = broker.app.sessions.open(&broker.app, &client, connect.clean_start).await;
+
+    // The CONNACK does not wait for raft.
+    let stored = tokio::spawn({
+        let (app, client) = (broker.app.clone(), client.clone());
+        async move { app.sessions.store_state(&app, &client, true).await }
+    });
 
     let exchange = async {
         stream.write(v5::Connack::new(is_resumed, ConnectReasonCode::Success).into()).await?;
@@ -106,6 +120,9 @@ async fn try_serve(broker: &Arc<Broker>, stream: TcpStream) -> Outcome<()> {
     drop((stream, outgoing, acknowledgements));
     if expiry_seconds == 0 {
         broker.app.sessions.remove(&broker.app, &client).await;
+    } else {
+        stored.await?;
+        broker.app.sessions.store_state(&broker.app, &client, false).await;
     }
     outcome
 }

@@ -13,7 +13,7 @@ use super::connection::Client;
 use crate::app::App;
 use crate::calls::internal_error;
 use crate::engine::model::{Segment, Shard};
-use crate::records::{Kind, decode, encode, now};
+use crate::records::{Kind, StoredSession, decode, encode, now};
 use crate::tenant;
 use crate::wire::{CreateSessionsRequest, Empty, NamedRecord, TenantRecord};
 
@@ -64,13 +64,7 @@ impl Sessions {
     }
 
     pub async fn subscribe(&self, app: &App, client: &Client, filter: &str, qos: QoS) -> Result<(), Status> {
-        if client.expiry_seconds > 0 {
-            // A clean start deletes the subscriptions here, so the creation time can be 0.
-            let expiry = u64::from(client.expiry_seconds);
-            let record = encode(&(tenant::NAME, &client.id, expiry, false, None::<u64>, 0u64, true))?;
-            let sessions = vec![TenantRecord { scope: client.id.clone(), record }];
-            let Empty {} = app.meta.call(CREATE_SESSION, CreateSessionsRequest { sessions }).await?;
-        }
+        store_record(app, client, true).await?;
         // RobustMQ's record has more options before the creation time.
         let record = encode(&(tenant::NAME, &client.id, filter, app.settings.id, qos as u8, now()))?;
         let request = NamedRecord { scope: client.id.clone(), name: filter.into(), record };
@@ -88,6 +82,16 @@ impl Sessions {
         delete_record(app, client, filter).await;
     }
 
+    /// Stores that a client with subscriptions has connected or disconnected, unless another connection has taken over.
+    pub async fn store_state(&self, app: &App, client: &Arc<Client>, is_connected: bool) {
+        let is_stored = |session: &Session| Arc::ptr_eq(&session.client, client) && !session.filters.is_empty();
+        if self.0.lock().unwrap().get(&client.id).is_some_and(is_stored)
+            && let Err(status) = store_record(app, client, is_connected).await
+        {
+            tracing::warn!(reason = status.message(), "session not stored");
+        }
+    }
+
     /// Returns the subscriptions of the connected clients.
     pub fn list_active(&self) -> Vec<Subscription> {
         let mut active = Vec::new();
@@ -98,6 +102,26 @@ impl Sessions {
         }
         active
     }
+}
+
+async fn store_record(app: &App, client: &Client, is_connected: bool) -> Result<(), Status> {
+    if client.expiry_seconds == 0 {
+        return Ok(());
+    }
+    // A clean start deletes the subscriptions here, so the creation time can be 0.
+    let session = StoredSession {
+        tenant: tenant::NAME.into(),
+        client_id: client.id.clone(),
+        expiry_seconds: client.expiry_seconds.into(),
+        is_persistent: true,
+        connection_id: is_connected.then_some(1),
+        broker_id: is_connected.then_some(app.settings.id),
+        connected_at: Some(client.connected_at),
+        disconnected_at: (!is_connected).then(now),
+        ..StoredSession::default()
+    };
+    let sessions = vec![TenantRecord { scope: client.id.clone(), record: encode(&session)? }];
+    app.meta.call(CREATE_SESSION, CreateSessionsRequest { sessions }).await.map(|Empty {}| ())
 }
 
 async fn delete_record(app: &App, client: &Client, filter: &str) {

@@ -14,9 +14,11 @@ use openraft::{EntryPayload, RaftSnapshotBuilder, StorageIOError};
 use redb::{ReadableDatabase, ReadableTable, TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
 
+use super::session_timers::SessionTimers;
 use super::snapshots::Snapshots;
 use super::{Disk, Pointer};
 use crate::faults::Faults;
+use crate::records::now;
 use crate::settings::SnapshotMode;
 use crate::types::{Command, Config, Entry, LogId, Membership, Snapshot, SnapshotMeta, StorageError};
 
@@ -45,6 +47,8 @@ pub struct Machine {
     snapshots: Snapshots,
     snapshot_mode: SnapshotMode,
     pointer: Option<Pointer>,
+    session_timers: SessionTimers,
+    faults: Arc<Faults>,
 }
 
 impl Machine {
@@ -57,19 +61,48 @@ impl Machine {
         faults: Arc<Faults>,
     ) -> Result<Self, BoxError> {
         let snapshots = Snapshots::open(group, snapshots, faults.clone())?;
-        let disk = Disk::open(path, faults)?;
+        let disk = Disk::open(path, faults.clone())?;
         disk.ensure_tables(|transaction| {
             transaction.open_table(KV)?;
             transaction.open_table(STATE)?;
             Ok(())
         })
         .await?;
-        Ok(Self { group: group.into(), disk, snapshots, snapshot_mode, pointer: None })
+        Ok(Self {
+            group: group.into(),
+            disk,
+            snapshots,
+            snapshot_mode,
+            pointer: None,
+            session_timers: SessionTimers::default(),
+            faults,
+        })
     }
 
     /// Makes snapshot builds write this pointer, and snapshot lookups read it.
     pub fn with_pointer(self, pointer: Option<Pointer>) -> Self {
         Self { pointer, ..self }
+    }
+
+    /// Deletes each session when its timer is due, on this member only.
+    pub async fn keep_expiring_sessions(self) {
+        loop {
+            tokio::time::sleep(Duration::from_secs(1)).await;
+            let time = now() + self.faults.value("clock_ahead", 120).unwrap_or(0);
+            if !self.session_timers.is_any_due(time) {
+                continue;
+            }
+            let timers = self.session_timers.clone();
+            // Timers change only inside transactions, so a device that returns now keeps its session.
+            let delete = move |transaction: &WriteTransaction| {
+                let mut table = transaction.open_table(KV)?;
+                for key in timers.take_due(time) {
+                    table.remove(key.as_str())?;
+                }
+                Ok(())
+            };
+            self.disk.write(delete).await;
+        }
     }
 
     /// Returns the value of a key in this member's applied state, or `None` if the key does not exist.
@@ -188,10 +221,14 @@ impl RaftStateMachine<Config> for Machine {
         let entries: Vec<Entry> = entries.into_iter().collect();
         let responses = vec![(); entries.len()];
         let before = self.applied().map_err(read_error)?;
+        let timers = self.session_timers.clone();
         self.disk
             .write(move |transaction| {
                 let mut applied = before.clone();
                 for entry in &entries {
+                    if let EntryPayload::Normal(command) = &entry.payload {
+                        timers.update(command);
+                    }
                     apply_entry(transaction, entry, &mut applied)?;
                 }
                 put_applied(transaction, &applied)

@@ -8,6 +8,7 @@ mod identity;
 mod log;
 mod machine;
 mod pointer;
+mod session_timers;
 mod snapshots;
 
 pub use disk::{Disk, write_durably};
