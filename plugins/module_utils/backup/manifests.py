@@ -614,3 +614,9 @@ def read_record_digest(manifest: t.Mapping[str, t.Any]) -> RecordDigest:
     """
     records = (manifest.get("content") or {}).get("records", {})
     return {prefix: digest for prefix, digest in records.items() if prefix != INTERNAL_KEY_PREFIX}
+
+
+def read_session_cutoff(manifest: t.Mapping[str, t.Any]) -> int:
+    """Return the Unix time by which the sessions expire that the record digest omits; 0 if it omits none."""
+    cutoff = (manifest.get("content") or {}).get("session_cutoff")
+    return cutoff if isinstance(cutoff, int) else 0

@@ -25,6 +25,7 @@ from ..operation.message_watch import warn_before_stopping
 from ..operation.run_context import RunContext
 from ..server.calls import KeyValueClient
 from ..server.protocol import MalformedReply
+from ..server.records import compute_session_cutoff
 from ..server.shard_calls import read_shards
 from ..server.shards import has_message_storage
 from . import catalog, coverage, file_lists, gaps, key_files, lineage, manifests, plan, retention_run
@@ -44,6 +45,8 @@ from .steps import BackupRun, build_manifest, generate_backup_id
 from .store import BackupStore
 
 MAX_CLOCK_SKEW_SECONDS = 60  # a larger difference from the cluster's clock causes a warning
+# The check of a copy skips the sessions that expire within this time, so that most backups need one cutoff.
+USUAL_BACKUP_SECONDS = 900
 BACKUP_SPEC: dict[str, t.Any] = {
     "method": {"type": "str", "choices": list(METHODS), "default": "snapshot"},
     "source": {"type": "str", "choices": list(plan.SOURCE_CHOICES), "default": "auto"},
@@ -220,7 +223,9 @@ def build_backup_run(
         kube=ctx.kube,
         store=store,
         raft_monitor=raft_monitor,
-        record_checker=MissingRecordChecker(raft_monitor),
+        record_checker=MissingRecordChecker(
+            raft_monitor, session_cutoff=compute_session_cutoff(ctx.kube.now() + USUAL_BACKUP_SECONDS)
+        ),
         options=options,
         runner=JobRunner(ctx.kube, mover, run.log, run.waiter),
         snapshots=VolumeSnapshotClient(ctx.kube, ctx.namespace, run.waiter, run.log),

@@ -20,6 +20,7 @@ from ..errors import TimedOut, end_sentence
 from ..reasons import get_rule
 from ..server.calls import read_member_records
 from ..server.content import RecordLists, count_missing_records, intersect_record_lists
+from ..server.records import compute_session_cutoff
 from ..wait import Waiter, describe_wait, describe_wait_by_reasons
 from . import plan
 from .plan import BackupOptions
@@ -132,6 +133,7 @@ class MissingRecordChecker:
     raft_monitor: RaftMonitor
     expected_records: RecordLists | None = None
     skip_reason: str = ""  # why the copy's records cannot be checked
+    session_cutoff: int = 0  # sessions that expire by this Unix time are neither expected nor counted
 
     def read_records_before_copy(self) -> None:
         """Read the cluster's metadata records, which the volume copy is then expected to contain.
@@ -185,8 +187,14 @@ class MissingRecordChecker:
             )
             return None
 
+        self.session_cutoff = max(self.session_cutoff, compute_session_cutoff(observer.kube.now()))
         response = read_member_records(
-            observer.kube, observer.namespace, member.pod.name, observer.profile, key_prefixes
+            observer.kube,
+            observer.namespace,
+            member.pod.name,
+            observer.profile,
+            key_prefixes,
+            self.session_cutoff,
         )
         if isinstance(response, str):
             self.skip_reason = f"Could not list the records of member {member.ordinal}: {response}"

@@ -29,7 +29,7 @@ from ..k8s.storage.volume_specs import ReadySnapshot, build_pvc
 from ..operation.steps import PVC_KIND
 from ..reasons import get_hint
 from ..server.calls import KeyValueClient
-from ..server.content import RecordLists, count_records
+from ..server.content import RecordLists, build_record_digest, count_records
 from ..server.metrics import RaftGroupView
 from ..server.profiles import find_server_container
 from ..version import COLLECTION_VERSION
@@ -240,8 +240,9 @@ class BackupRun:
         observer = self.raft_monitor.observer
         groups = commit_index.describe_raft_groups(*copy_context.state_before)
         reads_records = self.record_checker.expected_records is not None
+        cutoff = self.record_checker.session_cutoff if reads_records else None
         contents = self.verifier.inspect_copy(
-            statefulset, copy_context.member.ordinal, pvc, self.ref.object_name("open"), groups, reads_records
+            statefulset, copy_context.member.ordinal, pvc, self.ref.object_name("open"), groups, cutoff
         )
         if isinstance(contents, str):
             self.warnings.append(
@@ -294,6 +295,7 @@ class BackupRun:
             return
 
         group = profile.kv_raft_group
+        cutoff = self.record_checker.session_cutoff  # the copy was read with it, and counting may raise it
         missing_count = self.record_checker.count_missing_records(copy_context.member, copy_records)
         if missing_count > sum(
             commit_index.count_unapplied_entries(raft_views[name], end)
@@ -307,7 +309,9 @@ class BackupRun:
             )
             hint = get_hint("content_missing", ordinal=copy_context.member.ordinal)
             raise Refused("content_missing", text, hint)
-        self.record_summary = commit_index.summarize_records_in_copy(group, raft_views[group], copy_records)
+        self.record_summary = commit_index.summarize_records_in_copy(
+            group, raft_views[group], build_record_digest(copy_records), cutoff
+        )
         self.log(
             f"the copy contains {count_records(copy_records)} records, including every record that the"
             " cluster had both before and after copying"

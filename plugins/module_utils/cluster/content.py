@@ -14,6 +14,7 @@ import re
 import typing as t
 
 from ..errors import end_sentence
+from ..redact import sanitize_line
 from ..server.content import RecordComparison
 from ..server.metrics import RaftGroupView
 from ..server.profiles import (
@@ -33,6 +34,7 @@ from .raft import compute_lag, get_leader_status_by_group, is_following_leader
 # On the StatefulSet: the raft groups in which a member installed an empty snapshot, by the UID of its PVC.
 SNAPSHOT_INSTALLS_ANNOTATION = f"{KEY_PREFIX}snapshot-installs"
 MISSING_RECORDS_CODES = ("content_missing", "filled_by_snapshot")  # what an empty volume leads to
+MAX_RECORD_NAME_LENGTH = 60
 _GROUP_NAME_PATTERN = re.compile(r"[a-z]{1,20}_[0-9]{1,5}")
 
 # Message fragments: the defect of a snapshot, and its effect on the member that installs the snapshot.
@@ -142,10 +144,12 @@ def find_record_differences(observation: Observation) -> t.Iterator[Reason]:
 def _describe_differing_records(comparison: RecordComparison, observation: Observation) -> str:
     """Return a note in parentheses that says which records differ, or an empty string if that is unknown.
 
-    The note lists record kinds and key prefixes. It cannot list exact keys, because the server returns only
-    values. It omits the raft group for the server's internal records, which may be in any group.
+    The note lists record kinds, some names, and key prefixes. It cannot list exact keys, because the server
+    returns only values. It omits the raft group for the server's internal records, which may be in any group.
     """
     locations = [kind.replace("_", " ") for kind in comparison.differing_record_kinds]
+    if names := [repr(sanitize_line(name, MAX_RECORD_NAME_LENGTH)) for name in comparison.record_names]:
+        locations.append(f"including {', '.join(names)}")
     profile = PROFILES.get(observation.profile)
     if profile and comparison.differing_key_prefixes:
         group = (

@@ -11,7 +11,7 @@ from ..cluster import content
 from ..cluster.model import Health, Member, Observation, Reason
 from ..cluster.raft import HealthLimits, get_leader_status_by_group, is_caught_up
 from ..reasons import get_rule
-from ..server.content import RecordLists, build_record_digest
+from ..server.content import RecordDigest
 from ..server.metrics import RaftGroupView
 from ..server.profiles import SNAPSHOT_EMPTY, RaftSnapshotBehavior
 
@@ -359,13 +359,16 @@ def count_unapplied_entries(view: RaftGroupView, log_index: int) -> int:
     return max(0, log_index - (view.applied or 0))
 
 
-def summarize_records_in_copy(group: str, view: RaftGroupView, records: RecordLists) -> Object:
-    """Return a digest of the metadata records in a volume copy, for the backup manifest.
+def summarize_records_in_copy(
+    group: str, view: RaftGroupView, digest: RecordDigest, session_cutoff: int
+) -> Object:
+    """Return the backup manifest's key ``content``, which counts the metadata records in a volume copy.
 
-    The digest groups the records by the first character of their keys.
+    :param session_cutoff: the digest omits the sessions that expire by this Unix time.
     """
     return {
         "group": group,
         "unapplied": count_unapplied_entries(view, view.last_log or 0),
-        "records": build_record_digest(records),
+        "records": digest,
+        "session_cutoff": session_cutoff,
     }

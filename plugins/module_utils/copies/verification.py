@@ -224,13 +224,14 @@ class VolumeCopyVerifier:
         pvc_name: str,
         pod_name: str,
         groups: t.Mapping[str, t.Any],
-        reads_records: bool = False,
+        session_cutoff: int | None = None,
     ) -> CopyContents | str:
         """Start an isolated test server on a volume copy, and return what the server finds there.
 
         If the server's pod cannot run, return a message that says why.
 
         :param groups: the cluster's raft groups, in the format of the backup manifest.
+        :param session_cutoff: skip the sessions that expire by this Unix time. None reads no records.
         :raises Refused: the server exited or did not respond.
         """
         kube = self.observer.kube
@@ -252,8 +253,10 @@ class VolumeCopyVerifier:
             raft_status = self._wait_for_raft_status(pod_name)
             if isinstance(raft_status, str):
                 return raft_status
+            if session_cutoff is None:
+                return CopyContents(raft_status, "")
             namespace, profile = self.observer.namespace, self.observer.profile
-            records = read_member_records(kube, namespace, pod_name, profile) if reads_records else ""
+            records = read_member_records(kube, namespace, pod_name, profile, "", session_cutoff)
             return CopyContents(raft_status, records)
         finally:
             kube.delete({**pod, "kind": "Pod"})

@@ -127,9 +127,10 @@ class SurvivingVolumeInspector:
     def _inspect_volume_copy(self, ordinal: int, pvc_name: str) -> SurvivingMember:
         backup, observer = self.backup_run, self.backup_run.raft_monitor.observer
         pod_name, groups = backup.ref.object_name(f"open{ordinal}"), {"": {"nodes": self.peer_addresses}}
+        cutoff = backup.record_checker.session_cutoff
         try:
             contents = backup.verifier.inspect_copy(
-                self.state.statefulset, ordinal, pvc_name, pod_name, groups, reads_records=True
+                self.state.statefulset, ordinal, pvc_name, pod_name, groups, cutoff
             )
         finally:
             backup.delete_temporary_pvc(pvc_name)
@@ -201,11 +202,9 @@ class SurvivingVolumeInspector:
             survivor.raft_groups[group_name],
             survivors.build_raft_groups_for_backup_manifest(survivor),
         )
-        content = {
-            "group": group_name,
-            "unapplied": commit_index.count_unapplied_entries(view, view.last_log or 0),
-            "records": survivor.record_digest,
-        }
+        content = commit_index.summarize_records_in_copy(
+            group_name, view, survivor.record_digest or {}, self.backup_run.record_checker.session_cutoff
+        )
         return {
             SURVIVOR_KEY: survivor.ordinal,
             "opened": commit_index.summarize_raft_state_of_copy(survivor.raft_groups),

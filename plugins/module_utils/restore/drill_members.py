@@ -350,11 +350,12 @@ class RestoreTester:
         backup_digest = manifests.read_record_digest(self.manifest)
         if self.records_verified or not backup_digest:
             return ()
+        cutoff = manifests.read_session_cutoff(self.manifest)
         records_by_ordinal = {}
         for ordinal in self.journal.ordinals:
             pod_name = f"{self.journal.name}-{ordinal}"
             records_by_ordinal[ordinal] = read_member_records(
-                self.kube, self.scratch_namespace, pod_name, self.profile, backup_digest
+                self.kube, self.scratch_namespace, pod_name, self.profile, backup_digest, cutoff
             )
         failures = verify.check_for_missing_records(
             self.manifest, records_by_ordinal, no_writes_since=not self._has_had_clients

@@ -395,10 +395,11 @@ class RestoreObserver:
         if not backup_digest:
             return ()
         observer = self.cluster_observer
+        cutoff = manifests.read_session_cutoff(self.manifest)
         records_by_ordinal = {}
         for ordinal, pod_name in pod_names.items():
             records_by_ordinal[ordinal] = read_member_records(
-                self.kube, observer.namespace, pod_name, observer.profile, backup_digest
+                self.kube, observer.namespace, pod_name, observer.profile, backup_digest, cutoff
             )
         return verify.check_for_missing_records(self.manifest, records_by_ordinal, no_writes_since=False)
 

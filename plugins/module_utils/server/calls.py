@@ -11,7 +11,7 @@ import time
 import typing as t
 from array import array
 from concurrent.futures import Future, ThreadPoolExecutor
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 
 from ..errors import Forbidden, PcError, Refused, Unreachable, end_sentence
@@ -316,6 +316,9 @@ class RecordComparer:
     # The groups whose offsets are read from every member. None: all groups in each member's own records.
     consumer_groups: tuple[records.ConsumerGroup, ...] | None = None
     has_subscriptions: bool = False  # if True, duplicates among the server's internal records are ignored
+    session_cutoff: int = 0  # sessions that expire by this Unix time are skipped
+    # The hashes of suspected differences. Reading such a record stores its name here.
+    names_by_hash: dict[int, str] = field(default_factory=dict)
 
     def compare(self, pods: t.Mapping[int, str], leader_id: int) -> dict[int, RecordComparison]:
         """Compare the members' records, and return each member's result by raft id.
@@ -331,7 +334,7 @@ class RecordComparer:
         kinds = records.list_record_kinds(self.profile)
 
         try:
-            comparer = self._copy_with_consumer_groups_from_pod(leader_pod) if kinds else self
+            comparer = self._prepare_for_broker_records(leader_pod) if kinds else self
             record_count, results = comparer._compare_members_once(
                 leader_pod, other_pods, (*self.profile.compared_key_prefixes, *kinds)
             )
@@ -346,6 +349,7 @@ class RecordComparer:
                     for result in suspected.values()
                     for name in result
                 }
+                comparer = replace(comparer, names_by_hash=_prepare_record_names(suspected.values()))
                 _record_count, second_results = comparer._compare_members_once(
                     leader_pod, {member_id: other_pods[member_id] for member_id in suspected}, names
                 )
@@ -363,7 +367,7 @@ class RecordComparer:
             for member_id, result in results.items()
         }
         return build_comparison_result_per_member(
-            record_count, leader_id, merged, self.can_deleted_records_survive_snapshot
+            record_count, leader_id, merged, self.can_deleted_records_survive_snapshot, comparer.names_by_hash
         )
 
     @property
@@ -383,11 +387,15 @@ class RecordComparer:
         except (PcError, MalformedReply) as exc:
             return RecordComparison(error=str(exc))
 
-    def _copy_with_consumer_groups_from_pod(self, pod: str) -> RecordComparer:
-        """Return a copy of this comparer that uses the consumer groups found on ``pod`` for every member."""
+    def _prepare_for_broker_records(self, pod: str) -> RecordComparer:
+        """Return a copy that reads every member with one session cutoff, and the pod's consumer groups."""
         groups = self._find_consumer_groups(pod)
-        selected_groups = tuple(itertools.islice(groups, MAX_CONSUMER_GROUPS))
-        return replace(self, consumer_groups=selected_groups, has_subscriptions=groups.has_subscriptions)
+        return replace(
+            self,
+            consumer_groups=tuple(itertools.islice(groups, MAX_CONSUMER_GROUPS)),
+            has_subscriptions=groups.has_subscriptions,
+            session_cutoff=records.compute_session_cutoff(self.kube.now()),
+        )
 
     def _compare_members_once(
         self, leader_pod: str, other_pods: t.Mapping[int, str], names: t.Collection[str]
@@ -525,7 +533,7 @@ class RecordComparer:
         return KeyValueClient(self.kube, self.namespace, self.profile)
 
     def _read_record_list(self, pod: str, name: str) -> RecordLists:
-        kind = records.RECORD_KINDS.get(name)
+        kind = records.find_record_kind(name, self.session_cutoff)
         if kind is None:
             hashes = self._kv_client.read_record_hashes(pod, name, self.list_timeout_seconds)
             return {
@@ -539,10 +547,14 @@ class RecordComparer:
 
         def collect_hashes(record: bytes) -> None:
             identity = kind.extract_identity(record)
-            if identity is not None:
-                identities.append(hash_record(name.encode() + identity))
-                if kind.extract_version and self.members_run_same_release:
-                    versions.append(hash_record(identity + kind.extract_version(record)))
+            if identity is None:
+                return
+            identities.append(hash_record(name.encode() + identity))
+            if kind.extract_version and self.members_run_same_release:
+                versions.append(hash_record(identity + kind.extract_version(record)))
+            for record_hash in (identities[-1], *versions[-1:]):
+                if record_hash in self.names_by_hash:
+                    self.names_by_hash[record_hash] = records.read_record_name(name, record)
 
         self._stream_records_of_kind(pod, name, collect_hashes)
         return {name: identities, name + VERSIONS_LIST_SUFFIX: versions}
@@ -592,7 +604,12 @@ LONG_LIST_TIMEOUT_SECONDS = 60.0  # for each list request, when no user is waiti
 
 
 def read_member_records(
-    kube: Kube, namespace: str, pod: str, profile: Profile, names: t.Iterable[str] = ""
+    kube: Kube,
+    namespace: str,
+    pod: str,
+    profile: Profile,
+    names: t.Iterable[str] = "",
+    session_cutoff: int = 0,
 ) -> RecordLists | str:
     """Return the hashes of a member's records, grouped by key prefix or record kind.
 
@@ -600,6 +617,7 @@ def read_member_records(
 
     :param names: the key prefixes and record kinds to read, usually the keys of an earlier result or of a
         digest. An empty value, or ``profile.compared_key_prefixes``, requests all of them.
+    :param session_cutoff: skip the sessions that expire by this Unix time.
     """
     if not names or names == profile.compared_key_prefixes:
         kinds = records.list_record_kinds(profile)
@@ -609,7 +627,9 @@ def read_member_records(
             else profile.compared_key_prefixes
         )
     with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
-        comparer = RecordComparer(kube, namespace, profile, pool, LONG_LIST_TIMEOUT_SECONDS)
+        comparer = RecordComparer(
+            kube, namespace, profile, pool, LONG_LIST_TIMEOUT_SECONDS, session_cutoff=session_cutoff
+        )
         try:
             return comparer.read_record_lists(pod, names)
         except (PcError, MalformedReply) as exc:
@@ -640,6 +660,12 @@ def measure_record_bytes(kube: Kube, namespace: str, pod: str, profile: Profile)
             return sum(pool.map(measure, profile.listable_key_prefixes))
     except PcError:
         return None
+
+
+def _prepare_record_names(suspected: t.Iterable[DifferencesByList]) -> dict[int, str]:
+    """Return the hash of each record that differs, with a name that is still empty."""
+    differences = [difference for by_list in suspected for difference in by_list.values()]
+    return {record_hash: "" for each in differences for record_hash in (*each.missing, *each.surplus)}
 
 
 def _keep_differences_found_twice(first: DifferencesByList, second: DifferencesByList) -> DifferencesByList:

@@ -22,7 +22,14 @@ from .protocol import (
     format_body_excerpt,
     parse_grpc_status,
 )
-from .records import KINDS_DELETED_IN_BULK, OFFSETS, RECORD_KIND_NAMES, SUBSCRIPTIONS
+from .records import (
+    KINDS_DELETED_IN_BULK,
+    MAX_SESSIONS_PER_RAFT_ENTRY,
+    OFFSETS,
+    RECORD_KIND_NAMES,
+    SESSIONS,
+    SUBSCRIPTIONS,
+)
 
 RecordHashes: t.TypeAlias = "array[int]"  # one hash per record, in the order that the member lists them
 # List name -> hashes. A list name is the first character of the keys, or one of ``RECORD_KIND_NAMES``.
@@ -34,6 +41,7 @@ MAX_RECORD_BYTES = 1 << 24  # a metadata server has no larger records
 HASH_BUCKET_COUNT = 16  # lists are compared one bucket at a time, which needs a sixteenth of the memory
 RECORDS_PER_COMPARISON_BLOCK = 256  # records that are skipped at once while two lists are equal
 _EMPTY_HASHER = blake2b(digest_size=8)  # copying a hasher is faster than creating one
+MAX_NAMED_RECORDS = 3  # of one member's differences
 VERSIONS_LIST_SUFFIX = " versions"  # appended to a record kind: the list with a hash of each record's content
 # This entry is not a list of records. Its only element is the number of raft entries, over all groups, that
 # the member had applied after its records were read. A digest stores that number as the list's sum.
@@ -353,9 +361,9 @@ def count_lost_broker_records(
 ) -> dict[str, int]:
     """Return the minimum number of broker records that a member lost in a restore, by record kind.
 
-    A missing record is not always lost: after a restore, the server deletes expired sessions, mailboxes and
-    offsets through raft. A record therefore counts as lost only in two cases. Either another member still has
-    the record, or too few raft entries were written since the backup to explain its deletion.
+    A missing record is not always lost: after a restore, the server deletes expired mailboxes and offsets
+    through raft. A record therefore counts as lost only in two cases. Either another member still has the
+    record, or too few raft entries were written since the backup to explain its deletion.
 
     :param peers: the current record digests (counts and checksums) of the restored members.
     :param slack_entries: how many raft entries may separate the backup's data from its digest. These entries
@@ -380,6 +388,10 @@ def count_lost_broker_records(
         )
         if name not in KINDS_DELETED_IN_BULK:
             expected_count = max(expected_count, backup_count - entries_since_backup)
+        if name == SESSIONS:
+            # A member that applies an old disconnect only now deletes the expired session at once. A member
+            # that had applied it before the backup keeps that session. The health check compares the rest.
+            expected_count -= slack_entries * MAX_SESSIONS_PER_RAFT_ENTRY
         if expected_count > count_records_of_kind(restored, name):
             lost[name] = expected_count - count_records_of_kind(restored, name)
     return lost
@@ -412,6 +424,7 @@ class RecordComparison(t.NamedTuple):
     differing_key_prefixes: str = ""  # the first characters of the keys that can be missing or surplus
     differing_record_kinds: tuple[str, ...] = ()  # the kinds of broker records that differ
     differing_offsets: int = 0  # set instead of the other counts if only consumer offsets differ
+    record_names: tuple[str, ...] = ()  # of some broker records that differ; untrusted text
 
 
 def build_comparison_result_per_member(
@@ -419,6 +432,7 @@ def build_comparison_result_per_member(
     leader_id: int,
     differences: t.Mapping[int, RecordDifference | str],
     keeps_deleted: bool = False,
+    names_by_hash: t.Mapping[int, str] | None = None,
 ) -> dict[int, RecordComparison]:
     """Return the comparison result of each member, including the leader, by raft id.
 
@@ -430,6 +444,7 @@ def build_comparison_result_per_member(
     :param differences: each follower's differences from the leader, or its read error, by raft id.
     :param keeps_deleted: True if installing a raft snapshot loses no records, but leaves deleted records in
         place. A record that exists only on the leader then always counts as its extra record.
+    :param names_by_hash: the names of the records that differ, as far as they are known.
     """
     known_differences = [
         difference for difference in differences.values() if isinstance(difference, RecordDifference)
@@ -450,11 +465,8 @@ def build_comparison_result_per_member(
         if known_differences
         else frozenset()
     )
-    comparisons = {
-        leader_id: _build_record_comparison(
-            record_count, RecordDifference(missing_on_leader, surplus_on_leader, is_stale, list_names)
-        )
-    }
+    leader_difference = RecordDifference(missing_on_leader, surplus_on_leader, is_stale, list_names)
+    comparisons = {leader_id: _build_record_comparison(record_count, leader_difference, names_by_hash or {})}
     for member_id, difference in differences.items():
         if isinstance(difference, str):
             comparisons[member_id] = RecordComparison(error=difference)
@@ -462,23 +474,31 @@ def build_comparison_result_per_member(
             member_difference = difference._replace(
                 missing=difference.missing - surplus_on_leader, surplus=difference.surplus - missing_on_leader
             )
-            comparisons[member_id] = _build_record_comparison(record_count, member_difference)
+            comparisons[member_id] = _build_record_comparison(
+                record_count, member_difference, names_by_hash or {}
+            )
     return comparisons
 
 
-def _build_record_comparison(record_count: int, difference: RecordDifference) -> RecordComparison:
+def _build_record_comparison(
+    record_count: int, difference: RecordDifference, names_by_hash: t.Mapping[int, str]
+) -> RecordComparison:
     missing = difference.missing.total()
     surplus = difference.surplus.total()
     names = sorted(difference.list_names) if difference else []
     kinds = tuple(name for name in names if name in RECORD_KIND_NAMES)
     if names == [OFFSETS]:
         return RecordComparison(record_count, differing_offsets=max(missing, surplus))
-    if difference.stale:
-        return RecordComparison(record_count, stale=max(missing, surplus), differing_record_kinds=kinds)
-    key_prefixes = "".join(name for name in names if name not in RECORD_KIND_NAMES)
-    return RecordComparison(
-        record_count, missing, surplus, differing_key_prefixes=key_prefixes, differing_record_kinds=kinds
+    record_names = {names_by_hash.get(each, "") for each in (*difference.missing, *difference.surplus)} - {""}
+    comparison = RecordComparison(
+        record_count,
+        differing_record_kinds=kinds,
+        record_names=tuple(sorted(record_names)[:MAX_NAMED_RECORDS]),
     )
+    if difference.stale:
+        return comparison._replace(stale=max(missing, surplus))
+    key_prefixes = "".join(name for name in names if name not in RECORD_KIND_NAMES)
+    return comparison._replace(missing=missing, surplus=surplus, differing_key_prefixes=key_prefixes)
 
 
 def _intersect_hash_counts(all_counts: t.Sequence[HashCounts]) -> HashCounts:

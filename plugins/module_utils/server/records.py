@@ -13,7 +13,9 @@ This module does no I/O.
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
+from functools import partial
 
 from . import protocol
 from .profiles import Profile
@@ -27,12 +29,17 @@ SAVE_OFFSETS_PATH = f"{COMMON_SERVICE}/SaveOffsetData"
 
 TOPICS = "topics"
 USERS = "users"
+SESSIONS = "sessions"
 SUBSCRIPTIONS = "subscriptions"
 SHARE_GROUPS = "share_groups"
 NATS_SUBSCRIPTIONS = "nats_subscriptions"
 OFFSETS = "offsets"
 # Starts the name of an empty share group that only steers new groups to the broker (``server/share_groups``).
 PLACEHOLDER_GROUP_PREFIX = "placement-center-placeholder-"
+
+# Allows for a member whose clock is ahead, and for the time that a comparison takes.
+SESSION_EXPIRY_MARGIN_SECONDS = 300
+MAX_SESSIONS_PER_RAFT_ENTRY = 100  # a broker stores connects and disconnects in batches
 
 _TIMESTAMP_BYTES = 8  # bytes of a timestamp, and of every other 64-bit number
 _SHARED_SUBSCRIPTION_PREFIXES = (b"$share/", b"$queue/")
@@ -54,7 +61,13 @@ class _RecordReader:
         return self._record[start : self._position]
 
     def read_strings(self, count: int) -> list[bytes]:
-        return [self.read_bytes(int.from_bytes(self.read_bytes(8), "little")) for _index in range(count)]
+        return [self.read_bytes(self.read_number()) for _index in range(count)]
+
+    def read_number(self) -> int:
+        return int.from_bytes(self.read_bytes(_TIMESTAMP_BYTES), "little")
+
+    def read_optional_number(self) -> int | None:
+        return None if self.read_bytes(1) == b"\0" else self.read_number()
 
     def get_consumed_bytes(self) -> bytes:
         return self._record[: self._position]
@@ -87,19 +100,41 @@ def _extract_mqtt_subscription_identity(record: bytes) -> bytes:
     return _extract_first_string_fields(record, 3) + record[-_TIMESTAMP_BYTES:]
 
 
-def _extract_session_identity(record: bytes) -> bytes | None:
-    """Return the session's tenant, name and creation time, or None for a transient session.
+def compute_session_cutoff(now: float) -> int:
+    """Return the Unix time up to which a member may have deleted expired sessions while it is being read.
 
-    Only some members have a transient session, and only in memory.
+    Each member deletes a session by a timer of its own, outside raft, and a restart loses those timers.
+    Healthy members therefore differ in their expired sessions, and keep doing so until the devices return.
+    """
+    return int(now) + SESSION_EXPIRY_MARGIN_SECONDS
+
+
+def _extract_session_identity(record: bytes, cutoff: int = 0) -> bytes | None:
+    """Return the session's tenant, name and creation time, or None if members need not agree on it.
+
+    They need not agree on a transient session, which only some members have, or on a session that has no
+    connection and expires by ``cutoff``.
     """
     reader = _RecordReader(record)
     reader.read_strings(2)
-    name = reader.get_consumed_bytes()
-    reader.read_bytes(_TIMESTAMP_BYTES + 1)  # expiry interval, whether there is a last will
-    if reader.read_bytes(1) != b"\0":
-        reader.read_bytes(_TIMESTAMP_BYTES)  # delay of the last will
-    created_at = reader.read_bytes(_TIMESTAMP_BYTES)
-    return name + created_at if reader.read_bytes(1) != b"\0" else None
+    identity = reader.get_consumed_bytes()
+    expiry_seconds = reader.read_number()
+    reader.read_bytes(1)  # whether there is a last will
+    reader.read_optional_number()  # the delay of the last will
+    identity += reader.read_bytes(_TIMESTAMP_BYTES)
+    if reader.read_bytes(1) == b"\0":
+        return None
+
+    with contextlib.suppress(MalformedReply):  # a session without these fields is always compared
+        connection, broker, connected_at, disconnected_at = (reader.read_optional_number() for _ in range(4))
+        is_offline = connection is None and broker is None
+        if is_offline and disconnected_at is not None and disconnected_at + expiry_seconds <= cutoff:
+            return None
+        if connected_at is not None and connected_at + expiry_seconds <= cutoff:
+            # A short session leaves the list at each disconnect. Under the same identity, it could be in two
+            # reads of one member, and seem to be missing from another member that is read in between.
+            return identity + connected_at.to_bytes(_TIMESTAMP_BYTES, "little")
+    return identity
 
 
 def _extract_nats_subscription_identity(record: bytes) -> bytes:
@@ -136,7 +171,7 @@ RECORD_KINDS: t.Mapping[str, RecordKind] = {
     SUBSCRIPTIONS: RecordKind(f"{MQTT_SERVICE}/ListSubscribe", _extract_mqtt_subscription_identity),
     "connectors": RecordKind(f"{MQTT_SERVICE}/ListConnectors", _extract_tenant_and_name),
     "schemas": RecordKind(f"{COMMON_SERVICE}/ListSchema", _extract_tenant_and_name),
-    "sessions": RecordKind(f"{MQTT_SERVICE}/ListSession", _extract_session_identity, bytes),
+    SESSIONS: RecordKind(f"{MQTT_SERVICE}/ListSession", _extract_session_identity, bytes),
     SHARE_GROUPS: RecordKind(f"{COMMON_SERVICE}/ListShareGroup", _extract_id_tenant_and_name, bytes),
     "share_group_members": RecordKind(f"{COMMON_SERVICE}/ListShareGroupMember", bytes),
     NATS_SUBSCRIPTIONS: RecordKind(
@@ -148,6 +183,25 @@ RECORD_KINDS: t.Mapping[str, RecordKind] = {
 RECORD_KIND_NAMES = (*RECORD_KINDS, OFFSETS)
 # One raft entry can remove any number of records of these kinds, but at most one of each other kind.
 KINDS_DELETED_IN_BULK = frozenset({SUBSCRIPTIONS, NATS_SUBSCRIPTIONS, OFFSETS})
+_NAME_POSITIONS = {TOPICS: 3, SHARE_GROUPS: 3} | dict.fromkeys(
+    (USERS, SESSIONS, SUBSCRIPTIONS, "connectors", "schemas", "mailboxes", "agents"), 2
+)
+
+
+def find_record_kind(name: str, session_cutoff: int) -> RecordKind | None:
+    """Return how to list and compare a kind of record; None if the name is a key prefix."""
+    if name != SESSIONS:
+        return RECORD_KINDS.get(name)
+    return RECORD_KINDS[name]._replace(
+        extract_identity=partial(_extract_session_identity, cutoff=session_cutoff)
+    )
+
+
+def read_record_name(kind_name: str, record: bytes) -> str:
+    """Return the name or client ID by which a user knows the record; empty if it has none."""
+    if kind_name not in _NAME_POSITIONS:
+        return ""
+    return _RecordReader(record).read_strings(_NAME_POSITIONS[kind_name])[-1].decode(errors="replace")
 
 
 def list_record_kinds(profile: Profile) -> tuple[str, ...]:

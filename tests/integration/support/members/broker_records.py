@@ -39,6 +39,22 @@ def create_session(host: str, client: str, is_persistent: bool = True) -> None:
     )
 
 
+def store_offline_sessions(host: str, clients: list[str], expiry_seconds: int) -> None:
+    """Store in one raft entry that these clients have disconnected now."""
+    now = int(time.time())
+    body = b"".join(
+        encode_field(
+            1,
+            encode_field(1, client)
+            + encode_field(
+                2, encode_bincode(TENANT, client, expiry_seconds, NO, NO, 1, YES, NO, NO, YES, now, YES, now)
+            ),
+        )
+        for client in clients
+    )
+    call_grpc(host, f"{MQTT}/CreateSession", body)
+
+
 def subscribe(host: str, client: str, topic: str) -> str:
     """Store an MQTT subscription, and return the name of its consumer group."""
     options = encode_bincode(topic, FIRST_VARIANT, NO, NO, FIRST_VARIANT)

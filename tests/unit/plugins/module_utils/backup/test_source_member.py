@@ -7,9 +7,11 @@ Records that changed in between are not required.
 
 from __future__ import annotations
 
+import time
 import typing as t
 from array import array
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests, source_member
@@ -29,6 +31,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import (
     RecordComparison,
     RecordLists,
+    build_record_digest,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
     ASCII_KEY_PREFIXES,
@@ -52,9 +55,9 @@ def build_record_lists(**records: str) -> RecordLists:
 
 
 class HealthyClusterObserver:
-    """Observes three healthy members. It has no API client, so it supports no other request."""
+    """Observes three healthy members. Its API client has only a clock."""
 
-    kube, namespace, profile = None, "ns", PROFILES["v0_4"]
+    kube, namespace, profile = SimpleNamespace(now=time.time), "ns", PROFILES["v0_4"]
 
     def observe(self) -> Observation:
         return build_three_members()
@@ -238,7 +241,9 @@ def test_backup_copy_is_compared_with_a_member_that_has_all_records_preferably_n
 
 def test_record_summary_in_a_manifest_is_small_and_covered_by_the_signature() -> None:
     many: RecordLists = {initial: array("Q", [2**64 - 1] * 9) for initial in ASCII_KEY_PREFIXES}
-    content = commit_index.summarize_records_in_copy("metadata_0", build_raft_group_view(3), many)
+    content = commit_index.summarize_records_in_copy(
+        "metadata_0", build_raft_group_view(3), build_record_digest(many), 2**32
+    )
     text = manifests.to_canonical_json({"content": content})
     assert len(text) + len(ASCII_KEY_PREFIXES) * len("00000000") <= 8192, "a billion records of each kind"
     manifest = {"schema": manifests.SCHEMA_ONE_VOLUME, "id": "b", "content": content}

@@ -96,7 +96,8 @@ def compare_members(*members: FakeMember) -> list[tuple[int, int, str]]:
     kube = SimpleNamespace(
         proxy=lambda namespace, pod, *rest, **options: members_by_pod[pod].proxy(
             namespace, pod, *rest, **options
-        )
+        ),
+        now=lambda: 0,
     )
 
     with ThreadPoolExecutor(max_workers=8) as pool:

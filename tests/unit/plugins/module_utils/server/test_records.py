@@ -21,6 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 V0_4 = PROFILES["v0_4"]
+NOW = 1_800_000_000
 Records: t.TypeAlias = "list[bytes] | t.Callable[[], list[bytes]]"
 
 
@@ -79,7 +80,8 @@ def no_lag(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def build_kube(members: t.Sequence[FakeMember]) -> t.Any:
     return SimpleNamespace(
-        proxy=lambda _namespace, pod, *rest, **options: members[int(pod)].answer(*rest, **options)
+        proxy=lambda _namespace, pod, *rest, **options: members[int(pod)].answer(*rest, **options),
+        now=lambda: NOW,
     )
 
 
@@ -100,8 +102,8 @@ def compare(*members: FakeMember, same_release: bool = True) -> dict[int, tuple[
     return {index: row for index, row in rows.items() if any(row)}
 
 
-def read_records(member: FakeMember, names: t.Iterable[str] = "") -> content.RecordLists:
-    lists = calls.read_member_records(build_kube([member]), "n", "0", V0_4, names)
+def read_records(member: FakeMember, names: t.Iterable[str] = "", cutoff: int = 0) -> content.RecordLists:
+    lists = calls.read_member_records(build_kube([member]), "n", "0", V0_4, names, cutoff)
     assert not isinstance(lists, str), lists
     return lists
 
