@@ -6,4 +6,7 @@ bugfixes:
     An expired MQTT session that only some members still have is no longer a difference between members. It made ``status``,
     ``backup``, ``upgrade``, ``drill`` and ``restore`` fail after a member's restart.
 minor_changes:
+  - >-
+    If members differ, ``backup`` copies every volume before it fails. ``restore`` uses such a backup only by its ID, and
+    ``pc_ordinal`` selects whose records it restores. Hints advise a repair only if the evidence shows which member is wrong.
   - A finding about differing records names up to three of those records.

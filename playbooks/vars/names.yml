@@ -363,6 +363,7 @@ restore_confirm_name: "{{ pc_confirm | default('') | robustmq.placement_center.g
 restore_stable_seconds: "{{ pc_stable_seconds | default('') | robustmq.placement_center.given(omit) }}"
 restore_step_timeout: "{{ pc_step_timeout | default('') | robustmq.placement_center.given(900) }}"
 restore_max_lag: "{{ pc_max_lag | default('') | robustmq.placement_center.given(omit) }}"
+restore_ordinal: "{{ pc_ordinal | default('') | robustmq.placement_center.given(omit) }}"
 restore_signing_key_file: >-
   {{ [pc_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')
   else omit }}

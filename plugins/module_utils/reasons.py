@@ -62,6 +62,10 @@ _REPLACE_FROM_COPY_HINT = (
     " are lost, however you repair that member. The playbook lists what would be lost and asks for"
     " confirmation first."
 )
+_FIND_WRONG_SIDE_HINT = (
+    "Nothing shows yet which members are wrong, so keep every volume as it is. Check whether the records"
+    ' that differ should exist. The documentation page "What the content checks compare" has the steps.'
+)
 _NEW_PVC_HINT = (
     "When the other members are healthy, give the member a new PVC: run"
     " ``robustmq.placement_center.replace_member`` with ``pc_ordinal`` set to the member's ordinal and"
@@ -593,17 +597,9 @@ RULES: t.Mapping[str, Rule] = {
         is_side_effect=True,
         needs_intervention=True,
     ),
-    "content_missing": Rule(_REPLACE_FROM_COPY_HINT, sort_rank=10, is_stuck=True, unsafe_for_writes=True),
-    "content_surplus": Rule(
-        "On RobustMQ 0.1, replace the affected member with the ``robustmq.placement_center.replace_member``"
-        " playbook. On RobustMQ 0.4, first decide which member has the correct records. Back up that member"
-        " with the ``robustmq.placement_center.backup`` playbook, with ``pc_ordinal`` set to it. Then restore"
-        " that backup.",
-        sort_rank=11,
-        is_stuck=True,
-        unsafe_for_writes=True,
-    ),
-    "content_stale": Rule(_REPLACE_FROM_COPY_HINT, sort_rank=12, is_stuck=True, unsafe_for_writes=True),
+    "content_missing": Rule(_FIND_WRONG_SIDE_HINT, sort_rank=10, is_stuck=True, unsafe_for_writes=True),
+    "content_surplus": Rule(_FIND_WRONG_SIDE_HINT, sort_rank=11, is_stuck=True, unsafe_for_writes=True),
+    "content_stale": Rule(_FIND_WRONG_SIDE_HINT, sort_rank=12, is_stuck=True, unsafe_for_writes=True),
     "filled_by_snapshot": Rule(_REPLACE_FROM_COPY_HINT, sort_rank=13, is_stuck=True, unsafe_for_writes=True),
     "claim_unknown": Rule(
         "Run the ``deploy`` playbook. It checks the data on this member's volume against the other members."
@@ -889,6 +885,10 @@ RULES: t.Mapping[str, Rule] = {
         " another repository, and find out what damages the data."
     ),
     "backup_unfinished": Rule("Run the ``backup`` playbook again to take a new backup."),
+    "members_differed": Rule(
+        "Use this backup only if no usable backup has the data that you need. Once the members agree again,"
+        " take a new backup."
+    ),
     "backup_unverified": Rule(
         "Run the ``backup`` playbook with ``pc_backup_verify=true``, so that the new copy is read back and"
         " verified."

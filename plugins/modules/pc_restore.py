@@ -119,6 +119,11 @@ options:
     type: str
     default: ""
     version_added: "0.3.0"
+  ordinal:
+    description: For a backup that was taken while the members' records differed, the member whose records all
+      members get. The plan names the default. Any other backup ignores this option.
+    type: int
+    version_added: "0.6.0"
 """
 
 EXAMPLES = r"""
@@ -219,6 +224,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.timing i
 
 SPEC: dict[str, t.Any] = {
     "storage_class": {"type": "str", "default": ""},
+    "ordinal": {"type": "int"},
     "backup_id": {"type": "str", "default": ""},
     "confirm_name": {"type": "str", "default": ""},
     "confirm_id": {"type": "str", "default": ""},

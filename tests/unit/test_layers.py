@@ -287,6 +287,7 @@ PURE_IMPORTS = {
     "contextlib",
     "copy",
     "dataclasses",
+    "functools",
     "datetime",
     "difflib",
     "enum",

@@ -810,7 +810,7 @@ variables:
 
   Members and nodes:
     pc_ordinal:
-      roles: [backup, fence, replace_member, restart]
+      roles: [backup, fence, replace_member, restart, restore]
       type: int
       description: The member's ordinal, which is the number at the end of its pod name.
       differences:
@@ -821,6 +821,9 @@ variables:
           if_unset: ""
         - roles: [restart]
           description: Restart only the member with this ordinal.
+        - roles: [restore]
+          description: For a backup that was taken while the members' records differed, the member whose records all members get.
+          version_added: "0.6.0"
     pc_node:
       roles: [drain]
       option: nodes

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Builds the part of a manifest that describes the volumes of all members (schemas 2 and 3)."""
+"""Builds the part of a manifest that describes the volumes of all members (schemas 2, 3 and 5)."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from collections import Counter
 
 from ..aliases import Object
 from ..copies import commit_index
-from . import coverage, layout, manifests
+from . import coverage, differences, layout, manifests
 from .capture import CapturedVolumes
 from .layout import LastLogIndexBounds
 from .plan import GRADE_BY_SOURCE
@@ -85,7 +85,23 @@ def build_all_volumes_manifest(captured: CapturedVolumes, main_manifest: Object)
             "problems": problem_messages,
         },
         "shards": shards,
+        **_describe_difference(captured),
     }
+
+
+def _describe_difference(captured: CapturedVolumes) -> Object:
+    """Return the manifest's keys for a backup of members that differ; empty for any other backup."""
+    cause = captured.volumes[captured.main_copy.member.ordinal].run.options.difference
+    if not cause:
+        return {}
+    observation, _health = captured.main_copy.state_before
+    findings = [each.message for each in commit_index.find_members_missing_records(observation).values()]
+    restorable = [
+        ordinal
+        for ordinal, volume in captured.volumes.items()
+        if volume.is_main or (volume.is_caught_up and volume.raft_state and not volume.unusable_reason)
+    ]
+    return differences.build_manifest_keys(findings or [cause], restorable)
 
 
 def _build_secondary_volume_entry(volume: VolumeCopy) -> Object:
@@ -107,8 +123,11 @@ def _explain_unusable_copy(captured: CapturedVolumes, ordinal: int, groups: Obje
         return "The member's PVC cannot be copied, because it is missing, unbound or being deleted."
     if volume.is_main or volume.unusable_reason:
         return volume.unusable_reason
-    if incomplete := commit_index.find_members_missing_records(observation).get(ordinal):
-        return incomplete.message
+    differing = commit_index.find_members_missing_records(observation)
+    if ordinal in differing:
+        return differing[ordinal].message
+    if captured.main_copy.member.ordinal in differing:
+        return "The member's records may differ from those of the main copy."
     if any(
         group["voters"] != [sorted(member.id for member in observation.members)] for group in groups.values()
     ):

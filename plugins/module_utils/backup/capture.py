@@ -3,7 +3,7 @@
 """Copies the volumes of one backup in the order that ``layout`` explains, and verifies the copies.
 
 Members that store only raft data are replicas of each other, so one of them is copied. Members that also
-store messages are all copied.
+store messages, or whose records differ, are all copied.
 """
 
 from __future__ import annotations
@@ -158,12 +158,15 @@ def _try_capture_volumes(
         CopyContext(main_member, commit_indexes, state_before, state_before), volumes, shards=[]
     )
 
-    if not has_message_storage(observer.profile):
+    if not run.copies_all_volumes:
         _run_in_parallel(lambda volume: volume.capture(attempt), [volumes[main_member.ordinal]])
     else:
-        pod = f"{observer.name}-{main_member.ordinal}"
-        captured.shards = read_shards(run.kube, observer.namespace, pod, observer.profile)
-        caught_up = commit_index.find_caught_up_ordinals(observation, health, run.raft_monitor.limits)
+        if has_message_storage(observer.profile):
+            pod = f"{observer.name}-{main_member.ordinal}"
+            captured.shards = read_shards(run.kube, observer.namespace, pod, observer.profile)
+        caught_up = commit_index.find_caught_up_ordinals(
+            observation, health, run.raft_monitor.limits, needs_all_records=not run.options.difference
+        )
         for member in observation.members:
             if member is not main_member and commit_index.has_usable_pvc(member):
                 volumes[member.ordinal] = _plan_secondary_volume_copy(

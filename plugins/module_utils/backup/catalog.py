@@ -123,7 +123,7 @@ def find_problem_code(backup: StoredBackup, signing_keys: SigningKeys | None) ->
         return "manifest_damaged"
     if not problem_code and backup.manifest["level"] < MIN_VERIFIED_LEVEL:
         return "backup_unverified"
-    return problem_code
+    return problem_code or ("members_differed" if manifests.has_differing_members(backup.manifest) else "")
 
 
 def is_finished_and_signed(backup: StoredBackup, signing_keys: SigningKeys | None) -> bool:

@@ -72,6 +72,18 @@ def summarize_shard_coverage(
     return summary
 
 
+def keep_only_member(summary: Object | None, kept_id: int, member_ids: t.Container[int]) -> Object | None:
+    """Return the summary for a restore in which every member gets the copy of one member."""
+    if summary is None:
+        return None
+    result: Object = {"covered": [], "not_covered": []}
+    for row in (*summary["covered"], *summary["not_covered"]):
+        if row["node"] in member_ids and row["reason"] != IN_MEMORY:
+            row = {**row, "reason": "" if row["node"] == kept_id else NO_OWN_COPY}
+        result["not_covered" if row["reason"] else "covered"].append(row)
+    return result
+
+
 def is_valid_shard_summary(summary: t.Any) -> bool:
     """Return whether a manifest's shard summary is well formed. None (shards unknown) is also valid."""
     if summary is None:

@@ -29,4 +29,4 @@ def shorten_file_lists(manifest: Object, kept_paths: t.Container[str]) -> Object
         return {**volume, "files": listed, "unlisted": manifests.summarize_files(unlisted)}
 
     others = {"others": list(map(shorten, manifest["others"]))} if "others" in manifest else {}
-    return {**shorten(manifest), **others, "schema": manifests.SCHEMA_MANY_FILES}
+    return {**shorten(manifest), **others, "schema": max(manifest["schema"], manifests.SCHEMA_MANY_FILES)}

@@ -37,7 +37,10 @@ from .layout import RestoreLayout
 # Schema 3 adds the managed broker's settings (``broker``). Its volume is the last entry of ``others``.
 # If that volume could not be copied, the manifest has schema 2, and the cause in ``broker_omitted``.
 # Schema 4 has the keys of any of these, but one hash (``unlisted``) stands for most of each volume's files.
-SCHEMAS = SCHEMA_ONE_VOLUME, SCHEMA_ALL_VOLUMES, SCHEMA_WITH_BROKER, SCHEMA_MANY_FILES = 1, 2, 3, 4
+SCHEMAS = (1, 2, 3, 4, 5)
+SCHEMA_ONE_VOLUME, SCHEMA_ALL_VOLUMES, SCHEMA_WITH_BROKER, SCHEMA_MANY_FILES, SCHEMA_MEMBERS_DIFFERED = (
+    SCHEMAS
+)
 STATEFULSET_LABEL, BACKUP_LABEL, STATE_LABEL = (
     f"{KEY_PREFIX}set",
     f"{KEY_PREFIX}backup",
@@ -310,6 +313,13 @@ def is_well_formed(manifest: Object) -> bool:
         and all(is_dict_with_value_types(obj, _OBJECT_SCHEMA) for obj in manifest["objects"])
         and (not has_all_volumes(manifest) or _is_valid_restore_layout(manifest))
         and (not _has_broker(manifest) or _is_valid_broker(manifest))
+        and (not has_differing_members(manifest) or _is_valid_difference(manifest.get("difference")))
+    )
+
+
+def _is_valid_difference(difference: t.Any) -> bool:
+    return is_dict_with_value_types(difference, {"findings": list, "restorable": list}) and all(
+        isinstance(ordinal, int) for ordinal in difference["restorable"]
     )
 
 
@@ -365,12 +375,18 @@ def has_all_volumes(manifest: t.Mapping[str, t.Any]) -> bool:
     """Return whether the manifest describes every member's volume, rather than one."""
     if manifest.get("schema") == SCHEMA_MANY_FILES:
         return "others" in manifest
-    return manifest.get("schema") in (SCHEMA_ALL_VOLUMES, SCHEMA_WITH_BROKER)
+    return manifest.get("schema") in (SCHEMA_ALL_VOLUMES, SCHEMA_WITH_BROKER, SCHEMA_MEMBERS_DIFFERED)
+
+
+def has_differing_members(manifest: t.Mapping[str, t.Any]) -> bool:
+    """Return whether the backup was taken although the members' records differed."""
+    return bool(manifest.get("schema") == SCHEMA_MEMBERS_DIFFERED)
 
 
 def _has_broker(manifest: t.Mapping[str, t.Any]) -> bool:
     schema = manifest.get("schema")
-    return bool(schema == SCHEMA_WITH_BROKER or (schema == SCHEMA_MANY_FILES and "broker" in manifest))
+    may_have_broker = schema in (SCHEMA_MANY_FILES, SCHEMA_MEMBERS_DIFFERED)
+    return bool(schema == SCHEMA_WITH_BROKER or (may_have_broker and "broker" in manifest))
 
 
 def build_broker_keys(settings: BrokerSettings) -> Object:
@@ -433,13 +449,18 @@ def restores_every_member(manifest: t.Mapping[str, t.Any]) -> bool:
             and "broker_omitted" not in manifest
             and not coverage.omits_all_messages(manifest["shards"])
         )
+    return manifest["cluster"]["replicas"] == 1 or not can_store_messages(manifest)
+
+
+def can_store_messages(manifest: t.Mapping[str, t.Any]) -> bool:
+    """Return whether the backed-up server version can store messages on its members."""
     profile = PROFILES.get(manifest["cluster"]["profile"])
-    return manifest["cluster"]["replicas"] == 1 or not (profile and has_message_storage(profile))
+    return bool(profile and has_message_storage(profile))
 
 
 def omits_member_messages(manifest: t.Mapping[str, t.Any]) -> bool:
     """Return whether a member that may store messages is restored from another member's copy."""
-    if not read_restore_layout(manifest).members_without_own_copy:
+    if not read_restore_layout(manifest).members_without_own_copy or not can_store_messages(manifest):
         return False
     shards = manifest["shards"]
     if "broker" not in manifest or shards is None:

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 import copy
 import typing as t
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
+from ..cluster import content
 from ..cluster.members import format_ordinals_on_old_revisions
 from ..cluster.model import Health, Member, Observation, Pvc, Reason
 from ..cluster.names import (
@@ -50,6 +51,12 @@ class BackupOptions:
     should_verify: bool = True
     retention: RetentionPolicy = field(default_factory=RetentionPolicy)
     signing_key_file: str | None = None
+    difference: str = ""  # why an ordinary backup has failed. If set, members that differ are copied too
+
+    def accept_difference(self, message: str) -> BackupOptions:
+        """Return the options for copying every volume as it is, without stopping a member."""
+        source = "live" if self.source == "cold" else self.source
+        return replace(self, source=source, allow_small=True, difference=message)
 
     @property
     def consistency_grade(self) -> str:
@@ -71,6 +78,8 @@ def choose_source_member(
 
     A cold copy always uses the highest ordinal, because scaling down a StatefulSet can stop no other member.
     """
+    if options.difference:
+        return commit_index.choose_least_damaged_voter(observation, health, limits)
     if options.source != "cold":
         return commit_index.choose_voter_to_copy(observation, health, limits, options.ordinal)
 
@@ -82,6 +91,8 @@ def choose_source_member(
             " is stopped by scaling the StatefulSet down."
         )
         return Reason("voter_not_fit", text, options.ordinal)
+    if options.ordinal is None and (surplus := content.find_unexplained_extra_records(observation)):
+        return surplus  # only the user can decide that this member's records are the right ones
     choice = commit_index.choose_voter_to_copy(observation, health, limits, highest_ordinal)
     if isinstance(choice, Reason):
         return choice

@@ -8,7 +8,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.model import Reason
-from . import catalog, gaps, lineage, manifests
+from . import catalog, differences, gaps, lineage, manifests
 from .catalog import RetentionCandidate, RetentionPolicy
 from .manifests import StoredBackup
 
@@ -18,10 +18,32 @@ def select_expired_backups(
 ) -> tuple[list[Object], list[Reason]]:
     """Return the manifests of the expired backups, and any warning about backups of other lineages.
 
-    Only backups with the method, repository and lineage of ``latest`` count or expire.
+    Only backups with the method, repository and lineage of ``latest`` count or expire. A backup of members
+    that differed displaces only others of its kind, also without a policy.
 
     :param signed: the backups with a valid signature, whose data has just been looked for.
     """
+    destination = manifests.read_method_and_repository(latest)
+    agreed, differed = [], []
+    for backup in signed:
+        if manifests.read_method_and_repository(backup.manifest) != destination:
+            continue
+        if not manifests.has_differing_members(backup.manifest):
+            agreed.append(backup)
+        elif lineage.is_same_lineage(latest, backup.manifest):
+            differed.append(backup.manifest)
+
+    differed.sort(key=lineage.get_sequence)
+    if manifests.has_differing_members(latest):
+        return differed[: -differences.MAX_KEPT_BACKUPS], []
+    expired, warnings = _apply_policy(agreed, latest, policy)
+    last_expired = max(map(lineage.get_sequence, expired), default=0)
+    return [*(each for each in differed if lineage.get_sequence(each) < last_expired), *expired], warnings
+
+
+def _apply_policy(
+    signed: t.Sequence[StoredBackup], latest: Object, policy: RetentionPolicy
+) -> tuple[list[Object], list[Reason]]:
     if not policy.is_enabled:
         return [], []
 
@@ -29,8 +51,6 @@ def select_expired_backups(
     by_id, candidates, other_lineage_ids = {}, [], []
     for backup in signed:
         manifest = backup.manifest
-        if manifests.read_method_and_repository(manifest) != manifests.read_method_and_repository(latest):
-            continue
         if lineage.is_same_lineage(latest, manifest):
             by_id[backup.id] = manifest
             candidates.append(

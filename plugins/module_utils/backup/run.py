@@ -6,29 +6,43 @@ from __future__ import annotations
 
 import time
 import typing as t
+from dataclasses import replace
 
 from ..aliases import Object, Options
 from ..cluster.broker_names import BROKER_ID
 from ..cluster.model import Reason
+from ..cluster.observe import COMPARE_FULL
 from ..context import ModuleContext
 from ..copies.commit_index import has_usable_pvc
 from ..copies.job_runner import JobRunner
 from ..copies.jobs import validate_repository
 from ..copies.mover_options import MOVER_SPEC, build_data_mover_config
 from ..copies.verification import retry_after_disk_sync
-from ..errors import BadInput, PcError, raise_first
+from ..errors import BadInput, PcError, Refused, end_sentence, raise_first
 from ..k8s.client import require_statefulset
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..operation.last_runs import run_and_record_result
 from ..operation.message_watch import warn_before_stopping
 from ..operation.run_context import RunContext
+from ..reasons import get_rule
 from ..server.calls import KeyValueClient
 from ..server.protocol import MalformedReply
 from ..server.records import compute_session_cutoff
 from ..server.shard_calls import read_shards
 from ..server.shards import has_message_storage
-from . import catalog, coverage, file_lists, gaps, key_files, lineage, manifests, plan, retention_run
+from . import (
+    catalog,
+    coverage,
+    differences,
+    file_lists,
+    gaps,
+    key_files,
+    lineage,
+    manifests,
+    plan,
+    retention_run,
+)
 from .all_volumes import build_all_volumes_manifest
 from .broker_volume import plan_broker_copy
 from .capture import capture_volumes, verify_volumes
@@ -147,7 +161,7 @@ def create_backup(
             backup_run, statefulset, captured.main_copy, main_volume.files, main_volume.to_manifest()
         )
     )
-    if has_message_storage(backup_run.raft_monitor.observer.profile):
+    if backup_run.copies_all_volumes:
         manifest = build_all_volumes_manifest(captured, manifest)
     manifest["lineage"] = lineage.build_lineage(manifest, previous, has_previous_marker)
     if backup_run.is_repository_unused:
@@ -215,6 +229,8 @@ def build_backup_run(
     pod_spec = require_statefulset(ctx.kube, ctx.namespace, ctx.name)["spec"]["template"]["spec"]
     mover = build_data_mover_config(ctx, manifests.build_backup_labels(ctx.name, backup_id), pod_spec)
     observer = ctx.create_observer(records_installs=not ctx.check_mode)
+    if options.difference:  # the check of a copy may have found what no routine comparison looks for
+        observer = replace(observer, content=COMPARE_FULL)
     raft_monitor = RaftMonitor(observer, ctx.build_health_limits(), options, run.log, run.waiter)
     if not options.should_verify and has_message_storage(ctx.profile):
         # If no server opens the copies, only syncing the disks ensures that they form one cluster.
@@ -389,33 +405,65 @@ def _clean_up_and_back_up(run: RunContext, options: BackupOptions) -> dict[str, 
                 if backup_run.scaler.restart_stopped_member():
                     backup_run.raft_monitor.wait_until_healthy()
 
-    refusals, member = backup_run.check_preconditions()
-    base_result: dict[str, t.Any] = {
-        "grade": options.consistency_grade,
-        "member": member.ordinal if member else None,
-        "cleaned": [f"{obj['kind']}/{obj['metadata']['name']}" for obj in leftovers],
-        "removed": [],
-    }
-    raise_first(refusals)
-    if options.source == "cold" and member and has_message_storage(ctx.profile):
-        warn_before_stopping(ctx, backup_run.raft_monitor.observer.observe(), [member.ordinal])
-    if ctx.check_mode:
-        return {
-            "changed": True,
-            "state": "planned",
-            **base_result,
-            **build_check_mode_result(backup_run, base_result["member"]),
-        }
-    run.take_lease()
+    cleaned = [f"{obj['kind']}/{obj['metadata']['name']}" for obj in leftovers]
+    try:
+        return _check_and_back_up(run, backup_run, cleaned)
+    except Refused as error:
+        if not differences.is_caused_by_difference(error, backup_run.has_differing_members):
+            raise
+        raise _back_up_differing_members(run, backup_run, cleaned, error) from error
+
+
+def _check_and_back_up(run: RunContext, first_run: BackupRun, cleaned: list[str]) -> dict[str, t.Any]:
+    """Check the preconditions and create a backup, or return its plan in check mode."""
+    ctx, options = run.ctx, first_run.options
 
     def attempt_backup(disk_sync_seconds: int) -> dict[str, t.Any]:
-        if not disk_sync_seconds:
-            return back_up_and_apply_retention(run, backup_run, base_result)
-        retry_run = build_backup_run(run, options, store, backup_run.signing_keys, disk_sync_seconds)
-        refusals, member = retry_run.check_preconditions()
+        backup_run = first_run
+        if disk_sync_seconds:
+            backup_run = build_backup_run(
+                run, options, first_run.store, first_run.signing_keys, disk_sync_seconds
+            )
+        refusals, member = backup_run.check_preconditions()
         raise_first(refusals)
-        return back_up_and_apply_retention(
-            run, retry_run, {**base_result, "member": member.ordinal if member else None}
-        )
+        result: dict[str, t.Any] = {
+            "grade": options.consistency_grade,
+            "member": member.ordinal if member else None,
+            "cleaned": cleaned,
+            "removed": [],
+        }
+        if options.source == "cold" and member and has_message_storage(ctx.profile):
+            warn_before_stopping(ctx, backup_run.raft_monitor.observer.observe(), [member.ordinal])
+        if ctx.check_mode:
+            preview = build_check_mode_result(backup_run, result["member"])
+            return {"changed": True, "state": "planned", **result, **preview}
+        run.take_lease()
+        return back_up_and_apply_retention(run, backup_run, result)
 
     return retry_after_disk_sync(attempt_backup, options.max_unsynced_seconds(ctx.profile), run.log)
+
+
+def _back_up_differing_members(
+    run: RunContext, failed_run: BackupRun, cleaned: list[str], refusal: Refused
+) -> Refused:
+    """Copy every volume although the members differ, and return the error with which the run still fails."""
+    message = end_sentence(str(refusal))
+    options = failed_run.options.accept_difference(message)
+    run.log(f"copying every volume as it is, because an ordinary backup is not possible: {message}")
+    try:
+        keys = failed_run.store.read_signing_keys(options.signing_key_file)
+        result = _check_and_back_up(run, build_backup_run(run, options, failed_run.store, keys), cleaned)
+    except PcError as error:
+        if get_rule(error.reason).control_lost:
+            raise
+        outcome = f"The volumes could not be copied as they are, either: {error.reason}: {error.full_message}"
+        result = error.partial_result
+    else:
+        outcome = (
+            "Without check mode, the playbook copies every volume as it is, and then fails."
+            if run.ctx.check_mode
+            else f"Backup {result['id']} has the volumes as they are. It does not count as a usable backup,"
+            " and is restored only by its ID."
+        )
+    details = {key: value for key, value in result.items() if key not in ("state", "summary")}
+    return Refused(refusal.reason, f"{message} {outcome}", refusal.hint, details | refusal.partial_result)

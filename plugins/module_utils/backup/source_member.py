@@ -30,6 +30,7 @@ ObservationWithHealth = tuple[Observation, Health]
 
 POLL_SECONDS = 0.3
 ELECTION_WAIT_SECONDS = 60.0  # RobustMQ's raft elections take up to 36 s
+COMPARISON_SECONDS = 30.0  # a comparison fails while a burst of writes keeps a member lagging
 
 
 @dataclass(frozen=True)
@@ -46,6 +47,16 @@ class RaftMonitor:
         """Observe the cluster once and return the observation with its health."""
         observation = self.waiter.retry(self.observer.observe)
         return observation, evaluation.evaluate_health(observation, self.limits)
+
+    def observe_until_compared(self) -> ObservationWithHealth:
+        """Observe the cluster, and repeat that for a while if only a failed comparison prevents a backup."""
+        for _attempt in self.waiter.poll(POLL_SECONDS, min(COMPARISON_SECONDS, self.waiter.timeout_seconds)):
+            state = self.observe()
+            choice = plan.choose_source_member(*state, self.limits, self.options)
+            if isinstance(choice, Member) or choice.code != "content_unknown":
+                break
+            describe_wait_by_reasons([choice])
+        return state
 
     def wait_until_healthy(self) -> None:
         """Wait until the cluster is healthy again after a member was stopped for a cold copy.
@@ -142,6 +153,9 @@ class MissingRecordChecker:
         these records.
         """
         monitor = self.raft_monitor
+        if monitor.options.difference:  # no member is a reference, so the copies' records are only counted
+            self.expected_records = {}
+            return
         state = monitor.wait_for_stable_raft()
         source = plan.choose_source_member(*state, monitor.limits, monitor.options)
         self.expected_records = self._read_member_records(
@@ -154,7 +168,7 @@ class MissingRecordChecker:
         If the records cannot be read, the copy is not expected to contain any particular record. Any record
         may have been deleted before the copy was taken.
         """
-        if self.expected_records is not None:
+        if self.expected_records:
             self.expected_records = self._drop_deleted_records(self.expected_records, source)
 
     def count_missing_records(self, source: Member, copy_records: RecordLists) -> int:

@@ -27,11 +27,11 @@ from ..k8s.quantities import parse_quantity
 from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..k8s.storage.volume_specs import ReadySnapshot, build_pvc
 from ..operation.steps import PVC_KIND
-from ..reasons import get_hint
 from ..server.calls import KeyValueClient
 from ..server.content import RecordLists, build_record_digest, count_records
 from ..server.metrics import RaftGroupView
 from ..server.profiles import find_server_container
+from ..server.shards import has_message_storage
 from ..version import COLLECTION_VERSION
 from ..volumes import model
 from ..volumes.member_pvcs import is_guard_requested
@@ -88,6 +88,7 @@ class BackupRun:
     )
     name_suffix: str = ""  # appended to object names; differs between the volumes of one backup
     record_summary: Object | None = None  # the manifest's digest of the records in the verified copy
+    has_differing_members: bool = False  # when the preconditions were checked
     warnings: list[Reason] = field(default_factory=list)
     step_seconds: dict[str, float] = field(default_factory=dict)  # how long each step took
     started_at: float = field(default_factory=time.monotonic)
@@ -99,7 +100,8 @@ class BackupRun:
 
         For a snapshot source, this also selects the VolumeSnapshotClass.
         """
-        observation, health = self.raft_monitor.observe()
+        observation, health = self.raft_monitor.observe_until_compared()
+        self.has_differing_members = bool(commit_index.find_members_missing_records(observation))
         storage = StorageObserver(self.kube, self.store.namespace, self.store.name).observe()
         limits = self.raft_monitor.limits
 
@@ -130,6 +132,11 @@ class BackupRun:
     def method(self) -> BackupMethod:
         """Return the backup method that stores the copies."""
         return METHODS[self.options.method]
+
+    @property
+    def copies_all_volumes(self) -> bool:
+        """Return whether one member's volume cannot stand for the others."""
+        return has_message_storage(self.raft_monitor.observer.profile) or bool(self.options.difference)
 
     @property
     def is_repository_unused(self) -> bool:
@@ -307,14 +314,14 @@ class BackupRun:
                 f" running cluster had those records in raft group {group} both before and after the copy"
                 " was taken."
             )
-            hint = get_hint("content_missing", ordinal=copy_context.member.ordinal)
-            raise Refused("content_missing", text, hint)
+            raise Refused("content_missing", text)
         self.record_summary = commit_index.summarize_records_in_copy(
             group, raft_views[group], build_record_digest(copy_records), cutoff
         )
+        checked = ", including every record that the cluster had both before and after copying"
         self.log(
-            f"the copy contains {count_records(copy_records)} records, including every record that the"
-            " cluster had both before and after copying"
+            f"the copy contains {count_records(copy_records)} records"
+            + ("" if self.options.difference else checked)
         )
 
     def delete_temporary_objects(self) -> None:

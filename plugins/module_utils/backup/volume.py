@@ -47,6 +47,8 @@ class VolumeCopy:
     @property
     def is_required_for_backup(self) -> bool:
         """Return whether the backup fails if this volume cannot be stored."""
+        if self.run.options.difference:  # a damaged member must not cost the other copies
+            return self.is_main
         return self.is_caught_up and self.source == self.run.options.source
 
     def capture(self, attempt: int) -> None:

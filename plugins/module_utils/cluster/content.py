@@ -14,6 +14,7 @@ import re
 import typing as t
 
 from ..errors import end_sentence
+from ..reasons import get_hint
 from ..redact import sanitize_line
 from ..server.content import RecordComparison
 from ..server.metrics import RaftGroupView
@@ -25,6 +26,7 @@ from ..server.profiles import (
     SNAPSHOT_KEEPS_DELETED,
     RaftSnapshotBehavior,
 )
+from ..server.records import SESSIONS
 from ..untrusted import parse_json_object
 from .member_addresses import DNS_CACHE_SECONDS, MemberAddresses
 from .model import Health, Member, Observation, Reason
@@ -119,12 +121,15 @@ def find_record_differences(observation: Observation) -> t.Iterator[Reason]:
         if comparison is None or member.pod is None:
             continue
         location = _describe_differing_records(comparison, observation)
+        # Without evidence, the code's own hint asks the user to decide.
+        is_wrong = _is_shown_to_be_wrong(member, comparison, observation)
+        hint = get_hint("filled_by_snapshot", ordinal=member.ordinal) if is_wrong else ""
         if comparison.missing:
             text = (
                 f"Pod {member.pod.name} is missing {comparison.missing} of the {comparison.record_count}"
                 f" records that the other members have{location}."
             )
-            yield Reason("content_missing", text, member.ordinal)
+            yield Reason("content_missing", text, member.ordinal, hint=hint)
         if comparison.surplus:
             reference = (
                 "the other members do" if _is_kv_group_leader(member, observation) else "the leader does"
@@ -132,13 +137,34 @@ def find_record_differences(observation: Observation) -> t.Iterator[Reason]:
             text = (
                 f"Pod {member.pod.name} has {comparison.surplus} records that {reference} not have{location}."
             )
-            yield Reason("content_surplus", text, member.ordinal)
+            yield Reason("content_surplus", text, member.ordinal, hint=hint)
         if comparison.stale:
             text = (
                 f"Pod {member.pod.name} has {comparison.stale} records whose values differ from those on the"
                 f" other members{location}."
             )
-            yield Reason("content_stale", text, member.ordinal)
+            yield Reason("content_stale", text, member.ordinal, hint=hint)
+
+
+def _is_shown_to_be_wrong(member: Member, comparison: RecordComparison, observation: Observation) -> bool:
+    """Return whether the evidence shows that this member is wrong, and not the members that it differs from.
+
+    Raft commits each write on a majority, so a majority that agrees has not missed a write. That says nothing
+    about sessions, which members also delete outside raft, or about records that only this member has: all
+    others may have joined by an empty snapshot.
+    """
+    if _list_groups_missing_records(member, observation):
+        return True
+    if observation.snapshot_behavior.completeness == SNAPSHOT_EMPTY and (
+        comparison.differing_record_kinds == (SESSIONS,) or not (comparison.missing or comparison.stale)
+    ):
+        return False
+    agreeing = [
+        each
+        for each in (observation.content_comparisons or {}).values()
+        if not (each.error or each.missing or each.surplus or each.stale)
+    ]
+    return 2 * len(agreeing) > len(observation.members)
 
 
 def _describe_differing_records(comparison: RecordComparison, observation: Observation) -> str:

@@ -11,7 +11,7 @@ from ..cluster import content
 from ..cluster.model import Health, Member, Observation, Reason
 from ..cluster.raft import HealthLimits, get_leader_status_by_group, is_caught_up
 from ..reasons import get_rule
-from ..server.content import RecordDigest
+from ..server.content import RecordComparison, RecordDigest
 from ..server.metrics import RaftGroupView
 from ..server.profiles import SNAPSHOT_EMPTY, RaftSnapshotBehavior
 
@@ -75,6 +75,24 @@ def choose_voter_to_copy(
         return candidates[0]
     if incomplete:
         return next(iter(incomplete.values()))
+    return _explain_why_no_voter_fits(observation)
+
+
+def choose_least_damaged_voter(
+    observation: Observation, health: Health, limits: HealthLimits
+) -> Member | Reason:
+    """Return the caught-up voter whose records are most likely to be right, or why there is none."""
+    incomplete = find_members_missing_records(observation)
+
+    def rank(member: Member) -> tuple[bool, int]:
+        comparison = (observation.content_comparisons or {}).get(member.ordinal, RecordComparison())
+        return member.ordinal in incomplete, comparison.missing + comparison.stale
+
+    candidates = _rank_source_members(observation, health, limits, ())
+    return min(candidates, key=rank) if candidates else _explain_why_no_voter_fits(observation)
+
+
+def _explain_why_no_voter_fits(observation: Observation) -> Reason:
     text = (
         "Cannot copy any member's volume. The source must be a caught-up voter in every raft group and have"
         " its own volume, and no member meets both conditions."
@@ -146,14 +164,12 @@ def _rank_source_members(
     return sorted(candidates, key=rank)
 
 
-def find_caught_up_ordinals(observation: Observation, health: Health, limits: HealthLimits) -> set[int]:
-    """Return the members that vote in every group, are caught up, and have all records."""
-    return {
-        member.ordinal
-        for member in _rank_source_members(
-            observation, health, limits, find_members_missing_records(observation)
-        )
-    }
+def find_caught_up_ordinals(
+    observation: Observation, health: Health, limits: HealthLimits, needs_all_records: bool = True
+) -> set[int]:
+    """Return the members that vote in every group and are caught up."""
+    incomplete = find_members_missing_records(observation) if needs_all_records else {}
+    return {member.ordinal for member in _rank_source_members(observation, health, limits, incomplete)}
 
 
 def has_usable_pvc(member: Member) -> bool:

@@ -29,9 +29,15 @@ def run_and_record_result(run: RunContext, work: t.Callable[[], Object]) -> Obje
     except PcError as error:
         _record(run, error.reason)
         raise
-    # A backup that was not read back does not count as protection.
-    _record(run, "backup_unverified" if result.get("level") == 0 else "")
+    _record(run, _explain_why_result_is_no_protection(result))
     return result
+
+
+def _explain_why_result_is_no_protection(result: Object) -> str:
+    """Return the reason code for a run that has succeeded but does not count; empty if the run counts."""
+    if any(warning["code"] == "members_differed" for warning in result.get("concerns", ())):
+        return "members_differed"
+    return "backup_unverified" if result.get("level") == 0 else ""
 
 
 def _record(run: RunContext, reason: str) -> None:

@@ -72,24 +72,13 @@ def find_backup(
         )
     store.reject_unusable_keys(ctx.params["signing_key_file"], keys, backups)
 
-    accepted_codes = ("", "signature_unknown") if accept_unsigned else ("",)
-    # The snapshots of another Kubernetes cluster have no objects in this one, so they only appear to be lost.
-    is_clone = bool(ctx.params.get("clone"))
-    for backup in backups:
-        problem_code = catalog.find_problem_code(backup, keys)
-        is_data_lost = backup.is_data_lost and not is_clone
-        is_match = (
-            backup.id == backup_id if is_exact_id else problem_code in accepted_codes and not is_data_lost
-        )
-        if is_match:
-            if not is_exact_id and not manifests.restores_every_member(backup.manifest):
-                _suggest_older_complete_backup(backups, keys, progress)
-            if not is_exact_id and not problem_code:
-                _suggest_backup_of_earlier_cluster(backup, backups, keys, progress)
-            return backup, problem_code
-        if not is_exact_id:
-            skip_code = problem_code or "snapshot_gone"
-            progress.log(f"skipping the newer backup {backup.id}, which is not usable: {skip_code}")
+    if is_exact_id:
+        found = next((backup for backup in backups if backup.id == backup_id), None)
+    else:
+        found = _select_latest(backups, keys, accept_unsigned, bool(ctx.params.get("clone")), progress)
+    if found:
+        problem_code = catalog.find_problem_code(found, keys)
+        return found, "" if problem_code == "members_differed" else problem_code
 
     status_by_data_lost = {True: "snapshot_gone", False: "good"}
     descriptions = [
@@ -108,6 +97,36 @@ def find_backup(
         message += " A backup exists, but its signature cannot be checked without the signing key."
         raise Refused("backup_missing", message, get_hint("signature_unknown"))
     raise Refused("backup_missing", message)
+
+
+def _select_latest(
+    backups: t.Sequence[StoredBackup],
+    keys: SigningKeys | None,
+    accept_unsigned: bool,
+    is_clone: bool,
+    progress: Progress,
+) -> StoredBackup | None:
+    """Return the newest usable backup, and log the newer ones. Return None if there is no usable backup."""
+    accepted_codes = ("", "signature_unknown") if accept_unsigned else ("",)
+    for backup in backups:
+        problem_code = catalog.find_problem_code(backup, keys)
+        # The snapshots of another Kubernetes cluster have no objects in this one, so they only appear lost.
+        is_data_lost = backup.is_data_lost and not is_clone
+        if manifests.has_differing_members(backup.manifest):
+            progress.log(
+                f"skipping the newer backup {backup.id}, because the members' records differed when it was"
+                f" taken; to use that backup, set pc_backup_id={backup.id}"
+            )
+        elif problem_code not in accepted_codes or is_data_lost:
+            skip_code = problem_code or "snapshot_gone"
+            progress.log(f"skipping the newer backup {backup.id}, which is not usable: {skip_code}")
+        else:
+            if not manifests.restores_every_member(backup.manifest):
+                _suggest_older_complete_backup(backups, keys, progress)
+            if not problem_code:
+                _suggest_backup_of_earlier_cluster(backup, backups, keys, progress)
+            return backup
+    return None
 
 
 def _suggest_backup_of_earlier_cluster(

@@ -7,7 +7,7 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ..backup import catalog, gaps, manifests
+from ..backup import catalog, differences, gaps, manifests
 from ..backup.store import BackupStore
 from ..cluster.names import get_drill_lease_scope
 from ..context import ModuleContext
@@ -49,6 +49,7 @@ def _test_backup(run: RunContext) -> dict[str, t.Any]:
     drill.check_volume_snapshots_exist(ctx, backup)
     backup_source.check_storage_access(ctx, backup.manifest)
     warnings = [
+        *differences.warn_about_difference(backup.manifest),
         *gaps.list_message_loss_warnings(backup.manifest),
         *catalog.warn_about_legacy_signatures([backup], keys),
     ]
@@ -69,7 +70,9 @@ def _test_backup(run: RunContext) -> dict[str, t.Any]:
     started_at = time.monotonic()
     run.take_lease()
     result |= drill.run_restore_test(run, scope, profile, backup)
-    if keys:  # always true here: without a signing key, the backup was rejected above
+    if manifests.has_differing_members(backup.manifest):
+        result["proven"] = ""  # it says nothing about the usable backups
+    elif keys:  # always true here: without a signing key, the backup was rejected above
         store.save_restore_test_record(
             backup, manifests.sign_restore_test_record(backup.id, result["proven"], keys[0])
         )

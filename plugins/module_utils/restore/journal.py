@@ -113,6 +113,12 @@ class RestoreJournal:
         return range(self.first, self.first + self.replicas)
 
     @property
+    def source_ordinal(self) -> int | None:
+        """The member whose records all members get; None if the members agreed when they were backed up."""
+        ordinal = self.like.get("source_ordinal")
+        return ordinal if isinstance(ordinal, int) else None
+
+    @property
     def volume_ordinals(self) -> tuple[int, ...]:
         """The ordinals that get a restored volume: the members', and the broker's if the backup has it."""
         return (*self.ordinals, *([BROKER_ID] if "like" in self.broker else []))

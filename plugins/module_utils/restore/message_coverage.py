@@ -33,7 +33,8 @@ def list_message_loss_warnings(manifest: Object, current_shards: t.Sequence[Shar
 def format_plan_lines(manifest: Object, warnings: t.Iterable[Reason]) -> list[str]:
     """Return restore plan lines that say which broker messages are restored and which members start first."""
     lines = []
-    if manifests.has_all_volumes(manifest) and not coverage.omits_all_messages(manifest["shards"]):
+    has_shards = manifests.has_all_volumes(manifest) and manifests.can_store_messages(manifest)
+    if has_shards and not coverage.omits_all_messages(manifest["shards"]):
         shard_count = sum(row["shards"] for row in (manifest["shards"] or {}).get("covered", ()))
         shards = f"{shard_count} shards" if manifest["shards"] else "the shards"
         lines.append(

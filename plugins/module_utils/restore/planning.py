@@ -9,7 +9,7 @@ import time
 from dataclasses import dataclass, replace
 
 from ..aliases import Object, Options
-from ..backup import catalog, manifests
+from ..backup import catalog, differences, manifests
 from ..backup.manifests import SigningKeys, StoredBackup
 from ..cluster import names
 from ..cluster.broker_names import BROKER_ID
@@ -138,10 +138,12 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     raise_first(restore_plan.check_manifest_usable(backup.id, problem_code, options))
     raise_first(manifest_objects.check_for_unexpected_objects(manifest, ctx.name))
     abandoned = None
-    if unfinished_journal and _is_superseded(unfinished_journal, backup.id, params["storage_class"]):
+    if unfinished_journal and _is_superseded(unfinished_journal, backup.id, params):
         abandoned, unfinished_journal = unfinished_journal, None
     class_name = unfinished_journal.like["class"] if unfinished_journal else params["storage_class"]
     manifest = class_change.set_class_in_manifest(manifest, class_name)
+    ordinal = unfinished_journal.source_ordinal if unfinished_journal else params["ordinal"]
+    manifest = differences.select_records_of_member(manifest, ordinal)
     target = backup_source.read_target_cluster_state(ctx, manifest, progress, unfinished_journal is not None)
     update_lines = []
     if abandoned:  # its PVCs still count, so the quotas are checked after its rollback
@@ -236,9 +238,14 @@ def _choose_backup_id(params: Options, unfinished: RestoreJournal | None) -> str
     return str(params["confirm_id"]) if is_confirmed else requested
 
 
-def _is_superseded(journal: RestoreJournal, backup_id: str, class_name: str) -> bool:
+def _is_superseded(journal: RestoreJournal, backup_id: str, params: Options) -> bool:
     """Return whether the user wants another restore than this unfinished one, which has changed nothing."""
-    is_same = journal.backup == backup_id and class_name in ("", journal.like["class"]) and not journal.back
+    is_same = (
+        journal.backup == backup_id
+        and params["storage_class"] in ("", journal.like["class"])
+        and (journal.source_ordinal is None or params["ordinal"] in (None, journal.source_ordinal))
+        and not journal.back
+    )
     return not is_same and not journal.stopped
 
 
@@ -286,7 +293,7 @@ def _build_plan_from_cluster_state(
     if (
         stored_journal is not None
         and stored_journal.ended == DONE
-        and stored_journal.backup == backup.id
+        and (stored_journal.backup, stored_journal.source_ordinal) == (backup.id, journal.source_ordinal)
         and not must_repeat
     ):
         message = (
@@ -313,7 +320,8 @@ def _build_plan_from_cluster_state(
     shards = _read_current_message_shards(observer.cluster_observer, observation, manifest)
     if shards and journal.broker:  # a backup of a single volume leaves the managed broker's volume as it is
         shards = [shard for shard in shards if shard.leader != BROKER_ID]
-    warnings = message_coverage.list_message_loss_warnings(manifest, shards)
+    warnings = differences.warn_about_difference(manifest)
+    warnings += message_coverage.list_message_loss_warnings(manifest, shards)
     lines = restore_plan.format_restore_plan(
         manifest,
         planned_journal,
@@ -410,6 +418,9 @@ def build_new_journal(ctx: ModuleContext, manifest: Object, statefulset: Object)
     is_saved = "uid" not in statefulset["metadata"]  # an existing StatefulSet has the user's current choice
     is_guarded = is_guard_requested(statefulset, pvcs) or (is_saved and manifest["cluster"].get("guarded"))
     pvc_settings["guarded"] = bool(is_guarded)
+    if manifests.has_differing_members(manifest):
+        ordinal = ctx.params.get("ordinal")
+        pvc_settings["source_ordinal"] = manifest["source"]["ordinal"] if ordinal is None else ordinal
     return RestoreJournal(
         backup=manifest["id"],
         run=secrets.token_hex(4),

@@ -86,6 +86,7 @@ def _is_usable(backup: StoredBackup, keys: SigningKeys | None) -> bool:
         catalog.find_problem_code(backup, keys) in ("", "signature_unknown")
         and manifests.is_well_formed(backup.manifest)
         and backup.manifest["level"] >= catalog.MIN_VERIFIED_LEVEL
+        and not manifests.has_differing_members(backup.manifest)
         and not backup.is_data_lost
     )
 

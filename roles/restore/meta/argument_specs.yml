@@ -48,6 +48,10 @@ argument_specs:
       restore_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
+      restore_ordinal:
+        description: For a backup that was taken while the members' records differed, the member whose records all members get.
+        type: int
+        version_added: 0.6.0
       restore_signing_key_file:
         description: File with the key that signs backup manifests. By default, the key is in the Secret C(NAME-backup-key).
         type: path

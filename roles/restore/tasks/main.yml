@@ -22,6 +22,7 @@
             stable_seconds: "{{ restore_stable_seconds | default(omit) }}"
             step_timeout: "{{ restore_step_timeout }}"
             max_lag: "{{ restore_max_lag | default(omit) }}"
+            ordinal: "{{ restore_ordinal | default(omit) }}"
             signing_key_file: "{{ restore_signing_key_file | default(omit) }}"
             repository: "{{ restore_repository }}"
             secret: "{{ restore_secret }}"

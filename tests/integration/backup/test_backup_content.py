@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A member is missing records, although its raft state equals that of the others.
 
-Its copy is rejected as a backup. If such a backup was created anyway, it is not restored.
+Its copy fails the backup, which then stores every volume. An unverified backup of it is not restored.
 """
 
 from __future__ import annotations
@@ -87,6 +87,9 @@ def test_copy_of_a_member_with_missing_records_fails_both_backup_and_restore(clu
     assert backup_failure["reason"] == "content_missing" and mentions(
         backup_failure["msg"], f"member {incomplete}"
     ), backup_failure
+    differed = read_verified_manifest(cluster, backup_failure["id"])
+    assert len(differed["others"]) == 2 and differed["layout"]["copy_of"][str(incomplete)] != incomplete
+    cluster.play_successfully("drill", pc_backup_id=differed["id"])
 
     complete_id = create_backup(cluster, pc_ordinal=complete)["id"]
     content = read_verified_manifest(cluster, complete_id)["content"]

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member that restarts keeps the sessions that the others expire. That raises no alarm, and blocks nothing."""
-
-from concurrent.futures import ThreadPoolExecutor
+"""A restarted member keeps the sessions that the others expire. That raises no alarm and blocks nothing."""
 
 import pytest
 
@@ -10,22 +8,13 @@ from tests.integration.broker.support import restore, run_status
 from tests.integration.membership.support import REAL_SERVER
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import broker_records
+from tests.integration.support.members.broker_records import count_sessions
 from tests.integration.support.members.faults import kill_member, set_fault
-from tests.integration.support.members.messages import call_grpc
 from tests.integration.support.playbooks.backup_runs import create_backup, read_verified_manifest
 from tests.integration.support.playbooks.health_cases import read_member_ip
 
 VISITORS = [f"visitor-{number}" for number in range(50)]
 KEEPER = 3  # the member that restarts, and the source of the backup's main copy
-
-
-def count_sessions(members, name):
-    """Return for each member how many of its sessions have this text in their client ID."""
-    lists = (
-        call_grpc(read_member_ip(members, ordinal), f"{broker_records.MQTT}/ListSession").get(1, [])
-        for ordinal in members.ordinals
-    )
-    return [sum(name.encode() in record for record in records) for records in lists]
 
 
 def check_a_fast_clock_raises_no_alarm(members, leader):
@@ -40,8 +29,7 @@ def check_a_fast_clock_raises_no_alarm(members, leader):
 def test_sessions_that_only_a_restarted_member_keeps_block_no_playbook(members):
     members.play_successfully("deploy")
     leader = read_member_ip(members, members.wait_for_leaders()["data_0"])
-    with ThreadPoolExecutor(max_workers=8) as pool:  # members are compared once a raft log has been purged
-        list(pool.map(lambda _number: broker_records.create_session(leader, "regular"), range(1200)))
+    broker_records.purge_raft_log(leader)
     broker_records.store_offline_sessions(leader, ["sleeper"], broker_records.DAY_SECONDS)
     broker_records.store_offline_sessions(leader, VISITORS, 8)
     wait_until(lambda: count_sessions(members, "visitor"), lambda counts: counts == [50, 50, 50])

@@ -2,13 +2,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Store records as a broker of RobustMQ 0.4 does, in its wire format and without the collection's code.
 
-Every function needs the address of the member that leads all raft groups.
+Every function that writes needs the address of the member that leads all raft groups.
 """
 
 from __future__ import annotations
 
 import time
+from concurrent.futures import ThreadPoolExecutor
 
+from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.members.messages import GRPC_PORT, call_grpc, encode_field
 from tests.integration.support.members.raw_grpc import SERVICE
 
@@ -53,6 +55,19 @@ def store_offline_sessions(host: str, clients: list[str], expiry_seconds: int) -
         for client in clients
     )
     call_grpc(host, f"{MQTT}/CreateSession", body)
+
+
+def purge_raft_log(host: str) -> None:
+    """Write enough entries for raft to purge a log. Only then are the members' records compared."""
+    with ThreadPoolExecutor(max_workers=8) as pool:
+        list(pool.map(lambda _number: create_session(host, "regular"), range(1200)))
+
+
+def count_sessions(cluster: Cluster, text: str) -> list[int]:
+    """Return for each member how many of its sessions have this text in their client ID."""
+    addresses = [cluster.get("pod", f"{NAME}-{ordinal}")["status"]["podIP"] for ordinal in cluster.ordinals]
+    lists = (call_grpc(address, f"{MQTT}/ListSession").get(1, []) for address in addresses)
+    return [sum(text.encode() in record for record in records) for records in lists]
 
 
 def subscribe(host: str, client: str, topic: str) -> str:

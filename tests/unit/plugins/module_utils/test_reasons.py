@@ -137,7 +137,7 @@ def test_hint_of_a_stopped_operation_does_not_refer_to_the_documentation_in_its_
 @pytest.mark.parametrize(
     "finding, ordinal",
     [
-        (Reason("content_missing", "words", 0), "0"),
+        (Reason("filled_by_snapshot", "words", 0), "0"),
         (Reason("claim_lost", "words", 2), "2"),
         (
             pvc_findings.build_unfinished_replacement_finding(

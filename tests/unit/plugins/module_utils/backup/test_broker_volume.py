@@ -123,6 +123,7 @@ def test_backup_warns_of_message_loss_exactly_when_it_omits_the_volume_of_a_shar
     layout = RestoreLayout({node: node if node in copied else 1 for node in (1, 2, 3)}, ())
     manifest = {
         **({"schema": 3, "broker": {}} if 101 in copied else {"schema": 2}),
+        "cluster": {"profile": "v0_4"},
         "others": [],
         "layout": {**layout.to_manifest(), "problems": []},
         "shards": coverage.summarize_shard_coverage(shards, (1, 2, 3), copied),

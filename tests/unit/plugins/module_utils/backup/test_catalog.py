@@ -63,7 +63,12 @@ VALIDITY_CASES: list[tuple[str, StoredBackup, bytes | None, str]] = [
     ("signed with another key", build_stored_backup(), OTHER_KEY, "signature_bad"),
     ("no signing key", build_stored_backup(), None, "signature_unknown"),
     ("snapshot deleted", build_stored_backup(is_data_lost=True), KEY, "snapshot_gone"),
-    ("a newer schema", build_stored_backup({"schema": 5}), KEY, "manifest_unknown_schema"),
+    (
+        "a newer schema",
+        build_stored_backup({"schema": max(manifests.SCHEMAS) + 1}),
+        KEY,
+        "manifest_unknown_schema",
+    ),
 ]
 
 
@@ -101,7 +106,12 @@ def test_backup_catalog_row_shows_the_id_age_method_size_and_signing_key_of_a_va
 
 @pytest.mark.parametrize(
     "backup",
-    [UNREADABLE, build_altered_backup(), TRUNCATED, build_stored_backup({"schema": 5, "created": 7})],
+    [
+        UNREADABLE,
+        build_altered_backup(),
+        TRUNCATED,
+        build_stored_backup({"schema": max(manifests.SCHEMAS) + 1, "created": 7}),
+    ],
     ids=["unreadable", "altered", "truncated", "newer schema"],
 )
 def test_catalog_row_reports_no_fields_of_a_damaged_or_unknown_manifest(backup: StoredBackup) -> None:

@@ -103,7 +103,7 @@ def test_changed_manifest_with_a_recomputed_hash_fails_the_signature_check() -> 
 
 
 def test_manifest_with_a_newer_or_missing_schema_is_reported_as_unknown_schema() -> None:
-    newer = {**MANIFEST, "schema": 5}
+    newer = {**MANIFEST, "schema": max(manifests.SCHEMAS) + 1}
     assert (
         manifests.find_signature_problem(newer, manifests.sign_manifest(newer, KEY), (KEY,))
         == "manifest_unknown_schema"

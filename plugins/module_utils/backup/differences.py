@@ -1,0 +1,84 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Backups that were taken while the members' records differed. Pure.
+
+Such a backup has a copy of every volume, because it is not known which members are right. It never counts as
+a usable backup. A restore gives the records of one side to all members, so that they agree afterwards.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster.model import Reason
+from ..errors import BadInput, PcError
+from ..redact import sanitize_line
+from . import coverage, manifests
+from .gaps import format_member_list
+
+DIFFERENCE_CODES = (
+    "content_missing",
+    "content_surplus",
+    "content_stale",
+    "content_unknown",
+    "filled_by_snapshot",
+)
+MAX_KEPT_BACKUPS = 3
+
+
+def is_caused_by_difference(error: PcError, has_differing_members: bool) -> bool:
+    """Return whether an ordinary backup has failed because the members' records differ, or may differ."""
+    return error.reason in DIFFERENCE_CODES or (error.reason == "not_safe_to_stop" and has_differing_members)
+
+
+def build_manifest_keys(findings: t.Iterable[str], restorable_ordinals: t.Iterable[int]) -> Object:
+    """Return the keys that mark a manifest. The schema keeps earlier releases from selecting the backup.
+
+    :param restorable_ordinals: the members whose copy a restore can give to all members.
+    """
+    difference = {"findings": list(dict.fromkeys(findings)), "restorable": sorted(restorable_ordinals)}
+    return {"schema": manifests.SCHEMA_MEMBERS_DIFFERED, "difference": difference}
+
+
+def select_records_of_member(manifest: Object, ordinal: int | None) -> Object:
+    """Return the manifest for a restore that gives this member's copy to all members.
+
+    None, and any backup whose members agreed, give the manifest unchanged.
+
+    :raises BadInput: the backup has no verified copy of that member.
+    """
+    if not manifests.has_differing_members(manifest) or ordinal in (None, manifest["source"]["ordinal"]):
+        return manifest
+    restorable = manifest["difference"]["restorable"]
+    volumes = {volume["source"]["ordinal"]: volume for volume in manifests.list_member_volumes(manifest)}
+    if ordinal not in restorable or ordinal not in volumes:
+        raise BadInput(
+            "ordinal",
+            ordinal,
+            f"backup {manifest['id']} has verified copies only of {format_member_list(restorable)}.",
+            "Set ``pc_ordinal`` to one of the members that the message lists.",
+        )
+    layout = {"copy_of": dict.fromkeys(manifest["layout"]["copy_of"], ordinal), "start_first": []}
+    member_ids = {int(raft_id) for group in manifest["groups"].values() for raft_id in group["nodes"]}
+    return {
+        **manifest,
+        "layout": {**manifest["layout"], **layout, "problems": []},
+        "shards": coverage.keep_only_member(manifest["shards"], volumes[ordinal]["source"]["id"], member_ids),
+        "content": None,  # it counts the main copy's records
+    }
+
+
+def warn_about_difference(manifest: Object) -> list[Reason]:
+    """Return a warning that says whose records a restore uses; an empty list if the members agreed."""
+    if not manifests.has_differing_members(manifest):
+        return []
+    findings = " ".join(map(sanitize_line, manifest["difference"]["findings"]))
+    sources = set(manifests.read_restore_layout(manifest).copy_of.values())
+    text = (
+        f"The members' records differed when backup {manifest['id']} was taken. {findings} All members get"
+        f" the records of {format_member_list(sources)}."
+    )
+    if others := set(manifest["difference"]["restorable"]) - sources:
+        text += f" To restore those of {format_member_list(others)} instead, set pc_ordinal to one of them."
+    return [Reason("members_differed", text)]
