@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..aliases import Log
 from ..cluster.image_facts import ROLLBACK, ImageFacts
 from ..errors import Refused, end_sentence
 from ..server import pod_scripts
@@ -90,3 +91,18 @@ def format_untried_warning(facts: ImageFacts, image: str, old_images: t.Iterable
         lost = [each.name for name, each in PROTECTIONS.items() if facts.explain_unusable_script(image, name)]
         text += f" The probes and the message retention are unchecked, and these are off: {'; '.join(lost)}."
     return text
+
+
+def confirm_failures(test: t.Callable[[], dict[str, str]], log_repeat: Log) -> dict[str, str]:
+    """Repeat a test until every check that fails has also failed before, and return the last failures.
+
+    A slow node fails a check just as a bad image does, and later runs trust the recorded result.
+    """
+    failed_before: set[str] = set()
+    while True:
+        failures = test()
+        new_checks = sorted(failures.keys() - failed_before)
+        if not new_checks:
+            return failures
+        log_repeat(failures[new_checks[0]])
+        failed_before.update(new_checks)

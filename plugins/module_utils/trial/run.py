@@ -109,8 +109,12 @@ class ImageTrial:
     def _test_data(self, old: str, new: str) -> dict[str, str]:
         if _get_digest(old) == _get_digest(new):
             return {}
-        with self._create_servers("upgrading and rolling back a test cluster") as servers:
-            failures = data_checks.find_failures(servers, old, new)
+
+        def test() -> dict[str, str]:
+            with self._create_servers("upgrading and rolling back a test cluster") as servers:
+                return data_checks.find_failures(servers, old, new)
+
+        failures = rules.confirm_failures(test, self._log_repeat)
         self._log_if_passed(failures, "the upgrade and the rollback kept the test data")
         if UPGRADE in failures:  # an image that fails without data says nothing about the data
             with self._create_servers("starting a server on an empty folder") as servers:
@@ -133,15 +137,22 @@ class ImageTrial:
             return test_without(
                 dict.fromkeys(rules.PROTECTIONS, f"it turned out that the image {LACKS_PROGRAMS}")
             )
-        failures: dict[str, str] = {}
-        while True:
-            try:
-                return test_without(failures)
-            except CheckFailed as error:  # only these two scripts can block a server
-                script = LOST_WRITES if isinstance(error, script_checks.BrokerBlocked) else LOG_HOLD
-                if script in failures:
-                    raise
-                failures[script] = f"with {rules.PROTECTIONS[script].name}, {error}"
+
+        def test() -> dict[str, str]:
+            failures: dict[str, str] = {}
+            while True:
+                try:
+                    return test_without(failures)
+                except CheckFailed as error:  # only these two scripts can block a server
+                    script = LOST_WRITES if isinstance(error, script_checks.BrokerBlocked) else LOG_HOLD
+                    if script in failures:
+                        raise
+                    failures[script] = f"with {rules.PROTECTIONS[script].name}, {error}"
+
+        return rules.confirm_failures(test, self._log_repeat)
+
+    def _log_repeat(self, failure: str) -> None:
+        self.run.log(f"trial of image {self.image}: repeating the test on new pods, because {failure}")
 
     def _log_if_passed(self, failures: t.Mapping[str, str], result: str) -> None:
         if not failures:

@@ -40,3 +40,21 @@ def test_allow_unknown_version_waives_a_script_failure_in_the_image_trial_only_i
 
 def test_image_on_which_all_helper_scripts_failed_is_accepted_if_the_cluster_uses_none_of_them():
     assert not rules.check_protections(ALL_FAILED, IMAGE, [], allow_unknown_version=False)
+
+
+@pytest.mark.parametrize(
+    "runs, recorded",
+    [
+        ([""], ""),
+        (["a", ""], ""),
+        (["a", "a"], "a"),
+        (["ab", "b"], "b"),
+        (["a", "b", ""], ""),
+        (["a", "b", "b"], "b"),
+    ],
+)
+def test_only_a_check_that_fails_again_on_new_pods_is_recorded(runs, recorded):
+    """Each run has one letter for each check that fails."""
+    results, lines = iter(runs), []
+    failures = rules.confirm_failures(lambda: dict.fromkeys(next(results), "it was slow"), lines.append)
+    assert ("".join(failures), len(lines), next(results, None)) == (recorded, len(runs) - 1, None)
