@@ -27,14 +27,18 @@ class ShardPlacement(t.NamedTuple):
     offsets: t.Mapping[
         tuple[int, Shard], OffsetRange
     ] = {}  # by node id and shard; an absent entry is unknown
+    unread: t.Container[tuple[int, Shard]] = ()  # the followers' copies that could not be read
 
     def find_nodes_with_up_to_date_copy(self, shard: Shard) -> frozenset[int]:
         """Return the ids of the nodes that have an up-to-date copy of the shard.
 
-        These are the leader and the in-sync followers, except followers whose offsets show missing messages.
+        These are the leader and the in-sync followers, except followers whose copy is unread or has fewer
+        messages. An empty shard has nothing that a follower could lack.
         """
         leader = self.offsets.get((shard.leader, shard))
         followers = set(shard.in_sync_replicas)
+        if not self.is_shard_empty(shard):
+            followers = {node for node in followers if (node, shard) not in self.unread}
         if leader:
             followers = {
                 node for node in followers if self.offsets.get((node, shard), leader).end >= leader.end

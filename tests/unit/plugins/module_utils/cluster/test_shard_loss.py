@@ -38,6 +38,11 @@ def build_placement(only_shard: Shard, ends: t.Mapping[int, int] | None = None) 
     )
 
 
+def mark_unread(placement: ShardPlacement) -> ShardPlacement:
+    return placement._replace(unread={(2, REPLICATED_SHARD)})
+
+
+REPLICATED_SHARD = build_topic_shard("a", 1, 2)
 NO_LOSS = MessageLoss()
 ONLY_COPY_LOST = MessageLoss((1,), only_copy_topics=("a",))
 UNREPLICATED_SHARD = build_topic_shard("a", 1)
@@ -67,6 +72,13 @@ REPLACEMENTS: dict[str, tuple[ShardPlacement | None, bool, MessageLoss]] = {
         build_placement(build_topic_shard("a", 1, 2), {1: 3, 2: 0}),
         True,
         ONLY_COPY_LOST,
+    ),
+    "follower unread": (mark_unread(build_placement(REPLICATED_SHARD, {1: 3})), True, ONLY_COPY_LOST),
+    "leader and follower unread": (mark_unread(build_placement(REPLICATED_SHARD)), True, ONLY_COPY_LOST),
+    "follower of an empty shard unread": (
+        mark_unread(build_placement(REPLICATED_SHARD, {1: 0})),
+        True,
+        NO_LOSS,
     ),
     "leader returns at once": (
         build_placement(build_topic_shard("a", 1, 2)),
