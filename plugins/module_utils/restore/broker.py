@@ -4,12 +4,16 @@
 
 from __future__ import annotations
 
+import contextlib
+from dataclasses import replace
+
 from ..aliases import Object
 from ..backup import manifests
 from ..broker import findings
 from ..broker.deployment import deploy_broker
 from ..broker.listeners import exposure
-from ..broker.members import Members, read_members
+from ..broker.members import Members, build_members, read_members
+from ..broker.messages.retention import RetentionPlan, read_stored_seconds
 from ..broker.render import BrokerObjects
 from ..broker.runtime import lifecycle
 from ..broker.storage import volume
@@ -18,13 +22,18 @@ from ..cluster import broker_names
 from ..cluster.broker_names import BrokerSettings
 from ..cluster.managed_broker import Broker, find_managed_broker, read_broker, read_settings
 from ..cluster.model import Reason
+from ..cluster.observe import COMPARE_OFF
 from ..context import ModuleContext
 from ..definition import admin_credentials
-from ..errors import Forbidden, InvalidObject, Refused, end_sentence
+from ..errors import Forbidden, InvalidObject, PcError, Refused, end_sentence
+from ..k8s.client import require_statefulset
 from ..k8s.quantities import parse_quantity
 from ..operation.run_context import RunContext
 from ..server.profiles import Profile
+from ..server.protocol import MalformedReply
+from ..server.retention import DEFAULT_SECONDS
 from ..server.shards import has_message_storage
+from ..spelling.durations import format_seconds
 from ..volumes.broker_pvc_act import read_view
 from . import objects
 from .journal import RestoreJournal
@@ -39,6 +48,8 @@ def build_journal_entry(ctx: ModuleContext, manifest: Object, member_settings: O
     entry = objects.build_broker_entry(manifest, member_settings)
     if not entry:
         return {"name": current.name} if current else {}
+    with contextlib.suppress(PcError, MalformedReply):  # the members may be down, or gone
+        entry["retention_seconds"] = _read_current_retention(ctx)
     other = current or read_broker(ctx.kube, ctx.namespace, entry["name"])
     if other and not (current and current.name == entry["name"]):
         text = (
@@ -49,6 +60,18 @@ def build_journal_entry(ctx: ModuleContext, manifest: Object, member_settings: O
     if (pvc := read_view(ctx, entry["name"])) and pvc.capacity:  # it may have grown since the backup
         entry["like"]["size"] = max(entry["like"]["size"], pvc.capacity, key=parse_quantity)
     return entry
+
+
+def _read_current_retention(ctx: ModuleContext) -> int:
+    statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+    observer = replace(ctx.create_observer(), content=COMPARE_OFF)
+    return read_stored_seconds(build_members(observer, observer.observe(), statefulset))
+
+
+def _get_retention_to_keep(journal: RestoreJournal) -> int:
+    """Return the message retention from before the restore; 0 if it is unknown."""
+    seconds = journal.broker.get("retention_seconds")
+    return seconds if isinstance(seconds, int) and 0 < seconds <= DEFAULT_SECONDS else 0
 
 
 def list_plan_lines(ctx: ModuleContext, journal: RestoreJournal, profile: Profile) -> list[str]:
@@ -64,11 +87,18 @@ def list_plan_lines(ctx: ModuleContext, journal: RestoreJournal, profile: Profil
     else:
         step = f"StatefulSet/{journal.broker['name']} is missing and will be recreated"
     secret = broker_names.get_login_secret_name(journal.name)
-    return [f"  {step}", f"  if Secret {secret} exists, its MQTT password replaces the one in the backup"]
+    lines = [f"  {step}", f"  if Secret {secret} exists, its MQTT password replaces the one in the backup"]
+    if "like" in journal.broker:
+        seconds = _get_retention_to_keep(journal)
+        retention = (
+            f"{format_seconds(seconds)} as now, or the backup's if longer" if seconds else "the backup's"
+        )
+        lines.append(f"  the broker deletes restored messages that are older than its retention: {retention}")
+    return lines
 
 
 def restore_mqtt_service(
-    run: RunContext, manifest: Object, is_repeated: bool
+    run: RunContext, manifest: Object, journal: RestoreJournal, is_repeated: bool
 ) -> tuple[list[str], list[Reason]]:
     """Make the MQTT superuser's password log in, and start or recreate the managed broker.
 
@@ -93,7 +123,10 @@ def restore_mqtt_service(
     warnings += findings.check_published_password(members.mqtt)
 
     ctx, settings = run.ctx, manifests.read_broker_settings(manifest)
-    if broker := find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    if broker is None or broker.is_restart_due or not is_repeated:
+        lines += _keep_longer_retention(run, members, _get_retention_to_keep(journal))
+    if broker:
         lines += _start_broker(run, members, broker)
     elif settings and ctx.kube.get(
         "PersistentVolumeClaim", broker_names.get_pvc_name(settings.name), ctx.namespace
@@ -106,6 +139,17 @@ def restore_mqtt_service(
         warnings += service_warnings
         lines += deploy_broker(run, members, settings, {}, is_restore=True)["plan"]
     return lines, warnings
+
+
+def _keep_longer_retention(run: RunContext, members: Members, seconds: int) -> list[str]:
+    """Undo the return to a shorter retention, under which the broker would delete restored messages."""
+    if not seconds:
+        return []
+    restored_seconds = read_stored_seconds(members)
+    plan = RetentionPlan(restored_seconds, max(seconds, restored_seconds))
+    if run.announce_plan(plan.describe()):
+        plan.carry_out(members)
+    return plan.describe()
 
 
 def _restore_service(

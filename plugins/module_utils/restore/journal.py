@@ -99,7 +99,8 @@ class RestoreJournal:
     back: bool = False  # a rollback has started
     opened: bool = False  # clients may have written to the restored members, so no rollback is possible
     ended: str = ""  # DONE or ROLLED_BACK; empty while the restore is unfinished
-    # The managed broker's ``name``, and its own ``like`` if its volume is restored. Not stored if empty.
+    # The managed broker's ``name``. If its volume is restored, also its own ``like``, and the earlier
+    # ``retention_seconds`` if they were readable. Not stored if empty.
     broker: Object = field(default_factory=dict)
 
     @property

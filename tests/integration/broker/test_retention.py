@@ -9,6 +9,7 @@ import pytest
 from tests.integration.support.cluster import kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks import releases
+from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.real.support.broker import POD, ManagedBroker
 
 from .support import (
@@ -18,6 +19,7 @@ from .support import (
     assert_retained_messages_and_wills_have_no_time_limit,
     deploy_with_messages,
     read_pod_uids,
+    restore,
 )
 
 pytestmark = pytest.mark.long
@@ -54,6 +56,21 @@ def test_message_retention_changes_without_a_broker_restart_and_persists_across_
     members.play_successfully("broker", pc_broker_action="remove", pc_discard_messages=POD)
     ManagedBroker.deploy(members)
     assert_retained_messages_and_wills_have_no_time_limit(members)
+
+
+def test_restore_keeps_the_current_retention_if_the_backups_is_shorter(members):
+    broker = deploy_with_messages(members)
+    members.play_successfully("broker", pc_broker_message_retention="10m")
+    backup_id = create_backup(members)["id"]
+    members.play_successfully("broker", pc_broker_message_retention="2d")
+
+    assert "retention: 2d" in restore(members, backup_id).output
+    wait_for_retention_log_line(members, 2 * 86400)
+    assert "set to 600 s" not in kubectl("logs", POD, "-n", members.namespace)
+    assert_messages_kept(broker)
+
+    members.play_successfully("broker", pc_broker_message_retention="1d")
+    assert not restore(members, backup_id).changed, "a repeated restore keeps the later choice"
 
 
 def test_a_broker_of_the_previous_release_restarts_only_for_a_shorter_retention(members, tmp_path):

@@ -22,6 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import (
     APPLIED_ENTRIES_KEY,
     RecordLists,
+    build_record_digest,
 )
 
 from tests.support.messages import mentions
@@ -37,7 +38,7 @@ BACKUP_RECORDS = {**build_record_lists(w="abc", x="de"), "/": build_record_lists
 def build_manifest(applied: int = 100) -> dict[str, t.Any]:
     """Return the manifest of a copy whose raft log ends at index 100."""
     content = commit_index.summarize_records_in_copy(
-        "g", build_raft_group_view(3, applied=applied), BACKUP_RECORDS
+        "g", build_raft_group_view(3, applied=applied), build_record_digest(BACKUP_RECORDS), 0
     )
     return t.cast("dict[str, t.Any]", json.loads(json.dumps({**MANIFEST, "content": content})))
 
@@ -169,7 +170,9 @@ def test_restore_verification_reports_content_lost_for_a_member_missing_sessions
     }
     with_sessions = {
         **MANIFEST,
-        "content": commit_index.summarize_records_in_copy("g", build_raft_group_view(3, applied=100), copy),
+        "content": commit_index.summarize_records_in_copy(
+            "g", build_raft_group_view(3, applied=100), build_record_digest(copy), 0
+        ),
     }
     failures = verify.check_for_missing_records(
         with_sessions,
