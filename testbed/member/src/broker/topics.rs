@@ -3,6 +3,8 @@
 
 //! Stores published messages. A topic's first message creates the topic and its shards.
 
+use std::collections::BTreeSet;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use tonic::Status;
@@ -45,9 +47,16 @@ fn find(app: &App, name: &str) -> Result<Option<Topic>, Status> {
     }
 }
 
-/// Creates whatever is missing of a topic and its shards.
+/// Creates a topic and its shards, or finishes such an attempt of this process. As in RobustMQ, any other topic without a
+/// shard stays unusable until a `CreateShard` call.
 async fn create(app: &App, name: &str) -> Result<Topic, Status> {
-    let topic = find(app, name)?.unwrap_or_else(|| new_topic(app, name));
+    static STARTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+    let topic = match find(app, name)? {
+        Some(topic) if STARTED.lock().unwrap().contains(name) => topic,
+        Some(topic) => return Ok(topic),
+        None => new_topic(app, name),
+    };
+    STARTED.lock().unwrap().insert(name.into());
     let record = NamedRecord { scope: topic.tenant.clone(), name: name.into(), record: encode(&topic)? };
     let Empty {} = app.meta.call(CREATE_TOPIC, record).await?;
     if let Some(cache) = &app.cache {
