@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What 0.4.0 added loads: the scripts in pod templates, and the broker's listeners, Service and size."""
+"""What 0.4.0 and 0.5.0 added loads: pod scripts, the broker's listeners, Service and size, and trials."""
 
 import copy
 
@@ -10,6 +10,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.l
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.storage import growth_rules
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     history,
+    image_facts,
     managed_broker,
     names,
     views,
@@ -28,18 +29,22 @@ from tests.compatibility.recordings import (
     load_newest_receipt,
     read_keys,
 )
-from tests.integration.support.playbooks.releases import FIFTH
+from tests.integration.support.playbooks.releases import FIFTH, SIXTH
 
-RELEASE = f"{FIFTH}/v0_4"
-
-
-def read_settings():
-    return load_broker_settings(RELEASE, "broker", "broker_settings")
+RELEASE_0_4, RELEASE_0_5 = f"{FIFTH}/v0_4", f"{SIXTH}/v0_4"
+each_release = pytest.mark.parametrize("release", [RELEASE_0_4, RELEASE_0_5])
 
 
-@pytest.mark.parametrize("step, has_probes", [("deploy", False), ("raft_probes", True)])
-def test_member_pod_scripts_of_release_0_4_0_stay_unchanged_if_no_script_variable_is_set(step, has_probes):
-    stored = load(RELEASE, step, "StatefulSet", NAME)[-1]["spec"]["template"]["spec"]
+def read_settings(release):
+    return load_broker_settings(release, "broker", "broker_settings")
+
+
+@pytest.mark.parametrize(
+    "release, step, has_probes",
+    [(RELEASE_0_4, "deploy", False), (RELEASE_0_4, "raft_probes", True), (RELEASE_0_5, "deploy", False)],
+)
+def test_stored_member_pod_scripts_stay_unchanged_if_no_script_variable_is_set(release, step, has_probes):
+    stored = load(release, step, "StatefulSet", NAME)[-1]["spec"]["template"]["spec"]
     rendered, profile = copy.deepcopy(stored), PROFILES["v0_4"]
     server = rendered["containers"][0]
     assert probes.has_script_probes(server) is has_probes
@@ -55,15 +60,23 @@ def test_member_pod_scripts_of_release_0_4_0_stay_unchanged_if_no_script_variabl
     assert rendered == stored
 
 
-def test_volume_guard_and_probe_scripts_are_found_in_a_broker_statefulset_of_release_0_4_0():
-    broker = managed_broker.Broker(load(RELEASE, "broker", "StatefulSet", "broker")[-1], None)
-    assert broker.has_run and list(pod_scripts.get_scripts(broker.container)) == [pod_scripts.VOLUME_GUARD]
+@pytest.mark.parametrize(
+    "release, added_scripts",
+    [(RELEASE_0_4, set()), (RELEASE_0_5, {pod_scripts.LOST_WRITES, pod_scripts.MESSAGE_RETENTION})],
+)
+def test_scripts_are_found_in_a_stored_broker_statefulset(release, added_scripts):
+    broker = managed_broker.Broker(load(release, "broker", "StatefulSet", "broker")[-1], None)
+    assert broker.has_run and set(pod_scripts.get_scripts(broker.container)) == {
+        pod_scripts.VOLUME_GUARD,
+        *added_scripts,
+    }
     assert pod_scripts.find_probe(broker.container, pod_scripts.LOAD_SUBSCRIPTIONS) == "startupProbe"
     assert pod_scripts.find_probe(broker.container, pod_scripts.BROKER_ALIVE) == "livenessProbe"
 
 
-def test_ports_service_type_and_memory_limit_are_read_from_a_broker_of_release_0_4_0():
-    settings = read_settings()
+@each_release
+def test_ports_service_type_and_memory_limit_are_read_from_a_stored_broker(release):
+    settings = read_settings(release)
     listeners = exposure.find_exposed_listeners(settings)
     assert {each.name: port["port"] for each, port in listeners.items()} == {
         "mqtt": 1883,
@@ -75,49 +88,61 @@ def test_ports_service_type_and_memory_limit_are_read_from_a_broker_of_release_0
     assert settings.resources["limits"] == {"memory": "1Gi"}
 
 
-def test_volume_size_read_from_a_broker_statefulset_of_0_4_0_is_the_new_size_after_an_expansion():
+@each_release
+def test_volume_size_read_from_a_stored_broker_is_the_new_size_after_an_expansion(release):
     statefulsets = [
-        load(RELEASE, step, "StatefulSet", "broker")[-1] for step in ("broker", "broker_settings")
+        load(release, step, "StatefulSet", "broker")[-1] for step in ("broker", "broker_settings")
     ]
     assert list(map(growth_rules.get_known_size, statefulsets)) == ["1Gi", "1500Mi"]
 
 
-def test_backup_manifest_of_release_0_4_0_loads_with_every_volume_and_the_broker_service_settings():
-    manifest, _row = load_manifest(RELEASE, "backup")
+@each_release
+def test_backup_manifest_loads_with_every_volume_and_the_broker_service_settings(release):
+    manifest, _row = load_manifest(release, "backup")
     sources = [
         manifests.find_volume_for_member(manifest, each)["source"]["ordinal"] for each in (1, 2, 3, 101)
     ]
-    assert sources == [1, 2, 3, 101]
-    assert manifests.read_broker_settings(manifest) == read_settings()
+    assert sources == [1, 2, 3, 101] and manifests.read_session_cutoff(manifest) == 0
+    assert manifests.read_broker_settings(manifest) == read_settings(release)
 
 
 @pytest.mark.parametrize(
     "step, state, is_unfinished", [("canary", "canary", True), ("rollback", "done", False)]
 )
-def test_upgrade_state_stored_by_0_4_0_reads_as_unfinished_at_the_canary_and_done_after_rollback(
-    step, state, is_unfinished
+@each_release
+def test_stored_upgrade_state_reads_as_unfinished_at_the_canary_and_done_after_rollback(
+    release, step, state, is_unfinished
 ):
-    statefulset = load(RELEASE, step, "StatefulSet", NAME)[-1]
+    statefulset = load(release, step, "StatefulSet", NAME)[-1]
     annotations = annotations_of(statefulset)
     assert annotations[names.STATE_ANNOTATION] == state
     assert annotations[names.STAGED_ANNOTATION] == views.hash_pod_template(statefulset["spec"]["template"])
     assert history.has_unfinished_rollout(statefulset) is is_unfinished
-    receipt = load_newest_receipt(RELEASE, step)
+    receipt = load_newest_receipt(release, step)
     assert (receipt.state, [each.ordinal for each in receipt.steps]) == (state, [3])
 
 
-def test_restore_journals_of_release_0_4_0_have_valid_signatures_and_the_last_lists_all_4_volumes():
-    config_maps = load(RELEASE, "restore", "ConfigMap", "-restore")
-    signer = journal.JournalSigner(config_maps[0]["metadata"]["namespace"], NAME, read_keys(FIFTH))
+@each_release
+def test_restore_journals_have_valid_signatures_and_the_last_lists_all_4_volumes(release):
+    config_maps = load(release, "restore", "ConfigMap", "-restore")
+    signer = journal.JournalSigner(config_maps[0]["metadata"]["namespace"], NAME, read_keys(release))
     *unfinished, finished = map(signer.read_and_verify_journal, config_maps)
     assert {each.ended for each in unfinished} == {""}
     assert (finished.ended, len(finished.new), len(finished.old)) == (journal.DONE, 4, 4)
-    receipt = load_newest_receipt(RELEASE, "restore")
+    receipt = load_newest_receipt(release, "restore")
     assert (receipt.kind, receipt.state) == ("restore", "done")
 
 
-def test_unfinished_member_replacement_stored_by_0_4_0_loads_with_the_consent_to_discard_messages():
-    versions = map(annotations_of, load(RELEASE, "replace", "StatefulSet", NAME))
+@each_release
+def test_unfinished_member_replacement_loads_with_the_consent_to_discard_messages(release):
+    versions = map(annotations_of, load(release, "replace", "StatefulSet", NAME))
     *unfinished, finished = map(names.parse_replacement_annotation, versions)
     assert {(each.ordinal, each.discard_messages) for each in unfinished} == {(3, True)}
     assert finished.phase == names.PHASE_DONE
+
+
+def test_trial_records_of_release_0_5_0_are_intact_and_passed():
+    statefulset = load(RELEASE_0_5, "canary", "StatefulSet", NAME)[-1]
+    facts = image_facts.ImageFacts.from_statefulset(PROFILES["v0_4"], statefulset)
+    assert [each.failures for each in facts.records] == [{}, {}]
+    assert facts.build_annotation_patch(statefulset) == {}
