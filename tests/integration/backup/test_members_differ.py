@@ -11,9 +11,7 @@ from tests.integration.support.members import broker_records
 from tests.integration.support.members.faults import set_fault
 from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.backup_runs import (
-    RESTIC,
     create_backup,
-    create_repository,
     expect_backup_failure,
     list_backup_leftovers,
     read_verified_manifest,
@@ -22,6 +20,7 @@ from tests.integration.support.playbooks.backup_runs import (
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.replace_runs import run_replace
 from tests.integration.support.playbooks.restore_runs import run_restore
+from tests.integration.support.services.s3 import S3
 from tests.support.messages import mentions
 
 __all__ = ["members"]
@@ -87,12 +86,12 @@ def test_backup_of_members_that_differ_fails_counts_for_nothing_and_restores_eit
 
 def test_cold_backup_of_members_that_differ_stops_no_member_and_both_documented_repairs_work(members):
     members.play_successfully("deploy")
-    create_repository(members)
+    repository = S3(members).backup_variables
     leave_a_session_on_one_member(members, "meter-7")
     pods = [
         (pod["metadata"]["uid"], pod["status"]["containerStatuses"]) for pod in members.list_member_pods()
     ]
-    failure = expect_backup_failure(members, pc_backup_source="cold", **RESTIC)
+    failure = expect_backup_failure(members, pc_backup_source="cold", **repository)
     assert (failure["reason"], failure["grade"], failure["members"]) == ("content_surplus", "C", [1, 2, 3])
     assert pods == [
         (p["metadata"]["uid"], p["status"]["containerStatuses"]) for p in members.list_member_pods()

@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.members.messages import GRPC_PORT, call_grpc, encode_field
-from tests.integration.support.members.raw_grpc import SERVICE
+from tests.integration.support.members.raw_grpc import SERVICE, read_metrics
 
 MQTT = "/meta.service.mqtt.MqttService"
 MQ9 = "/meta.service.mq9.Mq9Service"
@@ -60,7 +60,11 @@ def store_offline_sessions(host: str, clients: list[str], expiry_seconds: int) -
 def purge_raft_log(host: str) -> None:
     """Write enough entries for raft to purge a log. Only then are the members' records compared."""
     with ThreadPoolExecutor(max_workers=8) as pool:
-        list(pool.map(lambda _number: create_session(host, "regular"), range(1200)))
+        for _round in range(20):
+            list(pool.map(lambda _number: create_session(host, "regular"), range(300)))
+            if read_metrics(host)["data_0"]["purged"]:
+                return
+    raise AssertionError("the raft log was not purged")
 
 
 def count_sessions(cluster: Cluster, text: str) -> list[int]:
