@@ -19,6 +19,7 @@ from tools.environment import ROOT
 from tools.progress import log_progress
 from tools.stages import PASSED, Result, format_table
 
+OPERATIONS_TEST = "test_deploy_upgrade_backup_restore_replace_member_and_resize_work_on_each_older_kubernetes"
 CONTROL_PLANE_UPGRADE = "1.33-1.34"
 DEFAULT_RUNS = ("1.29", "1.32", "1.34", CONTROL_PLANE_UPGRADE)
 OPERATION_STEPS: Sequence[str] = (
@@ -53,7 +54,7 @@ def read_result(name: str, report: Path, steps: Sequence[str], exit_code: int) -
 
 
 def _run_test(name: str) -> Result:
-    test, steps = f"test_operations.py::test_operations[{name}]", OPERATION_STEPS
+    test, steps = f"test_operations.py::{OPERATIONS_TEST}[{name}]", OPERATION_STEPS
     if name == CONTROL_PLANE_UPGRADE:
         test, steps = "test_control_plane_upgrade.py", CONTROL_PLANE_STEPS
     report = REPORTS / f"{name}.xml"
