@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Change the new pods of a namespace with a MutatingAdmissionPolicy."""
+"""Change or reject the pods of a namespace with admission policies."""
 
 from __future__ import annotations
 
@@ -24,24 +24,50 @@ def mutate_new_pods(
     namespace: str, mutation: Object, condition: str = "true", label_rules: t.Sequence[Object] = ()
 ) -> t.Iterator[None]:
     """Apply the mutation during the block. Its effect is delayed, so wait until a dry run shows it."""
-    name = f"{namespace}-{uuid.uuid4().hex[:6]}"
-    pods = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}
     policy = {
-        "failurePolicy": "Fail",
         "reinvocationPolicy": "Never",
         "matchConstraints": {
-            "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": namespace}},
+            **_match_pods(namespace, "CREATE", "pods"),
             "objectSelector": {"matchExpressions": list(label_rules)},
-            "resourceRules": [pods],
         },
         "matchConditions": [{"name": "condition", "expression": condition}],
         "mutations": [mutation],
     }
-    specs = {"MutatingAdmissionPolicy": policy, "MutatingAdmissionPolicyBinding": {"policyName": name}}
     version = "v1" if "MutatingAdmissionPolicy" in kubectl("get", "--raw", f"/apis/{GROUP}/v1") else "v1beta1"
+    with _apply_policy(namespace, "MutatingAdmissionPolicy", version, policy, {}):
+        yield
+
+
+@contextlib.contextmanager
+def reject_pods(
+    namespace: str, condition: str, operation: str = "CREATE", resource: str = "pods"
+) -> t.Iterator[None]:
+    """Reject the requests that meet the CEL condition during the block. The effect starts within a second."""
+    policy = {
+        "matchConstraints": _match_pods(namespace, operation, resource),
+        "validations": [{"expression": f"!({condition})", "message": "rejected by a test"}],
+    }
+    with _apply_policy(namespace, "ValidatingAdmissionPolicy", "v1", policy, {"validationActions": ["Deny"]}):
+        yield
+
+
+def _match_pods(namespace: str, operation: str, resource: str) -> Object:
+    rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": [operation], "resources": [resource]}
+    return {
+        "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": namespace}},
+        "resourceRules": [rule],
+    }
+
+
+@contextlib.contextmanager
+def _apply_policy(
+    namespace: str, kind: str, version: str, policy: Object, binding: Object
+) -> t.Iterator[None]:
+    name = f"{namespace}-{uuid.uuid4().hex[:6]}"
+    specs = {kind: {"failurePolicy": "Fail", **policy}, f"{kind}Binding": {"policyName": name, **binding}}
     try:
-        for kind, spec in specs.items():
-            obj = {"apiVersion": f"{GROUP}/{version}", "kind": kind, "metadata": {"name": name}, "spec": spec}
+        for each, spec in specs.items():
+            obj = {"apiVersion": f"{GROUP}/{version}", "kind": each, "metadata": {"name": name}, "spec": spec}
             kubectl("create", "-f", "-", text=json.dumps(obj))
         yield
     finally:
