@@ -11,6 +11,7 @@ from tests.integration.support.cluster import NAME, QUICK_VARIABLES, kubectl, wa
 from tests.integration.support.members import faults
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks import backup_runs, replace_runs, restore_runs
+from tests.integration.support.playbooks.pending_resize import check_members_pending_resize_is_reported
 from tests.integration.support.playbooks.upgrade_runs import (
     read_member_versions,
     run_upgrade,
@@ -66,6 +67,8 @@ def test_deploy_upgrade_backup_restore_replace_member_and_resize_work_on_each_ol
 
     with step("resize"):
         check_resize(cluster, in_place=minor >= IN_PLACE_RESIZE_SINCE)
+        if minor == IN_PLACE_RESIZE_SINCE:  # later versions let a memory limit be lowered
+            check_members_pending_resize_is_reported(cluster)
 
 
 def check_deploy(cluster, can_protect):

@@ -8,7 +8,7 @@ import typing as t
 
 from ..aliases import Object
 from ..context import ModuleContext
-from ..errors import PcError, Unreachable
+from ..errors import InvalidObject, PcError, Unreachable, end_sentence
 from ..k8s.objects import get_true_condition_types
 from . import resize_rules
 
@@ -42,3 +42,18 @@ def request_resize(ctx: ModuleContext, pod: Object, resources: Object, dry_run: 
         },
     }
     ctx.kube.merge_patch("Pod", ctx.namespace, pod["metadata"]["name"], patch, dry_run, subresource="resize")
+
+
+def cancel_resize(ctx: ModuleContext, pod: Object) -> str:
+    """Return the pod's spec to the resources that it has. Return a warning if the resize stays pending.
+
+    Kubernetes 1.33 does not let a memory limit be lowered, even to the value that is still in effect.
+    """
+    try:
+        request_resize(ctx, pod, resize_rules.get_actual_resources(pod))
+    except InvalidObject as error:
+        return (
+            f"The resize of pod {pod['metadata']['name']} could not be cancelled. Until that pod is replaced,"
+            f" the kubelet applies the resize as soon as the node has capacity. {end_sentence(str(error))}"
+        )
+    return ""

@@ -36,17 +36,21 @@ class ResizePod(WriteAction):
 
 
 @dataclass(frozen=True)
-class RevertResize(ResizePod):
+class RevertResize(WriteAction):
     """The action that cancels a pending resize, so that the kubelet does not apply it later, unsupervised."""
 
+    pod: Object
     then: Hold
 
 
-def decide_next_resize_action(state: StepState, template_digest: str, pod_uids: t.Container[str]) -> Action:
+def decide_next_resize_action(
+    state: StepState, template_digest: str, pod_uids: t.Container[str], cancel_error: str = ""
+) -> Action:
     """Return the next action of an in-place resize of the members' pods.
 
     :param template_digest: the digest of the new pod template, which contains the desired resources.
     :param pod_uids: the UIDs of the pods that can be resized.
+    :param cancel_error: why the API server did not cancel a resize; empty unless that has happened.
     """
     sts = state.sts
     if sts.template_hash != template_digest:
@@ -75,7 +79,7 @@ def decide_next_resize_action(state: StepState, template_digest: str, pod_uids: 
 
     desired = get_server_resources(state.statefulset["spec"]["template"])
     if has_resources(get_server_resources(pod), desired):
-        return _choose_action_after_resize_request(state, pod, desired)
+        return _choose_action_after_resize_request(state, pod, desired, cancel_error)
     if sts.is_paused:
         return Done("No more pods are resized, because updates are paused.")
     return steps.check_health_before_next_step(state) or ResizePod(
@@ -83,7 +87,9 @@ def decide_next_resize_action(state: StepState, template_digest: str, pod_uids: 
     )
 
 
-def _choose_action_after_resize_request(state: StepState, pod: Object, desired: Object) -> Action:
+def _choose_action_after_resize_request(
+    state: StepState, pod: Object, desired: Object, cancel_error: str
+) -> Action:
     name = pod["metadata"]["name"]
     if is_resized(pod, desired):
         return steps.build_revision_label_patch(state, pod)
@@ -94,11 +100,17 @@ def _choose_action_after_resize_request(state: StepState, pod: Object, desired: 
         f"Pod {name} has not been resized:"
         f" {end_sentence(kubelet_message) or 'the kubelet is working on it.'}",
     )
+    if cancel_error:
+        hint = (
+            "Free up capacity on the member's node and run the playbook again. To drop the resize instead,"
+            " run ``robustmq.placement_center.rollback``, and then ``robustmq.placement_center.restart``"
+            " with ``pc_ordinal`` set to that member's ordinal."
+        )
+        return Hold.from_reasons(Reason(reason.code, f"{reason.message} {cancel_error}", hint=hint))
     if kubelet_message and actual and state.stability.stall.stalled_seconds >= state.options.stuck_timeout:
         return RevertResize(
-            f"{name}  keeps its current resources; the resize is cancelled",
+            f"{name}  cancelling the resize, so that the pod keeps its resources",
             pod,
-            actual,
             Hold.from_reasons(reason),
         )
     return steps.decide_wait_or_stop(state, reason)

@@ -12,12 +12,12 @@ from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..errors import end_sentence
 from ..operation import resize_rules
-from ..operation.pod_resize import explain_why_pods_cannot_resize, request_resize
+from ..operation.pod_resize import cancel_resize, explain_why_pods_cannot_resize, request_resize
 from ..operation.pod_specs import REVISION_LABEL
 from ..operation.steps import Action, StepState, WriteAction
 from ..operation.stepwise import StepwiseOperation
 from . import resize
-from .resize import ResizePod
+from .resize import ResizePod, RevertResize
 
 IN_PLACE_PLAN_LINE = (
     "Only CPU and memory change, so each pod is resized in place. No member restarts, and writes are not"
@@ -99,6 +99,7 @@ class InPlaceResize(StepwiseOperation):
         super().__init__(ctx)
         self._template_digest = template_digest
         self._pod_uids = pod_uids
+        self._cancel_error = ""
 
     def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
         """Return no failed preconditions, because ``pc_stage`` has already checked the new pod template."""
@@ -110,7 +111,15 @@ class InPlaceResize(StepwiseOperation):
 
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next action of the in-place resize."""
-        return resize.decide_next_resize_action(state, self._template_digest, self._pod_uids)
+        return resize.decide_next_resize_action(
+            state, self._template_digest, self._pod_uids, self._cancel_error
+        )
+
+    def act(self, action: WriteAction, state: StepState) -> bool:
+        """Carry out one write. Return False if the API server does not cancel a resize."""
+        if isinstance(action, RevertResize):
+            self._cancel_error = cancel_resize(self.ctx, action.pod)
+        return not self._cancel_error and super().act(action, state)
 
     def apply_write(self, action: WriteAction, state: StepState) -> None:
         """Send the resize request for a ResizePod action. The base class handles all other writes."""

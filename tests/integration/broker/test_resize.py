@@ -8,6 +8,12 @@ import pytest
 
 from tests.integration.support.cluster import kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks.pending_resize import (
+    build_oversized_resources,
+    check_members_pending_resize_is_reported,
+    has_pending_resize,
+)
+from tests.integration.support.services.admission import reject_pods
 from tests.real.support.broker import POD
 
 from .support import assert_messages_kept, deploy_with_messages, read_broker_limit, read_pod_uids
@@ -55,4 +61,24 @@ def test_broker_resize_falls_back_to_a_restart_if_the_node_cannot_resize_the_pod
     members.play_successfully("broker", **build_variables("3Gi"))
     wait_until(lambda: read_strategy(members) == "RollingUpdate")
     assert {**read_pod_uids(members), POD: pods[POD]} == pods
+    assert_messages_kept(broker)
+
+
+def test_resize_that_cannot_be_cancelled_is_reported_and_stops_no_pod_that_could_not_return(members):
+    """A policy stands in for Kubernetes 1.33, which rejects every resize that lowers a memory limit."""
+    broker = deploy_with_messages(members)
+    old, new = (
+        f"quantity({each}.spec.containers[0].resources.limits.memory)" for each in ("oldObject", "object")
+    )
+    with reject_pods(members.namespace, f"{new}.isLessThan({old})", "UPDATE", "pods/resize"):
+        check_members_pending_resize_is_reported(members)
+
+        pods, resources = read_pod_uids(members), build_oversized_resources(members, POD)
+        run = members.play("broker", pc_broker_resources=resources)
+        assert run.failure()["reason"] == "node_too_small" and "could not be cancelled" in run.output, (
+            run.output
+        )
+        assert read_pod_uids(members)[POD] == pods[POD] and has_pending_resize(members, POD)
+        members.play_successfully("broker", pc_broker_action="restart")
+        assert not has_pending_resize(members, POD)
     assert_messages_kept(broker)

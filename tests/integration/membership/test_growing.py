@@ -9,6 +9,7 @@ import pytest
 from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
 from tests.integration.support.playbooks.upgrade_runs import read_annotation
+from tests.integration.support.quotas import limit_namespace
 from tests.real.support.members import STEP_TIMEOUTS, RealCluster
 
 from .support import (
@@ -24,9 +25,11 @@ from .support import (
 def check_deferred_resize_is_reported_and_undone(members: RealCluster) -> None:
     before = list_pod_restarts(members)
     node_cpu = members.get("nodes")["items"][0]["status"]["allocatable"]["cpu"]
-    failure = members.play(
-        "upgrade", **STEP_TIMEOUTS, pc_resources=build_resources(node_cpu), pc_evidence=False
-    ).failure()
+    # This quota rejects the placeholder pod, which would show in advance that the node is too small.
+    with limit_namespace(members, "helpers", "pods=0", "--scopes=Terminating"):
+        failure = members.play(
+            "upgrade", **STEP_TIMEOUTS, pc_resources=build_resources(node_cpu), pc_evidence=False
+        ).failure()
     assert failure["reason"] == "not_resized" and "Deferred: Node didn't have enough" in failure["msg"], (
         failure
     )

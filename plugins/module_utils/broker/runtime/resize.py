@@ -24,7 +24,7 @@ from ...definition.writes import apply_changes
 from ...errors import Conflict, Forbidden, TimedOut, end_sentence
 from ...k8s.preconditions import write_unless_edited
 from ...operation import resize_rules
-from ...operation.pod_resize import explain_why_pods_cannot_resize, request_resize
+from ...operation.pod_resize import cancel_resize, explain_why_pods_cannot_resize, request_resize
 from ...operation.pod_specs import REVISION_LABEL
 from ...operation.run_context import RunContext
 from ...timing import STUCK_TIMEOUT_SECONDS
@@ -75,8 +75,10 @@ def resize_pod(run: RunContext, broker: Broker, desired: Broker) -> bool:
             elif resize_rules.is_resized(pod, resources):
                 return True
             elif objection and time.monotonic() > deadline:
-                request_resize(run.ctx, pod, resize_rules.get_actual_resources(pod))
+                warning = cancel_resize(run.ctx, pod)
                 run.log(f"The kubelet cannot resize the broker in place: {end_sentence(objection)}")
+                if warning:
+                    run.log(f"warning: {warning}")
                 break
         except Conflict:
             continue
