@@ -152,7 +152,7 @@ plan:
     - {"step": "release", "object": "data-placement-center-1"}
     - {"step": "join", "object": "placement-center-1", "groups": ["metadata_0"]}
   # If messages will be lost, the first step is discard_messages, with "why" and up to 100 "topics".
-  # With node_off, the plan starts with taint, followed by move or replace.
+  # With node_off, the plan starts with taint, which has a "warning", followed by move or replace.
   # If a volume is copied, the steps are hold, delete, stop, copy, release and start.
   # The copy step has "why" and the expected "seconds", which are null until the storage has been measured.
   # If the source must be stopped, pause precedes copy, with "why", the expected "seconds" and the "bytes".

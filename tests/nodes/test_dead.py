@@ -109,6 +109,21 @@ def test_replace_member_moves_a_member_with_its_volume_off_a_dead_node(
     assert cluster.get("pdb", NAME)["spec"]["maxUnavailable"] == 1
 
 
+def test_replace_member_moves_a_member_off_a_dead_node_after_its_pod_was_force_deleted(
+    cluster: Cluster,
+) -> None:
+    deploy_cluster(cluster, **MOVABLE_STORAGE)
+    node, volumes = read_member_nodes(cluster)[0], restore_runs.read_bound_pv_names(cluster)
+    with expect_no_lost_writes(cluster):
+        stop_node(node)
+        kubectl("delete", "pod", f"{NAME}-0", "--force", "--grace-period=0", "-n", cluster.namespace)
+        wait_until(lambda: read_member_nodes(cluster)[0] not in ("", node))
+        run = run_successfully(cluster, "replace_member", pc_ordinal=0, pc_node_off=node)
+    taint, move = run.last_result("pc_replace_member")["plan"]
+    assert (taint["step"], move["step"]) == ("taint", "move") and taint["warning"] in run.output
+    assert restore_runs.read_bound_pv_names(cluster) == volumes
+
+
 def test_out_of_service_taint_alone_moves_a_member_with_its_volume(
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:

@@ -18,7 +18,7 @@ from tests.integration.broker.support import (
     restore,
     run_status,
 )
-from tests.integration.support.cluster import kubectl
+from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import unplanned
 from tests.integration.support.playbooks.backup_runs import create_backup
@@ -26,6 +26,7 @@ from tests.integration.support.playbooks.runbook import Runbook
 from tests.real.support.broker import POD
 from tests.real.support.members import RealCluster
 from tests.real.support.servers import REFERENCE_SERVER
+from tests.support.messages import mentions
 from tools import real
 
 from .support import (
@@ -134,3 +135,35 @@ def test_broker_whose_disk_is_lost_with_its_node_works_again_after_a_restore_or_
         run_successfully(members, "broker", pc_node_off=node, pc_discard_messages="broker-101")
     broker.assert_delivers("saved/1")
     assert run_status(members)["healthy"]
+
+
+def test_broker_leaves_a_dead_node_with_the_same_command_after_its_pod_was_force_deleted(members):
+    broker = deploy_with_messages(members, **MOVABLE_STORAGE)
+    node = read_broker_node(members)
+    (ordinal,) = (each for each, name in read_member_nodes(members).items() if name == node)
+    kubectl("uncordon", SPARE_NODE)
+    with expect_sessions_to_survive(broker):
+        time.sleep(2)  # the broker syncs its volume every second
+        stop_node(node)
+        plan = run_successfully(members, "broker", "--check", pc_node_off=node).output
+        assert mentions(plan, "kubelet", "NetworkPolicy"), plan
+        kubectl(
+            "delete", "pod", POD, f"{NAME}-{ordinal}", "--force", "--grace-period=0", "-n", members.namespace
+        )
+        wait_until(lambda: members.find("pod", POD).get("spec", {}).get("nodeName"))
+        wait_until(
+            lambda: run_status(members)["output"],
+            lambda text: re.search(rf"broker .* -e pc_node_off={node}\n", text),
+            seconds=120,
+        )
+        other = next(each for each in members.ordinals if each != ordinal)
+        assert (
+            run_expecting_refusal(members, "replace_member", pc_ordinal=other, pc_node_off=node)
+            == "not_its_node"
+        )
+
+        started_at = time.monotonic()
+        run = run_successfully(members, "broker", pc_node_off=node)
+        assert time.monotonic() - started_at > 15 and mentions(run.output, "kubelet"), run.output
+    run_successfully(members, "replace_member", pc_ordinal=ordinal, pc_node_off=node)
+    assert_messages_kept(broker)

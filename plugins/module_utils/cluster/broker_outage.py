@@ -58,21 +58,30 @@ def build_view(broker: Broker, is_serving: bool, lines: t.Sequence[str] = ()) ->
 
 
 def check_node(kube: Kube, broker: Broker) -> Reason | None:
-    """Return a problem if the pod is on a silent node, where Kubernetes neither stops nor replaces it."""
+    """Return a problem if a silent node has the pod, which Kubernetes neither stops nor replaces."""
     name = "" if broker.is_ready else broker.node_name
     with contextlib.suppress(Forbidden):
         node = node_search.read_node(kube, name) if name else None
-        if node and scheduling.is_kubelet_silent(node) and not scheduling.is_out_of_service(node):
-            text = (
-                f"The broker's node {name} has stopped reporting, and Kubernetes does not replace pod"
-                f" {get_pod_name(broker.name)} until that node is known to be off."
-            )
-            hint = (
-                f"Restart node {name}. Or make sure that the node is powered off and stays off, and run the"
-                f" ``broker`` playbook with ``pc_node_off={name}``."
-            )
-            return Reason("node_not_ready", text, hint=hint)
+        if node and _is_in_doubt(node):
+            return _build_silent_node_reason(node, f"replace pod {get_pod_name(broker.name)}")
     return None
+
+
+def _is_in_doubt(node: Object) -> bool:
+    return scheduling.is_kubelet_silent(node) and not scheduling.is_out_of_service(node)
+
+
+def _build_silent_node_reason(node: Object, blocked_step: str) -> Reason:
+    name = node["metadata"]["name"]
+    text = (
+        f"The broker's node {name} has stopped reporting, and Kubernetes does not {blocked_step} until that"
+        " node is known to be off."
+    )
+    hint = (
+        f"Restart node {name}. Or make sure that the node is powered off and stays off, and run the"
+        f" ``broker`` playbook with ``pc_node_off={name}``."
+    )
+    return Reason("node_not_ready", text, hint=hint)
 
 
 def read_volume(kube: Kube, broker: Broker) -> Object | None:
@@ -98,10 +107,28 @@ def explain_unusable_volume(kube: Kube, broker: Broker) -> Reason | None:
             )
             text = f"No node that is in service can mount the broker's PersistentVolume {name}."
             return Reason("nowhere_to_go", text, hint=f"{advice}. {LOST_DISK_HINT}")
+        if holder := _find_silent_node_with_volume(kube, broker.pod, volume):
+            return _build_silent_node_reason(holder, f"release volume {name}")
     if error := _find_lasting_mount_error(kube, broker.pod):
         text = end_sentence(f"The broker's PersistentVolume {name} cannot be mounted: {error}")
         return Reason("nowhere_to_go", text, hint=f"Check the volume and its CSI driver. {LOST_DISK_HINT}")
     return None
+
+
+def _find_silent_node_with_volume(kube: Kube, pod: Object | None, volume: Object) -> Object | None:
+    """Return the silent node that keeps the volume from a new pod, as it does after a forced deletion."""
+
+    def find(nodes: list[Object]) -> list[Object]:
+        return [node for node in nodes if scheduling.is_volume_attached(volume, node)]
+
+    if pod is None or pod["status"].get("phase") != "Pending":
+        return None
+    events = list_object_events(kube, pod["metadata"]["namespace"], pod["metadata"]["uid"])
+    if not any(each.get("reason") == "FailedAttachVolume" for each in events):
+        return None
+    return next(
+        filter(_is_in_doubt, find(node_search.read_nodes_until(kube, lambda found: bool(find(found))))), None
+    )
 
 
 def _find_lasting_mount_error(kube: Kube, pod: Object | None) -> str:

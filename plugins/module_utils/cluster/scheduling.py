@@ -46,6 +46,13 @@ def is_kubelet_silent(node: Object) -> bool:
     return any((each["type"], each["status"]) == ("Ready", "Unknown") for each in conditions)
 
 
+def is_volume_attached(volume: Object | None, node: Object) -> bool:
+    """Return whether the node's status lists this CSI volume as attached."""
+    csi = (volume or {}).get("spec", {}).get("csi")
+    attached = [each["name"] for each in (node.get("status") or {}).get("volumesAttached") or ()]
+    return csi is not None and f"kubernetes.io/csi/{csi['driver']}^{csi['volumeHandle']}" in attached
+
+
 def has_node_in_service(volume: Object, nodes: t.Iterable[Object]) -> bool:
     """Return whether any node that can mount the PersistentVolume is not known to be powered off."""
     return any(can_mount_volume(node, volume) and not is_out_of_service(node) for node in nodes)

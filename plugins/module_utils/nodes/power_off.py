@@ -12,8 +12,14 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster.model import Member, Reason
-from ..cluster.scheduling import OUT_OF_SERVICE_TAINT, is_kubelet_silent, is_out_of_service
+from ..cluster.model import Member, Pod, Reason
+from ..cluster.scheduling import (
+    OUT_OF_SERVICE_TAINT,
+    can_mount_volume,
+    is_kubelet_silent,
+    is_out_of_service,
+    is_volume_attached,
+)
 from ..server.metrics import ProbeResult
 
 REQUIRED_SILENCE_SECONDS = 15.0  # how long to wait for a sign of life from the node, or for an autoscaler
@@ -40,6 +46,48 @@ def list_members_on_node(members: t.Iterable[Member], node_name: str) -> list[Re
         for each in members
         if each.pod and each.pod.node == node_name
     ]
+
+
+def is_node_of_server(node: Object, pod: Pod | None, volume: Object | None) -> bool:
+    """Return whether the node has the server's pod, or the volume for which a new pod waits.
+
+    The second case follows a forced deletion of the pod. The volume is then still attached to the node, or
+    it ties the new pod to the node's disk or zone.
+    """
+    if pod and pod.node:
+        is_waiting = pod.phase == "Pending" and is_volume_attached(volume, node)
+        return is_waiting or pod.node == node["metadata"]["name"]
+    is_tied = bool(volume and volume["spec"].get("nodeAffinity")) and can_mount_volume(node, volume)
+    return is_tied or is_volume_attached(volume, node)
+
+
+def build_wrong_node_reason(node: Object, server: str, pod: Pod | None) -> Reason:
+    """Return the reason for a node that has neither the server's pod nor its volume."""
+    name, place = node["metadata"]["name"], f"node {pod.node}" if pod and pod.node else "no node"
+    text = f"Node {name} has neither the pod nor the volume of {server}. The pod is on {place}."
+    hint = (
+        "Set ``pc_node_off`` to the dead node that has the pod or its volume. If that node was deleted, unset"
+        " that variable."
+    )
+    if is_kubelet_silent(node):
+        hint += (
+            f" If you are certain that node {name} is powered off, you can release all its pods and volumes"
+            f" yourself: kubectl taint node {name} {OUT_OF_SERVICE_TAINT}=nodeshutdown:NoExecute"
+        )
+    return Reason("not_its_node", text, hint=hint)
+
+
+def explain_weak_evidence(name: str, residents: t.Collection[Resident]) -> str:
+    """Return the plan's warning that a node which seems to be off may still be running."""
+    servers = (
+        "No server there answers, but a NetworkPolicy that blocks the API server has the same effect."
+        if residents
+        else "The node has no server's pod left that could be asked."
+    )
+    return (
+        f"Only the silence of its kubelet shows that node {name} is off. {servers} Make sure that the machine"
+        " is powered off."
+    )
 
 
 def find_sign_of_life(

@@ -88,10 +88,9 @@ def _check_node_is_off(state: DeadNodeState, options: DeadNodeOptions) -> Reason
     residents = power_off.list_members_on_node(state.observation.members, options.node)
     if reason := power_off.find_sign_of_life(options.node, node, residents, member.ordinal):
         return reason
-    if all(each.ordinal != member.ordinal for each in residents) and not is_out_of_service(node):
-        return Reason(
-            "not_its_node", f"Member {member.ordinal} is not on node {options.node}.", member.ordinal
-        )
+    volume = state.topology.volumes.get(member.ordinal)
+    if node and not is_out_of_service(node) and not power_off.is_node_of_server(node, member.pod, volume):
+        return power_off.build_wrong_node_reason(node, f"member {member.ordinal}", member.pod)
     return None
 
 
@@ -165,11 +164,11 @@ def explain_how_to_keep_volume(state: DeadNodeState, options: DeadNodeOptions) -
 
 def build_plan(state: DeadNodeState, options: DeadNodeOptions, pod_name: str) -> list[Object]:
     """Return the remaining steps that move the member off the node, in order."""
-    steps = (
-        []
-        if is_out_of_service(state.topology.nodes[options.node])
-        else [{"step": "taint", "object": options.node}]
-    )
+    steps = []
+    if not is_out_of_service(state.topology.nodes[options.node]):
+        residents = power_off.list_members_on_node(state.observation.members, options.node)
+        warning = power_off.explain_weak_evidence(options.node, residents)
+        steps.append({"step": "taint", "object": options.node, "warning": warning})
     if not can_keep_volume(state, options):
         return [*steps, {"step": "replace", "object": pod_name}]
     return (

@@ -167,10 +167,11 @@ class _EvacuationProcedure(Procedure[DeadNodeState]):
         self.result |= {"member": self._member_name, "plan": steps, "groups": [], "kept": []}
         summary = f"Member {self._member_name} {'would leave' if steps else 'has left'} node {options.node}."
         # In a real run, the replacement that follows reports the steps about messages.
-        volume_warnings = dead_node.explain_how_to_keep_volume(state, options)
-        for warning in volume_warnings:
+        warnings = [step["warning"] for step in steps if "warning" in step]
+        warnings += dead_node.explain_how_to_keep_volume(state, options)
+        for warning in warnings:
             self.run.log(f"warning: {warning}")
-        concerns = [*volume_warnings, self._taint_reminder]
+        concerns = [*warnings, self._taint_reminder]
         preview = {"summary": summary, "plan": [*message_steps, *steps], "concerns": concerns}
         return Plan(bool(steps), preview, state.observation.evictions_blocked)
 

@@ -8,8 +8,9 @@ import contextlib
 import time
 
 from ...aliases import Object
-from ...cluster import node_search
-from ...cluster.broker_names import get_pod_name
+from ...cluster import node_search, views
+from ...cluster.broker_names import CONTAINER, get_pod_name
+from ...cluster.broker_outage import read_volume
 from ...cluster.managed_broker import Broker, read_settings
 from ...cluster.scheduling import is_kubelet_silent, is_out_of_service
 from ...errors import Conflict, Refused, TimedOut
@@ -28,23 +29,24 @@ BROKER_ALIVE_ERROR_CODES = (*power_off.NODE_ALIVE_ERROR_CODES, "connection_cut")
 
 
 def plan_release(run: RunContext, broker: Broker, name: str) -> list[str]:
-    """Return the plan lines of ``release_node``.
+    """Return the plan lines of ``taint_node`` and ``remove_pod``; empty if the broker has left the node.
 
     :raises Refused: the node is not the broker's, or may still be running.
     """
     node = node_search.read_node(run.kube, name)
-    if broker.node_name != name and not (node and is_out_of_service(node)):
-        place = f"is on node {broker.node_name}" if broker.node_name else "is on no node"
-        problem = "is not the broker's node" if node else "does not exist"
+    if node is None and broker.node_name != name:
         hint = "Correct ``pc_node_off``. If the dead node was deleted, unset that variable."
-        raise Refused(
-            "not_its_node", f"Node {name} {problem}. Pod {get_pod_name(broker.name)} {place}.", hint
-        )
+        raise Refused("not_its_node", f"Node {name} does not exist.", hint)
     lines = []
     if node and not is_out_of_service(node):
-        _raise_if_node_lives(run, broker, name)
+        pod = views.parse_pod(broker.pod, CONTAINER) if broker.pod else None
+        if not power_off.is_node_of_server(node, pod, read_volume(run.kube, broker)):
+            raise power_off.build_wrong_node_reason(node, "the broker", pod).to_error()
+        residents = _ask_servers(run, broker, name)
+        _raise_if_node_lives(run, name, residents)
         run.kube.merge_patch("Node", "", name, power_off.build_taint_patch(node, is_dry_run=True), True)
-        lines.append(f"add the out-of-service taint to node {name}, which removes all its pods")
+        warning = power_off.explain_weak_evidence(name, residents)
+        lines.append(f"add the out-of-service taint to node {name}, which removes all its pods. {warning}")
     if broker.node_name == name:
         lines.append(f"replace pod {get_pod_name(broker.name)} with one on another node")
     return lines
@@ -60,7 +62,7 @@ def taint_node(run: RunContext, broker: Broker, name: str, silent_since: float) 
         describe_wait(power_off.describe_silence_wait(name))
         if is_out_of_service(node_search.read_node(run.kube, name)):
             return
-        node = _raise_if_node_lives(run, broker, name)
+        node = _raise_if_node_lives(run, name, _ask_servers(run, broker, name))
         if node and time.monotonic() - silent_since >= power_off.REQUIRED_SILENCE_SECONDS:
             with contextlib.suppress(Conflict):
                 run.kube.merge_patch("Node", "", name, power_off.build_taint_patch(node, is_dry_run=False))
@@ -77,11 +79,13 @@ def remove_pod(run: RunContext, broker_name: str, name: str) -> None:
             run.kube.delete({**broker.pod, "kind": "Pod"}, force=node is None or is_kubelet_silent(node))
 
 
-def _raise_if_node_lives(run: RunContext, broker: Broker, name: str) -> Object | None:
-    """Ask the servers on the node, and then return the node's latest state."""
+def _ask_servers(run: RunContext, broker: Broker, name: str) -> list[power_off.Resident]:
     residents = power_off.list_members_on_node(run.ctx.create_observer().observe().members, name)
-    if broker.node_name == name:
-        residents.append(_ask_broker(run, broker))
+    return [*residents, _ask_broker(run, broker)] if broker.node_name == name else residents
+
+
+def _raise_if_node_lives(run: RunContext, name: str, residents: list[power_off.Resident]) -> Object | None:
+    """Return the node's latest state, which is read after its servers were asked."""
     node = node_search.read_node(run.kube, name)
     if reason := power_off.find_sign_of_life(name, node, residents):
         raise reason.to_error()

@@ -25,6 +25,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import dead_node
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 
+from tests.support.messages import mentions
+
 from ..cluster.test_evaluation import load_recorded_observation
 from ..cluster.test_scheduling import Object, build_pinned_volume, build_pod_on_node
 from ..nodes.test_outage import build_zone_layout
@@ -119,3 +121,36 @@ def test_evacuation_continues_if_the_node_is_deleted_but_does_not_start_without_
     assert dead_node.decide_next_evacuation_action(state, options) == dead_node.Done(
         kept_volume=True
     ) and dead_node.check_preconditions(state, options)
+
+
+def build_state_after_forced_deletion(**overrides: t.Any) -> dead_node.DeadNodeState:
+    """Return a state in which the member's new pod waits on n0 for the volume that is attached to n2."""
+    state = build_state(member_node="n0", **overrides)
+    state.topology.nodes["n2"]["status"]["volumesAttached"] = [{"name": "kubernetes.io/csi/ebs^vol-1"}]
+    layout = state.topology._replace(
+        volumes={3: {"spec": {"csi": {"driver": "ebs", "volumeHandle": "vol-1"}}}}
+    )
+    *others, member = state.observation.members
+    assert member.pod
+    member = replace(member, pod=replace(member.pod, phase="Pending", ready=False))
+    return replace(state, topology=layout, observation=replace(state.observation, members=(*others, member)))
+
+
+@pytest.mark.parametrize(
+    "overrides, expected",
+    [({}, dead_node.TaintNode), ({"silent_seconds": 1}, Wait), ({"ready": "True"}, Hold)],
+)
+def test_node_that_keeps_the_volume_of_a_force_deleted_pod_is_tainted_only_after_its_silence(
+    overrides: Object, expected: type
+) -> None:
+    state = build_state_after_forced_deletion(**overrides)
+    assert isinstance(dead_node.decide_next_evacuation_action(state, OPTIONS), expected)
+
+
+def test_plan_says_that_only_the_kubelets_silence_shows_that_the_node_is_off() -> None:
+    asked, deleted = (
+        dead_node.build_plan(state, OPTIONS, "pc-3")[0]["warning"]
+        for state in (build_state(), build_state_after_forced_deletion())
+    )
+    assert mentions(asked, "kubelet", "n2", "NetworkPolicy")
+    assert mentions(deleted, "kubelet", "n2") and "NetworkPolicy" not in deleted
