@@ -31,6 +31,7 @@ items:
       - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, patch]} # patch is optional: blocks evictions during a cold backup
       - {apiGroups: [apps], resources: [statefulsets], verbs: [patch]}
       - {apiGroups: [""], resources: [limitranges], verbs: [list]} # sets the resource requests of helper pods
+      - {apiGroups: [""], resources: [resourcequotas], verbs: [list]} # optional: checks that the quotas admit a new pod after a cold backup
       - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, patch]}
   - apiVersion: rbac.authorization.k8s.io/v1
     kind: ClusterRole

@@ -18,4 +18,5 @@ rules:
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, patch, delete]}
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [create]} # optional: binds an earlier volume of any size
   - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, list, create, patch, delete]}
+  - {apiGroups: [""], resources: [resourcequotas, limitranges], verbs: [list]} # optional: checks that the quotas admit a new pod
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, patch]}

@@ -23,6 +23,7 @@ items:
       - {apiGroups: [""], resources: [events], verbs: [create]}
       - {apiGroups: [""], resources: [configmaps], verbs: [get, create, patch]}
       - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, patch]} # blocks evictions while a member is down
+      - {apiGroups: [""], resources: [resourcequotas, limitranges], verbs: [list]} # optional: checks that the quotas admit a new pod
       - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, patch]}
   - apiVersion: rbac.authorization.k8s.io/v1
     kind: ClusterRole

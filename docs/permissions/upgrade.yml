@@ -22,6 +22,7 @@ items:
       - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, patch]} # blocks evictions while a member is down
       - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, patch]} # follows a change of the engine port
       - {apiGroups: [""], resources: [limitranges], verbs: [list]} # sets the resource requests of helper pods
+      - {apiGroups: [""], resources: [resourcequotas], verbs: [list]} # optional: checks that the quotas admit a new pod
       - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, patch]}
   - apiVersion: rbac.authorization.k8s.io/v1
     kind: ClusterRole

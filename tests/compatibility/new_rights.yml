@@ -145,6 +145,14 @@ optional:
     without: New settings are not tested on a trial server, with a warning (broker/runtime/trial.py). A failed start is still undone.
   - rights: ["broker: namespace patch pods", "broker: namespace patch pods/resize"]
     without: New resources restart the broker, as before, and the plan names the missing right (broker/runtime/resize.py).
+  - rights:
+      - "backup: namespace list resourcequotas"
+      - "broker: namespace list resourcequotas"
+      - "replace_member: namespace list resourcequotas"
+      - "upgrade: namespace list resourcequotas"
+    without: A pod is stopped without a check of the quotas, as before, with a warning (definition/new_pod_check.py).
+  - rights: ["broker: namespace list limitranges", "replace_member: namespace list limitranges"]
+    without: If a full quota prevents the dry run of a new pod, that pod is predicted without LimitRange defaults (definition/new_pod_check.py).
   - rights: ["client-probe: *"]
     without: A rolling update runs as before, and warns that MQTT clients are not measured (upgrade/client_gate.py).
   - rights: ["image-trial: *"]

@@ -126,6 +126,7 @@ IO_FILES = {
     "definition.address_repair",
     "definition.admin_secret",
     "definition.admission_checks",
+    "definition.new_pod_check",
     "deploy.apply",
     "deploy.convergence",
     "destroy.cluster_objects",

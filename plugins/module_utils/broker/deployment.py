@@ -7,7 +7,6 @@ from __future__ import annotations
 from ..aliases import Object, Options
 from ..cluster import broker_names, sizing
 from ..cluster.broker_names import BrokerSettings
-from ..cluster.broker_outage import read_volume
 from ..cluster.history import has_unfinished_rollout
 from ..cluster.managed_broker import Broker, read_broker
 from ..cluster.model import Reason
@@ -17,9 +16,8 @@ from ..definition import active_config, message_placement, preserved_settings
 from ..definition.changes import ObjectChange
 from ..definition.redacted_diff import build_diff
 from ..definition.writes import apply_changes
-from ..errors import report_changed_on_error
-from ..nodes.fit import Successor
-from ..nodes.placeholders import FitCheck
+from ..errors import raise_first, report_changed_on_error
+from ..nodes.placeholders import check_requests_fit_on_a_node
 from ..operation.run_context import RunContext
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..trial.image_check import list_running_images
@@ -85,10 +83,11 @@ def deploy_broker(
         if is_restore
         else _check_settings(ctx, members, current, changes, needs_start)
     )
+    objects = [change.desired for change in changes]
+    fit = lifecycle.check_new_pod(ctx, current if needs_start else None, desired, objects)
     trial_lines: list[str] = []
     if needs_start and not is_restore:
         members, trial_lines = try_image(run, members, current, desired, retention.seconds)
-    fit = plan_fit_check(ctx, members, current if needs_start else None, desired)
     lines = [
         *trial_lines,
         *fit.describe(),
@@ -141,14 +140,6 @@ def deploy_broker(
         "connection": connection,
         "summary": label_steps(ctx, lines) if ctx.check_mode else summary + retention.summarize(),
     }
-
-
-def plan_fit_check(ctx: ModuleContext, members: Members, current: Broker | None, desired: Broker) -> FitCheck:
-    """Return the check that a node can run the new pod. It is empty unless a working pod is to be stopped."""
-    successors = []
-    if current and current.pod and current.is_ready:
-        successors.append(Successor(current.pod, desired.template, read_volume(ctx.kube, current)))
-    return FitCheck(ctx, members.statefulset, successors, sizing.BROKER.resources_variable)
 
 
 def _choose_image(ctx: ModuleContext, members: Members, current: Broker | None) -> str:
@@ -220,7 +211,7 @@ def _check_settings(
     """Check the user's new settings as far as that is possible without a pod, and plan their trial."""
     desired, config = Broker(changes[-1].dry_run_result, None), _get_config(changes)
     if current is None or current.container.get("resources") != desired.container["resources"]:
-        plan.check_requests_fit_on_a_node(ctx.kube, desired.container["resources"])
+        raise_first(check_requests_fit_on_a_node(ctx.kube, desired.container, sizing.BROKER))
     files = ServerFiles.from_tls_secret(config, find_tls_secret(ctx, desired, changes))
     precautions = plan_precautions(ctx, current, desired, files, needs_start)
     if ctx.params["action"] == "deploy":

@@ -4,23 +4,20 @@
 
 from __future__ import annotations
 
-import contextlib
 import secrets
 import typing as t
 from dataclasses import replace
 
 from ..aliases import Object, Options
-from ..cluster import broker_names, broker_service, certificate, node_search, sizing
+from ..cluster import broker_names, broker_service, certificate
 from ..cluster.broker_names import BROKER_ID, BrokerSettings, is_managed
 from ..cluster.managed_broker import Broker
 from ..definition import active_config, admin_credentials, network, preserved_settings
 from ..definition.changes import ObjectChange
 from ..definition.writes import patch_object
-from ..errors import Forbidden, Refused, raise_first
+from ..errors import Refused, raise_first
 from ..k8s.client import Kube
-from ..k8s.lookups import drop_node_size_error_if_autoscaled
 from ..k8s.selectors import matches_selector
-from ..nodes.fit import check_resource_requests_fit_on_a_node
 from ..server import toml, versions
 from ..server.mqtt_records import Login
 from ..server.pod_scripts import get_scripts, set_scripts
@@ -112,19 +109,6 @@ def plan_objects(
         statefulset,
     ]
     return [_dry_run(kube, obj, cluster.name, adopt) for obj in objects]
-
-
-def check_requests_fit_on_a_node(kube: Kube, resources: Object) -> None:
-    """Raise Refused if no node is large enough for the broker. An account that may not list nodes passes."""
-
-    def check(nodes: list[Object]) -> list[Refused]:
-        return list(
-            check_resource_requests_fit_on_a_node(resources.get("requests", {}), nodes, 1, sizing.BROKER)
-        )
-
-    with contextlib.suppress(Forbidden):
-        nodes = node_search.read_nodes_until(kube, lambda found: not check(found))
-        raise_first(drop_node_size_error_if_autoscaled(kube, check(nodes)))
 
 
 def get_default_tls_secret(name: str) -> str:

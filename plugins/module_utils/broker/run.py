@@ -21,7 +21,7 @@ from ..server.pod_scripts import LOST_WRITES, get_scripts
 from ..server.retention import DEFAULT_SECONDS
 from . import findings, plan, removal
 from .config import find_missing_defaults
-from .deployment import deploy_broker, find_tls_secret, plan_fit_check, try_image
+from .deployment import deploy_broker, find_tls_secret, try_image
 from .members import Members, read_members
 from .messages import shared_subscriptions
 from .messages.topic_move import move_topics
@@ -121,8 +121,8 @@ def _restart(run: RunContext, members: Members) -> Object:
             last_working.get_mounted_tls_secret(broker.template), find_tls_secret(ctx, broker, [])
         )
     precautions = plan_precautions(ctx, broker, broker, files, needs_start=True)
+    fit = lifecycle.check_new_pod(ctx, broker, broker)
     members, trial_lines = try_image(run, members, broker, broker, DEFAULT_SECONDS)
-    fit = plan_fit_check(ctx, members, broker, broker)
     finding = findings.check_offsets(members, broker) if broker.is_ready else None
     skips_messages = finding is not None and finding.code != "unknown_fact"
     lines = [
@@ -134,7 +134,6 @@ def _restart(run: RunContext, members: Members) -> Object:
         *shared_subscriptions.describe_repair(ctx, members),
     ]
     if run.announce_plan(lines):
-        fit.carry_out(run)
         precautions.carry_out(run, members, has_bash=bool(get_scripts(broker.container)))
         if skips_messages:
             lifecycle.request_offset_check(ctx.kube, broker)
@@ -153,10 +152,11 @@ def _leave_dead_node(run: RunContext, node: str) -> tuple[Object, Members]:
         raise BadInput("node_off", node, f"the action {ctx.params['action']} does not use it.", hint)
     broker = _require_managed_broker(ctx)
     lines = dead_node.plan_release(run, broker, node)
+    has_lost_power = bool(lines)
     if lines or broker.is_restart_due or not (broker.is_ready and broker.has_subscriptions):
         lines.append(f"start pod {broker_names.get_pod_name(broker.name)}")
     if is_real := run.announce_plan(lines):
-        if broker.node_name == node and LOST_WRITES not in get_scripts(broker.container):
+        if has_lost_power and LOST_WRITES not in get_scripts(broker.container):
             lifecycle.request_offset_check(ctx.kube, broker)
         dead_node.taint_node(run, broker, node, started_at)
     with report_changed_on_error(changed=is_real):

@@ -207,6 +207,11 @@ class Reason:
     # The values of the placeholders in the code's hint. The default for ``ordinal`` is ``member``.
     hint_values: t.Mapping[str, object] = field(default_factory=dict, compare=False)
 
+    @classmethod
+    def from_error(cls, error: Refused) -> Reason:
+        """Return a failed precondition as a finding that is about no member in particular."""
+        return cls(error.reason, str(error), hint=error.hint)
+
     def format_hint(self) -> str:
         """Return this finding's own hint, or else its code's hint with the known values filled in."""
         return self.hint or get_hint(self.code, **{"ordinal": self.member, **self.hint_values})
@@ -237,9 +242,10 @@ class Observation:
     # (pod name, ordinal) for each other pod that can write to the PVC of the member with that ordinal
     foreign_pvc_writers: tuple[tuple[str, int], ...] = ()
     nodes: t.Mapping[str, Node] = field(default_factory=dict)  # the nodes that run members
-    # The members whose node would reject a new pod, for example because the node is cordoned.
+    # The members whose node would reject a pod of the newest template, for example because it is cordoned.
     displaced_ordinals: frozenset[int] = frozenset()
-    # ordinal -> a sentence that says why the member's pod could not be scheduled again
+    displaced_without_update: frozenset[int] = frozenset()  # the same, for a pod that keeps its revision
+    # ordinal -> a sentence that says why the member could not be scheduled again if its pod were deleted now
     unschedulable_reasons: t.Mapping[int, str] = field(default_factory=dict)
     pdbs: tuple[DisruptionBudget, ...] | None = None  # None if they could not be read
     # Service -> UIDs of the pods that receive its traffic. None if the EndpointSlices could not be read.
@@ -283,6 +289,11 @@ class RestartSafety(t.NamedTuple):
     is_safe: bool
     reason: str
     code: str = "would_break_quorum"  # reason code; only meaningful if the restart is not safe
+
+    @property
+    def keeps_quorum(self) -> bool:
+        """Whether the restart is safe for raft, for an operation that checks the new pod itself."""
+        return self.is_safe or self.code == "nowhere_to_go"
 
 
 @dataclass(frozen=True)

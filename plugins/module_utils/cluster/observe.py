@@ -4,13 +4,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import time
 import typing as t
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..errors import PcError, call_or_return_failure
+from ..errors import Forbidden, PcError, call_or_return_failure
 from ..k8s.client import Kube, ObjectList
 from ..k8s.event_messages import find_pod_creation_error
 from ..k8s.http.connections import MAX_POOL_CONNECTIONS
@@ -22,11 +23,11 @@ from ..server.calls import RecordComparer
 from ..server.content import RecordComparison
 from ..server.metrics import ProbeResult, RaftGroupView
 from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, INTERNAL_KEY_PREFIX, Profile
-from . import content, node_search, scheduling
+from . import content, next_pod, node_search, scheduling
 from . import views as cluster_views
 from .content import ComparableMembers
 from .held_logs import compute_room_by_group
-from .members import find_member, find_orphaned_pods
+from .members import find_member, find_orphaned_pods, predict_pod_revision
 from .model import Member, Observation, Pod, Pvc, PvcMount, Reason, StatefulSetView, VolumeUsage
 from .policy_reader import diagnose_silent_members
 from .pvc_holders import find_holders
@@ -266,7 +267,8 @@ class Observer:
         ]
         pod_names = [f"{self.name}-{ordinal}" for ordinal in pods]
         member_pods = {ordinal: pod for ordinal, pod in owned_pods.items() if ordinal in pods}
-        obstacles = node_reader.find_scheduling_obstacles(member_pods)
+        recreated, updated = self._predict_pods(statefulset, sts, member_pods, node_reader)
+        obstacles = node_reader.find_scheduling_obstacles(recreated)
         read_errors = related.list_read_errors() + node_errors
         blocked_proxy = None
         # A failing API server explains silent members by itself.
@@ -292,8 +294,9 @@ class Observer:
             ),
             foreign_pvc_writers=tuple(_find_other_pods_writing_to_pvcs(ordinals_by_pvc, mounts)),
             nodes=nodes,
-            displaced_ordinals=frozenset(obstacles),
-            unschedulable_reasons=self._find_unschedulable_members(member_pods, obstacles, pvcs),
+            displaced_ordinals=frozenset(node_reader.find_scheduling_obstacles(updated)),
+            displaced_without_update=frozenset(node_reader.find_scheduling_obstacles(member_pods)),
+            unschedulable_reasons=self._find_unschedulable_members(recreated, obstacles, pvcs),
             pvcs_readable=raw_pvcs is not None,
             read_errors=read_errors,
             profile=self.profile.name,
@@ -303,6 +306,36 @@ class Observer:
             **related_fields,
         )
 
+    def _predict_pods(
+        self,
+        statefulset: Object | None,
+        sts: StatefulSetView | None,
+        pods: dict[int, Object],
+        node_reader: NodeReader,
+    ) -> tuple[dict[int, Object], dict[int, Object]]:
+        """Return the members' next pods: after a deletion now, and after an update.
+
+        The revisions are read only during an update, and only if a node has a taint.
+        """
+        intolerant = {
+            ordinal: {"spec": {**pod["spec"], "tolerations": ()}}
+            for ordinal, pod in pods.items()
+            if sts
+            and not next_pod.get_revision(pod) == predict_pod_revision(ordinal, sts) == sts.update_revision
+        }
+        if not (statefulset and sts and node_reader.find_scheduling_obstacles(intolerant)):
+            return pods, pods
+        templates = read_revision_templates(self.kube, statefulset)
+        recreated, updated = {}, {}
+        for ordinal, pod in pods.items():
+            old, new = (
+                templates.get(each)
+                for each in (next_pod.get_revision(pod), predict_pod_revision(ordinal, sts))
+            )
+            recreated[ordinal] = next_pod.predict_pod(pod, new, old) if new else pod
+            updated[ordinal] = next_pod.predict_pod(pod, statefulset["spec"]["template"], old)
+        return recreated, updated
+
     def _find_unschedulable_members(
         self, pods: t.Mapping[int, Object], obstacles: t.Mapping[int, str], pvcs: t.Mapping[int, Pvc]
     ) -> dict[int, str]:
@@ -310,6 +343,7 @@ class Observer:
 
         The other nodes are only listed if a member's own node would reject its pod.
 
+        :param pods: the pods that the members would get.
         :param obstacles: why a member's own node would reject its pod, by ordinal.
         """
         requests = {}
@@ -524,6 +558,14 @@ class Observer:
         if isinstance(response, calls.FailedCall):
             return None, response.failure
         return response, NOT_QUERIED
+
+
+def read_revision_templates(kube: Kube, statefulset: Object) -> dict[str, Object]:
+    """Return a StatefulSet's pod templates by revision name. Without permission, only the newest."""
+    revisions = []
+    with contextlib.suppress(Forbidden):
+        revisions = kube.list_objects("ControllerRevision", statefulset["metadata"]["namespace"]).items
+    return next_pod.index_templates_by_revision(revisions, statefulset)
 
 
 def _parse_member_pvcs(

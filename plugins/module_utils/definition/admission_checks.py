@@ -117,23 +117,30 @@ def build_copy_for_default_namespace(obj: Object) -> Object:
     return {**obj, "metadata": {**obj["metadata"], "name": name, "namespace": "default"}}
 
 
-def find_pod_admission_error(kube: Kube, statefulset: Object) -> str:
-    """Return the error with which the API server would reject a new pod of this StatefulSet.
+class PodAdmission(t.NamedTuple):
+    """The API server's answer to a dry run of a StatefulSet's pod. All fields are empty if it gives none."""
 
-    Typical causes are a new admission policy, or a deleted ServiceAccount or PriorityClass. The result is
-    empty if the pod is admitted or if that cannot be checked.
+    pod: Object | None = None  # with the changes that admission makes
+    error: str = ""  # why the real pod would be rejected too
+    quota_error: str = ""  # proves nothing by itself, because the dry run adds a pod and replaces none
+
+
+def dry_run_pod(kube: Kube, statefulset: Object) -> PodAdmission:
+    """Return how the API server would treat a new pod of this StatefulSet.
+
+    Typical causes of an error are a new admission policy, or a deleted ServiceAccount or PriorityClass.
     """
     pod = build_dry_run_pod(statefulset)
     if not kube.is_allowed("create", "", "pods", pod["metadata"]["namespace"]):
-        return ""
+        return PodAdmission()
     try:
-        kube.create(pod, dry_run=True)
+        return PodAdmission(kube.create(pod, dry_run=True))
     except Forbidden:
-        return ""
+        return PodAdmission()
     except InvalidObject as exc:
-        message = str(exc)
-        return "" if _is_error_specific_to_dry_run(message, already_in_quota=True) else message
-    return ""
+        if QUOTA_EXCEEDED_TEXT in str(exc):
+            return PodAdmission(quota_error=str(exc))
+        return PodAdmission(error="" if DRY_RUN_UNSUPPORTED_PATTERN.search(str(exc)) else str(exc))
 
 
 def _is_error_specific_to_dry_run(message: str, already_in_quota: bool) -> bool:

@@ -24,6 +24,7 @@ from ..definition import (
     field_ownership,
     manual_scaling,
     message_placement,
+    new_pod_check,
     redacted_diff,
     render,
     restart_protection,
@@ -40,7 +41,6 @@ from ..k8s.lookups import drop_node_size_error_if_autoscaled
 from ..k8s.openshift import wait_for_uid_range
 from ..k8s.tested_versions import warn_if_kubernetes_too_old
 from ..nodes.observe import check_network_policy_enforcement
-from ..nodes.placeholders import plan_member_check
 from ..operation import resize_rules
 from ..operation.message_watch import warn_before_stopping
 from ..operation.run_context import RunContext, lift_block_of_killed_run
@@ -111,7 +111,8 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
         started = _should_continue_bootstrap(ctx, deploy_plan) and bootstrap_run.start_members(ctx)
     result = _finish_deployment_and_build_result(ctx, deploy_plan, revive_actions)
     if ctx.check_mode and (change := deploy_plan.deferred_template_change) and change.current:
-        result["summary"] += f" {_describe_update(ctx, change.current, change.dry_run_result)}"
+        objects = [each.desired for each in deploy_plan.changes]
+        result["summary"] += f" {_describe_update(ctx, change.current, change.dry_run_result, objects)}"
     result["warnings"] += _lift_eviction_block(ctx, deploy_plan)
     if result["broker_lacks_probes"]:
         result["warnings"].append(
@@ -128,10 +129,12 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
     return {**result, "changed": result["changed"] or started}
 
 
-def _describe_update(ctx: ModuleContext, current: Object, planned: Object) -> str:
-    """Return what a real run does to the members, or raise Refused if no node matches their new pods."""
+def _describe_update(ctx: ModuleContext, current: Object, planned: Object, objects: list[Object]) -> str:
+    """Return what a real run does to the members, or raise Refused if their new pods could not start."""
     old, new = (each["spec"]["template"] for each in (current, planned))
-    plan_member_check(ctx, current, new).describe()
+    errors, fit = new_pod_check.check_member_update(ctx, current, new, objects)
+    raise_first(errors)
+    fit.describe()
     if resize_rules.is_resource_only_change(old, new) and not resize_rules.explain_why_resize_needs_restart(
         old, new
     ):

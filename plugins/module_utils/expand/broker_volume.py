@@ -62,6 +62,9 @@ def _carry_out(ctx: ModuleContext, growth: GrowthPlan) -> list[str]:
     with RunContext(ctx, "expand") as run:
         if lines:
             run.raise_if_restore_unfinished()
+        if restarts:
+            broker = require_broker(run, growth.name)
+            lifecycle.check_new_pod(ctx, broker, broker).describe()
         if run.announce_plan(lines):
             with report_changed_on_error(changed=True):
                 if restarts:

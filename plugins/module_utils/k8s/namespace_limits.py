@@ -4,17 +4,22 @@
 
 from __future__ import annotations
 
+import contextlib
 import math
+import re
 import typing as t
 from fractions import Fraction
 
 from ..aliases import Object
+from .pod_resources import sum_resources
 from .quantities import format_quantity, parse_quantity
 from .selectors import matches_selector
 
 # Resource -> the number of its smallest units (millicores, bytes) in a quantity of 1.
 SMALLEST_UNITS_BY_RESOURCE = {"cpu": 1000, "memory": 1}
 POD_LIMIT_RANGE_TYPES = ("Container", "Pod")  # equivalent, because this collection's pods have one container
+RESOURCES_WITH_LIMIT_QUOTA = ("cpu", "memory", "ephemeral-storage")
+REQUESTED_AMOUNTS_PATTERN = re.compile(r"exceeded quota: [^,]+, requested: (\S+), used: ")
 
 
 def fit_resources_to_limit_ranges(resources: Object, limit_ranges: t.Sequence[Object]) -> Object:
@@ -73,6 +78,24 @@ def _format_quantity(resource: str, amount: Fraction) -> str:
     return f"{units}m" if resource == "cpu" else str(units)
 
 
+def add_limit_range_defaults(pod: Object, limit_ranges: t.Sequence[Object]) -> Object:
+    """Return the pod with the requests and limits that admission gives to containers which omit them."""
+    items = [item for each in limit_ranges for item in each["spec"].get("limits") or ()]
+
+    def complete(container: Object) -> Object:
+        resources = container.get("resources") or {}
+        limits = resources.get("limits") or {}
+        requests = limits | (resources.get("requests") or {})
+        for item in items:  # only an item of the type Container can have defaults
+            limits = (item.get("default") or {}) | limits
+            requests = (item.get("defaultRequest") or {}) | requests
+        return {**container, "resources": {"requests": requests, "limits": limits}}
+
+    spec = pod["spec"]
+    completed = {key: list(map(complete, spec.get(key) or ())) for key in ("initContainers", "containers")}
+    return {**pod, "spec": spec | completed}
+
+
 QuotaDemand = dict[str, Fraction]  # ResourceQuota resource name -> additional amount needed
 
 
@@ -86,6 +109,17 @@ def compute_quota_needed_for_pvcs(storage_class: str, size: str, count: int) -> 
         f"{storage_class}.storageclass.storage.k8s.io/{name}": value for name, value in demand.items()
     }
     return demand | class_demand
+
+
+def compute_quota_needed_for_pod(pod: Object) -> QuotaDemand:
+    """Return what ResourceQuotas count for a pod, under each name that a quota can use. No amount is zero."""
+    demand = {"pods": Fraction(1)}
+    for name, value in sum_resources(pod, "requests").items():
+        demand |= {name: value, f"requests.{name}": value}
+    for name, value in sum_resources(pod, "limits").items():
+        if name in RESOURCES_WITH_LIMIT_QUOTA:
+            demand[f"limits.{name}"] = value
+    return {name: value for name, value in demand.items() if value}
 
 
 def filter_applicable_quotas(quotas: t.Iterable[Object], pod_spec: Object | None = None) -> list[Object]:
@@ -164,6 +198,61 @@ def find_exceeded_quotas(
             if would_use > parse_quantity(hard):
                 limit = f"{hard} ({used} in use, {format_quantity(would_use)} needed in total)"
                 yield f"ResourceQuota {name} limits {resource} to {limit}", additional
+
+
+class PodReplacement(t.NamedTuple):
+    """An existing pod, and the pod that will replace it."""
+
+    old: Object
+    new: Object
+    stated_demand: t.Mapping[str, Fraction] = {}  # the API server's figures, which replace the computed ones
+
+
+def find_quotas_blocking_replacements(
+    quotas: t.Iterable[Object],
+    replacements: t.Sequence[PodReplacement],
+    leaving_pods: t.Sequence[Object] = (),
+    is_in_place: bool = False,
+) -> t.Iterator[str]:
+    """Yield a description of each ResourceQuota limit that would reject a new pod after its old pod is gone.
+
+    The pods are replaced one at a time. A quota that is already exceeded rejects even an unchanged pod.
+
+    :param leaving_pods: other pods that will be gone by then.
+    :param is_in_place: the pods are resized, so a quota judges only the amounts that grow.
+    """
+    for quota in quotas:
+        counted = [each for each in replacements if filter_applicable_quotas([quota], each.new["spec"])]
+        growths: dict[str, list[Fraction]] = {}
+        for old, new, stated_demand in counted:
+            freed = _compute_usage(quota, old)
+            for name, value in {**compute_quota_needed_for_pod(new), **stated_demand}.items():
+                growths.setdefault(name, []).append(value - freed.get(name, 0))
+
+        leaving = [_compute_usage(quota, pod) for pod in leaving_pods]
+        # Growing pods must all fit in the end. If pods shrink, the first one must fit.
+        demand = {
+            name: max(sum(values, Fraction(0)), min(values)) - sum(each.get(name, 0) for each in leaving)
+            for name, values in growths.items()
+            if max(values) > 0 or not is_in_place
+        }
+        if counted:
+            yield from (text for text, _ in find_exceeded_quotas([quota], demand, counted[0].new["spec"]))
+
+
+def _compute_usage(quota: Object, pod: Object) -> QuotaDemand:
+    has_ended = pod.get("status", {}).get("phase") in ("Failed", "Succeeded")
+    is_counted = not has_ended and filter_applicable_quotas([quota], pod["spec"])
+    return compute_quota_needed_for_pod(pod) if is_counted else {}
+
+
+def parse_rejected_demand(quota_error: str) -> QuotaDemand:
+    """Return the amounts of a pod that a ResourceQuota's rejection names; empty for any other text."""
+    if match := REQUESTED_AMOUNTS_PATTERN.search(quota_error):
+        with contextlib.suppress(ValueError):
+            pairs = (entry.split("=") for entry in match[1].split(","))
+            return {name.removeprefix("count/"): parse_quantity(value) for name, value in pairs}
+    return {}
 
 
 def is_quota_error(error: Exception) -> bool:

@@ -8,13 +8,14 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import names, shard_loss
-from ..cluster.members import find_member
+from ..cluster.members import find_member, is_pod_ready_at_ordinal
 from ..cluster.model import Reason
 from ..cluster.shard_loss import MessageLoss
 from ..context import ModuleContext
 from ..copies.jobs import DataMoverConfig
 from ..copies.mover_options import build_rclone_config
 from ..copies.seed_options import parse_discard_messages_option
+from ..definition.new_pod_check import check_member_restart
 from ..operation.steps import Action, StepState
 from ..operation.stepwise import StepwiseOperation
 from ..replace.act import find_message_loss
@@ -82,6 +83,8 @@ class FenceOperation(StepwiseOperation):
         One such reason is a risk of message loss that the user has not accepted.
         """
         yield from fence.check_preconditions(state, self.ordinal, self.should_fence)
+        if self.should_fence and is_pod_ready_at_ordinal(state.observation, self.ordinal):
+            yield from map(Reason.from_error, check_member_restart(self.ctx, [self.ordinal]))
         action = f"fence {state.get_pod_name(self.ordinal)}"
         remark = FENCE_RISK_MESSAGE if self.message_loss.only_copy_topics else ""
         yield from shard_loss.check_message_loss_confirmed(

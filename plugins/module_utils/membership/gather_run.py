@@ -12,8 +12,8 @@ from ..cluster.model import Reason
 from ..cluster.shard_loss import MessageLoss
 from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages_option
-from ..definition import admission_checks
-from ..errors import Refused, end_sentence, report_changed_on_error
+from ..definition.new_pod_check import check_member_restart
+from ..errors import Refused, report_changed_on_error
 from ..k8s.client import require_statefulset
 from ..operation.pod_specs import list_pods_left_unscheduled
 from ..operation.restart_costs import read_restart_costs
@@ -72,16 +72,10 @@ class GatherLeadersOperation(StepwiseOperation):
         return self.run(state, f"One member {when} leads every raft group.")
 
     def check_preconditions(self, state: StepState) -> t.Iterator[Reason]:
-        """Yield the reasons why no leader can be stopped, including pod admission errors and message loss."""
+        """Yield the reasons why no leader can be stopped, including its new pod and message loss."""
         yield from gather.check_preconditions(state, self.gather_options)
-        if gather.choose_leader_to_stop(state, self.gather_options) and (
-            admission_error := admission_checks.find_pod_admission_error(self.ctx.kube, state.statefulset)
-        ):
-            yield Reason(
-                "pod_cannot_be_created",
-                f"Cannot stop a member, because its pod could not be recreated:"
-                f" {end_sentence(admission_error)}",
-            )
+        if leader := gather.choose_leader_to_stop(state, self.gather_options):
+            yield from map(Reason.from_error, check_member_restart(self.ctx, [leader.ordinal]))
         confirmed_ordinals = parse_discard_messages_option(self.ctx)
         remark = (
             "To move the raft leaders, the playbook must stop a member that is a leader now. At the current"

@@ -257,7 +257,7 @@ class ScaleOperation(StepwiseOperation):
 
     def _check_admission_and_quota(self, statefulset: Object, new_member_count: int) -> t.Iterator[Reason]:
         kube = self.ctx.kube
-        if admission_error := admission_checks.find_pod_admission_error(kube, statefulset):
+        if admission_error := admission_checks.dry_run_pod(kube, statefulset).error:
             yield Reason("pod_cannot_be_created", admission_error)
 
         pvc_spec = statefulset["spec"]["volumeClaimTemplates"][0]["spec"]

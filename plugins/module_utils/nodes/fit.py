@@ -11,23 +11,28 @@ from ..aliases import Object
 from ..cluster import scheduling, sizing
 from ..cluster.scheduling import REQUIRED_AFFINITY_FIELD
 from ..errors import Refused
+from ..k8s.objects import get_true_condition_types
+from ..k8s.pod_resources import Amounts, copy_with_actual_resources, sum_resources
 from ..k8s.quantities import parse_quantity
-
-Requests: t.TypeAlias = dict[str, Fraction]
 
 
 class Successor(t.NamedTuple):
-    """A running pod, and the pod template that is to replace it."""
+    """An existing pod, and the pod that is to replace it."""
 
     pod: Object
-    template: Object
+    new_pod: Object
     volume: Object | None = None  # the PersistentVolume; None if unknown
     peer_nodes: t.Sequence[str] = ()
 
     @property
     def node_name(self) -> str:
-        """The running pod's node."""
+        """The existing pod's node."""
         return str(self.pod["spec"]["nodeName"])
+
+    @property
+    def is_working(self) -> bool:
+        """Whether stopping the existing pod would take a server out of service."""
+        return is_pod_working(self.pod)
 
 
 class Placeholder(t.NamedTuple):
@@ -35,7 +40,7 @@ class Placeholder(t.NamedTuple):
 
     pod_names: tuple[str, ...]  # the pods that it stands for
     template: Object  # has the node selector, the tolerations and the priority
-    requests: Requests
+    requests: Amounts
     node_terms: list[Object]  # the required node affinity; empty for any node
 
     def build_scheduling_fields(self) -> Object:
@@ -46,43 +51,36 @@ class Placeholder(t.NamedTuple):
         return {**fields, "affinity": {"nodeAffinity": required} if self.node_terms else None}
 
 
-def sum_requests(pod: Object) -> Requests:
-    """Return the requests of a pod or a pod template. A missing request defaults to the limit."""
-    total: Requests = {}
-    for container in pod["spec"]["containers"]:
-        resources = container.get("resources") or {}
-        for name, value in {**resources.get("limits", {}), **resources.get("requests", {})}.items():
-            total[name] = total.get(name, 0) + parse_quantity(value)
-    return total
+def is_pod_working(pod: Object) -> bool:
+    """Return whether the pod is Ready and is not terminating."""
+    return "Ready" in get_true_condition_types(pod) and "deletionTimestamp" not in pod["metadata"]
 
 
 def list_candidate_nodes(successor: Successor, nodes: t.Iterable[Object]) -> list[str]:
     """Return the nodes that the new pod's rules and volume allow, whatever their free capacity."""
-    return scheduling.list_schedulable_nodes(
-        successor.template, successor.volume, nodes, successor.peer_nodes
-    )
+    return scheduling.list_schedulable_nodes(successor.new_pod, successor.volume, nodes, successor.peer_nodes)
 
 
 def plan_growth_in_place(successors: t.Sequence[Successor]) -> Placeholder | None:
     """Return the placeholder for what these pods of one node need beyond what they free; None for nothing."""
-    first, growth = successors[0], Requests()
+    first, growth = successors[0], Amounts()
     for each in successors:
-        old = sum_requests(each.pod)
-        for name, value in sum_requests(each.template).items():
+        old = sum_resources(copy_with_actual_resources(each.pod), "requests")
+        for name, value in sum_resources(each.new_pod, "requests").items():
             growth[name] = growth.get(name, 0) + max(Fraction(0), value - old.get(name, 0))
     on_node = {"matchFields": [{"key": "metadata.name", "operator": "In", "values": [first.node_name]}]}
     names = tuple(each.pod["metadata"]["name"] for each in successors)
-    terms = _combine_terms(_get_required_terms(first.template), [on_node])
-    return Placeholder(names, first.template, growth, terms) if any(growth.values()) else None
+    terms = _combine_terms(_get_required_terms(first.new_pod), [on_node])
+    return Placeholder(names, first.new_pod, growth, terms) if any(growth.values()) else None
 
 
 def plan_move(successor: Successor) -> Placeholder:
     """Return the placeholder for a new pod on any node that can mount its volume."""
     affinity = (successor.volume or {}).get("spec", {}).get("nodeAffinity") or {}
     volume_terms = (affinity.get("required") or {}).get("nodeSelectorTerms") or []
-    terms = _combine_terms(_get_required_terms(successor.template), volume_terms)
+    terms = _combine_terms(_get_required_terms(successor.new_pod), volume_terms)
     name = successor.pod["metadata"]["name"]
-    return Placeholder((name,), successor.template, sum_requests(successor.template), terms)
+    return Placeholder((name,), successor.new_pod, sum_resources(successor.new_pod, "requests"), terms)
 
 
 def check_resource_requests_fit_on_a_node(

@@ -13,13 +13,13 @@ import time
 import typing as t
 
 from ..aliases import Object
-from ..cluster import node_search, views
-from ..cluster.names import TRIAL_ROLE, find_data_pvc_template, format_pvc_name
+from ..cluster import node_search, scheduling, sizing, views
+from ..cluster.names import TRIAL_ROLE
 from ..cluster.related_objects import NODE_SCALE_UP_TIMEOUT_SECONDS, add_autoscaler_status
 from ..context import ModuleContext
-from ..errors import Forbidden, InvalidObject, Refused, end_sentence
-from ..k8s.lookups import has_node_autoscaler, try_read_volume
-from ..k8s.objects import get_true_condition_types
+from ..errors import Forbidden, InvalidObject, Refused, end_sentence, raise_first
+from ..k8s.client import Kube, require_statefulset
+from ..k8s.lookups import drop_node_size_error_if_autoscaled, has_node_autoscaler
 from ..operation import helper_pods, pod_specs
 from ..operation.run_context import RunContext
 from ..wait import Waiter, describe_wait
@@ -32,18 +32,33 @@ AUTOSCALER_REACTION_SECONDS = 30.0
 PLAN_LINE = "check with a placeholder pod that a node has capacity for the new pod"
 
 
+def check_requests_fit_on_a_node(kube: Kube, container: Object, server: sizing.Server) -> list[Refused]:
+    """Return an error if even an empty node is too small. An account that may not list nodes passes."""
+    requests = container.get("resources", {}).get("requests", {})
+
+    def check(nodes: list[Object]) -> list[Refused]:
+        return list(fit.check_resource_requests_fit_on_a_node(requests, nodes, 1, server))
+
+    def has_large_node(nodes: list[Object]) -> bool:
+        return not all(node["spec"].get("unschedulable") for node in nodes) and not check(nodes)
+
+    with contextlib.suppress(Forbidden):
+        return drop_node_size_error_if_autoscaled(
+            kube, check(node_search.read_nodes_until(kube, has_large_node))
+        )
+    return []
+
+
 class FitCheck:
-    """The check of the pods that are to be replaced. Creating it only reads."""
+    """The check that the new pods get nodes. Creating it only reads."""
 
-    def __init__(
-        self, ctx: ModuleContext, members: Object, successors: t.Sequence[Successor], variable: str
-    ) -> None:
-        """Find the pods that cannot stay on their nodes.
-
-        :param members: their StatefulSet, which owns the placeholders.
-        :param variable: the variable that sets the new pods' resources.
-        """
-        self._ctx, self._members, self._variable = ctx, members, variable
+    def __init__(self, ctx: ModuleContext, successors: t.Sequence[Successor], server: sizing.Server) -> None:
+        """Find the pods that cannot stay on their nodes."""
+        self._ctx, self._server = ctx, server
+        self._nodes: dict[str, Object | None] = {}
+        with contextlib.suppress(Forbidden):
+            names = {each.node_name for each in successors}
+            self._nodes = {name: node_search.read_node(ctx.kube, name) for name in names}
         self._moving = [each for each in successors if not self._can_stay(each)]
         self._staying: dict[str, list[Successor]] = {}
         for each in successors:
@@ -51,20 +66,32 @@ class FitCheck:
                 self._staying.setdefault(each.node_name, []).append(each)
         self._is_needed = bool(self._moving) or any(map(fit.plan_growth_in_place, self._staying.values()))
 
+    def check_without_placeholders(self) -> list[Refused]:
+        """Return an error for each new pod that no existing node matches.
+
+        A pod that selects other nodes passes if an autoscaler can add them, or if the old pod is down anyway.
+        """
+        return self._check_a_node_matches(
+            each
+            for each in self._moving
+            if self._explain_own_taint(each) or (each.is_working and not has_node_autoscaler(self._ctx.kube))
+        )
+
     def describe(self) -> list[str]:
         """Return the plan line, if any.
 
         :raises Refused: no node matches a pod, and no placeholder will be tried.
         """
         if self._ctx.check_mode and self._moving and not has_node_autoscaler(self._ctx.kube):
-            self._raise_if_no_node_matches(self._moving)
+            raise_first(self._check_a_node_matches(self._moving))
         return [PLAN_LINE] if self._is_needed else []
 
     def carry_out(self, run: RunContext) -> None:
-        """Raise Refused unless every new pod has a node. The run must have taken the Lease."""
+        """Raise Refused unless every new pod has a node. Take the Lease if that needs a placeholder."""
         moving = list(self._moving)
         if not self._is_needed:
             return
+        run.take_lease()
         try:
             for successors in self._staying.values():
                 placeholder = fit.plan_growth_in_place(successors)
@@ -77,22 +104,29 @@ class FitCheck:
             self._ctx.warnings.append(f"unknown_fact: The nodes' free capacity was not checked. {error}")
         finally:
             helper_pods.delete_trial_pods(run.kube, self._ctx.namespace, self._ctx.name)
-        self._raise_if_no_node_matches(moving)  # spread rules do not apply to a placeholder
+        raise_first(self._check_a_node_matches(moving))  # spread rules do not apply to a placeholder
 
     def _can_stay(self, successor: Successor) -> bool:
         """Return False if the new pod's own rules exclude the old pod's node."""
-        with contextlib.suppress(Forbidden):
-            if node := node_search.read_node(self._ctx.kube, successor.node_name):
-                return bool(fit.list_candidate_nodes(successor._replace(peer_nodes=()), [node]))
-        return True
+        node = self._nodes.get(successor.node_name)
+        return node is None or bool(fit.list_candidate_nodes(successor._replace(peer_nodes=()), [node]))
 
-    def _raise_if_no_node_matches(self, successors: t.Iterable[Successor]) -> None:
-        for each in successors:
-            with contextlib.suppress(Forbidden):
-                request = node_search.PodToPlace(each.template, each.volume, each.peer_nodes)
-                nodes = node_search.read_nodes_for_moves(self._ctx.kube, [request])
+    def _explain_own_taint(self, successor: Successor) -> str:
+        node = self._nodes.get(successor.node_name)
+        obstacle = scheduling.explain_blocking_taint(node, successor.new_pod) if node else ""
+        return obstacle and f"Node {successor.node_name} {obstacle}. "
+
+    def _check_a_node_matches(self, successors: t.Iterable[Successor]) -> list[Refused]:
+        refusals = []
+        with contextlib.suppress(Forbidden):
+            for each in successors:
+                request = node_search.PodToPlace(each.new_pod, each.volume, each.peer_nodes)
+                nodes = node_search.read_nodes_for_moves(
+                    self._ctx.kube, [request], page_size=node_search.SMALL_PAGE_SIZE
+                )
                 if not fit.list_candidate_nodes(each, nodes.values()):
-                    raise self._build_error(each, fit.explain_missing_node(each))
+                    refusals.append(self._build_error(each, fit.explain_missing_node(each)))
+        return refusals
 
     def _explain_unscheduled(self, run: RunContext, placeholder: Placeholder, wait_seconds: float) -> str:
         """Return the scheduler's objection; empty if the placeholder got a node, which it then keeps."""
@@ -114,7 +148,8 @@ class FitCheck:
 
     def _create_pod(self, placeholder: Placeholder) -> Object:
         """Create a helper pod, but with the new pod's scheduling settings in place of the inherited ones."""
-        ctx, members = self._ctx, self._members
+        ctx = self._ctx
+        members = require_statefulset(ctx.kube, ctx.namespace, ctx.name)  # owns the placeholder
         image = views.find_server_container(members["spec"]["template"]["spec"], ctx.profile.container_name)[
             "image"
         ]
@@ -131,35 +166,14 @@ class FitCheck:
 
     def _build_error(self, successor: Successor, cause: str) -> Refused:
         text = (
-            f"Pod {successor.pod['metadata']['name']} keeps running, because its new pod could not be"
-            f" scheduled: {cause}"
+            f"Cannot stop pod {successor.pod['metadata']['name']}, because its new pod could not be"
+            f" scheduled: {self._explain_own_taint(successor)}{cause}"
         )
         if "Insufficient" in cause:
-            return Refused(
-                "node_too_small", text, f"Lower the requests in ``{self._variable}``, or add a node."
-            )
+            hint = f"Lower the requests in ``{self._server.resources_variable}``, or add a node."
+            return Refused("node_too_small", text, hint)
         hint = (
-            "Correct the pod's node selector or tolerations. Or add or uncordon a node that can mount its"
-            " volume."
+            "Add a node that can mount the pod's volume, or make one schedulable with"
+            " ``kubectl uncordon NODE``. Or correct the pod's node selector or tolerations."
         )
         return Refused("nowhere_to_go", text, hint)
-
-
-def plan_member_check(ctx: ModuleContext, statefulset: Object, template: Object) -> FitCheck:
-    """Return the check for a new template of the members. A repair of members that are down must not wait."""
-    pods = list(views.find_owned_pods(ctx.kube.list_objects("Pod", ctx.namespace).items, statefulset).items())
-    is_working = all("Ready" in get_true_condition_types(pod) for _ordinal, pod in pods)
-    pvcs = ctx.kube.list_objects("PersistentVolumeClaim", ctx.namespace).items if is_working else []
-    volumes = {pvc["metadata"]["name"]: pvc["spec"].get("volumeName", "") for pvc in pvcs}
-    pvc_template = find_data_pvc_template(statefulset)
-    successors = [
-        Successor(
-            pod,
-            template,
-            try_read_volume(ctx.kube, volumes.get(format_pvc_name(ctx.name, ordinal, pvc_template), "")),
-            [peer["spec"]["nodeName"] for other, peer in pods if other != ordinal],
-        )
-        for ordinal, pod in pods
-        if is_working
-    ]
-    return FitCheck(ctx, statefulset, successors, "pc_resources")

@@ -12,12 +12,13 @@ from functools import cached_property
 from ..aliases import Object
 from ..cluster import names, shard_loss
 from ..cluster.content import MIN_RATE_SAMPLE_SECONDS
-from ..cluster.members import find_member
+from ..cluster.members import find_member, is_pod_ready_at_ordinal
 from ..cluster.model import Observation
 from ..cluster.observe import Observer
 from ..cluster.shard_loss import MessageLoss
 from ..context import ModuleContext
 from ..copies.seed_options import build_volume_copier, parse_discard_messages_option
+from ..definition.new_pod_check import check_member_restart
 from ..destroy import cluster_objects
 from ..errors import Refused, raise_first, report_changed_on_error
 from ..operation import raft_membership
@@ -154,7 +155,16 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
         return [
             *checks.check_preconditions(self._initial_state, self._options, self._statefulset),
             *self._message_loss_refusals,
+            *self._check_new_pod(),
         ]
+
+    def _check_new_pod(self) -> list[Refused]:
+        """Return why a working member could not start again. The repair of a member that is down passes."""
+        ordinal = self._options.ordinal
+        will_stop = any(step["step"] == "stop" for step in self.result["plan"])
+        if not (will_stop and is_pod_ready_at_ordinal(self._initial_state.observation, ordinal)):
+            return []
+        return check_member_restart(self._ctx, [ordinal], keeps_volume=False)
 
     def _should_measure_storage(self) -> bool:
         """Return whether to make a trial copy now. A run that fails for another reason makes no trial copy.

@@ -43,6 +43,7 @@ from .decide import (
     UpgradeOptions,
     UpgradeState,
     decide_next_upgrade_action,
+    list_pods_to_check,
     update_stability_and_progress,
 )
 from .moves.move_control import MoveControl
@@ -88,6 +89,8 @@ class RollingUpdate(Operation[UpgradeState]):
     initial_stability: Stability = field(default_factory=Stability)  # from observations before the loop
     client_gate: ClientGate | None = None
     volume_keeper: VolumeKeeper | None = None
+    # Takes the result of ``list_pods_to_check``, and returns why new pods could not start.
+    find_pod_obstacles: t.Callable[[t.Mapping[int, bool]], t.Mapping[int, Reason]] = lambda _ordinals: {}
     has_restarted_member: bool = False
     logged_progress: LoggedProgress = field(default_factory=LoggedProgress)
     final_action_types = (Done, ReachedTarget)
@@ -112,9 +115,25 @@ class RollingUpdate(Operation[UpgradeState]):
         stop_reasons = self.recorder.list_stop_reasons()
         self._release_unneeded_volumes(observation)
         mounted = self.volume_keeper.mounted_ordinals if self.volume_keeper else frozenset()
-        return UpgradeState(
+        state = UpgradeState(
             observation, health, stability, stop_reasons, self.has_restarted_member, clients, mounted
         )
+        return self._check_new_pods(state, previous.state if previous else None)
+
+    def _check_new_pods(self, state: UpgradeState, previous: UpgradeState | None) -> UpgradeState:
+        """Return the state with the obstacles to the next restart. A helper pod gives up its quota."""
+        obstacles = self.find_pod_obstacles(list_pods_to_check(state, self.options))
+        lacks_quota = any(each.code == "quota_exceeded" for each in obstacles.values())
+        if lacks_quota and self.volume_keeper and state.mounted_ordinals:
+            self.progress.log("warning: Restarts take longer, because the quota has no room for helper pods.")
+            self.volume_keeper.release()
+            self._assume_slow_restarts(state.observation)
+        seconds = 0.0
+        if obstacles and previous and previous.pod_obstacles:
+            seconds = (
+                previous.obstructed_seconds + state.observation.timestamp - previous.observation.timestamp
+            )
+        return replace(state, pod_obstacles=obstacles, obstructed_seconds=seconds)
 
     def _release_unneeded_volumes(self, observation: Observation) -> None:
         if self.volume_keeper and self.lease.has_lease:
@@ -289,6 +308,8 @@ class RollingUpdate(Operation[UpgradeState]):
                 return True
             if self.move_control and action.anchored_ordinals:
                 self.move_control.keep_on_nodes(state.observation, action.anchored_ordinals)
+                for reason in self.find_pod_obstacles({action.ordinal: True}).values():
+                    raise reason.to_error()  # the anchors have taken the quota that the new pod needs
         if isinstance(action, ReplacePod) and action.companion:
             self._restart_two_members_to_pause_writes(action, action.companion, state.observation, sts)
             return True
@@ -315,10 +336,11 @@ class RollingUpdate(Operation[UpgradeState]):
     def _keep_volumes_mounted(self, action: KeepVolumesMounted, observation: Observation) -> None:
         """Mount the volumes in helper pods. If that fails, assume slow restarts for the rest of the run."""
         if not (self.volume_keeper and self.volume_keeper.mount(observation, action.ordinals)):
-            limits = read_downtime_limits(
-                self.kube, self.observer.namespace, observation, self.observer.profile
-            )
-            self.options = replace(self.options, keeps_volumes=False, member_downtime=limits)
+            self._assume_slow_restarts(observation)
+
+    def _assume_slow_restarts(self, observation: Observation) -> None:
+        limits = read_downtime_limits(self.kube, self.observer.namespace, observation, self.observer.profile)
+        self.options = replace(self.options, keeps_volumes=False, member_downtime=limits)
 
     def _delete_pod(self, ordinal: int, uid: str) -> None:
         meta = {"name": f"{self.observer.name}-{ordinal}", "namespace": self.observer.namespace, "uid": uid}

@@ -138,7 +138,7 @@ def choose_next_member_to_update(
 
 def can_restart_only_member(observation: Observation) -> bool:
     """Return whether the cluster has a single member, whose restart is an outage but endangers no data."""
-    if len(observation.members) != 1 or observation.read_errors or observation.unschedulable_reasons:
+    if len(observation.members) != 1 or observation.read_errors:
         return False
     (member,) = observation.members
     voters = {voter for view in (member.raft or {}).values() for config in view.voters for voter in config}

@@ -7,9 +7,10 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
+from ..cluster.members import check_unfinished_operations
 from ..cluster.model import Health, Member, Observation
 from ..cluster.names import STAGED_ANNOTATION
-from ..errors import Refused, end_sentence
+from ..errors import Refused
 from ..volumes.data_annotations import is_bootstrap_incomplete
 from . import candidates, repair
 
@@ -35,18 +36,10 @@ def check_external_template_change(observation: Observation, namespace: str) -> 
         )
 
 
-def check_members_schedulable(observation: Observation, ordinals: t.Container[int]) -> t.Iterator[Refused]:
-    """Yield an error for each of these members whose new pod could not be scheduled on any node.
-
-    This happens, for example, while a member's node is cordoned for maintenance.
-    """
-    for ordinal, cause in sorted(observation.unschedulable_reasons.items()):
-        if ordinal in ordinals:
-            yield Refused(
-                "nowhere_to_go",
-                f"Cannot restart member {ordinal}, because its new pod could not be scheduled:"
-                f" {end_sentence(cause)}",
-            )
+def check_no_other_operation(statefulset: Object) -> list[Refused]:
+    """Return an error for each unfinished operation that changes which members run."""
+    annotations = statefulset["metadata"].get("annotations") or {}
+    return [reason.to_error() for reason in check_unfinished_operations(annotations)]
 
 
 def must_repair_first(observation: Observation, health: Health) -> bool:
@@ -95,7 +88,7 @@ def check_cluster_health(
     if health.healthy or not observation.members:
         return
 
-    safe_ordinals = {safety.ordinal for safety in health.restart_safety if safety.is_safe}
+    safe_ordinals = {safety.ordinal for safety in health.restart_safety if safety.keeps_quorum}
     if not any(
         member.ordinal in safe_ordinals and candidates.is_only_broken_member(health, member)
         for member in first_candidates

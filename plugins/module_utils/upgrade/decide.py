@@ -12,7 +12,7 @@ A pod is replaced in one of two ways:
 from __future__ import annotations
 
 import typing as t
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from ..cluster import members
 from ..cluster.evaluation import compute_max_lag
@@ -87,6 +87,9 @@ class UpgradeState:
     is_probe_running: bool = False  # the write probe starts with the first restart
     clients: ClientCheck = NO_CLIENT_WAIT
     mounted_ordinals: frozenset[int] = frozenset()  # members whose volumes a helper pod has mounted
+    # Why a member's new pod could not start, for the ordinals that ``list_pods_to_check`` returns
+    pod_obstacles: t.Mapping[int, Reason] = field(default_factory=dict)
+    obstructed_seconds: float = 0.0  # how long there have been such obstacles without interruption
 
     @property
     def at(self) -> float | None:
@@ -179,6 +182,24 @@ def decide_next_upgrade_action(state: UpgradeState, options: UpgradeOptions) -> 
             or action
         )
     return action
+
+
+def list_pods_to_check(state: UpgradeState, options: UpgradeOptions) -> dict[int, bool]:
+    """Return the members whose new pods the next decision depends on, and whether each gets the update.
+
+    These are the members that would stop next. A member that must leave its node is checked earlier, because
+    the downtime of a move that is impossible must not decide anything.
+    """
+    observation, action = state.observation, _choose_action_ignoring_stall(state, options)
+    if isinstance(action, ReplacePod):
+        return {action.ordinal: True, **({action.companion.ordinal: False} if action.companion else {})}
+    reasons = action.reasons if isinstance(action, (Wait, Hold)) else ()
+    if observation.sts and (
+        isinstance(action, KeepVolumesMounted) or any(each.code == "log_window" for each in reasons)
+    ):
+        outdated = {member.ordinal for member in members.list_outdated_members(observation, observation.sts)}
+        return dict.fromkeys(outdated & observation.displaced_ordinals, True)
+    return {}
 
 
 def _choose_action_ignoring_stall(state: UpgradeState, options: UpgradeOptions) -> Action:
@@ -438,16 +459,20 @@ def _replace_pod_if_safe(
 ) -> Action:
     safety = next((entry for entry in state.health.restart_safety if entry.ordinal == member.ordinal), None)
     is_alone = candidates.can_restart_only_member(state.observation)
-    if not is_alone and (safety is None or not safety.is_safe):
+    if not is_alone and (safety is None or not safety.keeps_quorum):
         obstacle = (
             safety.reason if safety else "it is unknown whether the raft groups would keep their quorum."
         )
         message = f"Cannot restart member {member.ordinal}: {end_sentence(obstacle)}"
-        code = safety.code if safety else "would_break_quorum"
-        # An unschedulable member still serves and has no progress line. A reason without a member is logged.
-        reason_ordinal = None if code == "nowhere_to_go" else member.ordinal
-        return _wait_or_time_out(state, options, Reason(code, message, reason_ordinal))
+        return _wait_or_time_out(state, options, Reason("would_break_quorum", message, member.ordinal))
+    return _wait_for_new_pod(state, options, member.ordinal) or _replace_pod_if_write_rate_allows(
+        state, options, sts, member, is_alone
+    )
 
+
+def _replace_pod_if_write_rate_allows(
+    state: UpgradeState, options: UpgradeOptions, sts: StatefulSetView, member: Member, is_alone: bool
+) -> Action:
     partition = members.get_zero_based_ordinal(member, sts)
     explanation = (
         "the only member restarts, so the cluster is down" if is_alone else "all safety checks passed"
@@ -462,6 +487,8 @@ def _replace_pod_if_safe(
             return _wait_or_time_out(state, options, *precaution.reasons)
         if isinstance(precaution, Hold):
             return precaution
+        if precaution and (wait := _wait_for_new_pod(state, options, precaution.ordinal)):
+            return wait
         if options.keeps_volumes and not options.node_changes.will_move(member.ordinal, state.observation):
             restarted = frozenset({member.ordinal, (precaution or member).ordinal})
             if not restarted <= state.mounted_ordinals:
@@ -485,6 +512,16 @@ def _replace_pod_if_safe(
         explanation = "the pod is broken, and the StatefulSet controller does not replace broken pods"
     uid = member.pod.uid if member.pod else ""
     return ReplacePod(member.ordinal, partition, explanation, uid, anchored_ordinals=anchored_ordinals)
+
+
+def _wait_for_new_pod(state: UpgradeState, options: UpgradeOptions, ordinal: int) -> Wait | Hold | None:
+    """Return None if the member's new pod can start. Only a missing node gets the whole step timeout."""
+    reason = state.pod_obstacles.get(ordinal)
+    if reason is None:
+        return None
+    if reason.code != "nowhere_to_go" and state.obstructed_seconds >= options.stuck_timeout:
+        return Hold.from_reasons(reason)
+    return _wait_or_time_out(state, options, reason)
 
 
 def check_write_rate_allows_restarts(

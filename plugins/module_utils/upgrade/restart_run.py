@@ -10,7 +10,7 @@ from ..aliases import Options
 from ..context import ModuleContext
 from ..errors import BadInput, raise_first
 from ..operation.run_context import RunContext
-from . import checks, restart, restart_steps
+from . import restart, restart_steps
 from .drain import drain_nodes
 from .restart_steps import ClusterStateBeforeRestart
 
@@ -64,12 +64,7 @@ def _run_restart(
     restart_plan = restart.plan_restart(
         observation, scope, [candidate for candidate in requested if candidate not in already_restarted]
     )
-    raise_first(
-        [
-            *checks.check_members_schedulable(observation, restart_plan.list_pending_ordinals(observation)),
-            *restart_steps.check_preconditions(ctx, initial, restart_plan),
-        ]
-    )
+    raise_first(restart_steps.check_preconditions(ctx, initial, restart_plan))
     if restart_plan.is_resumed:
         skipped = ", ".join(map(str, already_restarted)) or "none"
         ctx.progress.log(

@@ -11,6 +11,7 @@ from ..aliases import Object
 from ..cluster import history, members
 from ..cluster.model import Health, Observation
 from ..context import ModuleContext
+from ..definition.new_pod_check import check_member_restart
 from ..errors import Refused
 from ..k8s.client import require_statefulset
 from ..operation.downtime_estimates import RestartCosts
@@ -60,15 +61,12 @@ def check_preconditions(
     A resumed restart skips the health check, because a member may still be down. The rolling update waits for
     that member.
     """
-    unchanged_template = stage.StagedTemplate(initial.statefulset, initial.statefulset, {})
-    pending_members = [
-        member
-        for member in initial.observation.members
-        if member.ordinal in restart_plan.list_pending_ordinals(initial.observation)
-    ]
+    ordinals = restart_plan.list_pending_ordinals(initial.observation)
+    pending_members = [member for member in initial.observation.members if member.ordinal in ordinals]
     return [
         *members.check_no_update_in_progress(initial.observation),
-        *stage.check_pods_can_start(ctx.kube, unchanged_template),
+        *checks.check_no_other_operation(initial.statefulset),
+        *check_member_restart(ctx, ordinals),
         *(
             ()
             if restart_plan.is_resumed

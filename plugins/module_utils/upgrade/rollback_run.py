@@ -17,7 +17,7 @@ from ..errors import FieldConflict, raise_first
 from ..k8s.client import require_statefulset
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.message_watch import warn_before_stopping
-from ..operation.run_context import run_with_lease
+from ..operation.run_context import RunContext, run_with_lease
 from . import stage, storage_format
 from .pull import pre_pull_rollback_image
 from .run import (
@@ -52,15 +52,15 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
     storage_format_errors, warnings = storage_format.check_rollback(
         ctx.profile, statefulset, [views.parse_pod(pod, ctx.profile.container_name) for pod in pods], target
     )
-    template_description = f"revision {target['metadata']['name']}"
     spec = settings.ClusterSpec(
         ctx.namespace, ctx.name, statefulset["spec"].get("replicas", 1), "cluster.local", ctx.profile
     )
     rebuilt_config_maps = stage.rebuild_missing_config_map(kube, spec, template)
+    pod_errors, fit = stage.check_pods_can_start(ctx, staged, rebuilt_config_maps, target["metadata"]["name"])
     raise_first(
         [
             *storage_format_errors,
-            *stage.check_pods_can_start(kube, staged, rebuilt_config_maps, template_description),
+            *pod_errors,
             *stage.check_rollback_config_member_count(kube, ctx.profile, staged),
         ]
     )
@@ -77,6 +77,8 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
             )
         ),
     }
+    for line in fit.describe():
+        ctx.progress.log(f"plan: {line}")
     if ctx.check_mode:
         raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
         if staged.changed or history.has_unfinished_rollout(statefulset):
@@ -90,6 +92,8 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
     validate_timing_options(ctx)
     for warning in warnings:  # a rollback that fails returns no warnings
         ctx.progress.log(f"warning: {warning}")
+    with RunContext(ctx, "rollback") as run:
+        fit.carry_out(run)
     if staged.changed:
         log = ctx.progress.log
         with run_with_lease(ctx, "rollback"):

@@ -14,6 +14,7 @@ from ..cluster.model import Observation, Reason
 from ..cluster.names import STAGED_ANNOTATION
 from ..context import ModuleContext
 from ..definition.active_config import close_unused_engine_ports
+from ..definition.new_pod_check import check_member_restart
 from ..errors import BadInput, raise_first
 from ..k8s.client import require_statefulset
 from ..operation import model
@@ -25,7 +26,7 @@ from ..operation.restart_costs import read_downtime_limits
 from ..operation.run_context import WAIT_SPEC, RunContext
 from ..operation.runner import Ending, Plan, Procedure, build_stop_error, run_procedure
 from ..timing import read_timing_options
-from . import stage
+from . import checks, stage
 from .act import RollingUpdate
 from .client_gate import ClientGate
 from .decide import (
@@ -36,6 +37,7 @@ from .decide import (
     UpgradeOptions,
     UpgradeState,
     decide_next_upgrade_action,
+    list_pods_to_check,
     update_stability_and_progress,
 )
 from .moves.move_control import MoveControl
@@ -211,12 +213,11 @@ class _RolloutProcedure(Procedure[UpgradeState]):
 
         health = evaluation.evaluate_health(observation, ctx.build_health_limits())
         options = adapt_options_to_cluster(ctx, observation, self._build_options(observation))
-        action = decide_next_upgrade_action(
-            UpgradeState(
-                observation, health, update_stability_and_progress(Stability(), observation, health, options)
-            ),
-            options,
+        state = UpgradeState(
+            observation, health, update_stability_and_progress(Stability(), observation, health, options)
         )
+        obstacles = self._find_pod_obstacles(list_pods_to_check(state, options))
+        action = decide_next_upgrade_action(replace(state, pod_obstacles=obstacles), options)
         preview: dict[str, t.Any] = {
             "next_action": NEXT_ACTION_NAMES[type(action)],
             "reasons": [reason.to_dict() for reason in getattr(action, "reasons", ())],
@@ -228,6 +229,14 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         if hasattr(action, "reason"):
             preview["reason"] = action.reason.code if isinstance(action.reason, Reason) else action.reason
         return Plan(isinstance(action, (KeepVolumesMounted, ReplacePod, RestoreStrategy)), preview)
+
+    def _find_pod_obstacles(self, is_updated_by_ordinal: t.Mapping[int, bool]) -> dict[int, Reason]:
+        obstacles = {}
+        for ordinal, is_updated in is_updated_by_ordinal.items():
+            for error in check_member_restart(self._ctx, [ordinal], is_updated, is_imminent=True)[:1]:
+                # The member still serves and has no progress line. A reason without a member is logged.
+                obstacles[ordinal] = Reason.from_error(error)
+        return obstacles
 
     def start(self) -> RollingUpdate:
         """Return the rolling update to run, with its options adapted to the cluster."""
@@ -273,6 +282,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
             self.initial_stability,
             self._client_gate,
             self._volume_keeper,
+            self._find_pod_obstacles,
         )
         return self._rolling_update
 
@@ -364,7 +374,8 @@ def restart_one_member(ctx: ModuleContext, ordinal: int) -> None:
     raise_first(
         [
             *check_no_update_in_progress(observation),
-            *stage.check_pods_can_start(ctx.kube, stage.StagedTemplate(statefulset, statefulset, {})),
+            *checks.check_no_other_operation(statefulset),
+            *check_member_restart(ctx, [ordinal]),
         ]
     )
 

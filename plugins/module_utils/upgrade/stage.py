@@ -8,23 +8,20 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..cluster import evaluation, node_search, views
+from ..cluster import evaluation, sizing, views
 from ..cluster.image_facts import ImageFacts
-from ..cluster.members import check_unfinished_operations
 from ..cluster.model import Health, Observation
 from ..cluster.names import STAGED_ANNOTATION
 from ..context import ModuleContext
-from ..definition import admission_checks
 from ..definition.config import find_unsupported_key, parse_peer_addresses
+from ..definition.new_pod_check import check_member_update
 from ..definition.preserved_settings import MemberConfig
 from ..definition.render import build_config_maps
 from ..definition.settings import ClusterSpec
 from ..errors import Refused
-from ..k8s.client import Kube, check_configmaps_and_secrets_exist
-from ..k8s.lookups import drop_node_size_error_if_autoscaled
-from ..k8s.pod_references import find_configmap_and_secret_references
+from ..k8s.client import Kube
 from ..k8s.statefulset_patch import patch_unless_edited
-from ..nodes.fit import check_resource_requests_fit_on_a_node
+from ..nodes.placeholders import FitCheck, check_requests_fit_on_a_node
 from ..server import versions
 from ..server.profiles import Profile
 from ..wait import Clock, wait_until_stable
@@ -102,34 +99,26 @@ def check_preconditions(
     health: Health,
     staged: StagedTemplate,
     options: StageOptions,
-    planned_config_maps: t.Sequence[Object] = (),
+    pod_errors: t.Sequence[Refused],
 ) -> list[Refused]:
     """Return every reason why the new pod template must not be written; empty if all checks pass.
 
-    :param planned_config_maps: the ConfigMaps that will be written together with the template.
+    :param pod_errors: from ``check_pods_can_start``.
     """
     template = staged.patched_statefulset["spec"]["template"]
     container = views.find_server_container(template["spec"], facts.profile.container_name)
     running_images = {member.pod.image for member in observation.members if member.pod}
-    requests = container.get("resources", {}).get("requests", {})
-
-    def has_large_node(nodes: list[Object]) -> bool:
-        schedulable = [node for node in nodes if not node["spec"].get("unschedulable")]
-        return bool(schedulable) and not list(check_resource_requests_fit_on_a_node(requests, schedulable))
-
-    refusals = [
+    return [
         *facts.check_version_change(
             running_images,
             container["image"],
             options.allow_downgrade,
             options.allow_unknown_version,
         ),
-        *checks.check_members_schedulable(observation, {member.ordinal for member in observation.members}),
-        *check_pods_can_start(kube, staged, planned_config_maps),
-        *check_resource_requests_fit_on_a_node(requests, node_search.read_nodes_until(kube, has_large_node)),
+        *check_requests_fit_on_a_node(kube, container, sizing.MEMBER),
+        *pod_errors,
         *checks.check_update_can_start(observation, health, staged.statefulset, container["image"]),
     ]
-    return drop_node_size_error_if_autoscaled(kube, refusals)
 
 
 def check_staged_storage_format(ctx: ModuleContext, statefulset: Object) -> list[Refused]:
@@ -143,37 +132,24 @@ def check_staged_storage_format(ctx: ModuleContext, statefulset: Object) -> list
 
 
 def check_pods_can_start(
-    kube: Kube,
+    ctx: ModuleContext,
     staged: StagedTemplate,
-    planned_config_maps: t.Sequence[Object] = (),
-    template_description: str = "the pod template",
-) -> list[Refused]:
-    """Return errors if a restarted member could not start with the staged pod template.
+    planned_config_maps: t.Sequence[Object],
+    rollback_revision: str = "",
+) -> tuple[list[Refused], FitCheck]:
+    """Return errors if a member could not start with the staged pod template, and the check of the nodes.
 
     :param planned_config_maps: the ConfigMaps that will be written together with the template.
-    :param template_description: how error messages refer to the template.
     """
-    patched = staged.patched_statefulset
-    references = find_configmap_and_secret_references(patched["spec"]["template"])
-    refusals = check_configmaps_and_secrets_exist(
-        kube, patched["metadata"]["namespace"], references, planned_config_maps, template_description
+    errors, fit = check_member_update(
+        ctx,
+        staged.statefulset,
+        staged.patched_statefulset["spec"]["template"],
+        planned_config_maps,
+        f"revision {rollback_revision}" if rollback_revision else "the pod template",
+        may_resize=not rollback_revision,
     )
-    refusals += [
-        reason.to_error()
-        for reason in check_unfinished_operations(staged.statefulset["metadata"].get("annotations") or {})
-    ]
-    if admission_error := admission_checks.find_pod_admission_error(kube, patched):
-        message = (
-            f"Cannot restart a member, because the API server would reject its new pod: {admission_error}"
-        )
-        hint = (
-            "Fix the problem that the API server reports. The playbook tested the pod in a dry run with"
-            " your account, so a policy that applies only to your account can cause a false alarm: the"
-            " StatefulSet controller creates the real pod. In that case, use an account that has no"
-            " permission to create pods. The playbook then skips the dry run."
-        )
-        refusals.append(Refused("pod_cannot_be_created", message, hint))
-    return refusals
+    return [*checks.check_no_other_operation(staged.statefulset), *errors], fit
 
 
 def check_rollback_config_member_count(kube: Kube, profile: Profile, staged: StagedTemplate) -> list[Refused]:

@@ -20,11 +20,11 @@ from ..definition.manual_scaling import detect_manual_scaling
 from ..errors import raise_first
 from ..k8s.client import require_statefulset
 from ..k8s.objects import replace_pod_template
-from ..nodes.placeholders import plan_member_check
+from ..nodes.placeholders import FitCheck
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.message_watch import warn_before_stopping
 from ..operation.restart_costs import read_restart_costs
-from ..operation.run_context import run_with_lease
+from ..operation.run_context import RunContext, run_with_lease
 from ..operation.service_removal import forecast_client_stall
 from ..server.pod_scripts import LOG_HOLD, get_scripts
 from . import checks, member_settings, repair, resize_run, stage
@@ -107,8 +107,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
         )
         raise_first(change.check_raft_group_counts())
         plan["notes"] += resize_run.describe_resize_plan(ctx, statefulset, new_template)
-        _check_preconditions(ctx, request, draft, observation, health)
-        fit = plan_member_check(ctx, statefulset, new_template)
+        fit = _check_preconditions(ctx, request, draft, observation, health)
         plan["notes"] += fit.describe()
         ctx.warnings.extend(change.open_engine_port(dry_run=True))
         if plan["order"] == "leader_last":
@@ -122,7 +121,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
                 fit.carry_out(run)
                 _pull_image_and_write_template(ctx, request, observation, staged, draft.config_maps, change)
     else:
-        _prepare_to_resume(ctx, request, draft, observation)
+        plan["notes"] += _prepare_to_resume(ctx, request, draft, observation)
     return {
         "changed": staged.changed or bool(draft.rebuilt_config_maps),
         "staged": views.hash_pod_template(new_template),
@@ -164,13 +163,15 @@ def _draft_template(ctx: ModuleContext, request: StageRequest) -> Draft:
 
 def _check_preconditions(
     ctx: ModuleContext, request: StageRequest, draft: Draft, observation: Observation, health: Health
-) -> None:
+) -> FitCheck:
+    """Raise Refused if a precondition fails. Return the check of the nodes, which may need to write."""
     raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
     _raise_if_scaled_manually(ctx, draft.staged.statefulset, observation, health)
     health = adapt_hints_to_cluster(observation, health, ctx.namespace)
     stage.apply_config_maps(ctx.kube, draft.config_maps, request.force, dry_run=True)
+    pod_errors, fit = stage.check_pods_can_start(ctx, draft.staged, draft.config_maps)
     errors = stage.check_preconditions(
-        ctx.kube, draft.facts, observation, health, draft.staged, request.options, draft.config_maps
+        ctx.kube, draft.facts, observation, health, draft.staged, request.options, pod_errors
     )
     if request.backup_max_age or request.proof_max_age:
         # Imported here, so that runs without a backup requirement do not load the backup package.
@@ -178,20 +179,29 @@ def _check_preconditions(
 
         errors += check_recent_backup(ctx, request.backup_max_age, request.proof_max_age)
     raise_first(errors)
+    return fit
 
 
 def _prepare_to_resume(
     ctx: ModuleContext, request: StageRequest, draft: Draft, observation: Observation
-) -> None:
-    """Check a template again that members have yet to get. A canary update may have staged it days ago."""
+) -> list[str]:
+    """Check a template again that members have yet to get, and return notes for the plan.
+
+    A canary update may have staged the template days ago.
+    """
     rebuilt, sts = draft.rebuilt_config_maps, observation.sts
     if not rebuilt and not (sts and members.list_outdated_members(observation, sts)):
-        return
+        return []
     raise_first(stage.check_staged_storage_format(ctx, draft.staged.statefulset))
-    raise_first(stage.check_pods_can_start(ctx.kube, draft.staged, rebuilt))
+    errors, fit = stage.check_pods_can_start(ctx, draft.staged, rebuilt)
+    raise_first(errors)
+    lines = fit.describe()
     warn_before_stopping(ctx, observation)
     if not ctx.check_mode:
+        with RunContext(ctx, "stage") as run:
+            fit.carry_out(run)
         stage.apply_config_maps(ctx.kube, rebuilt, request.force)
+    return lines
 
 
 def _build_plan(

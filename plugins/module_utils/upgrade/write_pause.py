@@ -186,7 +186,8 @@ def _choose_second_pod_to_restart(
     for other in observation.members:
         if other is member or other.pod is None or not members.is_serving(other):
             continue
-        if node_changes.will_move(other.ordinal, observation):
+        is_displaced = is_next and other.ordinal in observation.displaced_without_update
+        if is_displaced or node_changes.will_move(other.ordinal, observation):
             continue
         needs_partition = (
             is_next and members.can_update_in_any_order(sts) and other.pod.revision != sts.update_revision

@@ -136,6 +136,15 @@ def read_pod_uids(members):
     return {pod["metadata"]["name"]: pod["metadata"]["uid"] for pod in members.get("pod")["items"]}
 
 
+def assert_refused_with_all_pods_running(members, playbook, reason, *flags, **variables):
+    """Return the error message."""
+    before = read_pod_uids(members)
+    failure = members.play(playbook, *flags, **variables).failure()
+    assert failure["reason"] == reason, failure["msg"]
+    wait_until(lambda: read_pod_uids(members) == before)
+    return failure["msg"]
+
+
 @contextlib.contextmanager
 def expect_sessions_to_survive(broker):
     """Assert that persistent sessions get a queued and a new message after the block, without subscribing."""

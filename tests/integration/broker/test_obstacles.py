@@ -8,24 +8,20 @@ import pytest
 
 from testbed.settings import PAUSE_IMAGE
 from tests.integration.support.cluster import NAME, kubectl
-from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import unplanned
 from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.integration.support.playbooks.restore_runs import run_restore
 from tests.real.support.broker import POD, ManagedBroker
 
-from .support import assert_messages_kept, deploy_with_messages, read_pod_uids, restore
+from .support import (
+    assert_messages_kept,
+    assert_refused_with_all_pods_running,
+    deploy_with_messages,
+    read_pod_uids,
+    restore,
+)
 
 pytestmark = pytest.mark.long
-
-
-def assert_refused_with_all_pods_running(members, playbook, reason, *flags, **variables):
-    """Return the error message."""
-    before = read_pod_uids(members)
-    failure = members.play(playbook, *flags, **variables).failure()
-    assert failure["reason"] == reason, failure["msg"]
-    wait_until(lambda: read_pod_uids(members) == before)
-    return failure["msg"]
 
 
 def test_playbooks_refuse_pod_settings_that_fit_no_node_before_stopping_a_member_or_the_broker(members):

@@ -13,8 +13,9 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
+from tests.integration.support.cluster import NAME, Cluster, Object
 from tests.integration.support.playbooks.evidence_archive import read_archive
+from tests.integration.support.services.admission import reject_pods
 from tests.support.phrases import Phrase
 
 IMAGE_PREFIX = "robustmq/placement-center:"
@@ -46,7 +47,9 @@ def test_a_failed_deploy_upgrade_or_rollback_collects_a_support_bundle(
     check_bundle_is_collected_before_rollback(cluster, tmp_path)
     check_unwritable_and_disabled_bundle(cluster, tmp_path)
     check_failed_update_by_deploy(cluster, tmp_path)
-    check_failed_rollback(cluster, tmp_path)
+    # Only the real pods have this label, so the dry run before a restart passes.
+    with reject_pods(cluster.namespace, "'apps.kubernetes.io/pod-index' in object.metadata.labels"):
+        check_failed_rollback(cluster, tmp_path)
 
 
 def check_failed_first_deployment(cluster: Cluster, tmp_path: pathlib.Path) -> None:
@@ -126,7 +129,6 @@ def check_failed_update_by_deploy(cluster: Cluster, tmp_path: pathlib.Path) -> N
 
 
 def check_failed_rollback(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    forbid_new_pods(cluster)
     variables: Object = {**SHORT_TIMEOUTS, "pc_step_timeout": 15, "pc_evidence_dest": str(tmp_path / "both")}
     upgrade_run = cluster.play(
         "upgrade",
@@ -153,10 +155,3 @@ def check_failed_rollback(cluster: Cluster, tmp_path: pathlib.Path) -> None:
         rollback_run.output
     )
     assert get_final_error(rollback_run).endswith(str(archive)), rollback_run.output
-
-
-def forbid_new_pods(cluster: Cluster) -> None:
-    """Create a ResourceQuota of zero pods, so that no deleted member pod is recreated."""
-    spec = {"hard": {"pods": "0"}}
-    quota = {"apiVersion": "v1", "kind": "ResourceQuota", "metadata": {"name": "none"}, "spec": spec}
-    kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(quota))

@@ -14,7 +14,7 @@ import datetime
 import typing as t
 
 from ...aliases import Object
-from ...cluster import broker_names, views
+from ...cluster import broker_names, sizing, views
 from ...cluster.broker_names import BROKER_ID, CONTAINER, OFFSETS_ANNOTATION, RESTART_ANNOTATION
 from ...cluster.managed_broker import (
     Broker,
@@ -26,8 +26,10 @@ from ...cluster.managed_broker import (
 from ...cluster.server_exit import MEMORY_HINT
 from ...context import ModuleContext
 from ...definition import message_placement
-from ...errors import Forbidden, PcError, Refused, end_sentence, report_changed_on_error
+from ...definition.new_pod_check import NewPodCheck, ServerPods
+from ...errors import Forbidden, PcError, Refused, end_sentence, raise_first, report_changed_on_error
 from ...k8s.client import Kube
+from ...nodes.placeholders import FitCheck
 from ...operation.pod_termination import wait_until_pods_are_gone
 from ...operation.run_context import RunContext, run_with_lease
 from ...server import pod_scripts
@@ -58,6 +60,23 @@ class PreparedStart(t.NamedTuple):
 def describe_restart(name: str, verb: str = "restart") -> str:
     """Return the plan line for a restart or stop of the broker."""
     return f"{verb} pod {broker_names.get_pod_name(name)}, which disconnects all MQTT clients"
+
+
+def check_new_pod(
+    ctx: ModuleContext, current: Broker | None, desired: Broker, planned: t.Sequence[Object] = ()
+) -> FitCheck:
+    """Check that a working broker's new pod can start, and return the check of the nodes to carry out.
+
+    :param planned: the objects that will be written together with the template.
+    :raises Refused: the new pod could not start. A broker that is down passes: the run may repair it.
+    """
+    if not (current and current.is_ready):
+        return FitCheck(ctx, [], sizing.BROKER)
+    pods = ServerPods(ctx, current.statefulset)
+    successors = pods.read_successors(pods.by_ordinal, desired.template)
+    check = NewPodCheck(ctx, pods, desired.template, successors, sizing.BROKER)
+    raise_first([*check.check_template(planned), *check.check_quotas()])
+    return check.fit
 
 
 def stop(kube: Kube, broker: Broker, waiter: Waiter, replaces_data: bool = False) -> None:
@@ -157,6 +176,7 @@ def restart(
     :param volume_plan: without one, the broker must still have its volume.
     """
     with contextlib.nullcontext() if broker.is_ready else _report_outage_on_error():
+        check_new_pod(run.ctx, broker, broker).carry_out(run)
         prepared = prepare_start(run, members, broker, volume_plan)
         config = message_placement.read_broker_config(run.ctx, broker.name)
         is_wanted = message_placement.is_wanted(members.spec.profile, members.statefulset, config)

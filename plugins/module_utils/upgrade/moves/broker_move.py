@@ -55,6 +55,7 @@ def _check_move(ctx: ModuleContext, broker: Broker, pod: Object, node_names: lis
     """Return the nodes to which the broker can move, or raise the error that says why it cannot."""
     volume.raise_if_terminating(ctx, broker.name)
     volume.raise_if_lost(ctx, broker)
+    lifecycle.check_new_pod(ctx, broker, broker)
     volume_name = (read_pvc(ctx.kube, ctx.namespace, broker.name) or {}).get("spec", {}).get("volumeName")
     disk = ctx.kube.get("PersistentVolume", volume_name) if volume_name else None
     nodes = node_search.read_nodes_for_moves(ctx.kube, [node_search.PodToPlace(pod, disk, [])], node_names)

@@ -15,6 +15,7 @@ from ...aliases import Object
 from ...cluster import members, scheduling
 from ...cluster.content import DOWNTIME_SAFETY_FACTOR
 from ...cluster.model import Member, Observation
+from ...cluster.next_pod import predict_pod
 from ...cluster.pvc_findings import needs_remount_to_resize
 from ...nodes.drain import MemberMove, NodeLayout
 from ...operation.downtime_estimates import DowntimeLimits, RestartCosts
@@ -24,7 +25,6 @@ UNMEASURED_MOVE_SECONDS = 60.0  # the downtime to assume for a move that could n
 # starts just after such a report, so it is close to the slowest case and needs only a small margin.
 MOVE_SAFETY_FACTOR, MIN_MOVE_MARGIN_SECONDS = 1.25, 5.0
 UNATTACHED_VOLUME_TYPES = ("hostPath", "local", "nfs")
-NODE_CONSTRAINT_FIELDS = ("nodeSelector", "affinity", "topologySpreadConstraints")
 
 
 class MoveCosts(t.NamedTuple):
@@ -96,7 +96,7 @@ def predict_node_changes(layout: NodeLayout, template: Object) -> tuple[list[Mem
     for ordinal, node in sorted(node_by_ordinal.items()):
         peer_nodes = [name for other, name in node_by_ordinal.items() if other != ordinal]
         schedulable = scheduling.list_schedulable_nodes(
-            _predict_new_pod(layout.pods[ordinal], template),
+            predict_pod(layout.pods[ordinal], template),
             layout.volumes.get(ordinal),
             layout.nodes.values(),
             peer_nodes,
@@ -111,22 +111,12 @@ def predict_node_changes(layout: NodeLayout, template: Object) -> tuple[list[Mem
     return moves, frozenset(movable_ordinals)
 
 
-def _predict_new_pod(pod: Object, template: Object) -> Object:
-    """Return the pod with the template's node constraints. Those that admission has added are kept."""
-    spec = template["spec"]
-    constraints = {name: spec[name] for name in NODE_CONSTRAINT_FIELDS if spec.get(name)}
-    tolerations = [*(pod["spec"].get("tolerations") or ()), *(spec.get("tolerations") or ())]
-    return {**pod, "spec": {**pod["spec"], **constraints, "tolerations": tolerations}}
-
-
 def needs_detach(layout: NodeLayout, move: MemberMove) -> bool:
     """Return whether the member's volume must be detached from its node. If that is unknown, return True."""
     spec = (layout.volumes.get(move.ordinal) or {}).get("spec", {})
     if "csi" not in spec or move.node not in layout.nodes:
         return not any(volume_type in spec for volume_type in UNATTACHED_VOLUME_TYPES)
-    attached = (layout.nodes[move.node].get("status") or {}).get("volumesAttached") or ()
-    volume_id = f"kubernetes.io/csi/{spec['csi']['driver']}^{spec['csi']['volumeHandle']}"
-    return any(entry["name"] == volume_id for entry in attached)
+    return scheduling.is_volume_attached(layout.volumes[move.ordinal], layout.nodes[move.node])
 
 
 def can_share_volume_with_helper_pod(member: Member) -> bool:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import copy
 import typing as t
 from dataclasses import replace
 
@@ -12,13 +13,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
     evaluate_health,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.checks import (
-    check_members_schedulable,
-)
 
 from .test_evaluation import LIMITS, build_three_members
-from .test_observe_unrelated_objects import FakeNamespaceApi, observe_health
+from .test_observe_unrelated_objects import LABELS, NAME, PROFILE, FakeNamespaceApi, observe_health
 
 Object = dict[str, t.Any]
 CORDONED = {"unschedulable": True}
@@ -196,9 +195,7 @@ def test_unschedulable_member_is_healthy_but_not_safe_to_restart() -> None:
     health = evaluate_health(state, LIMITS)
     assert health.healthy and [r.ordinal for r in health.restart_safety if not r.is_safe] == [2]
     assert [c.code for c in health.concerns] == ["nowhere_to_go"]
-    (error,) = check_members_schedulable(state, {0, 1, 2})
-    assert not list(check_members_schedulable(state, {0, 1})), "a member that is not restarted is not checked"
-    assert error.reason == "nowhere_to_go" and "uncordon" in error.hint
+    assert all(each.keeps_quorum for each in health.restart_safety)
 
 
 class CordonedApi(FakeNamespaceApi):
@@ -216,3 +213,37 @@ def test_members_are_healthy_but_unsafe_to_restart_if_the_only_node_is_cordoned(
     health = observe_health(CordonedApi())
     assert health.healthy and not any(member.is_safe for member in health.restart_safety)
     assert "cordoned" in health.restart_safety[0].reason
+
+
+class TaintedApi(FakeNamespaceApi):
+    """All members run on the only node, which has a taint that only the staged template tolerates."""
+
+    NODE = build_node_object("node", taints=[{"key": "pool", "effect": "NoSchedule"}])
+
+    def __init__(self, partition: int) -> None:
+        super().__init__()
+        spec = self.statefulset["spec"]
+        revision = {
+            "metadata": {"name": "old", "ownerReferences": [{"uid": "set"}]},
+            "data": {"spec": {"template": copy.deepcopy(spec["template"])}},
+        }
+        self.objects["ControllerRevision"] = [revision]
+        spec["template"]["spec"]["tolerations"] = [{"key": "pool", "operator": "Exists"}]
+        spec["updateStrategy"] = {"type": "RollingUpdate", "rollingUpdate": {"partition": partition}}
+        self.statefulset["metadata"]["generation"] = 1
+        self.statefulset["status"] |= {"currentRevision": "old", "updateRevision": "new"}
+        for pod in self.members:
+            pod["metadata"]["labels"] = {**LABELS, "controller-revision-hash": "old"}
+
+    def get(self, kind: str, name: str, _namespace: str = "") -> Object | None:
+        return self.NODE if kind == "Node" else super().get(kind, name)
+
+    def iter_pages(self, _kind: str, **_options: t.Any) -> t.Iterator[ObjectList]:
+        yield ObjectList([self.NODE], "1")
+
+
+@pytest.mark.parametrize("partition", [0, 2, 3])
+def test_only_members_below_the_partition_lack_the_toleration_of_a_staged_template(partition: int) -> None:
+    observation = Observer(t.cast(t.Any, TaintedApi(partition)), "ns", NAME, PROFILE).observe()
+    assert set(observation.unschedulable_reasons) == set(range(partition))
+    assert (observation.displaced_ordinals, observation.displaced_without_update) == (set(), {0, 1, 2})

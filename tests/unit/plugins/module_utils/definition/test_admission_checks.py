@@ -176,10 +176,10 @@ def test_pod_that_cannot_be_dry_run_does_not_count_as_rejected(error: PcError) -
 def test_pod_admission_check_reports_rejections_but_not_quota_or_dry_run_errors(
     error: PcError, is_reported: bool
 ) -> None:
-    assert admission_checks.find_pod_admission_error(
-        t.cast(t.Any, FakeKube(create_Pod=error)), STATEFULSET
-    ) == (str(error) if is_reported else "")
-    assert not admission_checks.find_pod_admission_error(t.cast(t.Any, FakeKube()), STATEFULSET)
+    admission = admission_checks.dry_run_pod(t.cast(t.Any, FakeKube(create_Pod=error)), STATEFULSET)
+    assert (admission.pod, admission.error) == (None, str(error) if is_reported else "")
+    assert bool(admission.quota_error) == ("exceeded quota" in str(error))
+    assert not admission_checks.dry_run_pod(t.cast(t.Any, FakeKube()), STATEFULSET).error
 
 
 def test_pod_dry_run_is_retried_while_the_default_service_account_is_missing(

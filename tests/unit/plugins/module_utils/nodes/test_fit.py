@@ -2,15 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The placeholder pod that must be scheduled before a working pod is stopped."""
 
-from fractions import Fraction
-
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import fit
 
 GIB = 2**30
 
 
-def build_pod(memory, name="pc-0", field="requests", **spec):
-    container = {"resources": {field: {"memory": memory, "cpu": "1"}}}
+def build_pod(memory, name="pc-0", **spec):
+    container = {"name": "server", "resources": {"requests": {"memory": memory, "cpu": "1"}}}
     return {"metadata": {"name": name}, "spec": {"nodeName": "one", "containers": [container], **spec}}
 
 
@@ -18,8 +16,10 @@ def build_term(key, value):
     return {"matchExpressions": [{"key": key, "operator": "In", "values": [value]}]}
 
 
-def test_container_without_resource_requests_is_counted_as_requesting_its_limits():
-    assert fit.sum_requests(build_pod("2Gi", field="limits")) == {"memory": 2 * GIB, "cpu": Fraction(1)}
+def test_capacity_placeholder_pod_ignores_a_resize_that_the_kubelet_has_not_applied():
+    pod = build_pod("3Gi")
+    pod["status"] = {"containerStatuses": [{"name": "server", "resources": {"requests": {"memory": "1Gi"}}}]}
+    assert fit.plan_growth_in_place([fit.Successor(pod, build_pod("3Gi"))]).requests["memory"] == 2 * GIB
 
 
 def test_capacity_check_needs_no_placeholder_pod_if_the_new_pod_requests_no_more_than_the_old():

@@ -136,6 +136,7 @@ def decide_when_stable(
     options: UpgradeOptions = UPGRADE_OPTIONS,
     gap: tuple[Reason, ...] = (),
     every: float = 5.0,
+    **state_fields: t.Any,
 ) -> Action:
     """Return the action for the last observation, which is repeated until the stable window has passed."""
     stability, at = Stability(), 0.0
@@ -145,7 +146,7 @@ def decide_when_stable(
         health = evaluate_health(observed, LIMITS)
         stability = update_stability_and_progress(stability, observed, health, UPGRADE_OPTIONS)
     return decide_next_upgrade_action(
-        UpgradeState(observed, evaluate_health(observed, LIMITS), stability, gap), options
+        UpgradeState(observed, evaluate_health(observed, LIMITS), stability, gap, **state_fields), options
     )
 
 

@@ -12,7 +12,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
     evaluate_health,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
+    Observation,
+    Reason,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     PAUSED_ANNOTATION,
     RESTARTING_ANNOTATION,
@@ -300,15 +303,13 @@ def test_restart_replaces_the_next_pod_of_a_stable_cluster_and_stops_if_the_pod_
 def test_progress_line_reports_a_member_that_could_not_be_scheduled_after_a_restart() -> None:
     """The member is serving, so no status line for the member explains why the restart waits."""
     observed = observe_rollout("bbb", 0, spec={**NO_UPDATE, "restart_pod_uids": frozenset({"uid-1"})})
-    observed = dataclasses.replace(
-        observed, unschedulable_reasons={1: "node b is cordoned, and no other would take it"}
-    )
-    action = decide_when_stable(observed, options=RESTART_OPTIONS)
+    obstacle = Reason("nowhere_to_go", "Cannot stop pod pc-1: node b is cordoned.")
+    action = decide_when_stable(observed, options=RESTART_OPTIONS, pod_obstacles={1: obstacle})
     _logged, lines = build_progress_lines(
         LoggedProgress(), observed, evaluate_health(observed, LIMITS), Stability(), action
     )
     (line,) = lines
-    assert mentions(line, "nowhere_to_go", 1, observed.unschedulable_reasons[1])
+    assert mentions(line, "nowhere_to_go", obstacle.message)
 
 
 @pytest.mark.parametrize("ordinal, replicas, code", [(7, 3, "ordinal_unknown"), (None, 0, "no_members")])

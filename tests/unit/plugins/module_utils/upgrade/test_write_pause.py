@@ -55,7 +55,11 @@ ROLLBACK, ROLLBACK_WITH_PAUSE = (
 
 
 def decide_at_write_rate(observed: Observation, rate: float, options: t.Any, **state) -> Action:
-    """Return the action for a cluster that has been healthy for the stable window at this write rate."""
+    return decide_next_upgrade_action(build_state_at_write_rate(observed, rate, options, **state), options)
+
+
+def build_state_at_write_rate(observed: Observation, rate: float, options: t.Any, **state) -> UpgradeState:
+    """Return the state of a cluster that has been healthy for the stable window at this write rate."""
     observed = dataclasses.replace(observed, snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000))
     stability = Stability()
     for at in (0.0, 5.0, 10.0, 15.0):
@@ -64,9 +68,7 @@ def decide_at_write_rate(observed: Observation, rate: float, options: t.Any, **s
             stability, observed, evaluate_health(observed, LIMITS), options
         )
     stability = dataclasses.replace(stability, write_rate=WriteRate(entries_per_second=(rate,) * 5))
-    return decide_next_upgrade_action(
-        UpgradeState(observed, evaluate_health(observed, LIMITS), stability, **state), options
-    )
+    return UpgradeState(observed, evaluate_health(observed, LIMITS), stability, **state)
 
 
 ON_DELETE = {"strategy": "OnDelete"}
