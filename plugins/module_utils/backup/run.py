@@ -18,6 +18,7 @@ from ..copies.job_runner import JobRunner
 from ..copies.jobs import validate_repository
 from ..copies.mover_options import MOVER_SPEC, build_data_mover_config
 from ..copies.verification import retry_after_disk_sync
+from ..definition.new_pod_check import check_member_restart
 from ..errors import BadInput, PcError, Refused, end_sentence, raise_first
 from ..k8s.client import require_statefulset
 from ..k8s.objects import get_desired_ordinals
@@ -432,8 +433,10 @@ def _check_and_back_up(run: RunContext, first_run: BackupRun, cleaned: list[str]
             "cleaned": cleaned,
             "removed": [],
         }
-        if options.source == "cold" and member and has_message_storage(ctx.profile):
-            warn_before_stopping(ctx, backup_run.raft_monitor.observer.observe(), [member.ordinal])
+        if options.source == "cold" and member:
+            raise_first(check_member_restart(ctx, [member.ordinal]))
+            if has_message_storage(ctx.profile):
+                warn_before_stopping(ctx, backup_run.raft_monitor.observer.observe(), [member.ordinal])
         if ctx.check_mode:
             preview = build_check_mode_result(backup_run, result["member"])
             return {"changed": True, "state": "planned", **result, **preview}

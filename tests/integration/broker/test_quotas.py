@@ -8,6 +8,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
 
 from tests.integration.support.cluster import NAME, kubectl
+from tests.integration.support.playbooks.backup_runs import RESTIC, create_repository
 from tests.integration.support.quotas import limit_namespace
 from tests.real.support.broker import POD
 from tests.support.messages import mentions
@@ -38,6 +39,7 @@ def test_quota_stops_a_playbook_before_any_pod_only_if_it_would_reject_the_new_p
     # A member that could change its node needs quota for a helper pod.
     broker = deploy_with_messages(members, pc_node_selector={"kubernetes.io/hostname": "node-1"})
     members.play_successfully("broker", pc_broker_resources=build_resources())
+    create_repository(members)
     with limit_namespace(members, "memory", "requests.memory=356Mi"):  # the four pods use 256Mi
         check_larger_pods_are_refused(members)
     with limit_namespace(members, "exceeded", "requests.memory=255Mi"):
@@ -67,6 +69,7 @@ def check_exceeded_quota_allows_only_a_resize(members):
         ("broker", RESTART_BROKER),
         ("restart", {}),
         ("upgrade", {"pc_env": {"CHANGED": "1"}}),
+        ("backup", {"pc_backup_source": "cold", **RESTIC}),
         ("fence", {"pc_ordinal": 3}),
         ("replace_member", {"pc_ordinal": 3, "pc_discard": f"{NAME}-3", "pc_fill": "join"}),
     ):

@@ -47,6 +47,7 @@ def move_topics(run: RunContext, members: Members, broker: Broker) -> list[str]:
             f" {format_topics(each.name for each in moving)}"
         )
     if needs_restart := bool(moving or broker.is_restart_due):
+        lines += lifecycle.check_new_pod(ctx, broker, broker).describe()
         lines.append(lifecycle.describe_restart(broker.name))
     if run.announce_plan(lines):
         with report_changed_on_error(changed=True):
