@@ -6,6 +6,7 @@ bugfixes:
     An expired MQTT session that only some members still have is no longer a difference between members. It made ``status``,
     ``backup``, ``upgrade``, ``drill`` and ``restore`` fail after a member's restart.
   - An image trial repeats a failed check on new pods, so that a slow node does not condemn the image.
+  - Topics on members no longer keep a new broker from deleting old messages.
   - A restore keeps the current message retention if the backup's is shorter.
   - A replica of a message shard that cannot be read no longer counts as up to date.
 minor_changes:

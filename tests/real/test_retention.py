@@ -13,6 +13,7 @@ from tests.integration.broker.support import wait_for_payloads
 from tests.integration.support.cluster import kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.member_processes import find_server_pid_in_pod
+from tests.integration.support.members.messages import Messages
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.mqtt import Connection
 from tools import apt
@@ -89,3 +90,17 @@ def test_old_messages_are_deleted_while_retained_messages_and_wills_stay(fresh_c
         pause=15,
     )
     assert_retained(broker)
+
+
+@pytest.mark.long
+def test_topics_on_members_do_not_keep_the_broker_from_deleting_old_messages(fresh_cluster):
+    fresh_cluster.server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
+    fresh_cluster.play_successfully("deploy")
+    Messages(fresh_cluster).create_shards([f"on-members-{number}" for number in range(60)], 1)
+    broker, topics = ManagedBroker.deploy(fresh_cluster), [f"old/{number}" for number in range(12)]
+    copy_clock_library(fresh_cluster)
+    with broker.connect() as client:
+        for topic in topics:
+            client.publish_until_accepted(topic, "old")
+    restart_on_day(fresh_cluster, broker, 8)
+    assert [topic for topic in topics if read_stored_payloads(broker, topic)] == []

@@ -53,6 +53,8 @@ _NEW_BROKER_LIMITS = {
     "cluster_limit.max_connection_per_ip": 100_000_000,
     # Retained messages get this expiry too. Other messages are deleted after their topic's retention.
     "mqtt_runtime.protocol.max_message_expiry_interval": UNLIMITED_SECONDS,
+    # A task that deletes old messages gives up at its first shard that is on a member. Each gets one shard.
+    "storage_runtime.expire_scan_task_num": 1_000_000,
 }
 # The members supply the defaults of these keys.
 _TOPIC_KEYS = (defaults.TOPIC_PARTITIONS_KEY, defaults.TOPIC_REPLICAS_KEY)

@@ -117,3 +117,8 @@ def test_exit_explanation_quotes_only_the_error_from_the_server_log(log, quoted)
     status = {"name": "broker", "lastState": {"terminated": {"exitCode": 1, "message": log}}}
     text = explain_exit({"status": {"containerStatuses": [status]}})
     assert quoted in text and "other" not in text
+
+
+def test_only_a_new_broker_gets_one_expiry_task_for_each_shard():
+    old = render_config().replace("expire_scan_task_num = 1000000\n", "")
+    assert render_config(old) == old != render_config() and not config.list_missing_defaults(old)
