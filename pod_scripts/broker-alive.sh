@@ -5,12 +5,27 @@
 
 source grpc.sh
 
+# Sets "ticks" to the processor time of a process. Argument: its folder in /proc.
+read_ticks() {
+  local line fields
+  read -r line <"$1/stat" && read -r -a fields <<<"${line##*) }" && ticks=$((fields[11] + fields[12]))
+}
+
+# Succeeds if a process is near its own file limit, and is not frozen. Argument: its folder in /proc.
+is_full_and_running() {
+  local limit ticks before process=$1
+  read -r _ _ _ limit _ <<<"$(grep '^Max open files' "$process/limits")"
+  set -- "$process"/fd/*
+  ((limit && $# + 100 > limit)) && read_ticks "$process" && before=$ticks &&
+    sleep 5 && read_ticks "$process" && ((ticks > before))
+}
+
 timeout_seconds=10
 print_frame | post broker.BrokerService/UpdateCache "127.0.0.1:$1" >/dev/null && exit
 
 # A server whose clients use all its file descriptors cannot accept the probe, but still serves those clients.
-read -r _ _ _ limit _ <<<"$(grep '^Max open files' /proc/1/limits)"
-set -- /proc/[0-9]*/fd/* # the server need not be the first process
-(($# + 100 > limit)) && exit
+for each in /proc/[0-9]*; do
+  is_full_and_running "$each" 2>/dev/null && exit
+done
 echo "no_answer: the broker has not answered within $timeout_seconds seconds"
 exit 1

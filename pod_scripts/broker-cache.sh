@@ -13,10 +13,15 @@ export LC_ALL=C
 config=$1 port=$2
 record='' count=0 batches=() batch_sizes=()
 
+# Sets "addresses" to those of the members.
+read_addresses() {
+  mapfile -t addresses <<<"$(grep -oE "[[:alnum:][][][:alnum:].:-]*:$port\>" "$config")"
+}
+
 # Sets "leader" to the address of a raft group's leader, and fails unless that member answers.
 find_leader() {
   local address addresses
-  mapfile -t addresses <<<"$(grep -oE "[[:alnum:][][][:alnum:].:-]*:$port\>" "$config")"
+  read_addresses
   for address in $answering_address "${addresses[@]}"; do
     read -r _ leader <<<"$(print_leader "$1" "$address")"
     [[ $leader ]] && answering_address=$address && break

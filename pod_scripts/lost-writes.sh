@@ -37,10 +37,11 @@ has_all_writes() {
   done
 }
 
-store_token() {
+# Arguments: a raft key and its value.
+store_key() {
   local message='' text
-  text=$(printf placement-center-broker-start | to_hex) && append_bytes 1 "$text"
-  text=$(printf %s "$token" | to_hex) && append_bytes 2 "$text"
+  text=$(printf %s "$1" | to_hex) && append_bytes 1 "$text"
+  text=$(printf %s "$2" | to_hex) && append_bytes 2 "$text"
   requests=("$message")
   find_leader metadata_0 && call_each meta.service.common.MetaServiceService/Set "$leader" true
 }
@@ -58,28 +59,57 @@ sync_volume() {
   turn=$((1 - turn))
 }
 
-# Also marks the stop of a server that is killed before it has exited: it closes its MQTT port and stops delivering
-# as soon as it gets SIGTERM.
+# Asks the kernel, because a connection would wait or fail while the server's accept queue is full.
+# Returns 0 if the MQTT port listens, 1 if it does not, and 2 if that is unknown.
+is_listening() {
+  local port_code
+  printf -v port_code %04X "$mqtt_port"
+  grep -qs ":$port_code 0*:0000 0A " /proc/net/tcp*
+}
+
+# After SIGUSR1, this also marks the stop of a server that is killed before it has exited: the server closes its
+# MQTT port and stops delivering as soon as it gets SIGTERM.
 keep_syncing() {
-  local turn=0 has_served
+  local turn=0 is_stopping='' is_closed
+  trap is_stopping=1 USR1
   rm -f "$folder"/stamp?
   while :; do
     pause 1
-    if is_port_open "$mqtt_port"; then
-      has_served=1 && sync_volume
-    elif sync_volume && [[ $has_served ]]; then
-      echo "$token" >"$data/.clean-stop" && has_served=
-    fi
+    is_closed=
+    [[ $is_stopping ]] && { is_listening || (($? != 1)) || is_closed=1; }
+    sync_volume || continue
+    : >"$folder/synced"
+    [[ $is_closed ]] && echo "$token" >"$data/.clean-stop" && is_stopping=
+  done
+}
+
+# Tells the status playbook when no sync has succeeded for five seconds, and when one succeeds again. This is a
+# process of its own, because a sync can hang, and must not wait for the members.
+report_stalls() {
+  local state logged=working stored=working
+  while :; do
+    : >"$folder/checked"
+    pause 5
+    if [[ $folder/synced -nt $folder/checked ]]; then state=working; else state=stalled; fi
+    [[ $state = "$logged" ]] || echo "lost writes: syncing the volume is $state"
+    logged=$state
+    [[ $state = "$stored" ]] && continue
+    stored= # a write that fails may still take effect
+    store_key placement-center-broker-start-sync "$state $token" && stored=$state
   done
 }
 
 # A container ends with its first process, and the server often exits before the next sync. So this script stays
 # the first process, passes SIGTERM on, and exits with the server's status. Arguments: the server's command.
 supervise() {
-  local server status is_stopping=
+  local syncer server status is_stopping=
+  report_stalls </dev/null 2>/dev/null &
+  keep_syncing </dev/null 2>/dev/null &
+  syncer=$!
   "$@" 3<&- &
   server=$!
-  trap 'is_stopping=1; kill -TERM "$server"' TERM
+  # The port of a server that is still starting is closed too, but may open later.
+  trap 'is_stopping=1; is_listening && kill -USR1 "$syncer"; kill -TERM "$server"' TERM
   while wait "$server"; status=$?; kill -0 "$server" 2>/dev/null; do :; done
   [[ $is_stopping ]] && sync -f "$data" && echo "$token" >"$data/.clean-stop"
   exit "$status"
@@ -88,9 +118,8 @@ supervise() {
 if mkdir -p "$folder"; then
   wait_for_members find_leader metadata_0
   has_all_writes || check_offsets "$@"
-  wait_for_members store_token
+  wait_for_members store_key placement-center-broker-start "$token"
   echo "$token" >"$folder/token"
-  keep_syncing </dev/null 2>/dev/null &
-  ((BASHPID != 1)) || supervise "$@"
+  supervise "$@"
 fi
 exec "$@" 3<&-

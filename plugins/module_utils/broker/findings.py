@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ..aliases import Object
 from ..cluster import broker_names
 from ..cluster.history import has_unfinished_rollout
@@ -16,15 +18,15 @@ from ..errors import PcError, Refused
 from ..server import access_rules, engine_role, pod_scripts
 from ..server.mqtt_calls import MqttClient
 from ..server.mqtt_records import PUBLISHED_LOGIN
-from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOST_WRITES
+from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOST_WRITES, START_KEY, TOPIC_REPAIR
 from ..server.profiles import Profile, find_server_container
-from ..server.protocol import MalformedReply
-from ..server.shards import format_topics, has_message_storage
+from ..server.protocol import GrpcCall, MalformedReply, encode_request_with_string_fields
+from ..server.shards import Shard, format_topics, has_message_storage
 from .config import list_missing_defaults
 from .members import Members
 from .messages import placement_findings
 from .messages.offsets import sample_topics_past_end
-from .messages.topics import list_shards
+from .messages.topics import list_unusable_topics
 
 RESTART_HINT = (
     "Run the ``broker`` playbook with ``pc_broker_action=restart``, which disconnects all MQTT clients."
@@ -83,10 +85,13 @@ def check_managed_broker(broker: Broker, members: Object, profile: Profile) -> l
     return [Reason("broker_outdated", text)] if problem and replicas else []
 
 
-def check_offsets(members: Members, broker: Broker) -> Reason | None:
-    """Return a problem if a sampled subscriber skips new messages, or ``unknown_fact`` if a read fails."""
+def check_offsets(members: Members, broker: Broker, shards: t.Sequence[Shard] | None = None) -> Reason | None:
+    """Return a problem if a sampled subscriber skips new messages, or ``unknown_fact`` if a read fails.
+
+    :param shards: None if they have not been read yet.
+    """
     try:
-        topics = sample_topics_past_end(members, broker.name)
+        topics = sample_topics_past_end(members, broker.name, shards)
     except (PcError, MalformedReply) as error:
         text = f"Cannot check whether subscribers skip new messages. {error}"
         return Reason(
@@ -113,6 +118,33 @@ def check_power_loss_protection(members: Members, broker: Broker) -> list[Reason
     return [Reason("restarts_unprotected", text, hint=RESTART_HINT)] if is_offered else []
 
 
+def check_syncing(mqtt: MqttClient, broker: Broker) -> list[Reason]:
+    """Return a warning if the script in the broker's pod reports that its syncs fail or hang."""
+    if not broker.is_ready or LOST_WRITES not in pod_scripts.get_scripts(broker.container):
+        return []
+    request = GrpcCall(f"{mqtt.profile.kv_service}/GetPrefix", encode_request_with_string_fields(START_KEY))
+    text = (
+        f"The volume of pod {broker_names.get_pod_name(broker.name)} has not been synced for five seconds or"
+        " more, because the syncs fail or hang."
+    )
+    return (
+        [Reason("sync_stalled", text)] if pod_scripts.is_sync_stalled(mqtt.read_list(request, bytes)) else []
+    )
+
+
+def check_topics_have_shards(
+    members: Members, broker: Broker | None, shards: t.Sequence[Shard]
+) -> list[Reason]:
+    """Return a warning that names the topics without a shard. ``broker`` is None for a user's own broker."""
+    scripts = pod_scripts.get_scripts(broker.container) if broker else {}
+    can_get_repair = broker is not None and members.image_facts.can_offer(
+        broker.container["image"], TOPIC_REPAIR
+    )
+    return placement_findings.check_unusable_topics(
+        list_unusable_topics(members.mqtt, shards), TOPIC_REPAIR in scripts, can_get_repair and bool(scripts)
+    )
+
+
 def check_new_defaults(member_container: Object, broker: Broker, config: str) -> list[Reason]:
     """Return a warning if the switch of an older cluster has skipped the broker, which had its probes."""
     is_switched = has_script_probes(member_container) and broker.has_startup_probe
@@ -129,9 +161,9 @@ def check_new_defaults(member_container: Object, broker: Broker, config: str) ->
     return [Reason("restarts_unprotected", text, hint=hint)]
 
 
-def check_placement(members: Members, config: str) -> list[Reason]:
+def check_placement(members: Members, config: str, shards: t.Sequence[Shard]) -> list[Reason]:
     """Return the warnings about topics that members store or can get. ``config`` is the broker's file."""
-    profile, pods, shards = members.spec.profile, members.pod_by_id, list_shards(members.mqtt)
+    profile, pods = members.spec.profile, members.pod_by_id
     if not message_placement.has_script(profile, members.statefulset):
         can_opt_in = members.image_facts.can_offer(members.container["image"], ENGINE_ROLE)
         return placement_findings.check_topics(

@@ -15,7 +15,7 @@ from ..aliases import Object
 from ..errors import Refused
 from ..redact import sanitize_line
 from ..server import versions
-from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOG_HOLD, LOST_WRITES
+from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOG_HOLD, LOST_WRITES, TOPIC_REPAIR
 from ..server.profiles import Profile
 from ..untrusted import is_dict_with_value_types, parse_json
 from .names import TRIAL_ANNOTATION_PREFIX
@@ -114,6 +114,7 @@ class ImageFacts(t.NamedTuple):
             ENGINE_ROLE: self.profile.engine_role_versions,
             LOAD_SUBSCRIPTIONS: self.profile.engine_role_versions,
             LOST_WRITES: self.profile.engine_role_versions,
+            TOPIC_REPAIR: self.profile.engine_role_versions,
         }.get(script)
         if releases is None or versions.parse_image_version(image) in releases:
             return ""

@@ -6,8 +6,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ..cluster.broker_names import BROKER_ID
 from ..cluster.model import Reason
-from ..server.shards import Shard, find_nodes_with_client_topics
+from ..server.shards import Shard, find_nodes_with_client_topics, format_topics
 
 
 class FailureCounter(t.NamedTuple):
@@ -31,6 +32,18 @@ def check_members_to_stop(shards: t.Iterable[Shard], pod_by_id: t.Mapping[int, s
         ' See the documentation page "Messages on the broker".'
     )
     return [Reason("messages_on_members", text)] if pods else []
+
+
+def check_new_topics_on_members(before: t.Iterable[Shard], after: t.Iterable[Shard]) -> list[Reason]:
+    """Return a warning that names the topics that members got between two readings."""
+    known = {shard.name for shard in before}
+    topics = {shard.topic for shard in after if shard.name not in known and shard.leader != BROKER_ID}
+    text = (
+        f"{len(topics)} new MQTT topic(s) were stored on a starting member instead of the broker:"
+        f" {format_topics(topics)}. These topics work, but MQTT 3.1.1 clients can lose their messages while"
+        ' that member is down. The documentation page "Messages on the broker" says how to move them.'
+    )
+    return [Reason("messages_on_members", text)] if topics else []
 
 
 def add_counts(counts: t.Sequence[int | None]) -> int | None:

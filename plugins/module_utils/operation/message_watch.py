@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Warns before members that store topics are stopped, and counts the broker's failed writes.
+"""Warns before members that store topics are stopped, and watches what a run does to messages.
 
 A failed read never stops an operation.
 """
@@ -16,9 +16,10 @@ from ..cluster.shard_loss import rank_members_for_listing_shards
 from ..cluster.shard_survey import read_shard_placement
 from ..context import ModuleContext
 from ..errors import PcError
+from ..server.mqtt_calls import MqttClient
 from ..server.profiles import PROFILES, Profile
-from ..server.shard_calls import read_broker_hosts
-from ..server.shards import has_message_storage
+from ..server.shard_calls import read_broker_hosts, read_shards
+from ..server.shards import Shard, has_message_storage
 from ..server.write_failures import read_failed_write_count
 from . import message_risk
 from .clients import broker_pod
@@ -52,15 +53,21 @@ def read_failure_counters(ctx: ModuleContext, observation: Observation) -> Failu
 
 
 class FailedWriteWatch:
-    """The count of the broker's failed writes during one procedure."""
+    """Counts the broker's failed writes during one procedure, and names the topics that land on members."""
 
     def __init__(self, ctx: ModuleContext) -> None:
         self._ctx = ctx
         self._before: FailureCounters = {}
+        self._pods: list[str] = []
+        self._shards: list[Shard] | None = None
 
     def start(self, observation: Observation) -> bool:
         """Take the first reading, and return whether the cluster may have a broker."""
         self._before = read_failure_counters(self._ctx, observation)
+        if self._before:
+            ranked = rank_members_for_listing_shards(observation, PROFILES[observation.profile].kv_raft_group)
+            self._pods = [f"{self._ctx.name}-{member.ordinal}" for member in ranked]
+            self._shards = self._read_shards()
         return bool(self._before)
 
     def finish(self) -> Object:
@@ -72,12 +79,23 @@ class FailedWriteWatch:
         count = message_risk.count_new_failures(self._before, _read_counters(ctx, ctx.profile, hosts))
         ctx.failed_write_counts.append(count)
         _warn(ctx, message_risk.check_failed_writes(count, "during this operation"))
+        if self._shards is not None:
+            _warn(ctx, message_risk.check_new_topics_on_members(self._shards, self._read_shards() or ()))
         return {"failed_writes": count}
 
     def build_result(self) -> Object:
         """Return the module's return value, which includes earlier procedures of the same module run."""
         counts = self._ctx.failed_write_counts
         return {RESULT_KEY: message_risk.add_counts(counts)} if counts else {}
+
+    def _read_shards(self) -> list[Shard] | None:
+        """Return the shards; None if they are unknown, or if members are meant to store topics."""
+        ctx = self._ctx
+        with contextlib.suppress(PcError):
+            if MqttClient(ctx.kube, ctx.namespace, ctx.profile, self._pods).is_placement_on_broker():
+                lists = (read_shards(ctx.kube, ctx.namespace, pod, ctx.profile) for pod in self._pods)
+                return next(filter(None, lists), None)
+        return None
 
 
 def _warn(ctx: ModuleContext, warnings: t.Iterable[Reason]) -> None:

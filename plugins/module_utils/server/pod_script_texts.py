@@ -10,11 +10,22 @@ from __future__ import annotations
 TEXT_BY_FILE = {
     "broker-alive.sh": r"""
 source grpc.sh
+read_ticks() {
+local line fields
+read -r line <"$1/stat" && read -r -a fields <<<"${line##*) }" && ticks=$((fields[11] + fields[12]))
+}
+is_full_and_running() {
+local limit ticks before process=$1
+read -r _ _ _ limit _ <<<"$(grep '^Max open files' "$process/limits")"
+set -- "$process"/fd/*
+((limit && $# + 100 > limit)) && read_ticks "$process" && before=$ticks &&
+sleep 5 && read_ticks "$process" && ((ticks > before))
+}
 timeout_seconds=10
 print_frame | post broker.BrokerService/UpdateCache "127.0.0.1:$1" >/dev/null && exit
-read -r _ _ _ limit _ <<<"$(grep '^Max open files' /proc/1/limits)"
-set -- /proc/[0-9]*/fd/* # the server need not be the first process
-(($# + 100 > limit)) && exit
+for each in /proc/[0-9]*; do
+is_full_and_running "$each" 2>/dev/null && exit
+done
 echo "no_answer: the broker has not answered within $timeout_seconds seconds"
 exit 1
 """,
@@ -25,9 +36,12 @@ source record-stream.sh
 export LC_ALL=C
 config=$1 port=$2
 record='' count=0 batches=() batch_sizes=()
+read_addresses() {
+mapfile -t addresses <<<"$(grep -oE "[[:alnum:][][][:alnum:].:-]*:$port\>" "$config")"
+}
 find_leader() {
 local address addresses
-mapfile -t addresses <<<"$(grep -oE "[[:alnum:][][][:alnum:].:-]*:$port\>" "$config")"
+read_addresses
 for address in $answering_address "${addresses[@]}"; do
 read -r _ leader <<<"$(print_leader "$1" "$address")"
 [[ $leader ]] && answering_address=$address && break
@@ -441,10 +455,10 @@ read -r -n 64 previous 2>/dev/null <"$file" && [[ $previous = start-?* ]] &&
 read_key placement-center-broker-start "$leader" | grep -aqF -e "$previous" && return
 done
 }
-store_token() {
+store_key() {
 local message='' text
-text=$(printf placement-center-broker-start | to_hex) && append_bytes 1 "$text"
-text=$(printf %s "$token" | to_hex) && append_bytes 2 "$text"
+text=$(printf %s "$1" | to_hex) && append_bytes 1 "$text"
+text=$(printf %s "$2" | to_hex) && append_bytes 2 "$text"
 requests=("$message")
 find_leader metadata_0 && call_each meta.service.common.MetaServiceService/Set "$leader" true
 }
@@ -459,23 +473,45 @@ for file in "${files[@]}"; do [[ $folder/stamp$turn -nt $file ]] || changed+=("$
 [[ -z ${changed[0]} ]] || sync -d "${changed[@]}" || return
 turn=$((1 - turn))
 }
+is_listening() {
+local port_code
+printf -v port_code %04X "$mqtt_port"
+grep -qs ":$port_code 0*:0000 0A " /proc/net/tcp*
+}
 keep_syncing() {
-local turn=0 has_served
+local turn=0 is_stopping='' is_closed
+trap is_stopping=1 USR1
 rm -f "$folder"/stamp?
 while :; do
 pause 1
-if is_port_open "$mqtt_port"; then
-has_served=1 && sync_volume
-elif sync_volume && [[ $has_served ]]; then
-echo "$token" >"$data/.clean-stop" && has_served=
-fi
+is_closed=
+[[ $is_stopping ]] && { is_listening || (($? != 1)) || is_closed=1; }
+sync_volume || continue
+: >"$folder/synced"
+[[ $is_closed ]] && echo "$token" >"$data/.clean-stop" && is_stopping=
+done
+}
+report_stalls() {
+local state logged=working stored=working
+while :; do
+: >"$folder/checked"
+pause 5
+if [[ $folder/synced -nt $folder/checked ]]; then state=working; else state=stalled; fi
+[[ $state = "$logged" ]] || echo "lost writes: syncing the volume is $state"
+logged=$state
+[[ $state = "$stored" ]] && continue
+stored= # a write that fails may still take effect
+store_key placement-center-broker-start-sync "$state $token" && stored=$state
 done
 }
 supervise() {
-local server status is_stopping=
+local syncer server status is_stopping=
+report_stalls </dev/null 2>/dev/null &
+keep_syncing </dev/null 2>/dev/null &
+syncer=$!
 "$@" 3<&- &
 server=$!
-trap 'is_stopping=1; kill -TERM "$server"' TERM
+trap 'is_stopping=1; is_listening && kill -USR1 "$syncer"; kill -TERM "$server"' TERM
 while wait "$server"; status=$?; kill -0 "$server" 2>/dev/null; do :; done
 [[ $is_stopping ]] && sync -f "$data" && echo "$token" >"$data/.clean-stop"
 exit "$status"
@@ -483,10 +519,9 @@ exit "$status"
 if mkdir -p "$folder"; then
 wait_for_members find_leader metadata_0
 has_all_writes || check_offsets "$@"
-wait_for_members store_token
+wait_for_members store_key placement-center-broker-start "$token"
 echo "$token" >"$folder/token"
-keep_syncing </dev/null 2>/dev/null &
-((BASHPID != 1)) || supervise "$@"
+supervise "$@"
 fi
 exec "$@" 3<&-
 """,
@@ -839,6 +874,105 @@ field=${buffer:18:3*size-3} buffer=${buffer:3*size+15}
 done
 return 1
 }
+""",
+    "topic-repair.sh": r"""
+source broker-cache.sh
+source call-batch.sh
+mqtt_port=$3 wait_seconds=$4
+shift 4
+folder=/dev/shm/topic-repair.$HOSTNAME
+declare -A due_at=() is_due=()
+layout='^(( 00| 01.{24}){2}.{24}) 00.{24}$'
+print_shard_names() {
+local message timeout_seconds=10
+read -r -a message <<<"$2"
+print_frame "${message[@]}" | post "meta.service.$1" "${@:3}" |
+grep -aoE '[[:alnum:]]{20}-[0-9]{1,4}|grpc-status: *0'
+}
+print_stored_shards() {
+print_shard_names journal.EngineService/ListSegment "32 255 255 255 255 255 255 255 255 255 1" "$@"
+}
+find_due_shards() {
+local name topics missing
+local -A next=()
+find_leader data_0 && topics=$(print_shard_names mqtt.MqttService/ListTopic "" "$leader") &&
+find_leader metadata_0 && print_stored_shards "$leader" >"$folder/stored" &&
+grep -q grpc-status "$folder/stored" || return
+[[ $topics = *grpc-status:*0 ]] || return
+missing=$(grep -vxF -f "$folder/stored" <<<"$topics" | grep -v :)
+due=()
+for name in $missing; do
+next[$name]=${due_at[$name]:-$((SECONDS + wait_seconds))}
+((SECONDS < next[$name])) || due+=("$name")
+done
+due_at=()
+for name in "${!next[@]}"; do due_at[$name]=${next[$name]}; done
+}
+add_topic() {
+local record=$1 topic numbers partition shards=() shard message is_system=" 00"
+skip_strings 3 && topic=${record:3*(position - number):3*number} || return
+numbers=${record:3*position:48}
+read_record_number $((position + 16)) && record=${record:3*(position + 24)} || return
+for ((partition = number; partition; partition--)); do
+record=${record:12}
+skip_strings 1 && shard=${record:24:3*number} && [[ $shard ]] || return
+record=${record:3*position}
+[[ ${is_due[$shard]} ]] && shards+=("$shard")
+done
+[[ ${shards[0]} && $record =~ $layout ]] || return
+[[ ${numbers:12:12} = " 00 00 00 00" ]] && is_system=" 01"
+for shard in "${shards[@]}"; do
+message=
+append_bytes 1 "$shard"
+queries+=("$message")
+append_bytes 2 "${numbers:36}${numbers:0:12}${BASH_REMATCH[1]} 01 00 00 00$is_system" # one in-sync replica
+append_bytes 4 "$topic"
+creations+=("$message") names+=("${is_due[$shard]}")
+done
+}
+add_unless_on_broker() {
+take_fields "$remaining" || return
+[[ ${fields[4]} = 1 ]] || unknown+=("$1")
+}
+skip_reply() {
+take_bytes "$remaining"
+}
+create_shards() {
+local name text index length addresses queries=() creations=() names=() unknown=()
+read_addresses
+print_stored_shards "${addresses[@]}" >>"$folder/stored"
+is_due=()
+for name in $(printf '%s\n' "${due[@]}" | grep -vxF -f "$folder/stored"); do
+printf -v _ %s%n "$name" length
+text=
+for ((index = 0; index < length; index++)); do printf -v text '%s %02x' "$text" "'${name:index:1}"; done
+is_due[$text]=$name
+done
+find_leader data_0 && list_records mqtt.MqttService/ListTopic add_topic && requests=("${queries[@]}") &&
+call_each broker.BrokerService/QueryReplicaLeo "127.0.0.1:$port" add_unless_on_broker &&
+find_leader metadata_0 || return
+for name in "${due[@]}"; do due_at[$name]=$((SECONDS + 60 * wait_seconds)); done
+for index in "${unknown[@]}"; do
+requests=("${creations[index]}") name=${names[index]}
+due_at[$name]=$((SECONDS + wait_seconds))
+if call_each meta.service.journal.EngineService/CreateShard "$leader" skip_reply; then
+echo "topic repair: created the missing shard $name"
+else
+echo "topic repair: the members did not create the missing shard $name"
+fi
+done
+}
+watch() {
+local due
+exec 3<> <(:) # a read from this pipe only waits
+until is_port_open "$mqtt_port"; do read -r -t 2 -u 3; done
+while :; do
+find_due_shards && [[ ${due[0]} ]] && create_shards
+read -r -t $((wait_seconds / 4)) -u 3
+done
+}
+mkdir -p "$folder" && watch </dev/null &
+exec "$@"
 """,
     "volume-guard.sh": r"""
 data=$1 permit=$2

@@ -26,12 +26,19 @@ IMAGE_TEST_COMMAND = (
 LOG_HOLD, ENGINE_ROLE, VOLUME_GUARD = "log-hold", "engine-role", "volume-guard"
 MEMBER_READY, MEMBER_ALIVE = "member-ready", "member-alive"
 LOAD_SUBSCRIPTIONS, BROKER_ALIVE = "load-subscriptions", "broker-alive"
-MESSAGE_RETENTION, LOST_WRITES = "message-retention", "lost-writes"
+MESSAGE_RETENTION, TOPIC_REPAIR, LOST_WRITES = "message-retention", "topic-repair", "lost-writes"
 _PROBE_SCRIPTS = (MEMBER_READY, MEMBER_ALIVE, LOAD_SUBSCRIPTIONS, BROKER_ALIVE)
 START_KEY = "placement-center-broker-start"  # the raft key with the token of ``lost-writes.sh``
 EMPTY_VOLUME_EXIT_CODE = 78  # of the volume guard
 # Pod templates and backups contain these commands, so a script's number of arguments must never change.
-_ARGUMENT_COUNTS = {LOG_HOLD: 5, ENGINE_ROLE: 1, VOLUME_GUARD: 2, MESSAGE_RETENTION: 3, LOST_WRITES: 4}
+_ARGUMENT_COUNTS = {
+    LOG_HOLD: 5,
+    ENGINE_ROLE: 1,
+    VOLUME_GUARD: 2,
+    MESSAGE_RETENTION: 3,
+    TOPIC_REPAIR: 4,
+    LOST_WRITES: 4,
+}
 
 Scripts = dict[str, list[str]]  # a script's name -> its words in the command
 
@@ -96,6 +103,11 @@ def remove_script(container: Object, name: str) -> bool:
     if is_present := bool(scripts.pop(name, None)):
         set_scripts(container, scripts)
     return is_present
+
+
+def is_sync_stalled(values: t.Collection[bytes]) -> bool:
+    """Return whether the broker's latest start reports a stall. The values' keys begin with START_KEY."""
+    return any(b"stalled " + token in values for token in values)
 
 
 def _split_command(container: t.Mapping[str, t.Any]) -> tuple[Scripts, list[str]]:

@@ -182,6 +182,41 @@ def decode_shards(segment_messages: t.Iterable[bytes], shard_messages: t.Iterabl
     return sorted(shards)
 
 
+class StoredTopic(t.NamedTuple):
+    """A topic's untrusted name, the names of its shards, and its creation time by its creator's clock."""
+
+    name: str
+    shard_names: frozenset[str]
+    created_at: int
+
+
+def decode_stored_topic(record: bytes) -> StoredTopic:
+    """Decode a record of a ``ListTopic`` reply. A topic that is being deleted needs no shards, and has none.
+
+    :raises MalformedReply: the record has no known layout.
+    """
+    reader = ByteReader(record)
+    _id, _tenant, name = (reader.read_string() for _field in range(3))
+    reader.read_bytes(4 * 4)  # storage type, source, partitions, replicas
+    names = set()
+    for _index in range(reader.read_integer(8)):
+        reader.read_bytes(4)  # the partition
+        names.add(reader.read_string())
+    for _limit in range(2):
+        reader.read_bytes(8 * reader.read_integer(1))
+    reader.read_bytes(8)  # retention
+    is_being_deleted, created_at = reader.read_integer(1), reader.read_integer(8)
+    if not reader.is_at_end():
+        raise MalformedReply("The member returned a topic in a format that this collection cannot read.")
+    return StoredTopic(name, frozenset(() if is_being_deleted else names), created_at)
+
+
+def find_topics_without_shard(topics: t.Iterable[StoredTopic], shards: t.Iterable[Shard]) -> set[StoredTopic]:
+    """Return the topics of which a shard is missing, except those of the client probe."""
+    names = {shard.name for shard in shards}
+    return {topic for topic in topics if not topic.shard_names <= names and topic.name not in PROBE_TOPICS}
+
+
 def list_records(messages: t.Iterable[bytes]) -> t.Iterator[bytes]:
     """Yield the bincode records of a reply that is a list.
 

@@ -26,7 +26,7 @@ from ..definition.active_config import read_broker_connection_info, read_pod_tem
 from ..errors import BadInput, PcError, Refused
 from ..redact import sanitize_line
 from ..server.profiles import PROFILES
-from ..server.shards import has_message_storage
+from ..server.shards import Shard, has_message_storage
 from ..timing import STUCK_TIMEOUT_SPEC
 from ..wait import Clock, StuckDetector, WaitResult, describe_wait_by_reasons, wait_until_stable
 from .causes import explain_health_problems
@@ -182,8 +182,8 @@ def _explain_and_report(
     if not health.healthy:
         health = explain_health_problems(ctx, statefulset, observation, health)
     observer = replace(observer, profile=ctx.choose_server_profile(statefulset))
-    single_copies, warnings = (
-        (None, []) if params["wait_timeout"] else _report_unreplicated_topics(observer, observation)
+    shards, single_copies, warnings = (
+        (None, None, []) if params["wait_timeout"] else _report_unreplicated_topics(observer, observation)
     )
     broker = None
     if statefulset:
@@ -217,7 +217,7 @@ def _explain_and_report(
         from .mqtt_service import check_mqtt_service  # a plain health check does not load this code
 
         managed_broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
-        mqtt = check_mqtt_service(ctx, observer, observation, statefulset, managed_broker)
+        mqtt = check_mqtt_service(ctx, observer, observation, statefulset, managed_broker, shards)
         details["messages_flow"] = mqtt.messages_flow
         details["broker_failed_writes"] = mqtt.failed_writes
         details |= mqtt.details
@@ -261,11 +261,11 @@ def _is_api_unusable(observation: Observation) -> bool:
 
 def _report_unreplicated_topics(
     observer: Observer, observation: Observation
-) -> tuple[list[dict[str, t.Any]] | None, list[Reason]]:
+) -> tuple[t.Sequence[Shard] | None, list[dict[str, t.Any]] | None, list[Reason]]:
     """Find the members that have the only copy of a message shard.
 
-    Return one result entry per such member, and the warnings to show. The entries are None if the shards
-    could not be listed.
+    Return all shards, one result entry per such member, and the warnings to show. The shards and the entries
+    are None if the shards could not be listed.
     """
     placement = read_shards_with_offsets(
         observer, observation, {member.id for member in observation.members}, limit=MAX_SHARDS_MEASURED
@@ -277,11 +277,11 @@ def _report_unreplicated_topics(
         )
         # If no member answers, the health reasons already explain why.
         has_raft_status = any(member.raft for member in observation.members)
-        return None, [Reason("single_copy_topics", text)] if has_raft_status else []
+        return None, None, [Reason("single_copy_topics", text)] if has_raft_status else []
 
     losses = shard_loss.find_unreplicated_topics(placement, observation)
     warnings = [shard_loss.build_unreplicated_topics_warning(loss, observer.name) for loss in losses]
-    return [shard_loss.build_unreplicated_topics_result(loss) for loss in losses], warnings
+    return placement.shards, [shard_loss.build_unreplicated_topics_result(loss) for loss in losses], warnings
 
 
 def _validate_params(params: dict[str, t.Any]) -> None:

@@ -11,6 +11,7 @@ from ..aliases import Object
 from ..broker import findings
 from ..broker.members import Members, build_members
 from ..broker.messages import shared_subscriptions
+from ..broker.messages.topics import list_shards
 from ..broker.storage.volume import check_not_lost
 from ..cluster import broker_names
 from ..cluster.broker_outage import find_outage
@@ -23,6 +24,7 @@ from ..errors import PcError
 from ..operation import message_risk, message_watch
 from ..operation.clients.model import NoBrokerRegistered, ProbeDisconnected, ProbeUnusable
 from ..server.mqtt_calls import MqttClient
+from ..server.shards import Shard
 from ..server.write_failures import read_statistics
 from ..wait import describe_wait, poll_until_timeout
 from .listeners import PORT_FORWARD_HINT, ListenerCheck
@@ -71,14 +73,16 @@ def check_mqtt_service(
     observation: Observation,
     statefulset: Object,
     broker: Broker | None,
+    shards: t.Sequence[Shard] | None,
 ) -> MqttStatus:
     """Return the findings. This sends messages only with the option ``probe``, and never in check mode.
 
     :param broker: the managed broker; None if the cluster has none.
+    :param shards: the cluster's shards; None if they have not been read yet.
     """
     members = build_members(observer, observation, statefulset)
     if broker is None:
-        return _check_through_members(ctx, observation, members, None)
+        return _check_through_members(ctx, observation, members, None, shards)
     if losses := check_not_lost(ctx, broker):
         return MqttStatus([], losses, False)
     outage = find_outage(ctx.kube, broker) if statefulset["spec"]["replicas"] else None
@@ -87,9 +91,9 @@ def check_mqtt_service(
 
     warnings = findings.check_managed_broker(broker, statefulset, observer.profile)
     problems = [outage] if outage else []
-    if broker.is_ready and members.mqtt.pods and (finding := findings.check_offsets(members, broker)):
+    if broker.is_ready and members.mqtt.pods and (finding := findings.check_offsets(members, broker, shards)):
         (warnings if finding.code == "unknown_fact" else problems).append(finding)
-    status = _check_through_members(ctx, observation, members, broker)
+    status = _check_through_members(ctx, observation, members, broker, shards)
     return status._replace(
         warnings=warnings + status.warnings,
         problems=problems + status.problems,
@@ -98,7 +102,11 @@ def check_mqtt_service(
 
 
 def _check_through_members(
-    ctx: ModuleContext, observation: Observation, members: Members, broker: Broker | None
+    ctx: ModuleContext,
+    observation: Observation,
+    members: Members,
+    broker: Broker | None,
+    shards: t.Sequence[Shard] | None,
 ) -> MqttStatus:
     """Return the findings that need the members' records. If no member answers, the health checks say why."""
     mqtt, warnings = members.mqtt, list[Reason]()
@@ -107,8 +115,11 @@ def _check_through_members(
     try:
         warnings += findings.check_broker_count(mqtt)
         warnings += findings.check_published_password(mqtt)
-        warnings += _check_broker_settings(ctx, members, broker) if broker else []
         warnings += findings.check_access_rules(mqtt)
+        if broker or mqtt.list_brokers():
+            shards = shards or list_shards(mqtt)
+            warnings += _check_broker_settings(ctx, members, broker, shards) if broker else []
+            warnings += findings.check_topics_have_shards(members, broker, shards)
     except PcError as error:
         warnings.append(Reason("unknown_fact", f"Cannot check the brokers and the MQTT password. {error}"))
     counts = [each.value for each in message_watch.read_failure_counters(ctx, observation).values()]
@@ -128,12 +139,15 @@ def _check_through_members(
     return _add_broker_checks(ctx, status, broker, mqtt, probe if status.messages_flow else None)
 
 
-def _check_broker_settings(ctx: ModuleContext, members: Members, broker: Broker) -> list[Reason]:
+def _check_broker_settings(
+    ctx: ModuleContext, members: Members, broker: Broker, shards: t.Sequence[Shard]
+) -> list[Reason]:
     config = read_broker_config(ctx, broker.name)
     return [
         *findings.check_new_defaults(members.container, broker, config),
         *findings.check_power_loss_protection(members, broker),
-        *findings.check_placement(members, config),
+        *findings.check_syncing(members.mqtt, broker),
+        *findings.check_placement(members, config, shards),
         *shared_subscriptions.check(members.mqtt),
     ]
 

@@ -44,6 +44,7 @@ PROTECTIONS = {
     pod_scripts.LOST_WRITES: Protection(
         "the broker's protection against a power loss", "messages_at_risk", ALLOW_UNKNOWN
     ),
+    pod_scripts.TOPIC_REPAIR: Protection("the repair of unusable topics", "topic_unusable", ALLOW_UNKNOWN),
     pod_scripts.MESSAGE_RETENTION: Protection(
         "the shortened message retention",
         "messages_at_risk",

@@ -26,6 +26,7 @@ from ..server.pod_scripts import (
     MESSAGE_RETENTION,
     SHELL,
     START_KEY,
+    TOPIC_REPAIR,
     VOLUME_GUARD,
     build_probe,
     build_words,
@@ -43,6 +44,7 @@ PARALLEL_WRITES = 20  # more would time out on a busy node
 HOLD_SECONDS = 7  # after this time, the log hold has asked them and acted
 RETENTION_SECONDS = 7777
 LOST_POSITION = 1000
+REPAIR_SECONDS = 4
 
 
 class BrokerBlocked(CheckFailed):
@@ -89,6 +91,7 @@ def find_failures(
     check(LOST_WRITES, lambda: _check_offset_moved(servers, skipping))
     check(ENGINE_ROLE, lambda: _check_placement(servers))
     check(MESSAGE_RETENTION, lambda: _check_retention(servers))
+    check(TOPIC_REPAIR, lambda: _check_topic_repair(servers))
     return failures
 
 
@@ -123,6 +126,7 @@ def _build_broker_fields(profile: Profile, scripts: t.Collection[str]) -> Object
         "command": [
             *guard,
             *build_words(MESSAGE_RETENTION, *arguments),
+            *build_words(TOPIC_REPAIR, *arguments, REPAIR_SECONDS),
             *lost_writes,
             *profile.build_command(),
         ],
@@ -225,6 +229,23 @@ def _check_placement(servers: Servers) -> None:
     servers.expect("restarted members got new topics", is_new_topic_on_broker)
     # The topics of retained messages and wills are created in this way, and only with this script.
     _write(servers, retention.build_permanent_topic_request("$trial", "trial", int(servers.kube.now())))
+
+
+def _check_topic_repair(servers: Servers) -> None:
+    """Check that a topic gets its missing shard, and then accepts a message."""
+    topic, now = "trial/repair", int(servers.kube.now())
+    _write(servers, retention.build_permanent_topic_request(topic, secrets.token_hex(10), now))
+
+    def is_repaired() -> bool:
+        pod = servers.build_client().pods[0]
+        listed = read_all_shards(servers.kube, servers.namespace, pod, servers.profile) or ()
+        if all(shard.topic != topic for shard in listed):
+            return False
+        with servers.connect(servers.superuser) as connection:
+            samples.send(connection, topic, samples.NEW)
+        return True
+
+    servers.expect("a topic without a shard was not repaired", is_repaired)
 
 
 def _check_retention(servers: Servers) -> None:

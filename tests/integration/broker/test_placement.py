@@ -4,14 +4,21 @@
 
 from __future__ import annotations
 
+import uuid
+
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.engine_role import (
+    decode_registration,
+)
 
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.members import faults
+from tests.integration.support.members import faults, unplanned
 from tests.integration.support.members.elections import split_leaders
-from tests.integration.support.members.messages import Messages
+from tests.integration.support.members.messages import Messages, call_grpc
+from tests.integration.support.members.raw_grpc import SERVICE
 from tests.integration.support.playbooks import releases
+from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.sensors import Sensors
 
@@ -73,6 +80,25 @@ def check_removing_the_broker_lets_the_members_store_topics_again(members):
     messages = Messages(members)
     messages.create_shards(["a", "b", "c"], replicas=1)
     assert {1, 2, 3} <= {shard.leader for shard in messages.list_shards()}
+
+
+def test_a_run_that_restarts_members_names_a_topic_that_lands_on_a_member(members):
+    members.play_successfully("deploy")
+    broker, leader = ManagedBroker.deploy(members), read_member_ip(members, 1)
+    run = members.start_playbook("restart", pc_ordinal=3, pc_stable_seconds=20)
+    run.wait_until(lambda: not unplanned.read_container(members, f"{NAME}-3").get("ready"), "the restart")
+
+    def is_new_topic_on_a_member():
+        """Register member 2 as it does when it starts. The real window is too short for a test to hit."""
+        nodes = map(decode_registration, call_grpc(leader, f"{SERVICE}/NodeList")[1])
+        path, frame = next(node for node in nodes if node.id == 2).build_request(is_engine=True)
+        call_grpc(leader, path, frame[5:])
+        broker.assert_delivers(topic := f"stray/{uuid.uuid4().hex}")
+        return topic in list_topics_on_members(members) and topic
+
+    topic = wait_until(is_new_topic_on_a_member)
+    run.wait_for_output(f"instead of the broker: {topic}.")
+    assert run.process.wait(120) == 0
 
 
 def test_enabling_pc_messages_on_broker_on_an_old_cluster_under_load_disconnects_no_mqtt_client(

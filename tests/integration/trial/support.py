@@ -15,7 +15,14 @@ from tests.real.support.members import RealCluster
 
 TRIAL_LINE = "trial of image {}: "
 MEMBER_SCRIPTS = {"log-hold", "engine-role", "member-ready", "member-alive"}
-BROKER_SCRIPTS = {"volume-guard", "message-retention", "load-subscriptions", "broker-alive", "lost-writes"}
+BROKER_SCRIPTS = {
+    "volume-guard",
+    "message-retention",
+    "load-subscriptions",
+    "broker-alive",
+    "lost-writes",
+    "topic-repair",
+}
 
 
 def format_faulty_image_name(fault: str) -> str:

@@ -35,9 +35,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 
 @contextlib.contextmanager
-def run_server(port=0):
+def run_server(port=0, host="127.0.0.1"):
     """Yield a server whose ``replies`` are bytes, or functions of the request, by method."""
-    with http.server.ThreadingHTTPServer(("127.0.0.1", port), Handler) as server:
+    with http.server.ThreadingHTTPServer((host, port), Handler) as server:
         server.replies, server.requests = {}, []
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         try:

@@ -28,6 +28,7 @@ from .fake_members import TRAILER, build_stream, run_server, set_status
 
 PRIVATE_PORT_OFFSET = 4000
 SEGMENT = 10
+SLOW_TO_EXIT = "trap '' TERM; exec sleep 600"
 
 
 def build_reply(message=b""):
@@ -40,9 +41,9 @@ class World:
     def __init__(self, member, broker, folder):
         self.member, self.folder, self.hostname = member, folder, uuid.uuid4().hex
         self.ends, self.nodes, self.offsets, self.subscriptions, self.connectors = {}, {}, {}, [], []
-        self.token, self.emptied, self.is_loaded = b"", [], True
+        self.keys, self.emptied, self.is_loaded = {pod_scripts.START_KEY: b""}, [], True
         self.broker = broker
-        self.mqtt = socket.create_server(("127.0.0.1", 0))
+        self.mqtt = socket.create_server(("127.0.0.1", 0), backlog=0)
         (folder / "data/_rocksdb").mkdir(parents=True)
         (folder / "config").write_text(f'meta_addrs = {{ 1 = "127.0.0.1:{member.server_port}" }}')
         member.replies |= {
@@ -59,8 +60,8 @@ class World:
             ),
             "GetOffsetData": self.read_offsets,
             "SaveOffsetData": self.save_offset,
-            "Get": lambda _body: build_reply(encode_field(1, self.token)),
-            "Set": self.store_token,
+            "Get": lambda _body: build_reply(encode_field(1, self.keys[pod_scripts.START_KEY])),
+            "Set": self.store_key,
         }
         broker.replies |= {"QueryReplicaLeo": self.read_end, "UpdateCache": self.update_cache}
 
@@ -70,10 +71,10 @@ class World:
             topic, bytes(4), len(nodes), *(each for node in nodes for each in (0, node, ""))
         )
 
-    def store_token(self, body):
+    def store_key(self, body):
         fields = decode_protobuf_fields(body[5:])
-        assert fields[1].decode() == pod_scripts.START_KEY
-        self.token = fields[2]
+        assert fields[1].decode().startswith(pod_scripts.START_KEY)
+        self.keys[fields[1].decode()] = fields[2]
         return build_reply()
 
     def read_offsets(self, body):
@@ -124,8 +125,7 @@ class World:
         )
         command = ["sh", "-c", f'echo "port=$ROBUST_MQ_SERVER_GRPC_PORT" >>{self.folder}/starts; {server}']
         (self.folder / "starts").write_text("")
-        (self.folder / "sync").write_text(f'#!/bin/sh\necho "$*" >>{self.folder}/synced\n')
-        (self.folder / "sync").chmod(0o755)
+        self.set_sync("")
         with subprocess.Popen(
             [*pod_scripts.build_words(pod_scripts.LOST_WRITES, *arguments), *command],
             env={"PATH": f"{self.folder}:{os.environ['PATH']}", "HOSTNAME": self.hostname},
@@ -138,6 +138,16 @@ class World:
                 with contextlib.suppress(ProcessLookupError):
                     os.killpg(process.pid, signal.SIGKILL)
             assert not process.stderr.read()
+
+    def set_sync(self, fault):
+        """Replace the program ``sync`` with one that runs this command, and then logs its arguments."""
+        (self.folder / "new").write_text(f'#!/bin/sh\n{fault}\necho "$*" >>{self.folder}/synced\n')
+        (self.folder / "new").chmod(0o755)
+        (self.folder / "new").rename(self.folder / "sync")
+
+    def wait_for_syncs(self, count=3):
+        before = len(self.read_lines("synced"))
+        wait_until(lambda: len(self.read_lines("synced")) >= before + count)
 
     def wait_for_start(self):
         """Return whether the offsets were checked before the server's real start."""
@@ -236,9 +246,12 @@ def test_broker_start_checks_consumer_offsets_only_if_its_volume_may_have_lost_w
     assert world.restart()
     assert not world.restart(), "the container has crashed, and the pod still has its page cache"
     world.replace_pod()
-    with world.start():
+    with world.start(SLOW_TO_EXIT) as process:
         assert world.wait_for_start(), "the pod has ended without a clean stop"
-        world.mqtt.accept()[0].close()
+        world.wait_for_syncs(1)
+        process.terminate()
+        world.wait_for_syncs()
+        assert not world.read_lines("data/.clean-stop"), "the server still serves"
         world.mqtt.shutdown(socket.SHUT_RDWR)
         wait_until(lambda: world.read_lines("data/.clean-stop"))
     world.replace_pod()
@@ -255,6 +268,53 @@ def test_broker_script_syncs_a_write_ahead_log_file_to_disk_again_only_if_the_fi
         wait_until(lambda: world.read_lines("synced") == [f"-d {old} {current}"])
         current.write_text("message")
         wait_until(lambda: world.read_lines("synced")[1:2] == [f"-d {current}"])
+
+
+def test_broker_script_keeps_syncing_while_the_accept_queue_of_the_mqtt_port_is_full(world):
+    with socket.create_connection(world.mqtt.getsockname()), world.start():
+        with pytest.raises(TimeoutError):
+            socket.create_connection(world.mqtt.getsockname(), 0.5)
+        world.wait_for_syncs()
+    assert not world.read_lines("data/.clean-stop")
+
+
+def test_running_server_is_not_marked_as_cleanly_stopped_although_its_mqtt_port_is_closed(world):
+    with world.start(SLOW_TO_EXIT) as process:
+        world.wait_for_syncs()
+        world.mqtt.shutdown(socket.SHUT_RDWR)
+        world.wait_for_syncs()
+        process.terminate()  # as for a server that is still starting, and may open its port later
+        world.wait_for_syncs()
+    assert not world.read_lines("data/.clean-stop")
+
+
+def test_server_that_exits_after_sigterm_is_marked_as_cleanly_stopped(world):
+    with world.start() as process:
+        world.wait_for_syncs(1)
+        process.terminate()
+        assert process.wait(60) == 128 + signal.SIGTERM and world.read_lines("data/.clean-stop")
+
+
+@pytest.mark.parametrize("fault", ["exit 1", "while [ -e $0.hangs ]; do sleep 0.1; done"])
+def test_failing_or_hanging_syncs_are_reported_until_one_succeeds_or_the_broker_restarts(world, fault):
+    def is_stalled():
+        return pod_scripts.is_sync_stalled(list(world.keys.values()))
+
+    def start_fault():
+        (world.folder / "sync.hangs").touch()
+        world.set_sync(fault)
+        wait_until(is_stalled)
+
+    with world.start():
+        world.wait_for_syncs(7)
+        assert list(world.keys) == [pod_scripts.START_KEY]
+        start_fault()
+        world.set_sync("")
+        (world.folder / "sync.hangs").unlink()
+        wait_until(lambda: not is_stalled())
+        start_fault()
+    world.restart()
+    assert not is_stalled()
 
 
 def test_broker_container_exits_with_the_servers_exit_code_if_the_server_fails_during_the_offset_check(world):

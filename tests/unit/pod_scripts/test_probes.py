@@ -8,6 +8,7 @@ import pathlib
 import signal
 import struct
 import subprocess
+import sys
 import uuid
 
 import pytest
@@ -22,11 +23,12 @@ from tests.integration.support.members.broker_records import NO, YES, encode_bin
 from .fake_members import ENDLESS, HANGS, build_stream, set_status
 
 
-def run_probe(name, *arguments):
+def run_probe(name, *arguments, processes=""):
     """Return the reason code of a failure, or "" if the probe passes."""
     environment = {"PATH": os.environ["PATH"], "HOSTNAME": uuid.uuid4().hex}
     command = pod_scripts.build_words(name, *arguments)
     command[2] = command[2].replace("/proc/1/fd/1", "/dev/null")  # in a pod, that is the server's log
+    command[2] = command[2].replace("/proc/[0-9]*", processes)
     run = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=120, check=False)
     for marker in pathlib.Path("/dev/shm").glob(f"*{environment['HOSTNAME']}*"):
         marker.unlink()
@@ -68,6 +70,36 @@ def test_readiness_probe_fails_for_lag_behind_a_peer_only_if_that_peer_lists_the
 def test_member_liveness_probe_passes_if_the_server_sends_an_unrecognized_reply(servers, tmp_path):
     servers[1].replies["ClusterStatus"] = b"<html>"
     assert run_probe(pod_scripts.MEMBER_ALIVE, tmp_path, servers[1].server_port) == ""
+
+
+FULL_SERVER = """
+import os, resource, sys, time
+files = [os.open("/dev/null", os.O_RDONLY) for _file in range(500)]
+resource.setrlimit(resource.RLIMIT_NOFILE, (int(sys.argv[1]),) * 2)
+print(flush=True)
+while True:
+    sum(range(100_000))
+    time.sleep(0.05)
+"""
+
+
+@pytest.mark.parametrize(
+    "file_limit, is_frozen, result", [(510, False, ""), (510, True, "no_answer"), (1000, False, "no_answer")]
+)
+def test_broker_liveness_probe_excuses_only_a_server_that_runs_and_is_near_its_own_file_limit(
+    file_limit, is_frozen, result
+):
+    with subprocess.Popen(
+        [sys.executable, "-c", FULL_SERVER, str(file_limit)], stdout=subprocess.PIPE
+    ) as server:
+        try:
+            server.stdout.readline()
+            if is_frozen:
+                server.send_signal(signal.SIGSTOP)
+            pod = f"/proc/{os.getpid()} /proc/0 /proc/{server.pid}"  # the second process has ended
+            assert run_probe(pod_scripts.BROKER_ALIVE, 0, processes=pod) == result
+        finally:
+            server.kill()
 
 
 def load_subscriptions(server, folder):

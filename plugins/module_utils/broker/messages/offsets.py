@@ -21,6 +21,7 @@ from ...server.calls import LONG_LIST_TIMEOUT_SECONDS
 from ...server.consumer_offsets import Group, Offset
 from ...server.protocol import GrpcCall, MalformedReply
 from ...server.shard_calls import read_shard_offsets
+from ...server.shards import Shard
 from ...wait import describe_wait
 from ..members import Members
 from .topics import list_shards
@@ -58,17 +59,25 @@ def plan_rewinds(run: RunContext, members: Members, pod_by_id: t.Mapping[int, st
     raise Refused("unknown_fact", text)
 
 
-def sample_topics_past_end(members: Members, broker_name: str) -> list[str]:
+def sample_topics_past_end(
+    members: Members, broker_name: str, listed: t.Sequence[Shard] | None = None
+) -> list[str]:
     """Return the running broker's topics in which an offset is past the end, from a fixed sample of offsets.
 
+    :param listed: the cluster's shards; None if they have not been read yet.
     :raises PcError: a read has failed.
     """
-    found = _find_past_end(members, {BROKER_ID: get_pod_name(broker_name)}, lambda: None, is_sample=True)
+    pod_by_id = {BROKER_ID: get_pod_name(broker_name)}
+    found = _find_past_end(members, pod_by_id, lambda: None, is_sample=True, listed=listed)
     return sorted({each.topic for each in found})
 
 
 def _find_past_end(
-    members: Members, pod_by_id: t.Mapping[int, str], check: t.Callable[[], None], is_sample: bool = False
+    members: Members,
+    pod_by_id: t.Mapping[int, str],
+    check: t.Callable[[], None],
+    is_sample: bool = False,
+    listed: t.Sequence[Shard] | None = None,
 ) -> list[Rewind]:
     """Read the offsets, and then the ends. In the other order, a subscriber could pass an end meanwhile.
 
@@ -77,7 +86,7 @@ def _find_past_end(
     """
     mqtt = members.mqtt
     subscriptions = mqtt.list_subscriptions()
-    last_segments = {shard.name: shard for shard in list_shards(mqtt)} if subscriptions else {}
+    last_segments = {shard.name: shard for shard in listed or list_shards(mqtt)} if subscriptions else {}
     shards = {name: shard for name, shard in last_segments.items() if shard.leader in pod_by_id}
     if not shards:
         return []

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The warnings of ``status`` about topics that are not on the managed broker. Pure."""
+"""The warnings of ``status`` about topics that have no shard, or are not on the managed broker. Pure."""
 
 from __future__ import annotations
 
@@ -47,6 +47,32 @@ def check_roles(engine_pods: t.Sequence[str]) -> list[Reason]:
     )
     hint = "Run the ``broker`` playbook, which corrects the registration without a restart."
     return [Reason("messages_on_members", text, hint=hint)] if engine_pods else []
+
+
+def check_unusable_topics(names: t.Collection[str], is_repaired: bool, can_get_repair: bool) -> list[Reason]:
+    """Return a warning that names the topics without a shard.
+
+    :param is_repaired: the broker's pod runs the script that repairs them.
+    :param can_get_repair: a restart would add that script.
+    """
+    text = (
+        f"{len(names)} MQTT topic(s) refuse every message, because RobustMQ has not created their shards:"
+        f" {format_topics(names)}. MQTT 3.1.1 clients get no error."
+    )
+    deletion = (
+        'delete the topic as the documentation page "Messages on the broker" describes. The next message then'
+        " creates the topic again."
+    )
+    if is_repaired:
+        hint = f"Wait two minutes, in which the broker's pod repairs such a topic. If that fails, {deletion}"
+    elif can_get_repair:
+        hint = (
+            "Run the ``broker`` playbook with ``pc_broker_action=restart``, which disconnects all MQTT"
+            " clients. From then on, the broker's pod repairs such topics within two minutes."
+        )
+    else:
+        hint = f"To repair such a topic, {deletion}"
+    return [Reason("topic_unusable", text, hint=hint)] if names else []
 
 
 def check_system_topics(shards: t.Sequence[Shard]) -> list[Reason]:

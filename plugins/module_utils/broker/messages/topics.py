@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import time
 import typing as t
 
 from ...errors import Refused, TimedOut
@@ -11,11 +12,20 @@ from ...server import mqtt_records
 from ...server.mqtt_calls import MqttClient
 from ...server.mqtt_records import Topic
 from ...server.shard_calls import read_all_shards
-from ...server.shards import Shard, build_unregister_node_request, format_topics
+from ...server.shards import (
+    Shard,
+    StoredTopic,
+    build_unregister_node_request,
+    decode_stored_topic,
+    find_topics_without_shard,
+    format_topics,
+)
 from ...wait import Waiter, describe_wait
 from ..members import Members
 
 POLL_SECONDS = 0.5
+CREATION_SECONDS = 10  # a younger topic may still get its shard from the server
+CONFIRMATION_SECONDS = 2
 
 
 def list_shards(mqtt: MqttClient) -> list[Shard]:
@@ -29,6 +39,25 @@ def list_shards(mqtt: MqttClient) -> list[Shard]:
     raise Refused(
         "unknown_fact", "Cannot tell where topics are stored: no member returned the list of message shards."
     )
+
+
+def list_unusable_topics(mqtt: MqttClient, shards: t.Iterable[Shard]) -> list[str]:
+    """Return the names of the topics that have no shard, and are not just being created.
+
+    :param shards: an earlier reading. The shards are read again only if that one lacks an older topic's.
+    :raises Refused: a list cannot be read.
+    """
+
+    def read_topics() -> list[StoredTopic]:
+        return mqtt.read_list(mqtt_records.build_request("ListTopic"), decode_stored_topic)
+
+    suspects, now = find_topics_without_shard(read_topics(), shards), mqtt.kube.now()
+    suspects = {topic for topic in suspects if abs(now - topic.created_at) >= CREATION_SECONDS}
+    if suspects:  # a new topic looks old if its creator's clock is wrong
+        time.sleep(CONFIRMATION_SECONDS)
+        suspects = find_topics_without_shard(suspects, list_shards(mqtt))
+    # A topic may have been deleted meanwhile.
+    return sorted(topic.name for topic in suspects.intersection(read_topics())) if suspects else []
 
 
 def list_topics_stored_only_on(members: Members, node_ids: t.AbstractSet[int]) -> list[Topic]:

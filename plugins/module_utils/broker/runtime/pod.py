@@ -60,7 +60,7 @@ def scale_up(
     """
     template = copy.deepcopy(broker.statefulset["spec"]["template"])
     container = find_server_container(template["spec"], CONTAINER)
-    set_scripts(container, scripts)
+    set_scripts(container, self_recovery.add_topic_repair(members.image_facts, container["image"], scripts))
     self_recovery.set_probes(members.image_facts, container, bool(scripts) and admits_clients)
     self_recovery.prepare_for_evictions(template, members.statefulset["spec"]["selector"])
     container.update(LOG_IN_STATUS)

@@ -14,7 +14,7 @@ from ...definition.probes import STARTUP_PROBE_TIMING, build_port_startup_probe
 from ...nodes.spread import build_preferred_anti_affinity
 from ...server import pod_scripts
 from ...server.listeners import list_cache_script_arguments
-from ...server.pod_scripts import BROKER_ALIVE, LOAD_SUBSCRIPTIONS
+from ...server.pod_scripts import BROKER_ALIVE, LOAD_SUBSCRIPTIONS, LOST_WRITES, TOPIC_REPAIR, Scripts
 
 # Karpenter's do-not-disrupt and a PodDisruptionBudget are left out, because they would block node upgrades.
 AUTOSCALER_ANNOTATIONS = {
@@ -31,6 +31,16 @@ LIVENESS_TIMING = {
 # The server closes its MQTT ports at once, but exits only after ten seconds. Killing it loses no message.
 GRACE_SECONDS, KUBERNETES_GRACE_SECONDS = 2, 30
 STARTUP_TIMING = STARTUP_PROBE_TIMING | {"timeoutSeconds": 600}
+REPAIR_SECONDS = 60  # by then, the server has given up creating a topic's shard
+
+
+def add_topic_repair(facts: ImageFacts, image: str, scripts: Scripts) -> Scripts:
+    """Return the scripts with the repair of topics, if the image can run it."""
+    if not scripts or facts.explain_unusable_script(image, TOPIC_REPAIR):
+        return scripts
+    words = pod_scripts.build_words(TOPIC_REPAIR, *list_cache_script_arguments(facts.profile), REPAIR_SECONDS)
+    # LOST_WRITES stays last, because it runs the rest of the command twice.
+    return dict(sorted((scripts | {TOPIC_REPAIR: words}).items(), key=lambda item: item[0] == LOST_WRITES))
 
 
 def set_probes(facts: ImageFacts, container: Object, has_scripts: bool) -> None:

@@ -75,3 +75,13 @@ def test_message_risk_warning_is_given_only_for_client_topics_on_members_that_wi
     shard = shards.Shard("shard", topic, 0, node, (node,), (node,))
     warnings = message_risk.check_members_to_stop([shard], {2: "pc-2"})
     assert [each.code for each in warnings] == ["messages_on_members"] * is_at_risk
+
+
+def test_run_names_only_the_topics_that_a_member_got_during_the_run():
+    old, on_broker, stray = (
+        shards.Shard(f"{topic}-0", topic, 0, node, (node,), (node,))
+        for topic, node in (("old", 1), ("fine", 101), ("stray", 2))
+    )
+    assert not message_risk.check_new_topics_on_members([old], [old, on_broker])
+    (warning,) = message_risk.check_new_topics_on_members([old], [old, on_broker, stray])
+    assert warning.message.startswith("1 ") and ": stray." in warning.message

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The broker's probes."""
+"""The broker's probes, and the script that repairs topics."""
 
 from __future__ import annotations
 
@@ -27,3 +27,16 @@ def test_broker_startup_probe_allows_at_least_an_hour_on_both_known_and_later_re
 
     self_recovery.set_probes(FACTS, container, has_scripts=False)
     assert "tcpSocket" in container.pop("startupProbe") and container == {"image": after}
+
+
+@pytest.mark.parametrize(
+    ("image", "before", "after"),
+    [
+        (KNOWN_IMAGE, ["volume-guard", "lost-writes"], ["volume-guard", "topic-repair", "lost-writes"]),
+        (KNOWN_IMAGE, ["topic-repair", "lost-writes"], ["topic-repair", "lost-writes"]),
+        (KNOWN_IMAGE, [], []),  # the image has no Bash
+        (LATER_IMAGE, ["volume-guard"], ["volume-guard"]),
+    ],
+)
+def test_topic_repair_is_added_only_for_a_tested_image_and_starts_only_once(image, before, after):
+    assert list(self_recovery.add_topic_repair(FACTS, image, {name: [] for name in before})) == after

@@ -1,0 +1,80 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The scripts in the broker's pod, with last wills on new topics and with 1,000 clients."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from tests.integration.broker.support import run_status, wait_for_payloads
+from tests.integration.support.cluster import kubectl
+from tests.real.support import script_stress
+from tests.real.support.broker import POD, ManagedBroker
+from tests.real.support.mqtt import SUCCESS, Connection
+from tests.real.support.raw_mqtt import RawClient
+
+pytestmark = pytest.mark.long
+
+STORM_SECONDS = 30
+
+
+@pytest.fixture(scope="module")
+def broker(members):
+    members.server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
+    return ManagedBroker.deploy(members)
+
+
+def test_every_topic_that_a_last_will_has_created_works_after_two_minutes(cluster, broker, row):
+    topics = [f"state/{number}" for number in range(40)]
+    address, login = broker.address, broker.superuser
+    for topic in topics:
+        Connection(address, login, will=(topic, "gone")).close()
+    deadline = time.monotonic() + 120
+    time.sleep(15)
+    with broker.connect() as client:
+        refused = [topic for topic in topics if client.publish(topic, "early") != SUCCESS]
+    assert refused, "RobustMQ has fixed this defect"
+    (warning,) = [each for each in run_status(cluster)["concerns"] if each["code"] == "topic_unusable"]
+    assert any(topic in warning["message"] for topic in refused)
+
+    time.sleep(max(0, deadline - time.monotonic()))
+    with broker.connect() as client:
+        assert [topic for topic in topics if client.publish(topic, "late") != SUCCESS] == []
+        client.subscribe("state/+")
+        kept = [(topic, "early") for topic in topics if topic not in refused]
+        wait_for_payloads(client, kept + [(topic, "late") for topic in topics])
+    assert "topic_unusable" not in run_status(cluster)["codes"]
+    repairs = kubectl("logs", POD, "-n", cluster.namespace).count("topic repair:")
+    row("topics", f"{len(refused)} of {len(topics)} refused messages at first; {repairs} repair(s)")
+
+
+def test_syncing_continues_in_a_reconnect_storm_and_status_reports_failing_syncs(broker, row):
+    script_stress.raise_own_file_limit()
+    address, login, deadline = broker.address, broker.superuser, time.monotonic() + STORM_SECONDS
+
+    def keep_reconnecting(number):
+        count = 0
+        while time.monotonic() < deadline:
+            with contextlib.suppress(OSError), RawClient(address, login, f"storm-{number}", True) as client:
+                client.publish("storm", "back")
+                count += 1
+        return count
+
+    broker.assert_delivers("storm")
+    with script_stress.SyncWatch(broker) as watch, ThreadPoolExecutor(script_stress.CLIENT_COUNT) as pool:
+        count = sum(pool.map(keep_reconnecting, range(script_stress.CLIENT_COUNT)))
+    blocked_seconds = script_stress.measure_sync_gap_with_full_accept_queue(broker)
+    row("longest time without a sync", f"{watch.longest_seconds:.1f} s during {count} connections")
+    row("with a full accept queue", f"{blocked_seconds:.1f} s")
+    assert count and max(watch.longest_seconds, blocked_seconds) <= 2
+    script_stress.check_status_reports_failing_syncs(broker)
+
+
+@pytest.mark.parametrize("is_full", [False, True], ids=["low soft limit", "all files in use"])
+def test_frozen_broker_with_1000_clients_is_restarted(broker, row, is_full):
+    row("restarted after", f"{script_stress.measure_restart_of_frozen_server(broker, is_full):.0f} s")
+    broker.assert_delivers()
