@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -29,17 +30,18 @@ def broker(members):
 
 
 def test_every_topic_that_a_last_will_has_created_works_after_two_minutes(cluster, broker, row):
-    topics = [f"state/{number}" for number in range(40)]
+    topics = [f"state/{number}" for number in range(200)]  # 1 in 30 needs a correction in the broker
     address, login = broker.address, broker.superuser
     for topic in topics:
         Connection(address, login, will=(topic, "gone")).close()
+        time.sleep(0.1)
     deadline = time.monotonic() + 120
-    time.sleep(15)
+    time.sleep(10)
     with broker.connect() as client:
         refused = [topic for topic in topics if client.publish(topic, "early") != SUCCESS]
     assert refused, "RobustMQ has fixed this defect"
     (warning,) = [each for each in run_status(cluster)["concerns"] if each["code"] == "topic_unusable"]
-    assert any(topic in warning["message"] for topic in refused)
+    assert set(re.findall(r"state/\d+", warning["message"])) & set(refused)
 
     time.sleep(max(0, deadline - time.monotonic()))
     with broker.connect() as client:
@@ -48,8 +50,11 @@ def test_every_topic_that_a_last_will_has_created_works_after_two_minutes(cluste
         kept = [(topic, "early") for topic in topics if topic not in refused]
         wait_for_payloads(client, kept + [(topic, "late") for topic in topics])
     assert "topic_unusable" not in run_status(cluster)["codes"]
-    repairs = kubectl("logs", POD, "-n", cluster.namespace).count("topic repair:")
-    row("topics", f"{len(refused)} of {len(topics)} refused messages at first; {repairs} repair(s)")
+    log = kubectl("logs", POD, "-n", cluster.namespace)
+    repairs = re.findall(r"created (\d+) shard\(s\), and corrected (\d+)", log)
+    created, corrected = (sum(map(int, counts)) for counts in zip(*repairs))
+    row("topics that refused messages", f"{len(refused)} of {len(topics)}, and none after two minutes")
+    row("repairs", f"{created} shards created, {corrected} topics corrected in the broker")
 
 
 def test_syncing_continues_in_a_reconnect_storm_and_status_reports_failing_syncs(broker, row):

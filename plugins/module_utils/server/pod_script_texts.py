@@ -878,100 +878,119 @@ return 1
     "topic-repair.sh": r"""
 source broker-cache.sh
 source call-batch.sh
-mqtt_port=$3 wait_seconds=$4
-shift 4
+mqtt_port=$3 http_port=$4 wait_seconds=$5
+shift 5
 folder=/dev/shm/topic-repair.$HOSTNAME
-declare -A due_at=() is_due=()
+declare -A due_at=()
+shard_form='[[:alnum:]]{20}-[0-9]{1,4}'
 layout='^(( 00| 01.{24}){2}.{24}) 00.{24}$'
 print_shard_names() {
 local message timeout_seconds=10
 read -r -a message <<<"$2"
-print_frame "${message[@]}" | post "meta.service.$1" "${@:3}" |
-grep -aoE '[[:alnum:]]{20}-[0-9]{1,4}|grpc-status: *0'
+print_frame "${message[@]}" | post "meta.service.$1" "${@:3}" | grep -aoE "$shard_form|grpc-status: *0"
 }
 print_stored_shards() {
 print_shard_names journal.EngineService/ListSegment "32 255 255 255 255 255 255 255 255 255 1" "$@"
 }
+ask_broker() {
+curl -q -gs -m 10 --noproxy '*' "http://127.0.0.1:$http_port/api/cluster/topic/$1"
+}
+print_missing() {
+grep -hvxF -f "$@" | grep -xE "$shard_form"
+}
 find_due_shards() {
-local name topics missing
+local name
 local -A next=()
-find_leader data_0 && topics=$(print_shard_names mqtt.MqttService/ListTopic "" "$leader") &&
+find_leader data_0 && print_shard_names mqtt.MqttService/ListTopic "" "$leader" >"$folder/named" &&
 find_leader metadata_0 && print_stored_shards "$leader" >"$folder/stored" &&
-grep -q grpc-status "$folder/stored" || return
-[[ $topics = *grpc-status:*0 ]] || return
-missing=$(grep -vxF -f "$folder/stored" <<<"$topics" | grep -v :)
+grep -q grpc-status "$folder/named" && grep -q grpc-status "$folder/stored" || return
+ask_broker 'list?limit=999999999' | grep -aoE "$shard_form" >"$folder/used"
 due=()
-for name in $missing; do
+for name in $(print_missing "$folder"/{stored,named,used}); do
 next[$name]=${due_at[$name]:-$((SECONDS + wait_seconds))}
 ((SECONDS < next[$name])) || due+=("$name")
 done
 due_at=()
 for name in "${!next[@]}"; do due_at[$name]=${next[$name]}; done
 }
+is_broker_record_unusable() {
+local reply form='^\{"code":0,"data":\{"topic_info":\{"topic_id":"([[:alnum:]]+)".*"storage_list":\{\}'
+reply=$(ask_broker "detail?$1") || status=1
+[[ $reply =~ $form && ${is_due[shard ${BASH_REMATCH[1]}-0]} ]]
+}
 add_topic() {
-local record=$1 topic numbers partition shards=() shard message is_system=" 00"
+local record=$1 tenant topic numbers partition shard name missing=() differs='' message is_system=" 00"
+skip_strings 2 && tenant=${record:3*(position - number):3*number} &&
 skip_strings 3 && topic=${record:3*(position - number):3*number} || return
-numbers=${record:3*position:48}
+numbers=${record:3*position:48} # the storage type, the source, the partitions and the replicas
 read_record_number $((position + 16)) && record=${record:3*(position + 24)} || return
 for ((partition = number; partition; partition--)); do
 record=${record:12}
-skip_strings 1 && shard=${record:24:3*number} && [[ $shard ]] || return
-record=${record:3*position}
-[[ ${is_due[$shard]} ]] && shards+=("$shard")
+skip_strings 1 && shard=${record:24:3*number} record=${record:3*position} || return
+printf -v name %b "${shard// /\\x}"
+[[ ${is_due[shard $name]} ]] && missing+=("$shard")
+[[ ${is_unused[shard $name]} ]] && differs=1
 done
-[[ ${shards[0]} && $record =~ $layout ]] || return
+[[ ${missing[0]}$differs && $record =~ $layout ]] || return
 [[ ${numbers:12:12} = " 00 00 00 00" ]] && is_system=" 01"
-for shard in "${shards[@]}"; do
+for shard in "${missing[@]}"; do
 message=
 append_bytes 1 "$shard"
 queries+=("$message")
 append_bytes 2 "${numbers:36}${numbers:0:12}${BASH_REMATCH[1]} 01 00 00 00$is_system" # one in-sync replica
 append_bytes 4 "$topic"
-creations+=("$message") names+=("${is_due[$shard]}")
+creations+=("$message")
 done
+[[ $differs ]] && is_broker_record_unusable "tenant=${tenant// /%}&topic_name=${topic// /%}" &&
+add_to_batch 3 "$2" # the resource type Topic
 }
-add_unless_on_broker() {
+keep_unless_on_broker() {
 take_fields "$remaining" || return
-[[ ${fields[4]} = 1 ]] || unknown+=("$1")
+[[ ${fields[4]} = 1 ]] || kept+=("${creations[$1]}")
 }
-skip_reply() {
-take_bytes "$remaining"
+count_creation() {
+take_bytes "$remaining" && ((++created))
 }
-create_shards() {
-local name text index length addresses queries=() creations=() names=() unknown=()
+repair_topics() {
+local name addresses queries=() creations=() kept=() created=0 status=0
+local -A is_due=() is_unused=()
 read_addresses
 print_stored_shards "${addresses[@]}" >>"$folder/stored"
-is_due=()
-for name in $(printf '%s\n' "${due[@]}" | grep -vxF -f "$folder/stored"); do
-printf -v _ %s%n "$name" length
-text=
-for ((index = 0; index < length; index++)); do printf -v text '%s %02x' "$text" "'${name:index:1}"; done
-is_due[$text]=$name
-done
-find_leader data_0 && list_records mqtt.MqttService/ListTopic add_topic && requests=("${queries[@]}") &&
-call_each broker.BrokerService/QueryReplicaLeo "127.0.0.1:$port" add_unless_on_broker &&
-find_leader metadata_0 || return
-for name in "${due[@]}"; do due_at[$name]=$((SECONDS + 60 * wait_seconds)); done
-for index in "${unknown[@]}"; do
-requests=("${creations[index]}") name=${names[index]}
-due_at[$name]=$((SECONDS + wait_seconds))
-if call_each meta.service.journal.EngineService/CreateShard "$leader" skip_reply; then
-echo "topic repair: created the missing shard $name"
-else
-echo "topic repair: the members did not create the missing shard $name"
+for name in $(printf '%s\n' "${due[@]}" | print_missing "$folder/stored"); do is_due[shard $name]=1; done
+if [[ -s $folder/used ]]; then
+for name in $(print_missing "$folder"/{used,named}); do is_unused[shard $name]=1; done
 fi
+count=0 batches=() batch_sizes=()
+find_leader data_0 && list_records mqtt.MqttService/ListTopic add_topic && send_batches &&
+requests=("${queries[@]}") &&
+call_each broker.BrokerService/QueryReplicaLeo "127.0.0.1:$port" keep_unless_on_broker &&
+find_leader metadata_0 || return
+for name in "${kept[@]}"; do # one by one, so that a rejected shard blocks no other
+requests=("$name")
+call_each meta.service.journal.EngineService/CreateShard "$leader" count_creation || status=1
 done
+((created + count)) && echo "topic repair: created $created shard(s), and corrected $count topic(s) in memory"
+return "$status"
 }
 watch() {
-local due
+local due name delay_seconds
 exec 3<> <(:) # a read from this pipe only waits
 until is_port_open "$mqtt_port"; do read -r -t 2 -u 3; done
 while :; do
-find_due_shards && [[ ${due[0]} ]] && create_shards
+if find_due_shards && [[ ${due[0]} ]]; then
+delay_seconds=$((10 * wait_seconds))
+if ! repair_topics; then
+echo "topic repair: a call has failed, and will be repeated"
+delay_seconds=0
+fi
+for name in "${due[@]}"; do due_at[$name]=$((SECONDS + delay_seconds)); done
+fi
 read -r -t $((wait_seconds / 4)) -u 3
 done
 }
-mkdir -p "$folder" && watch </dev/null &
+if mkdir -p "$folder"; then
+watch </dev/null &
+fi
 exec "$@"
 """,
     "volume-guard.sh": r"""

@@ -126,7 +126,7 @@ def _build_broker_fields(profile: Profile, scripts: t.Collection[str]) -> Object
         "command": [
             *guard,
             *build_words(MESSAGE_RETENTION, *arguments),
-            *build_words(TOPIC_REPAIR, *arguments, REPAIR_SECONDS),
+            *build_words(TOPIC_REPAIR, *arguments, profile.http_port, REPAIR_SECONDS),
             *lost_writes,
             *profile.build_command(),
         ],

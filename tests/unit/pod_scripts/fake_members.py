@@ -14,9 +14,14 @@ HANGS, ENDLESS = "hangs", "endless"
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        path, _separator, query = self.path.partition("?")
+        self.answer(path.rpartition("/")[2], query)
+
     def do_POST(self):
-        method = self.path.rpartition("/")[2]
-        body = self.rfile.read(int(self.headers["content-length"]))
+        self.answer(self.path.rpartition("/")[2], self.rfile.read(int(self.headers["content-length"])))
+
+    def answer(self, method, body):
         self.server.requests.append((method, body))
         reply = self.server.replies.get(method, TRAILER)
         reply = reply(body) if callable(reply) else reply

@@ -3,12 +3,14 @@
 """The script that creates missing shards, against prepared replies. Cluster tests have a real server."""
 
 import contextlib
+import json
 import os
 import shutil
 import signal
 import struct
 import subprocess
 import time
+import urllib.parse
 import uuid
 
 import pytest
@@ -16,6 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.protocol import encode_frame
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import (
     decode_protobuf_fields,
+    list_records,
 )
 
 from tests.integration.support.eventually import wait_until
@@ -75,7 +78,7 @@ class World:
     def start(self):
         hostname, port = uuid.uuid4().hex, self.server.server_port
         words = pod_scripts.build_words(
-            pod_scripts.TOPIC_REPAIR, self.folder / "config", port, port, WAIT_SECONDS
+            pod_scripts.TOPIC_REPAIR, self.folder / "config", port, port, port, WAIT_SECONDS
         )
         with subprocess.Popen(
             [*words, "sleep", "600"],
@@ -138,6 +141,41 @@ def test_no_shard_is_created_for_a_topic_that_may_have_messages_is_deleted_or_ha
         world.wait_for_rounds()
     assert [shard for shard, *_rest in world.created] == [broken]
     assert world.count_requests("QueryReplicaLeo") == 2, "the same names are not examined again at once"
+
+
+def test_broker_gets_the_stored_record_only_of_a_topic_for_which_it_has_long_had_no_shard(world):
+    names = [
+        "works",
+        "broken &topic_name=works '\"$(id) ü%41",
+        "both are missing",
+        "new",
+        "has another shard",
+    ]
+    ids = {name: format_id(900 + number) for number, name in enumerate(names)}
+    for name in names:
+        world.add_topic(name, has_shard=name != "both are missing")
+    ids["works"] = format_id(0)
+    world.shards.append(f"{ids['has another shard']}-0")
+
+    def encode(data):
+        return json.dumps({"code": 0, "data": data}, separators=(",", ":")).encode()
+
+    def describe(query):
+        (name,) = urllib.parse.parse_qs(query)["topic_name"]
+        storage = {"0": {}} if f"{ids[name]}-0" in world.shards else {}
+        return encode({"topic_info": {"topic_id": ids[name], "topic_name": name}, "storage_list": storage})
+
+    world.server.replies |= {
+        "list": encode([f"{topic_id}-0" for name, topic_id in ids.items() if name != "new"]),
+        "detail": describe,
+    }
+    with world.start():
+        wait_until(lambda: world.created)
+        world.wait_for_rounds()
+    updates = [body[5:] for method, body in world.server.requests if method == "UpdateCache"]
+    sent = [decode_protobuf_fields(each) for each in list_records(updates)]
+    assert sent == [{3: 3, 4: record} for record in world.topics[1:3]]
+    assert [topic for _shard, topic, _config in world.created] == ["both are missing"]
 
 
 def test_no_shard_is_created_if_another_member_lists_it(world):

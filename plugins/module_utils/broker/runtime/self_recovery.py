@@ -38,7 +38,8 @@ def add_topic_repair(facts: ImageFacts, image: str, scripts: Scripts) -> Scripts
     """Return the scripts with the repair of topics, if the image can run it."""
     if not scripts or facts.explain_unusable_script(image, TOPIC_REPAIR):
         return scripts
-    words = pod_scripts.build_words(TOPIC_REPAIR, *list_cache_script_arguments(facts.profile), REPAIR_SECONDS)
+    arguments = *list_cache_script_arguments(facts.profile), facts.profile.http_port, REPAIR_SECONDS
+    words = pod_scripts.build_words(TOPIC_REPAIR, *arguments)
     # LOST_WRITES stays last, because it runs the rest of the command twice.
     return dict(sorted((scripts | {TOPIC_REPAIR: words}).items(), key=lambda item: item[0] == LOST_WRITES))
 
