@@ -13,15 +13,18 @@ source node-list.sh
 port=$1
 shift
 only_meta=(1 0 0 0 0 0 0 0 4 0 0 0 0 0 0 0 109 101 116 97)
+# The start of a record with the role "meta" and a second role of six letters.
+member_with_role='  10.{8}   2(   0){7}   4(   0){7} 109 101 116  97   6'
 
-# Fails unless the registration was seen to need no change. Also sets "engine_port".
+# Fails unless the registration was seen to need no change. Also sets "engine_port" and "has_broker".
+# The optional argument is that of list_nodes.
 remove_role() {
-  local node own=() has_broker
+  local node own=()
   while read -r -a node; do
     [[ ${node[1]} = *,meta,* && -z ${own[0]} ]] && engine_port=${node[2]}
     [[ ${node[0]} = "$own_id" ]] && own=("${node[@]}")
     [[ ${node[1]} = *,broker,* && ${node[1]} = *,engine,* ]] && has_broker=1
-  done <<<"$(call NodeList "" "$leader" | list_nodes)"
+  done <<<"$(call NodeList "" "$leader" | list_nodes "$1")"
   [[ ${own[0]} ]] || return
   [[ ${own[1]} = ,meta,engine, || ${own[1]} = ,engine,meta, ]] || return 0
   # Without another engine, a member that must create a system topic would exit.
@@ -33,11 +36,12 @@ remove_role() {
 
 # Keeps removing the role for up to two seconds, or until the server has certainly registered. The engine's port
 # is too late as a signal: it opens only after the engine has checked all shards (2 s for 500 topics).
+# The starting server leaves little processor time, so nothing is decoded until a member has the role.
 follow_start() {
   local deadline=$((SECONDS + 2))
   until [[ $is_registered ]] || ((SECONDS >= deadline)); do
     is_port_open "$engine_port" && is_registered=1
-    remove_role
+    remove_role "$member_with_role"
     read -r -t 0.01 -u 3
   done
 }
@@ -51,13 +55,14 @@ check() {
     "") return 0 ;;
     *failed) return 1 ;;
   esac
-  remove_role && [[ $is_registered ]] && return
+  has_broker=
+  remove_role "" && [[ $is_registered ]] && return
   [[ $engine_port ]] && follow_start
   return 1
 }
 
 watch() {
-  local own_id leader engine_port is_registered seconds
+  local own_id leader engine_port has_broker is_registered seconds
   export LC_ALL=C
   exec 3<> <(:) # a read from this pipe only waits
   until is_port_open "$port"; do read -r -t 0.05 -u 3; done

@@ -29,7 +29,7 @@ read_string() {
 }
 
 print_node() {
-  local count roles=, after_roles id
+  local count roles=, after_roles id rest=''
   read_number || return
   for ((count = number; count; count--)); do
     read_string && roles+=$text, || return
@@ -37,15 +37,18 @@ print_node() {
   after_roles=$position
   skip_strings 11 && read_number && id=$number && skip_strings 3 && read_string || return
   ((position += 16))
-  read_number && skip_strings "$number" && ((position == end)) && [[ $text =~ :([0-9]+)$ ]] &&
-    echo "$id $roles ${BASH_REMATCH[1]} ${bytes[*]:after_roles:end-after_roles}"
+  read_number && skip_strings "$number" && ((position == end)) && [[ $text =~ :([0-9]+)$ ]] || return
+  [[ $roles = *,meta,* && $roles = *,engine,* ]] && rest=${bytes[*]:after_roles:end-after_roles}
+  echo "$id $roles ${BASH_REMATCH[1]} $rest"
 }
 
 # Reads a reply, and prints a line for each record that has the known format: the id, the roles between commas,
-# the storage engine's port, and the bytes that follow the roles.
+# the storage engine's port and, for a member with the role "engine", the bytes that follow the roles.
+# The optional argument is a pattern for the start of a record, as od prints it. Earlier records are skipped.
 list_nodes() {
-  local bytes position=5 end number text
-  read -r -d '' -a bytes <<<"$(od -An -v -tu1 -N 65536)"
+  local position=5 end number text
+  text=$(od -An -v -tu1 -N 65536 -w65536 | grep -oE ".{20}$1.*")
+  local -a bytes="($text)" # "read" would take the text one byte at a time
   while ((bytes[position] == 10)); do
     ((number = bytes[position + 1], position += 2))
     ((number < 128)) || ((number += 128 * (bytes[position++] - 1)))

@@ -151,13 +151,14 @@ source node-list.sh
 port=$1
 shift
 only_meta=(1 0 0 0 0 0 0 0 4 0 0 0 0 0 0 0 109 101 116 97)
+member_with_role='  10.{8}   2(   0){7}   4(   0){7} 109 101 116  97   6'
 remove_role() {
-local node own=() has_broker
+local node own=()
 while read -r -a node; do
 [[ ${node[1]} = *,meta,* && -z ${own[0]} ]] && engine_port=${node[2]}
 [[ ${node[0]} = "$own_id" ]] && own=("${node[@]}")
 [[ ${node[1]} = *,broker,* && ${node[1]} = *,engine,* ]] && has_broker=1
-done <<<"$(call NodeList "" "$leader" | list_nodes)"
+done <<<"$(call NodeList "" "$leader" | list_nodes "$1")"
 [[ ${own[0]} ]] || return
 [[ ${own[1]} = ,meta,engine, || ${own[1]} = ,engine,meta, ]] || return 0
 [[ $has_broker ]] || return
@@ -169,7 +170,7 @@ follow_start() {
 local deadline=$((SECONDS + 2))
 until [[ $is_registered ]] || ((SECONDS >= deadline)); do
 is_port_open "$engine_port" && is_registered=1
-remove_role
+remove_role "$member_with_role"
 read -r -t 0.01 -u 3
 done
 }
@@ -180,12 +181,13 @@ case $({ read_key placement-center-messages "$leader" || echo failed; } | grep -
 "") return 0 ;;
 *failed) return 1 ;;
 esac
-remove_role && [[ $is_registered ]] && return
+has_broker=
+remove_role "" && [[ $is_registered ]] && return
 [[ $engine_port ]] && follow_start
 return 1
 }
 watch() {
-local own_id leader engine_port is_registered seconds
+local own_id leader engine_port has_broker is_registered seconds
 export LC_ALL=C
 exec 3<> <(:) # a read from this pipe only waits
 until is_port_open "$port"; do read -r -t 0.05 -u 3; done
@@ -683,7 +685,7 @@ printf -v text %b "$text"
 [[ $text =~ ^[][[:alnum:].:_-]+$ ]]
 }
 print_node() {
-local count roles=, after_roles id
+local count roles=, after_roles id rest=''
 read_number || return
 for ((count = number; count; count--)); do
 read_string && roles+=$text, || return
@@ -691,12 +693,14 @@ done
 after_roles=$position
 skip_strings 11 && read_number && id=$number && skip_strings 3 && read_string || return
 ((position += 16))
-read_number && skip_strings "$number" && ((position == end)) && [[ $text =~ :([0-9]+)$ ]] &&
-echo "$id $roles ${BASH_REMATCH[1]} ${bytes[*]:after_roles:end-after_roles}"
+read_number && skip_strings "$number" && ((position == end)) && [[ $text =~ :([0-9]+)$ ]] || return
+[[ $roles = *,meta,* && $roles = *,engine,* ]] && rest=${bytes[*]:after_roles:end-after_roles}
+echo "$id $roles ${BASH_REMATCH[1]} $rest"
 }
 list_nodes() {
-local bytes position=5 end number text
-read -r -d '' -a bytes <<<"$(od -An -v -tu1 -N 65536)"
+local position=5 end number text
+text=$(od -An -v -tu1 -N 65536 -w65536 | grep -oE ".{20}$1.*")
+local -a bytes="($text)" # "read" would take the text one byte at a time
 while ((bytes[position] == 10)); do
 ((number = bytes[position + 1], position += 2))
 ((number < 128)) || ((number += 128 * (bytes[position++] - 1)))

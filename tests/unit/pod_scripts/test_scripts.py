@@ -81,6 +81,15 @@ def test_pod_script_and_python_code_build_the_same_request_to_register_a_member_
     assert body.endswith(build_record(roles=("meta",), host=host))
 
 
+def test_starting_member_decodes_the_registrations_only_from_the_first_member_that_has_the_engine_role():
+    pattern = re.search(r"member_with_role=('.*')", TEXT_BY_FILE["engine-role.sh"])[1]
+    others = build_record(1, ("meta",)), build_record(101, ("broker", "engine"))
+    assert not run_bash(f"list_nodes {pattern}", build_reply(*others))
+    for records in ((*others, build_record()), (build_record(),)):
+        (line,) = run_bash(f"list_nodes {pattern}", build_reply(*records)).decode().splitlines()
+        assert [line.split()] == list_nodes(build_reply(build_record()))
+
+
 @pytest.mark.parametrize(
     "record",
     [
