@@ -7,7 +7,9 @@ minor_changes:
     first message is a last will, and the topic then refuses every message. Until the repair, ``status`` names the topic in the
     warning ``topic_unusable``. An existing broker gets the repair at its next restart by a playbook.
   - The ``status`` playbook warns with ``sync_stalled`` while the syncs of the broker's volume fail or hang.
-  - An operation that restarts members names the new topics that were stored on a starting member instead of the broker.
+  - >-
+    Fewer new topics land on a starting member instead of the broker, and an operation that restarts members names such topics.
+    Existing members get the faster script with their next change of image.
 bugfixes:
   - >-
     The broker's liveness probe now restarts a frozen server under any file limit. With a soft limit of 1,024 files and about
