@@ -148,7 +148,8 @@ watch() {
   done
 }
 
-if mkdir -p "$folder"; then
+# offset-check.sh runs this command too, for a server that reaches no member and is then killed.
+if [[ $ROBUST_MQ_SERVER_META_ADDRS != *127.0.0.1:1\"* ]] && mkdir -p "$folder"; then
   watch </dev/null &
 fi
 exec "$@"

@@ -992,7 +992,7 @@ fi
 read -r -t $((wait_seconds / 4)) -u 3
 done
 }
-if mkdir -p "$folder"; then
+if [[ $ROBUST_MQ_SERVER_META_ADDRS != *127.0.0.1:1\"* ]] && mkdir -p "$folder"; then
 watch </dev/null &
 fi
 exec "$@"

@@ -36,8 +36,8 @@ _ARGUMENT_COUNTS = {
     ENGINE_ROLE: 1,
     VOLUME_GUARD: 2,
     MESSAGE_RETENTION: 3,
-    TOPIC_REPAIR: 5,
     LOST_WRITES: 4,
+    TOPIC_REPAIR: 5,
 }
 
 Scripts = dict[str, list[str]]  # a script's name -> its words in the command

@@ -126,8 +126,8 @@ def _build_broker_fields(profile: Profile, scripts: t.Collection[str]) -> Object
         "command": [
             *guard,
             *build_words(MESSAGE_RETENTION, *arguments),
-            *build_words(TOPIC_REPAIR, *arguments, profile.http_port, REPAIR_SECONDS),
             *lost_writes,
+            *build_words(TOPIC_REPAIR, *arguments, profile.http_port, REPAIR_SECONDS),
             *profile.build_command(),
         ],
         "startupProbe": build_probe(LOAD_SUBSCRIPTIONS, *arguments) | PROBE_TIMING,

@@ -115,7 +115,7 @@ class World:
             self.offsets[shared or f"directly_sub_{client}_{topic_filter}_{topic}", topic] = position
 
     @contextlib.contextmanager
-    def start(self, server="exec sleep 600"):
+    def start(self, server="exec sleep 600", next_script=()):
         """Run the script, and yield its process. The file ``starts`` lists the starts of the server."""
         arguments = (
             self.folder / "config",
@@ -127,7 +127,7 @@ class World:
         (self.folder / "starts").write_text("")
         self.set_sync("")
         with subprocess.Popen(
-            [*pod_scripts.build_words(pod_scripts.LOST_WRITES, *arguments), *command],
+            [*pod_scripts.build_words(pod_scripts.LOST_WRITES, *arguments), *next_script, *command],
             env={"PATH": f"{self.folder}:{os.environ['PATH']}", "HOSTNAME": self.hostname},
             stderr=subprocess.PIPE,
             start_new_session=True,
@@ -159,7 +159,8 @@ class World:
             return self.wait_for_start()
 
     def replace_pod(self):
-        shutil.rmtree(f"/dev/shm/lost-writes.{self.hostname}", ignore_errors=True)
+        for script in (pod_scripts.LOST_WRITES, pod_scripts.TOPIC_REPAIR):
+            shutil.rmtree(f"/dev/shm/{script}.{self.hostname}", ignore_errors=True)
 
     def read_lines(self, name):
         path = pathlib.Path(self.folder, name)
@@ -315,6 +316,19 @@ def test_failing_or_hanging_syncs_are_reported_until_one_succeeds_or_the_broker_
         start_fault()
     world.restart()
     assert not is_stalled()
+
+
+def test_topic_repair_does_not_start_with_the_temporary_server_of_the_offset_check(world):
+    world.ends, folder = {"topic": 3}, pathlib.Path(f"/dev/shm/topic-repair.{world.hostname}")
+    working, world.member.replies["Set"] = world.member.replies["Set"], b""
+    world.broker.replies["UpdateCache"] = lambda body: (
+        world.update_cache(body) if world.read_lines("starts") else b""
+    )
+    with world.start(next_script=pod_scripts.build_words(pod_scripts.TOPIC_REPAIR, "config", 0, 0, 0, 60)):
+        wait_until(lambda: "Set" in [method for method, _body in world.member.requests])
+        assert world.read_lines("starts") and not folder.exists()
+        world.member.replies["Set"] = working
+        assert world.wait_for_start() and folder.exists()
 
 
 def test_broker_container_exits_with_the_servers_exit_code_if_the_server_fails_during_the_offset_check(world):

@@ -14,7 +14,7 @@ from ...definition.probes import STARTUP_PROBE_TIMING, build_port_startup_probe
 from ...nodes.spread import build_preferred_anti_affinity
 from ...server import pod_scripts
 from ...server.listeners import list_cache_script_arguments
-from ...server.pod_scripts import BROKER_ALIVE, LOAD_SUBSCRIPTIONS, LOST_WRITES, TOPIC_REPAIR, Scripts
+from ...server.pod_scripts import BROKER_ALIVE, LOAD_SUBSCRIPTIONS, TOPIC_REPAIR, Scripts
 
 # Karpenter's do-not-disrupt and a PodDisruptionBudget are left out, because they would block node upgrades.
 AUTOSCALER_ANNOTATIONS = {
@@ -39,9 +39,8 @@ def add_topic_repair(facts: ImageFacts, image: str, scripts: Scripts) -> Scripts
     if not scripts or facts.explain_unusable_script(image, TOPIC_REPAIR):
         return scripts
     arguments = *list_cache_script_arguments(facts.profile), facts.profile.http_port, REPAIR_SECONDS
-    words = pod_scripts.build_words(TOPIC_REPAIR, *arguments)
-    # LOST_WRITES stays last, because it runs the rest of the command twice.
-    return dict(sorted((scripts | {TOPIC_REPAIR: words}).items(), key=lambda item: item[0] == LOST_WRITES))
+    # This one is last, because earlier releases take an unknown script for the start of the server's command.
+    return scripts | {TOPIC_REPAIR: pod_scripts.build_words(TOPIC_REPAIR, *arguments)}
 
 
 def set_probes(facts: ImageFacts, container: Object, has_scripts: bool) -> None:

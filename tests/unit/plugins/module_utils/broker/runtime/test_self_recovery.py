@@ -32,11 +32,11 @@ def test_broker_startup_probe_allows_at_least_an_hour_on_both_known_and_later_re
 @pytest.mark.parametrize(
     ("image", "before", "after"),
     [
-        (KNOWN_IMAGE, ["volume-guard", "lost-writes"], ["volume-guard", "topic-repair", "lost-writes"]),
-        (KNOWN_IMAGE, ["topic-repair", "lost-writes"], ["topic-repair", "lost-writes"]),
+        (KNOWN_IMAGE, ["volume-guard", "lost-writes"], ["volume-guard", "lost-writes", "topic-repair"]),
+        (KNOWN_IMAGE, ["lost-writes", "topic-repair"], ["lost-writes", "topic-repair"]),
         (KNOWN_IMAGE, [], []),  # the image has no Bash
         (LATER_IMAGE, ["volume-guard"], ["volume-guard"]),
     ],
 )
-def test_topic_repair_is_added_only_for_a_tested_image_and_starts_only_once(image, before, after):
+def test_topic_repair_is_added_only_for_a_tested_image_and_follows_the_older_scripts(image, before, after):
     assert list(self_recovery.add_topic_repair(FACTS, image, {name: [] for name in before})) == after
