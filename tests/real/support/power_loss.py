@@ -27,6 +27,7 @@ class PowerLoss(t.NamedTuple):
     lost: int
     lost_seconds: float  # from the acknowledgement of the first lost message to the power loss
     skipped: int  # of the new messages
+    cut_at: float  # on the monotonic clock
 
     def __str__(self) -> str:
         return (
@@ -70,7 +71,8 @@ def measure_power_loss(broker: Broker, after_seconds: float) -> PowerLoss:
         client.subscribe(topic)  # a new subscription starts at the oldest message
         stored = read_payloads(client, new)
     lost = [when for number, when in enumerate(publisher.times) if str(number) not in stored]
-    return PowerLoss(topic, len(publisher.times), len(lost), cut_at - min(lost, default=cut_at), len(skipped))
+    lost_seconds = cut_at - min(lost, default=cut_at)
+    return PowerLoss(topic, len(publisher.times), len(lost), lost_seconds, len(skipped), cut_at)
 
 
 def read_payloads(client: Connection, expected: set[str]) -> set[str]:

@@ -55,14 +55,30 @@ class ClientPool:
 
 
 class Client:
-    """A paho client whose socket is served by the pool."""
+    """A paho client whose socket is served by the pool.
 
-    def __init__(self, pool: ClientPool, name: str, is_mqtt5: bool, session_seconds: int = 0) -> None:
+    :param session_seconds: 0 asks for a clean session. With MQTT 3.1.1, the broker chooses any other time.
+    """
+
+    def __init__(
+        self,
+        pool: ClientPool,
+        name: str,
+        is_mqtt5: bool,
+        session_seconds: int = 0,
+        keepalive_seconds: int = KEEPALIVE_SECONDS,
+    ) -> None:
         self.log, self._selector, self.is_mqtt5 = pool.log, pool.selector, is_mqtt5
         protocol = paho.MQTTv5 if is_mqtt5 else paho.MQTTv311
         self.mqtt = paho.Client(
-            paho.CallbackAPIVersion.VERSION2, name, protocol=protocol, reconnect_on_failure=False
+            paho.CallbackAPIVersion.VERSION2,
+            name,
+            clean_session=None if is_mqtt5 else not session_seconds,
+            protocol=protocol,
+            reconnect_on_failure=False,
         )
+        self._unanswered: dict[int, Reading] = {}  # by packet id
+        self.mqtt.on_publish = lambda _client, _data, packet, code, _more: self._record_answer(packet, code)
         self.mqtt.username_pw_set(*pool.credentials)
         self.mqtt.max_inflight_messages_set(0)
         self.mqtt.on_socket_open = lambda _client, _data, stream: self._watch(stream)
@@ -70,7 +86,7 @@ class Client:
         self.mqtt.connect_async(
             pool.address,
             pool.port,
-            keepalive=KEEPALIVE_SECONDS,
+            keepalive=keepalive_seconds,
             clean_start=not session_seconds,
             properties=self._build_expiry(PacketTypes.CONNECT, session_seconds),
         )
@@ -81,12 +97,23 @@ class Client:
                 self.mqtt.reconnect()
         self.mqtt.loop_misc()
 
-    def close(self) -> None:
-        """End the session. This does not count as a disconnect."""
+    def publish(self, topic: str, payload: bytes, retain: bool = False) -> Reading:
+        """Publish at QoS 1, and return the log's record of the message. The payload must be unique."""
+        reading = self.log.readings[payload] = Reading(topic, time.monotonic(), is_mqtt5=self.is_mqtt5)
+        self._unanswered[self.mqtt.publish(topic, payload, qos=1, retain=retain).mid] = reading
+        return reading
+
+    def close(self, session_seconds: int = 0) -> None:
+        """Send DISCONNECT, which by default ends an MQTT 5 session. This does not count as a disconnect."""
         self.mqtt.on_socket_close = None
         if stream := self.mqtt.socket():
             self._selector.unregister(stream)
-            self.mqtt.disconnect(properties=self._build_expiry(PacketTypes.DISCONNECT, 0))
+            self.mqtt.disconnect(properties=self._build_expiry(PacketTypes.DISCONNECT, session_seconds))
+
+    def _record_answer(self, packet: int, code: ReasonCode) -> None:
+        reading = self._unanswered.pop(packet)
+        reading.is_refused = code.is_failure
+        reading.acknowledged_at = None if code.is_failure else time.monotonic()
 
     def _build_expiry(self, packet_type: int, session_seconds: int) -> Properties | None:
         if not self.is_mqtt5:
@@ -120,8 +147,6 @@ class Sensor(Client):
         super().__init__(pool, topic.replace("/", "-"), is_mqtt5)
         self._topic, self._numbers = topic, itertools.count(1)
         self._is_plant = pool.is_plant
-        self._unanswered: dict[int, Reading] = {}  # by packet id
-        self.mqtt.on_publish = lambda _client, _data, packet, code, _more: self._record_answer(packet, code)
 
     def publish_unless_waiting(self) -> None:
         self.keep_connected()
@@ -137,14 +162,7 @@ class Sensor(Client):
     def _publish(self, topic: str) -> None:
         if self.mqtt.is_connected():
             name = f"{topic} {next(self._numbers)}"
-            payload = (_build_json(name) if self._is_plant else name).encode()
-            reading = self.log.readings[payload] = Reading(topic, time.monotonic(), is_mqtt5=self.is_mqtt5)
-            self._unanswered[self.mqtt.publish(topic, payload, qos=1).mid] = reading
-
-    def _record_answer(self, packet: int, code: ReasonCode) -> None:
-        reading = self._unanswered.pop(packet)
-        reading.is_refused = code.is_failure
-        reading.acknowledged_at = None if code.is_failure else time.monotonic()
+            self.publish(topic, (_build_json(name) if self._is_plant else name).encode())
 
 
 class Subscriber(Client):

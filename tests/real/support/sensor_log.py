@@ -97,8 +97,12 @@ class SensorLog:
 
     def has_flowed_since(self, start: float) -> bool:
         """Return whether every topic has a message sent after ``start``, acknowledged and delivered."""
+        return not self.list_silent_topics(start, self.topics)
+
+    def list_silent_topics(self, start: float, topics: t.Iterable[str]) -> list[str]:
+        """Return the topics that have no message sent after ``start``, acknowledged and delivered."""
         recent = itertools.takewhile(lambda r: r.sent_at >= start, reversed(list(self.readings.values())))
-        return {r.topic for r in recent if r.acknowledged_at and r.delivered_at} >= set(self.topics)
+        return sorted(set(topics) - {r.topic for r in recent if r.acknowledged_at and r.delivered_at})
 
     def has_open_attempts(self, end: float) -> bool:
         """Return whether a new client that started before ``end`` still waits."""

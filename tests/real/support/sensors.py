@@ -5,6 +5,9 @@
 Each sensor has a connection and a topic, and publishes one numbered message a second at QoS 1. Half of the
 sensors use MQTT 3.1.1, and half MQTT 5. A sensor skips its turn while its last message is unanswered. A new
 client connects every two seconds, with each version in turn. One thread serves all connections.
+
+Devices that come and go (``devices.py``) run alongside, in a thread of their own. They count in no figure of
+the sensors.
 """
 
 from __future__ import annotations
@@ -18,6 +21,7 @@ import uuid
 from tests.integration.support.background import Background
 from tests.integration.support.eventually import wait_until
 
+from .devices import Devices
 from .mqtt import PORT, Credentials
 from .sensor_clients import ClientPool, NewClient, Sensor, Subscriber
 from .sensor_log import SensorFigures, SensorLog
@@ -35,6 +39,7 @@ class Sensors(Background):
     :param creates_topics: also publish one message to each of ten new topics a second, once messages flow.
         These messages count in all figures except the gap.
     :param is_plant: each sensor publishes 200 bytes of JSON every 10 seconds, and no new client connects.
+    :param device_seed: decides what the devices do. With None, or in a plant, no device comes and goes.
     """
 
     def __init__(
@@ -46,6 +51,7 @@ class Sensors(Background):
         creates_topics: bool = False,
         port: int = PORT,
         is_plant: bool = False,
+        device_seed: int | None = 1,
     ) -> None:
         super().__init__()
         self.address, self._prefix = address, f"sensors-{uuid.uuid4().hex[:6]}"
@@ -59,6 +65,8 @@ class Sensors(Background):
         ]
         self._new_clients: list[NewClient] = []
         self._measured_until = 0.0
+        self._has_devices = device_seed is not None and not is_plant
+        self.devices = Devices(address, credentials, port, device_seed or 0)
 
     def __enter__(self) -> t.Self:
         super().__enter__()
@@ -68,8 +76,15 @@ class Sensors(Background):
         except BaseException:
             self.__exit__()
             raise
+        if self._has_devices:
+            self.devices.start()
         self._measured_until = time.monotonic()
         return self
+
+    def __exit__(self, *_failure: object) -> None:
+        if self.devices.is_alive():
+            self.devices.__exit__()
+        super().__exit__()
 
     def wait_for_flow(self, seconds: float = 180) -> None:
         """Wait until a new message of every sensor is acknowledged and delivered."""
@@ -103,6 +118,7 @@ class Sensors(Background):
             wait_until(has_recovered, seconds=timeout_seconds)
             wait_until(summarize, lambda now: not now.missing and not now.unanswered, LATE_MESSAGE_SECONDS)
         assert self.is_alive(), "the workload is not running"
+        assert self.devices.is_alive() == self._has_devices, "the devices are not running"
         return summarize()
 
     def run(self) -> None:
