@@ -10,6 +10,7 @@ import argparse
 import contextlib
 import json
 import os
+import statistics
 import sys
 import time
 import typing as t
@@ -27,23 +28,43 @@ from tools.environment import COLLECTION, ROOT
 
 PARTS = ("status", "plant-upgrade", "aging", "plant", *OPERATIONS)
 DEVICE_COUNT = 1000
-MAX_LIMIT_FRACTION, MAX_STATUS_RATIO, MAX_EXTRA_DELAY_SECONDS = 0.8, 2, 5
+MAX_LIMIT_FRACTION, MAX_STATUS_RATIO, MAX_EXTRA_DELAY_SECONDS = 0.8, 1.5, 5
+STATUS_ROUNDS = 5
+
+
+def _time_status(*clusters: RealCluster) -> list[Cost]:
+    """Run ``status`` on the clusters in turn, and return the median cost for each."""
+
+    def run_status(cluster: RealCluster) -> Cost:
+        variables = json.dumps({"pc_namespace": cluster.namespace, "pc_profile": "v0_4"})
+        return measure_command("ansible-playbook", f"{COLLECTION}.status", "-e", variables)
+
+    rounds = [[run_status(cluster) for cluster in clusters] for _round in range(STATUS_ROUNDS)]
+    return [Cost(*map(statistics.median, zip(*costs))) for costs in zip(*rounds)]
 
 
 def measure_status(aged: AgedCluster, _options: argparse.Namespace) -> bool:
-    """Compare ``status`` under the plant with ``status`` under a tenth of its devices."""
-    costs: list[Cost] = []
-    variables = json.dumps({"pc_namespace": aged.cluster.namespace, "pc_profile": "v0_4"})
-    for count in (DEVICE_COUNT // 10, DEVICE_COUNT):
-        with aged.start_sensors(count, is_plant=True):
-            command = ("ansible-playbook", f"{COLLECTION}.status", "-e", variables)
-            costs.append(sorted(measure_command(*command) for _run in range(3))[1])
-    few, many = costs
+    """Compare ``status`` under the plant with ``status`` of an empty cluster.
+
+    The two alternate, so that the plant takes the same share of the processors from both.
+    """
+    with contextlib.ExitStack() as stack:
+        other = deploy_servers(stack, f"{aged.cluster.namespace}-empty")
+        (idle,) = _time_status(other)
+        with aged.start_sensors(DEVICE_COUNT, is_plant=True):
+            full, empty = _time_status(aged.cluster, other)
+    for name, cost in (
+        (f"{DEVICE_COUNT} devices", full),
+        ("empty", empty),
+        ("empty, before the plant", idle),
+    ):
+        print(f"status, {name}: {cost.seconds:.1f} s, {cost.cpu_seconds:.1f} s of CPU, {cost.mib:.0f} MiB")
+    time_ratio, memory_ratio = full.seconds / empty.seconds, full.mib / empty.mib
     return report_result(
-        f"status: {many.seconds:.1f} s and {many.mib:.0f} MiB with {DEVICE_COUNT} devices,"
-        f" {few.seconds:.1f} s and {few.mib:.0f} MiB with a tenth",
-        check_at_most(many.seconds / few.seconds, MAX_STATUS_RATIO),
-        check_at_most(many.mib / few.mib, MAX_STATUS_RATIO),
+        f"status with {DEVICE_COUNT} devices, against an empty cluster: {time_ratio:.2f}x the time and"
+        f" {memory_ratio:.2f}x the memory (limit {MAX_STATUS_RATIO}x)",
+        check_at_most(time_ratio, MAX_STATUS_RATIO),
+        check_at_most(memory_ratio, MAX_STATUS_RATIO),
     )
 
 
@@ -103,14 +124,20 @@ def write_plot(aged: AgedCluster) -> None:
     print(f"The plot is {folder / 'aged.svg'}.")
 
 
-def deploy_cluster(stack: contextlib.ExitStack, gib: float) -> AgedCluster:
+def deploy_servers(stack: contextlib.ExitStack, namespace: str) -> RealCluster:
     """Return a new cluster with a broker, which ``stack`` deletes. DEPLOY_VARIABLES can add variables."""
-    cluster = RealCluster.for_server(clients.import_server(), f"bench-aged-{time.strftime('%H%M%S')}")
+    cluster = RealCluster.for_server(clients.import_server(), namespace)
     variables = json.loads(os.environ.get("DEPLOY_VARIABLES", "{}"))
     stack.callback(deploy.delete_namespace, cluster.namespace)
     stack.callback(cluster.save_diagnostics, ROOT / "tests/output" / cluster.namespace)
     for playbook in ("deploy", "broker"):
         cluster.play_successfully(playbook, quick=False, **variables)
+    return cluster
+
+
+def deploy_cluster(stack: contextlib.ExitStack, gib: float) -> AgedCluster:
+    """Return a new cluster whose usage is sampled until ``stack`` closes."""
+    cluster = deploy_servers(stack, f"bench-aged-{time.strftime('%H%M%S')}")
     aged = AgedCluster(cluster, stack.enter_context(Sampler(cluster)), int(gib * GIB))
     stack.callback(write_plot, aged)
     return aged
