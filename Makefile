@@ -103,7 +103,7 @@ bench-next:  ## Measure an upgrade to an unknown release on four nodes; takes SE
 	@$(TESTBED) up --nodes 4
 	@$(INSIDE) python -m tools.bench.next_release $(OPTIONS)
 
-chaos: up  ## Test with damaged input, then inject random faults and check that the cluster recovers and loses no write
+chaos: up  ## Test with damaged input, then inject random faults and check for lost writes, lost messages and false alarms
 	@INPUTS=100000 $(INSIDE) pytest -n 2 -q -k corrupted_documents tests/unit/plugins/module_utils/test_untrusted.py
 	@$(INSIDE) python -m tools.bench.chaos
 

@@ -5,6 +5,9 @@
 
 The cluster must become healthy after each fault, each upgrade must complete, and every acknowledged write
 must exist at the end. The environment variables ROUNDS and KILLS set the number of faults and kills.
+
+A cluster with a broker then gets a long run (``long_run.py``) of MINUTES under the MQTT workload, in the
+order of SEED. SERVER=PATH selects a real server for that part instead of the reference member.
 """
 
 import os
@@ -21,9 +24,16 @@ from tests.integration.support.playbooks.upgrade_runs import (
     run_upgrade,
     start_upgrade,
 )
+from tests.real.support.members import RealCluster
+from tests.real.support.servers import REFERENCE_SERVER
+from tools.bench import clients, deploy, long_run
+from tools.bench.long_run_events import ONE_NODE_EVENTS
+from tools.bench.unattended import build_sensors
 
 ROUNDS = int(os.environ.get("ROUNDS", "15"))
 KILLS = int(os.environ.get("KILLS", "30"))
+MINUTES = float(os.environ.get("MINUTES", "15"))
+SENSOR_COUNT = 10
 FAULTS = (
     "delete one pod",
     "delete all pods",
@@ -132,8 +142,22 @@ def sleep_until_random_moment(run: PlaybookProcess) -> None:
         time.sleep(random.uniform(1, 25))
 
 
+def survives_long_run() -> bool:
+    """Return whether a cluster with a broker passes a long run. A cluster that fails is kept."""
+    seed = int(os.environ.get("SEED") or random.randrange(10**6))
+    server = clients.import_server() if os.environ.get("SERVER") else REFERENCE_SERVER
+    cluster = RealCluster.for_server(server, f"chaos-mqtt-{time.strftime('%H%M%S')}")
+    cluster.play_successfully("deploy", quick=False, pc_storage_size="1Gi")
+    cluster.play_successfully("broker", quick=False, pc_broker_service_type="NodePort")
+    with build_sensors(cluster, seed, SENSOR_COUNT) as sensors:
+        has_passed = long_run.run_plan(cluster, sensors, long_run.Plan(list(ONE_NODE_EVENTS), seed, MINUTES))
+    if has_passed:
+        deploy.delete_namespace(cluster.namespace)
+    return has_passed
+
+
 def main() -> int:
-    """Return 0 if no write was lost and the cluster always recovered, otherwise 1."""
+    """Return 0 if nothing was lost, the cluster always recovered and no alarm was false, otherwise 1."""
     cluster = Cluster("chaos")
     cluster.remove()
     kubectl("wait", "--for=delete", "namespace/chaos", "--timeout=60s", check=False)
@@ -146,7 +170,7 @@ def main() -> int:
     lost = writer.find_lost_writes()
     print(f"{len(writer.acknowledged)} acknowledged writes, {len(lost)} missing on some member", flush=True)
     cluster.remove()
-    return 1 if lost else 0
+    return 1 if lost or not survives_long_run() else 0
 
 
 if __name__ == "__main__":

@@ -25,11 +25,13 @@ from tests.integration.support.cluster import NAME, Object
 from tests.integration.support.members.client_writer import WRITES_PER_SECOND
 from tests.real.support.broker import Broker, ManagedBroker
 from tests.real.support.members import RealCluster, RealWriter
+from tests.real.support.outage_watch import OutageWatch
 from tests.real.support.sensor_log import SensorFigures
 from tests.real.support.sensors import Sensors
 from tests.real.support.servers import Server
 from tools import real
 from tools.bench import deploy
+from tools.bench.device_report import report_devices
 from tools.bench.report import (
     Outcome,
     check_at_most,
@@ -55,11 +57,12 @@ class Upgrade(t.NamedTuple):
     figures: SensorFigures
     has_succeeded: bool
     reported_gap_seconds: float | None  # None: the playbook did not measure clients
+    are_devices_intact: bool = True
 
     @property
     def is_intact(self) -> bool:
         """Whether the playbook succeeded, and no message was lost, refused or misdelivered."""
-        return self.has_succeeded and not self.figures.failures
+        return self.has_succeeded and not self.figures.failures and self.are_devices_intact
 
 
 @functools.cache
@@ -120,9 +123,11 @@ def _run_upgrade(cluster: RealCluster, sensors: Sensors, change: Change, index: 
 def _run_upgrades(cluster: RealCluster, sensors: Sensors, change: Change, count: int) -> list[Upgrade]:
     """Run ``count`` upgrades, but none after a failure."""
     upgrades: list[Upgrade] = []
-    while len(upgrades) < count and all(upgrade.has_succeeded for upgrade in upgrades):
-        upgrades.append(_run_upgrade(cluster, sensors, change, len(upgrades)))
-    return upgrades
+    with OutageWatch(cluster) as watch:
+        while len(upgrades) < count and all(upgrade.has_succeeded for upgrade in upgrades):
+            upgrades.append(_run_upgrade(cluster, sensors, change, len(upgrades)))
+        are_devices_intact = report_devices(sensors.devices, watch.evidence)
+    return [upgrade._replace(are_devices_intact=are_devices_intact) for upgrade in upgrades]
 
 
 @functools.cache

@@ -19,12 +19,14 @@ from tests.integration.broker.support import expect_sessions_to_survive
 from tests.integration.trial import support
 from tests.real.support.broker import ManagedBroker
 from tests.real.support.members import RealCluster
+from tests.real.support.outage_watch import OutageWatch
 from tests.real.support.sensors import Sensors
 from tools import real_images
 from tools.bench import unattended
 from tools.bench.aged_operations import report_losses
+from tools.bench.device_report import report_devices
 from tools.bench.report import check_at_most, report_result
-from tools.bench.unattended_events import EVENTS
+from tools.bench.unattended_events import EVENTS, POWER_CUTS
 
 MAX_TRIAL_SECONDS = 90
 NAMES: dict[str, t.Callable[[RealCluster], str]] = {
@@ -73,11 +75,14 @@ def main(arguments: t.Sequence[str]) -> int:
         parser.error("set SERVER and NEXT to RobustMQ 0.4 binaries or image archives")
     with contextlib.ExitStack() as stack:
         cluster = unattended.deploy_cluster(stack, options)
+        evidence = stack.enter_context(OutageWatch(cluster)).evidence
         sensors = stack.enter_context(unattended.build_sensors(cluster))
         outcomes = [measure_refusal(cluster, sensors, path) for path in options.refuse]
         for name in options.names:
             outcomes += measure_upgrade(cluster, sensors, NAMES[name](cluster))
             outcomes += [unattended.measure_event(cluster, sensors, event) for event in options.events]
+        evidence.power_cuts += POWER_CUTS
+        outcomes.append(report_devices(sensors.devices, evidence))
     return int(not all(outcomes))
 
 

@@ -23,10 +23,12 @@ from tests.integration.support.cluster import NAME, Object, kubectl
 from tests.integration.support.members.messages import Messages
 from tests.real.support.broker import ManagedBroker
 from tests.real.support.members import QUICK_VARIABLES, RealCluster
+from tests.real.support.outage_watch import OutageWatch
 from tests.real.support.sensor_log import SensorFigures
 from tests.real.support.sensors import Sensors
 from tests.real.support.servers import REFERENCE_SERVER
 from tools.bench import clients, deploy, outage_events
+from tools.bench.device_report import report_devices
 from tools.bench.message_rate import measure_rate
 from tools.bench.outage_events import MAX_GAP_SECONDS_BY_EVENT
 from tools.bench.report import check_at_most, check_strictly, report_result
@@ -51,6 +53,7 @@ class LayoutBenchmark:
         self.rates: list[float] = []
         self._figures: dict[str, list[SensorFigures]] = {}  # by event
         self._unhealthy_after: list[str] = []
+        self._device_outcomes: list[bool] = []
 
     def run(self) -> None:
         """Run the selected parts, and print each result as soon as it is known."""
@@ -78,6 +81,8 @@ class LayoutBenchmark:
                 check_at_most(gap, limit),
                 check_strictly(not failures),
             )
+        for is_met in self._device_outcomes:
+            yield report_result(f"[{self.layout}] the devices lose no message", check_strictly(is_met))
         for event in self._unhealthy_after:
             yield report_result(
                 f"[{self.layout}] {event}: the cluster stayed unhealthy", check_strictly(False)
@@ -110,9 +115,11 @@ class LayoutBenchmark:
         while steps:
             self._ensure_cluster()
             address, user = self._broker.address, self._broker.superuser
-            with Sensors(address, user, self._options.sensors, creates_topics=creates_topics) as sensors:
+            workload = Sensors(address, user, self._options.sensors, creates_topics=creates_topics)
+            with OutageWatch(self._cluster) as watch, workload as sensors:
                 while steps and self._is_usable:
                     measure(sensors, steps.pop(0))
+                self._device_outcomes.append(report_devices(sensors.devices, watch.evidence))
 
     def _measure_event(self, sensors: Sensors, event: str) -> None:
         start = time.monotonic()

@@ -4,6 +4,9 @@
 
 SERVER=PATH selects a real server instead of the reference member. The cluster has default variables, except
 for a node port and small volumes that take 50 seconds (or MOVE_SECONDS) to leave a node.
+
+The part ``long`` runs alone, on volumes of the default size. It adds random operations to the evictions and
+crashes, and fails on a false alarm, a lost message or an unusable topic.
 """
 
 from __future__ import annotations
@@ -18,19 +21,22 @@ import tempfile
 import time
 import typing as t
 
+from testbed import topology
 from testbed.switches import dns_cache
 from tests.integration.support.cluster import NAME, Object, kubectl
 from tests.integration.support.playbooks import releases
 from tests.integration.support.services.slow_storage import slow_storage_class
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.members import RealCluster
+from tests.real.support.outage_watch import OutageWatch
 from tests.real.support.sensors import Sensors
 from tests.real.support.servers import REFERENCE_SERVER
-from tools.bench import clients, deploy
+from tools.bench import clients, deploy, long_run, long_run_events
+from tools.bench.device_report import report_devices
 from tools.bench.outages import DELIVERY_TIMEOUT_SECONDS
 from tools.bench.report import check_at_most, check_strictly, report_result
 from tools.bench.script_cost import measure_cost
-from tools.bench.unattended_events import DETACH_SECONDS, ENTRY_NODE, EVENTS, MOMENTS, POD_LABEL, SHORT_EVENTS
+from tools.bench.unattended_events import DETACH_SECONDS, EVENTS, MOMENTS, POD_LABEL, POWER_CUTS, SHORT_EVENTS
 from tools.environment import ROOT
 
 PARTS = ("cost", *EVENTS, "random")
@@ -40,14 +46,18 @@ SWITCH: Object = {"pc_probes": "raft", "pc_log_hold": True, "pc_messages_on_brok
 LOSS_TIMEOUT_SECONDS = 60  # where a loss is expected, because lost messages never arrive
 
 
-def deploy_cluster(stack: contextlib.ExitStack, options: argparse.Namespace) -> RealCluster:
+def deploy_cluster(
+    stack: contextlib.ExitStack, options: argparse.Namespace, is_long: bool = False
+) -> RealCluster:
     """Return a cluster with a broker, which ``stack`` deletes."""
     server = clients.import_server() if os.environ.get("SERVER") else REFERENCE_SERVER
     cluster = RealCluster.for_server(server, f"bench-unattended-{time.strftime('%H%M%S')}")
     variables = stack.enter_context(
         slow_storage_class(cluster, reach="all", detachDelay=f"{DETACH_SECONDS}s")
     )
-    variables |= {"pc_storage_size": "1Gi", "pc_labels": {POD_LABEL: cluster.namespace}}
+    variables |= {"pc_labels": {POD_LABEL: cluster.namespace}} | (
+        {} if is_long else {"pc_storage_size": "1Gi"}
+    )
     stack.callback(deploy.delete_namespace, cluster.namespace)
     stack.callback(cluster.save_diagnostics, ROOT / "tests/output" / cluster.namespace)
     variables |= clients.PLAIN if options.plain else {}
@@ -63,11 +73,13 @@ def deploy_cluster(stack: contextlib.ExitStack, options: argparse.Namespace) -> 
     return cluster
 
 
-def build_sensors(cluster: RealCluster) -> Sensors:
-    """Return a workload that connects through the broker's node port."""
-    node = kubectl("get", "node", ENTRY_NODE, "-o=jsonpath={.status.addresses[0].address}")
+def build_sensors(cluster: RealCluster, seed: int = 1, count: int = SENSOR_COUNT) -> Sensors:
+    """Return a workload that connects through the broker's node port on the first node."""
+    node = kubectl(
+        "get", "node", topology.list_current_nodes()[0].name, "-o=jsonpath={.status.addresses[0].address}"
+    )
     port = cluster.get("service", "broker")["spec"]["ports"][0]["nodePort"]
-    return Sensors(node, ManagedBroker(cluster).superuser, SENSOR_COUNT, port=port)
+    return Sensors(node, ManagedBroker(cluster).superuser, count, port=port, device_seed=seed)
 
 
 def measure_event(cluster: RealCluster, sensors: Sensors, name: str) -> bool:
@@ -124,23 +136,40 @@ def run_part(
         yield measure_event(cluster, sensors, part)
 
 
+def run_long(options: argparse.Namespace) -> bool:
+    """Do the long run on a new cluster, and return whether it passed."""
+    plan = long_run.Plan(options.events, options.seed, options.minutes, options.rounds)
+    with contextlib.ExitStack() as stack:
+        cluster = deploy_cluster(stack, options, is_long=True)
+        return long_run.run_plan(cluster, stack.enter_context(build_sensors(cluster, options.seed)), plan)
+
+
 def main(arguments: t.Sequence[str]) -> int:
     """Return 1 if a target is missed."""
     parser = argparse.ArgumentParser(prog="python -m tools.bench.unattended", description=__doc__)
-    parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS, help="what to measure")
+    parser.add_argument("--parts", nargs="+", choices=(*PARTS, "long"), default=PARTS, help="what to measure")
     layout = parser.add_mutually_exclusive_group()
     layout.add_argument("--switched", action="store_true", help="deploy with 0.3.0, and then opt in")
     layout.add_argument("--plain", action="store_true", help="measure one event on a plain StatefulSet")
     parser.add_argument("--minutes", type=int, default=30, help="duration of the random events")
-    parser.add_argument("--seed", type=int, default=1, help="order of the random events")
+    parser.add_argument("--seed", type=int, default=1, help="of the random events and of the devices")
+    kinds = list(long_run_events.EVENTS)
+    parser.add_argument("--events", nargs="+", choices=kinds, default=kinds, help="of the part long")
+    parser.add_argument("--rounds", type=int, help="end the part long once each event has run this often")
     options = parser.parse_args(arguments)
     MOMENTS.seed(options.seed)
     if options.plain and (len(options.parts) > 1 or options.parts[0] not in EVENTS):
         parser.error("--plain needs --parts with one event, because an event can damage that cluster")
+    if "long" in options.parts:
+        if len(options.parts) > 1:
+            parser.error("the part long needs a cluster of its own, so name no other part")
+        return int(not run_long(options))
     with contextlib.ExitStack() as stack:
         cluster = deploy_cluster(stack, options)
-        with build_sensors(cluster) as sensors:
+        with OutageWatch(cluster) as watch, build_sensors(cluster, options.seed) as sensors:
             outcomes = [met for part in options.parts for met in run_part(cluster, sensors, part, options)]
+            watch.evidence.power_cuts += POWER_CUTS
+            outcomes.append(report_devices(sensors.devices, watch.evidence))
         if options.plain:  # a comparison has no targets
             return 0
         status = cluster.play(

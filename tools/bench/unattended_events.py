@@ -25,6 +25,7 @@ ENTRY_NODE = "node-1"  # the sensors connect to its node port
 DETACH_SECONDS = int(os.environ.get("MOVE_SECONDS", "50"))
 MAX_LOST_SECONDS, MAX_DEAD_NODE_SECONDS = 2, 45
 MOMENTS = random.Random()  # ``--seed`` sets this too
+POWER_CUTS: list[float] = []  # their times explain the messages that they take from the devices
 
 
 class Event(t.NamedTuple):
@@ -71,6 +72,7 @@ def kill_broker(cluster: RealCluster) -> None:
 def cut_broker_power(cluster: RealCluster) -> bool:
     """Drop the broker's unsynced writes at a random moment after the creation of a topic."""
     result = measure_power_loss(ManagedBroker(cluster), MOMENTS.choice((1, 40)) * MOMENTS.random())
+    POWER_CUTS.append(result.cut_at)
     return report_result(
         f"power loss: {result}",
         check_strictly(not result.skipped),
@@ -85,12 +87,14 @@ def kill_broker_node(cluster: RealCluster) -> bool:
         unplanned.evict(cluster, POD)
         kubectl("uncordon", ENTRY_NODE)
     node = cluster.get("pod", POD)["spec"]["nodeName"]
-    stop_node(node)
-    start = time.monotonic()
-    cluster.play_successfully("broker", quick=False, pc_node_off=node)
-    seconds = time.monotonic() - start - DETACH_SECONDS
-    testbed.ensure_running(NODE_COUNT)
-    kubectl("taint", "node", node, "node.kubernetes.io/out-of-service-")
+    try:
+        stop_node(node)
+        start = time.monotonic()
+        cluster.play_successfully("broker", quick=False, pc_node_off=node)
+        seconds = time.monotonic() - start - DETACH_SECONDS
+    finally:
+        testbed.ensure_running(NODE_COUNT)
+        kubectl("taint", "node", node, "node.kubernetes.io/out-of-service-", check=False)
     text = f"dead node: the command took {seconds:.0f} s, without the volume's move"
     return report_result(text, check_at_most(seconds, MAX_DEAD_NODE_SECONDS))
 

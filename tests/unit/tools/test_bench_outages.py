@@ -42,6 +42,8 @@ def test_outage_benchmark_fails_on_a_refused_or_misrouted_message_and_redeploys_
         "RealCluster",
         "ManagedBroker",
         "Sensors",
+        "OutageWatch",
+        "report_devices",
         "deploy",
         "dns_cache",
         "kubectl",
