@@ -2,11 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A long run: random operations, evictions and crashes under the MQTT workload, and ``status`` after each.
 
-The run decides without the collection's code when the cluster has recovered. ``status`` then gets one try.
+The run decides without the collection's code when the cluster has recovered. A failure of ``status`` after
+that is a false alarm, unless a member goes down by itself meanwhile.
 """
 
 from __future__ import annotations
 
+import collections
 import contextlib
 import random
 import shutil
@@ -34,6 +36,7 @@ RECOVERY_SECONDS = 600  # after a dead node, clients need twice their keep-alive
 STABLE_SECONDS = 10
 DELIVERY_SECONDS = 60
 MIN_FREE_GIB = 5
+STATUS_ATTEMPTS = 3
 MAX_LOSS_LINES = 10
 
 
@@ -53,6 +56,8 @@ class LongRun:
         self._cluster, self._sensors, self._evidence = cluster, sensors, evidence
         self._events = Events(cluster, sensors.devices, evidence, random.Random(seed))
         self._accounted_until = 0.0
+        self._restart_counts: dict[str, int] = {}  # by the pod's UID
+        self._list_unplanned_restarts()
 
     def run_event(self, name: str) -> None:
         """Run an event, wait for the recovery, run ``status``, and log what the clients saw."""
@@ -66,11 +71,9 @@ class LongRun:
             self._wait_for_recovery()
             cluster.log(f"  recovered {time.monotonic() - start:.0f} s after the event's start")
         with self._record_errors(f"the checks after {name} broke off"):
-            cluster.play("status", pc_must_pass=True)
+            self._run_status()
             has_losses = self._log_clients()
-            if has_losses or cluster.tally.alarm_count > alarm_count:
-                cluster.save_diagnostics(folder := cluster.reserve_path("diagnostics"))
-                cluster.log(f"  the servers' logs are in {folder}")
+            self._save_logs(is_needed=has_losses or cluster.tally.alarm_count > alarm_count)
             self._events.delete_kept_volumes()
 
     def finish(self) -> bool:
@@ -78,11 +81,14 @@ class LongRun:
         cluster, sensors, start = self._cluster, self._sensors, time.monotonic()
         cluster.log("final checks")
         unusable = sensors.devices.list_unusable_topics()
-        cluster.play("status", pc_must_pass=True, pc_status_probe=True, pc_content="full")
+        with self._record_errors("the last status broke off"):
+            self._run_status(pc_status_probe=True, pc_content="full")
         accounts = self._account_since(0)
         unusable += sensors.log.list_silent_topics(start, sensors.log.topics)
         misdelivered = sensors.log.wrong_topic + sensors.devices.log.wrong_topic
         lost = [reading for account in accounts.values() for reading in account.unexplained]
+        with self._record_errors("the servers' logs were not saved"):
+            self._save_logs(is_needed=True)
         (cluster.folder / "lost.txt").write_text("".join(f"{self._describe(each)}\n" for each in lost))
         for line in (
             *cluster.tally.format_counts(),
@@ -103,6 +109,40 @@ class LongRun:
             path.write_text(traceback.format_exc())
             self._cluster.tally.problems.append(finding := Finding(subject, str(path)))
             self._cluster.log(f"  PROBLEM: {finding}")
+
+    def _run_status(self, **variables: t.Any) -> None:
+        """Run ``status``. If it fails while a member is down, wait for the recovery and run it again."""
+        for _attempt in range(STATUS_ATTEMPTS):
+            start = time.monotonic()
+            if not self._cluster.play("status", pc_must_pass=True, **variables).exit_code:
+                return
+            if not any(outage.end > start for outage in self._evidence.member_outages):
+                return
+            self._cluster.tally.confirm_failed_status()
+            self._cluster.log("  That alarm is true: a member was down.")
+            self._wait_for_recovery()
+        raise AssertionError("A member went down during every run of status.")
+
+    def _list_unplanned_restarts(self) -> list[str]:
+        """Return a pod's name for each restart of its container since the last call that no event caused."""
+        restarts: collections.Counter[str] = collections.Counter()
+        for pod in self._cluster.get("pods")["items"]:
+            name, uid = pod["metadata"]["name"], pod["metadata"]["uid"]
+            count = sum(each["restartCount"] for each in pod["status"].get("containerStatuses", ()))
+            restarts[name], self._restart_counts[uid] = count - self._restart_counts.get(uid, 0), count
+        restarts.subtract(self._events.killed_pods)
+        self._events.killed_pods.clear()
+        return list(restarts.elements())
+
+    def _save_logs(self, is_needed: bool) -> None:
+        """Count the unplanned restarts. Save the servers' logs if there was one, or if they are needed."""
+        cluster, restarted = self._cluster, self._list_unplanned_restarts()
+        if is_needed or restarted:
+            cluster.save_diagnostics(folder := cluster.reserve_path("diagnostics"))
+            cluster.log(f"  the servers' logs are in {folder}")
+            for pod in restarted:
+                cluster.tally.unplanned_restarts.append(Finding(pod, str(folder / f"{pod}.previous.log")))
+                cluster.log(f"  {pod} has restarted by itself")
 
     def _wait_for_recovery(self) -> None:
         """Wait until all pods are Ready, raft has been undisturbed for a while, and messages flow."""

@@ -8,7 +8,7 @@ import random
 import signal
 import time
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from tests.integration.support.cluster import NAME, PlaybookResult, kubectl
 from tests.integration.support.members import unplanned
@@ -32,6 +32,7 @@ class Events:
     evidence: Evidence
     dice: random.Random
     has_backup: bool = False
+    killed_pods: list[str] = field(default_factory=list)  # whose containers the current event restarts
 
     def back_up(self) -> str:
         """Return the ID of a new backup; empty if the playbook fails."""
@@ -91,9 +92,10 @@ class Events:
     def evict_member(self) -> None:
         unplanned.evict(self.cluster, f"{NAME}-{self._choose_ordinal()}")
 
-    def signal_member(self, signal_number: int) -> None:
-        """Kill or freeze a member, and wait until the kubelet has restarted it."""
-        pod = f"{NAME}-{self._choose_ordinal()}"
+    def signal_server(self, signal_number: int, pod: str = "") -> None:
+        """Kill or freeze a server, by default a random member, and wait for its restart."""
+        pod = pod or f"{NAME}-{self._choose_ordinal()}"
+        self.killed_pods.append(pod)
         with unplanned.expect_restart(self.cluster, pod):
             unplanned.send_signal(self.cluster, pod, signal_number)
 
@@ -154,11 +156,12 @@ ONE_NODE_EVENTS: dict[str, t.Callable[[Events], object]] = {
     "scale": Events.scale,
     "hibernate": Events.hibernate,
     "member-evicted": Events.evict_member,
-    "member-killed": lambda events: events.signal_member(signal.SIGKILL),
-    "member-frozen": lambda events: events.signal_member(signal.SIGSTOP),
+    "member-killed": lambda events: events.signal_server(signal.SIGKILL),
+    "member-frozen": lambda events: events.signal_server(signal.SIGSTOP),
+    "broker-killed": lambda events: events.signal_server(signal.SIGKILL, POD),
     "member-absent": Events.keep_member_dead,
     "power-loss": Events.cut_broker_power,
-    **{name: _reuse(name) for name in ("rollout-restart", "broker-killed", "broker-evicted", "all-deleted")},
+    **{name: _reuse(name) for name in ("rollout-restart", "broker-evicted", "all-deleted")},
 }
 EVENTS = {
     **ONE_NODE_EVENTS,

@@ -61,7 +61,8 @@ class Tally:
     status_runs: int = 0
     failed_status: list[Finding] = field(default_factory=list)
     failed_operations: list[Finding] = field(default_factory=list)
-    true_refusals: list[Finding] = field(default_factory=list)  # the run has confirmed their cause itself
+    true_alarms: list[Finding] = field(default_factory=list)  # failures whose cause the run has confirmed
+    unplanned_restarts: list[Finding] = field(default_factory=list)
     problems: list[Finding] = field(default_factory=list)  # an event broke off, or there was no recovery
     first_warnings: set[str] | None = None  # of the first ``status``; None before it
     new_warnings: dict[str, list[Finding]] = field(default_factory=dict)
@@ -84,7 +85,7 @@ class Tally:
             codes = list_failure_codes(run)
             finding = Finding(f"{playbook}: {', '.join(codes) or 'no reason code'}", path)
             if codes == [true_code]:
-                self.true_refusals.append(finding)
+                self.true_alarms.append(finding)
             else:
                 (self.failed_status if playbook == "status" else self.failed_operations).append(finding)
             lines.append(f"{'true refusal' if codes == [true_code] else 'ALARM'}: {finding}")
@@ -96,6 +97,10 @@ class Tally:
             lines += [f"new warning {name}: {findings[0]}"] if len(findings) == 1 else []
         return lines
 
+    def confirm_failed_status(self) -> None:
+        """Count the latest failure of ``status`` as a true alarm."""
+        self.true_alarms.append(self.failed_status.pop())
+
     def format_counts(self) -> list[str]:
         """Return the lines of the final report."""
         kinds = ", ".join(f"{name} {count}" for name, count in sorted(self.events.items()))
@@ -103,7 +108,8 @@ class Tally:
         for title, findings in (
             (f"failed runs of status, out of {self.status_runs}", self.failed_status),
             ("refused or failed operations", self.failed_operations),
-            ("true refusals", self.true_refusals),
+            ("true alarms and refusals", self.true_alarms),
+            ("restarts of a server that no event caused", self.unplanned_restarts),
             ("events that broke off, or after which the cluster did not recover", self.problems),
         ):
             lines += [f"{title}: {len(findings)}", *(f"  {finding}" for finding in findings)]

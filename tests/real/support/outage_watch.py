@@ -36,7 +36,8 @@ def has_leaders(members: list[Object]) -> bool:
     def is_led(group: str) -> bool:
         views = [member.get(group, {}) for member in members]
         leaders = [view["id"] for view in views if view.get("state") == "Leader"]
-        return len(leaders) == 1 and all(view.get("current_leader") == leaders[0] for view in views)
+        known = {None if view.get("state") == "Shutdown" else view.get("current_leader") for view in views}
+        return len(leaders) == 1 and known == set(leaders)
 
     groups = {group for member in members for group in member}
     return bool(groups) and all(map(is_led, groups))

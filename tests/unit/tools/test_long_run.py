@@ -34,6 +34,8 @@ def test_failed_status_is_an_alarm_with_all_its_reason_codes_and_its_output() ->
     assert tally.failed_status == [("status: lagging, no_leader", "2.log")]
     assert (tally.status_runs, tally.alarm_count) == (2, 1)
     assert any("lagging, no_leader (2.log)" in line for line in tally.format_counts())
+    tally.confirm_failed_status()
+    assert (tally.alarm_count, len(tally.true_alarms)) == (0, 1)
 
 
 @pytest.mark.parametrize(
@@ -50,7 +52,7 @@ def test_refusal_is_an_alarm_unless_its_only_cause_was_confirmed(
 ) -> None:
     tally = Tally()
     tally.record_playbook("scale", run, "1.log", true_code)
-    assert (tally.alarm_count, len(tally.true_refusals)) == (alarms, 1 - alarms)
+    assert (tally.alarm_count, len(tally.true_alarms)) == (alarms, 1 - alarms)
 
 
 def test_warning_is_new_if_the_first_status_lacked_it_and_is_logged_once() -> None:

@@ -75,6 +75,7 @@ def test_will_may_arrive_repeatedly_but_only_on_its_topic_which_must_then_work()
         ([("Leader", 1), ("Candidate", None)], False),
         ([("Follower", 3), ("Follower", 3)], False),
         ([("Leader", 1), ("Leader", 2)], False),
+        ([("Leader", 1), ("Shutdown", 1)], False),
         ([], False),
     ],
 )
