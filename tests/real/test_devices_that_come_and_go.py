@@ -23,6 +23,6 @@ def test_upgrade_and_backup_lose_no_message_of_a_device_and_leave_every_topic_us
         account, unusable = devices.account(watch.evidence), devices.list_unusable_topics()
         row("devices", f"{account}; {devices.log}")
         assert watch.evidence.member_outages, "the watch has missed the upgrade"
-        assert account.acknowledged and not account.unexplained
+        assert account.acknowledged and not account.outside_limits
         assert not unusable and not devices.log.wrong_topic
         fresh_cluster.play_successfully("status", pc_must_pass=True, pc_content="full")

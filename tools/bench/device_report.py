@@ -10,7 +10,7 @@ from tools.bench.report import check_strictly, report_result
 def report_devices(devices: Devices, evidence: Evidence) -> bool:
     """Print the devices' account. Return False after a loss outside the limits, or a misdelivery."""
     account = devices.account(evidence)
-    lost = sorted({reading.topic for reading in account.unexplained})
+    lost = sorted({loss.reading.topic for loss in account.outside_limits})
     return report_result(
         f"devices: {account}{f', in {lost}' if lost else ''}; {devices.log}",
         check_strictly(not lost and not devices.log.wrong_topic),

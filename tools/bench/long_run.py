@@ -22,10 +22,9 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import unplanned
 from tests.integration.support.playbooks import playbook_runs
 from tests.real.support.broker import POD
-from tests.real.support.losses import Account, Evidence, Period, account_for
+from tests.real.support.losses import Account, Evidence, Loss, Period, account_for
 from tests.real.support.members import RealCluster
 from tests.real.support.outage_watch import OutageWatch, has_leaders, read_all_metrics
-from tests.real.support.sensor_log import Reading
 from tests.real.support.sensors import Sensors
 from tools.bench.long_run_cluster import RecordedCluster
 from tools.bench.long_run_events import EVENTS, Events
@@ -86,7 +85,7 @@ class LongRun:
         accounts = self._account_since(0)
         unusable += sensors.log.list_silent_topics(start, sensors.log.topics)
         misdelivered = sensors.log.wrong_topic + sensors.devices.log.wrong_topic
-        lost = [reading for account in accounts.values() for reading in account.unexplained]
+        lost = [loss for account in accounts.values() for loss in account.outside_limits]
         with self._record_errors("the servers' logs were not saved"):
             self._save_logs(is_needed=True)
         (cluster.folder / "lost.txt").write_text("".join(f"{self._describe(each)}\n" for each in lost))
@@ -116,7 +115,7 @@ class LongRun:
             start = time.monotonic()
             if not self._cluster.play("status", pc_must_pass=True, **variables).exit_code:
                 return
-            if not any(outage.end > start for outage in self._evidence.member_outages):
+            if not self._evidence.was_member_down(start):
                 return
             self._cluster.tally.confirm_failed_status()
             self._cluster.log("  That alarm is true: a member was down.")
@@ -163,7 +162,7 @@ class LongRun:
         start, before = time.monotonic(), read_all_metrics(self._cluster)
         time.sleep(STABLE_SECONDS)
         after = read_all_metrics(self._cluster)
-        if any(outage.end > start for outage in self._evidence.member_outages):
+        if self._evidence.was_member_down(start):
             return False
         return (
             has_leaders(before)
@@ -182,11 +181,11 @@ class LongRun:
         self._accounted_until = period.end
 
         def read_sensors() -> Account:
-            return account_for(list(self._sensors.log.readings.values()), period, self._evidence, {})
+            return account_for(list(self._sensors.log.readings.values()), period, self._evidence)
 
         devices = self._sensors.devices.account(self._evidence, start, DELIVERY_SECONDS)
         with contextlib.suppress(AssertionError):  # the account shows what has not arrived
-            wait_until(read_sensors, lambda account: not account.unexplained, DELIVERY_SECONDS, pause=1)
+            wait_until(read_sensors, lambda account: not account.outside_limits, DELIVERY_SECONDS, pause=1)
         return {"sensors": read_sensors(), "devices": devices}
 
     def _log_clients(self) -> bool:
@@ -200,22 +199,20 @@ class LongRun:
             f" delay {figures.longest_delay_seconds:.1f} s,"
             f" {accounts['sensors']}; devices: {accounts['devices']}"
         )
-        lost = [reading for account in accounts.values() for reading in account.unexplained]
-        for reading in lost[:MAX_LOSS_LINES]:
-            self._cluster.log(f"  NOT DELIVERED so far: {self._describe(reading)}")
+        lost = [loss for account in accounts.values() for loss in account.outside_limits]
+        for loss in lost[:MAX_LOSS_LINES]:
+            self._cluster.log(f"  NOT DELIVERED so far: {self._describe(loss)}")
         return bool(lost)
 
-    def _describe(self, reading: Reading) -> str:
+    def _describe(self, loss: Loss) -> str:
+        reading = loss.reading
         acknowledged_at = reading.acknowledged_at or reading.sent_at
         clock = time.localtime(time.time() - time.monotonic() + reading.sent_at)
-        was_down = any(
-            each.overlaps(reading.sent_at, acknowledged_at) for each in self._evidence.member_outages
-        )
+        was_down = self._evidence.was_member_down(reading.sent_at, acknowledged_at)
         return (
             f"{reading.topic}, sent at {time.strftime('%H:%M:%S', clock)} with MQTT"
-            f" {'5' if reading.is_mqtt5 else '3.1.1'},"
-            f" acknowledged after {acknowledged_at - reading.sent_at:.1f} s,"
-            f" while {'a member was down' if was_down else 'all members were up'}"
+            f" {'5' if reading.is_mqtt5 else '3.1.1'} while {'a' if was_down else 'no'} member was down,"
+            f" acknowledged after {acknowledged_at - reading.sent_at:.1f} s: {loss.cause or 'unknown cause'}"
         )
 
 

@@ -11,10 +11,8 @@ import typing as t
 import paho.mqtt.client as paho
 
 from .device_log import DeviceLog
+from .losses import KEEPALIVE_SECONDS
 from .sensor_clients import Client, ClientPool, Subscriber
-
-KEEPALIVE_SECONDS = 10
-UNNOTICED_SECONDS = 2 * KEEPALIVE_SECONDS + 2  # after a dropped link; the broker checks once a second
 
 
 class Will(t.NamedTuple):

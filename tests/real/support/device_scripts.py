@@ -10,9 +10,9 @@ import random
 import time
 import typing as t
 
-from .device_clients import UNNOTICED_SECONDS, Link, Will
+from .device_clients import Link, Will
 from .device_log import DeviceLog
-from .losses import Period
+from .losses import UNNOTICED_SECONDS, Period
 from .mqtt import SESSION_SECONDS, TIMEOUT_SECONDS
 from .sensor_clients import Client, ClientPool
 from .sensor_log import Reading
@@ -82,11 +82,12 @@ class Scripts:
                     yield from _wait_on_link(link, 1)
                     fetched_at = time.monotonic() if link.is_open else fetched_at
                 has_crashed = link.is_open and (will_drop or not link.is_accepted)
+                departure = Period(now := time.monotonic(), now + (UNNOTICED_SECONDS if has_crashed else 1))
+                self._log.departures.setdefault(inbox, []).append(departure)
                 if has_crashed:
-                    crash = Period(fetched_at, time.monotonic() + UNNOTICED_SECONDS)
-                    self._log.crashes.setdefault(inbox, []).append(crash)
+                    self._log.crashes.setdefault(inbox, []).append(Period(fetched_at, departure.end))
                     link.drop()
-            yield from wait(3 + (UNNOTICED_SECONDS if has_crashed else 0))
+            yield from wait(departure.end + 2 - now)
             if is_subscribed and self._commander.mqtt.is_connected():
                 commands += [self._commander.publish(inbox, self.build_payload(inbox)) for _ in range(count)]
             yield from self._sleep(sleep_seconds, wake_calls)

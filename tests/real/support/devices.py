@@ -10,6 +10,7 @@ subscriber reads what they publish. Together they open about one connection and 
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import itertools
 import queue
 import random
@@ -53,13 +54,14 @@ class Devices(Background):
     def account(self, evidence: Evidence, start: float = 0, timeout_seconds: float = 120) -> Account:
         """Wake the meters, wait for the messages that were sent since ``start``, and return their account."""
         period = Period(start, time.monotonic())
+        evidence = dataclasses.replace(evidence, crashes=self.log.crashes, departures=self.log.departures)
 
         def read_account() -> Account:
-            return account_for(list(self.log.readings.values()), period, evidence, self.log.crashes)
+            return account_for(list(self.log.readings.values()), period, evidence)
 
         self._scripts.wake_calls += 1
         with contextlib.suppress(AssertionError):  # the account shows what has not arrived
-            wait_until(read_account, lambda account: not account.unexplained, timeout_seconds, pause=1)
+            wait_until(read_account, lambda account: not account.outside_limits, timeout_seconds, pause=1)
         assert self.is_alive(), "the devices are not running"
         return read_account()
 

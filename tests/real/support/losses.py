@@ -15,12 +15,17 @@ from dataclasses import dataclass, field
 from .sensor_log import Reading
 
 POWER_LOSS_SECONDS = 2
+KEEPALIVE_SECONDS = 10  # of the devices
+UNNOTICED_SECONDS = 2 * KEEPALIVE_SECONDS + 2  # after a dropped link; the broker checks once a second
 READ_DELAY_SECONDS = 1  # a client can read a PUBACK this long after the broker has sent it
 
 POWER_LOSS = "power loss"
 NEW_TOPIC = "first MQTT 3.1.1 message of a topic while a member was down"
 CRASHED_SUBSCRIBER = "crashed subscriber"
 RESTORE = "newer than a restored backup"
+# The broker takes a client for connected until raft has stored its departure.
+UNSTORED_DEPARTURE = "subscriber left while a member was down"
+LIMITS = (POWER_LOSS, NEW_TOPIC, CRASHED_SUBSCRIBER, RESTORE)  # the causes that the manual states
 
 
 class Period(t.NamedTuple):
@@ -29,24 +34,29 @@ class Period(t.NamedTuple):
     start: float
     end: float = math.inf
 
-    def overlaps(self, start: float, end: float) -> bool:
-        return self.start <= end and start <= self.end
-
 
 @dataclass
 class Evidence:
-    """The observed causes of the losses that the manual allows."""
+    """The observed events that can cause a loss."""
 
     member_outages: list[Period] = field(default_factory=list)
     power_cuts: list[float] = field(default_factory=list)
     restores: list[Period] = field(default_factory=list)  # from the backup's start to the old broker's stop
+    # By the topic of a subscriber: from its last complete visit until the broker must notice its crash.
+    crashes: dict[str, list[Period]] = field(default_factory=dict)
+    # By the topic of a subscriber: the times in which the broker learns that the subscriber has left.
+    departures: dict[str, list[Period]] = field(default_factory=dict)
+
+    def was_member_down(self, start: float, end: float = math.inf) -> bool:
+        """Return whether a member was down at any moment of this time."""
+        return any(outage.start <= end and start <= outage.end for outage in self.member_outages)
 
 
 class Loss(t.NamedTuple):
-    """An acknowledged message that has not arrived. ``limit`` is empty if no limit explains that."""
+    """An acknowledged message that has not arrived. ``cause`` is empty if no cause was observed."""
 
     reading: Reading
-    limit: str
+    cause: str
 
 
 class Account(t.NamedTuple):
@@ -56,30 +66,24 @@ class Account(t.NamedTuple):
     losses: list[Loss]
 
     @property
-    def unexplained(self) -> list[Reading]:
-        """The lost messages that no limit explains."""
-        return [loss.reading for loss in self.losses if not loss.limit]
+    def outside_limits(self) -> list[Loss]:
+        """The losses that no documented limit allows."""
+        return [loss for loss in self.losses if loss.cause not in LIMITS]
 
     def __str__(self) -> str:
-        counts = collections.Counter(loss.limit for loss in self.losses if loss.limit)
-        details = "; ".join(f"{limit}: {count}" for limit, count in sorted(counts.items()))
+        counts = collections.Counter(loss.cause or "unknown cause" for loss in self.losses)
+        details = "; ".join(f"{cause}: {count}" for cause, count in sorted(counts.items()))
+        outside = len(self.outside_limits)
         return (
-            f"{self.acknowledged} acknowledged, {len(self.unexplained)} lost outside the limits,"
-            f" {counts.total()} within{f' ({details})' if details else ''}"
+            f"{self.acknowledged} acknowledged, {outside} lost outside the limits,"
+            f" {len(self.losses) - outside} within{f' ({details})' if details else ''}"
         )
 
 
-def account_for(
-    readings: t.Sequence[Reading],
-    period: Period,
-    evidence: Evidence,
-    crashes: t.Mapping[str, t.Sequence[Period]],
-) -> Account:
+def account_for(readings: t.Sequence[Reading], period: Period, evidence: Evidence) -> Account:
     """Return the account of the messages that were sent in a period.
 
     :param readings: all messages in the order of sending, because earlier ones show that a topic existed.
-    :param crashes: by topic, the times whose messages were waiting for a subscriber that then crashed, or
-        were sent before the broker could notice that crash.
     """
     acknowledged, losses, existing_topics = 0, [], set()
     for reading in readings:
@@ -89,13 +93,11 @@ def account_for(
             continue
         acknowledged += 1
         if not reading.delivered_at:
-            is_new = reading.topic not in existing_topics
-            limit = _find_limit(reading, is_new, evidence, crashes.get(reading.topic, ()))
-            losses.append(Loss(reading, limit))
+            losses.append(Loss(reading, _find_cause(reading, reading.topic not in existing_topics, evidence)))
     return Account(acknowledged, losses)
 
 
-def _find_limit(reading: Reading, is_new_topic: bool, evidence: Evidence, crashes: t.Sequence[Period]) -> str:
+def _find_cause(reading: Reading, is_new_topic: bool, evidence: Evidence) -> str:
     sent_at, acknowledged_at = reading.sent_at, t.cast(float, reading.acknowledged_at)
 
     def was_acknowledged_in(start: float, end: float) -> bool:
@@ -105,9 +107,11 @@ def _find_limit(reading: Reading, is_new_topic: bool, evidence: Evidence, crashe
         return POWER_LOSS
     if any(was_acknowledged_in(*restore) for restore in evidence.restores):
         return RESTORE
-    was_member_down = any(outage.overlaps(sent_at, acknowledged_at) for outage in evidence.member_outages)
-    if is_new_topic and not reading.is_mqtt5 and was_member_down:
+    if is_new_topic and not reading.is_mqtt5 and evidence.was_member_down(sent_at, acknowledged_at):
         return NEW_TOPIC
-    if any(was_acknowledged_in(*crash) for crash in crashes):
+    if any(was_acknowledged_in(*crash) for crash in evidence.crashes.get(reading.topic, ())):
         return CRASHED_SUBSCRIBER
+    for start, end in evidence.departures.get(reading.topic, ()):
+        if evidence.was_member_down(start, end) and was_acknowledged_in(start, end + UNNOTICED_SECONDS):
+            return UNSTORED_DEPARTURE
     return ""

@@ -11,12 +11,17 @@ from tests.real.support.outage_watch import has_leaders
 from tests.real.support.sensor_log import Reading
 
 ALWAYS = Period(0)
-EVIDENCE = Evidence(member_outages=[Period(100, 130)], power_cuts=[200], restores=[Period(300, 350)])
-CRASHES = {"inbox": [Period(400, 430)]}
+EVIDENCE = Evidence(
+    member_outages=[Period(100, 130)],
+    power_cuts=[200],
+    restores=[Period(300, 350)],
+    crashes={"inbox": [Period(400, 430)]},
+    departures={"inbox": [Period(60, 61), Period(125, 126)]},
+)
 
 
 @pytest.mark.parametrize(
-    "topic, is_mqtt5, sent_at, acknowledged_at, limit",
+    "topic, is_mqtt5, sent_at, acknowledged_at, cause",
     [
         ("new", False, 110, 111, losses.NEW_TOPIC),
         ("new", False, 99, 131, losses.NEW_TOPIC),
@@ -36,26 +41,29 @@ CRASHES = {"inbox": [Period(400, 430)]}
         ("inbox", True, 398, 399, ""),
         ("inbox", True, 431, 432, ""),
         ("old", True, 410, 411, ""),
+        ("inbox", True, 128, 129, losses.UNSTORED_DEPARTURE),
+        ("inbox", True, 63, 64, ""),
+        ("inbox", True, 160, 161, ""),
     ],
 )
-def test_limit_explains_only_a_loss_that_meets_all_its_conditions(
-    topic: str, is_mqtt5: bool, sent_at: float, acknowledged_at: float, limit: str
+def test_cause_explains_only_a_loss_that_meets_all_its_conditions(
+    topic: str, is_mqtt5: bool, sent_at: float, acknowledged_at: float, cause: str
 ) -> None:
     lost = Reading(topic, sent_at, acknowledged_at, is_mqtt5=is_mqtt5)
-    account = account_for([Reading("old", 1, 2, delivered_at=[3]), lost], Period(50), EVIDENCE, CRASHES)
-    assert account == (1, [(lost, limit)])
-    assert account.unexplained == ([] if limit else [lost])
+    account = account_for([Reading("old", 1, 2, delivered_at=[3]), lost], Period(50), EVIDENCE)
+    assert account == (1, [(lost, cause)])
+    assert bool(account.outside_limits) == (cause in ("", losses.UNSTORED_DEPARTURE))
 
 
 def test_later_message_of_a_topic_does_not_make_its_first_message_an_old_one() -> None:
     readings = [Reading("a", 110, 111, is_mqtt5=False), Reading("a", 140, 141, delivered_at=[142])]
-    assert not account_for(readings, ALWAYS, EVIDENCE, {}).unexplained
+    assert not account_for(readings, ALWAYS, EVIDENCE).outside_limits
 
 
 def test_consecutive_periods_count_each_acknowledged_message_once_and_no_other() -> None:
     readings = [Reading("a", 1, is_refused=True), Reading("a", 2), Reading("a", 4, 6), Reading("a", 5, 6)]
-    accounts = [account_for(readings, period, Evidence(), {}) for period in (Period(0, 5), Period(5))]
-    assert [account.unexplained for account in accounts] == [[readings[2]], [readings[3]]]
+    accounts = [account_for(readings, period, Evidence()) for period in (Period(0, 5), Period(5))]
+    assert [account.outside_limits for account in accounts] == [[(readings[2], "")], [(readings[3], "")]]
     assert [account.acknowledged for account in accounts] == [1, 1]
 
 
