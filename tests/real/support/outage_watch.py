@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Records when a member is down, from the members' own raft metrics and without the collection's code."""
+"""Records when a member is down, from its pod and its own raft metrics, without the collection's code."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ import urllib3
 from tests.integration.support.background import Background
 from tests.integration.support.cluster import NAME, Cluster, Object
 from tests.integration.support.members.raw_grpc import read_metrics
+from tests.integration.support.playbooks.upgrade_runs import list_unready_members
 
 from .losses import Evidence, Period
 
@@ -19,7 +20,9 @@ INTERVAL_SECONDS = 1
 
 
 def read_all_metrics(cluster: Cluster) -> list[Object]:
-    """Return every member's raft metrics; empty if a member has no pod or does not answer."""
+    """Return every member's raft metrics; empty if a member is not Ready or does not answer."""
+    if list_unready_members(cluster):
+        return []
     pods = {pod["metadata"]["name"]: pod for pod in cluster.get("pods")["items"]}
     ordinals = {name.removeprefix(f"{NAME}-") for name in pods} | set(map(str, cluster.ordinals))
     try:
