@@ -100,7 +100,7 @@ def test_member_restarts_in_an_upgrade_or_a_drain_do_not_stall_mqtt_sensors(
     if playbook == "drain":
         kubectl("uncordon", SPARE_NODE)
         variables = {"pc_node": read_member_nodes(members)[3], "pc_cordon": True}
-    with Sensors(broker.address, broker.superuser, sensor_count) as sensors:
+    with Sensors(broker.address, broker.superuser, sensor_count, device_seed=None) as sensors:
         run = members.play_successfully(playbook, quick=False, **variables)
         figures = sensors.measure()
 

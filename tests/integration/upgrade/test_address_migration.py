@@ -33,7 +33,7 @@ def test_enabling_per_member_services_loses_no_mqtt5_message_and_the_next_upgrad
     assert members.play_successfully("deploy").changed == 0
 
     with (
-        Sensors(broker.address, broker.superuser, SENSOR_COUNT) as sensors,
+        Sensors(broker.address, broker.superuser, SENSOR_COUNT, device_seed=None) as sensors,
         Writer(members) as writer,
     ):
         members.play_successfully("deploy", pc_member_services=True)

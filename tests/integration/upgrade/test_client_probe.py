@@ -82,7 +82,7 @@ def test_upgrade_stalls_no_mqtt_client_and_reports_the_publish_gap_that_independ
     cluster: Cluster, tmp_path: pathlib.Path
 ) -> None:
     broker = install_broker(cluster, tmp_path)
-    with Sensors(broker.address, broker.superuser, SENSOR_COUNT) as sensors:
+    with Sensors(broker.address, broker.superuser, SENSOR_COUNT, device_seed=None) as sensors:
         run = play(cluster, "upgrade", pc_image=SERVER.next)
         figures = sensors.measure()
 

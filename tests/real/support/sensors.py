@@ -40,6 +40,8 @@ class Sensors(Background):
         These messages count in all figures except the gap.
     :param is_plant: each sensor publishes 200 bytes of JSON every 10 seconds, and no new client connects.
     :param device_seed: decides what the devices do. With None, or in a plant, no device comes and goes.
+        A test that limits the delivery delay needs None: the broker reads a new topic's offset from raft, and
+        delivers nothing while that call waits for a member.
     """
 
     def __init__(
