@@ -48,7 +48,11 @@ func (d *driver) CreateVolume(ctx context.Context, req *csi.CreateVolumeRequest)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	desired, err := d.volumeFromRequest(req)
+	source, err := d.findSourceSnapshot(req.GetVolumeContentSource())
+	if err != nil {
+		return nil, err
+	}
+	desired, err := d.volumeFromRequest(req, source)
 	if err != nil {
 		return nil, err
 	}
@@ -61,6 +65,9 @@ func (d *driver) CreateVolume(ctx context.Context, req *csi.CreateVolumeRequest)
 		}
 		desired = existing
 	case errors.Is(err, fs.ErrNotExist):
+		if err := d.checkRestore(source, desired, req.GetAccessibilityRequirements()); err != nil {
+			return nil, err
+		}
 		if err := d.createVolumeImage(ctx, desired); err != nil {
 			return nil, internalError(err)
 		}
@@ -114,11 +121,7 @@ func checkCreateRequest(req *csi.CreateVolumeRequest) error {
 
 // volumeFromRequest returns the volume that a request describes. It rejects a request that the
 // driver cannot satisfy exactly.
-func (d *driver) volumeFromRequest(req *csi.CreateVolumeRequest) (*volume, error) {
-	source, err := d.findSourceSnapshot(req.GetVolumeContentSource())
-	if err != nil {
-		return nil, err
-	}
+func (d *driver) volumeFromRequest(req *csi.CreateVolumeRequest, source *snapshot) (*volume, error) {
 	fsType := ""
 	for _, c := range req.GetVolumeCapabilities() {
 		fsType = cmp.Or(c.GetMount().GetFsType(), fsType)
@@ -138,6 +141,10 @@ func (d *driver) volumeFromRequest(req *csi.CreateVolumeRequest) (*volume, error
 	if err != nil {
 		return nil, err
 	}
+	if source.Place != nil {
+		// TopoLVM and OpenEBS ZFS ignore the node that the scheduler has chosen.
+		topology = source.Place
+	}
 	name := req.GetName()
 	return &volume{
 		ID: d.volumes.idOf(name), Name: name, CapacityBytes: size, FsType: fsType, Parameters: req.GetParameters(), SnapshotID: source.ID, Place: topology,
@@ -154,7 +161,7 @@ func (d *driver) findSourceSnapshot(source *csi.VolumeContentSource) (*snapshot,
 		return nil, status.Error(codes.InvalidArgument, "volumes are made empty or from a snapshot, not from another volume")
 	}
 	id := source.GetSnapshot().GetSnapshotId()
-	err := d.snapshots.find(id, snap)
+	err := d.snapshots.find(parseHandle(id), snap)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, status.Errorf(codes.NotFound, "snapshot %q does not exist", id)
 	}
@@ -189,6 +196,9 @@ func (d *driver) DeleteVolume(_ context.Context, req *csi.DeleteVolumeRequest) (
 	}
 	if inUse {
 		return nil, status.Errorf(codes.FailedPrecondition, "volume %s is still mounted", vol.ID)
+	}
+	if err := d.deleteDependentImages(vol); err != nil {
+		return nil, internalError(err)
 	}
 	if err := d.volumes.remove(vol.ID); err != nil {
 		return nil, internalError(err)

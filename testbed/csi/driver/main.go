@@ -62,6 +62,13 @@ func run(ctx context.Context, o options) error {
 		return err
 	}
 	d.multiNode, d.zone = o.multiNode, o.zone
+	if o.multiNode {
+		lock, err := d.lockNodeFile(o.nodeID, syscall.LOCK_EX)
+		if err != nil {
+			return err
+		}
+		defer lock.Close()
+	}
 	if err := thawAll(ctx, d.volumes.dir); err != nil {
 		return err
 	}

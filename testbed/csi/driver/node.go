@@ -140,7 +140,8 @@ func (d *driver) NodePublishVolume(_ context.Context, req *csi.NodePublishVolume
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	if _, err := d.requireVolume(req.GetVolumeId()); err != nil {
+	vol, err := d.requireVolume(req.GetVolumeId())
+	if err != nil {
 		return nil, err
 	}
 	staged, err := findMountAt(staging)
@@ -150,11 +151,13 @@ func (d *driver) NodePublishVolume(_ context.Context, req *csi.NodePublishVolume
 	if staged == nil {
 		return nil, status.Errorf(codes.FailedPrecondition, "volume %s is not staged at %s", req.GetVolumeId(), staging)
 	}
-	return d.publish(staged, req)
+	return vol.publish(staged, req)
 }
 
 // publish binds the staged mount to the target, unless that is done already.
-func (d *driver) publish(staged *mount, req *csi.NodePublishVolumeRequest) (*csi.NodePublishVolumeResponse, error) {
+func (v *volume) publish(
+	staged *mount, req *csi.NodePublishVolumeRequest,
+) (*csi.NodePublishVolumeResponse, error) {
 	target, readOnly := req.GetTargetPath(), req.GetReadonly()
 	current, err := findMountAt(target)
 	if err != nil {
@@ -171,7 +174,7 @@ func (d *driver) publish(staged *mount, req *csi.NodePublishVolumeRequest) (*csi
 			return nil, internalError(err)
 		}
 	}
-	if err := checkSingleWriter(staged, req); err != nil {
+	if err := checkSecondMount(v, staged, req); err != nil {
 		return nil, err
 	}
 	if err := os.MkdirAll(target, 0o750); err != nil {
@@ -181,23 +184,6 @@ func (d *driver) publish(staged *mount, req *csi.NodePublishVolumeRequest) (*csi
 		return nil, internalError(err)
 	}
 	return &csi.NodePublishVolumeResponse{}, nil
-}
-
-// checkSingleWriter rejects a second target path if the access mode allows only one.
-func checkSingleWriter(staged *mount, req *csi.NodePublishVolumeRequest) error {
-	if req.GetVolumeCapability().GetAccessMode().GetMode() != csi.VolumeCapability_AccessMode_SINGLE_NODE_SINGLE_WRITER {
-		return nil
-	}
-	all, err := listMounts()
-	if err != nil {
-		return internalError(err)
-	}
-	for _, m := range all {
-		if m.device == staged.device && m.path != staged.path {
-			return status.Errorf(codes.FailedPrecondition, "volume %s is in use at %s", req.GetVolumeId(), m.path)
-		}
-	}
-	return nil
 }
 
 // NodeUnpublishVolume unmounts the volume from one pod and removes the target directory.

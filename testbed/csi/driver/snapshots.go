@@ -61,6 +61,13 @@ func (d *driver) CreateSnapshot(ctx context.Context, req *csi.CreateSnapshotRequ
 		return nil, err
 	}
 	snap := &snapshot{ID: id, Name: req.GetName(), VolumeID: source.ID, SizeBytes: source.CapacityBytes, FsType: source.FsType}
+	snap.Parameters = source.Parameters
+	if source.Parameters[snapshotReachParameter] == "node" {
+		snap.Place = source.Place
+	}
+	if err := d.checkNodeIsUp(snap.Place[hostLabel]); err != nil {
+		return nil, err
+	}
 	// The VolumeSnapshotClass overrides the StorageClass of the source volume.
 	parameter := func(name string) string { return cmp.Or(req.GetParameters()[name], source.Parameters[name]) }
 	snap.Delay, _ = time.ParseDuration(parameter(snapshotDelayParameter))
@@ -126,7 +133,8 @@ func (s *snapshot) isReady() bool {
 
 func (s *snapshot) toCSI() *csi.Snapshot {
 	return &csi.Snapshot{
-		SnapshotId: s.ID, SourceVolumeId: s.VolumeID, SizeBytes: s.SizeBytes, CreationTime: timestamppb.New(s.Created), ReadyToUse: s.isReady(),
+		SnapshotId: s.handle(), SourceVolumeId: s.VolumeID, SizeBytes: s.SizeBytes,
+		CreationTime: timestamppb.New(s.Created), ReadyToUse: s.isReady(),
 	}
 }
 
@@ -139,9 +147,10 @@ func (d *driver) DeleteSnapshot(_ context.Context, req *csi.DeleteSnapshotReques
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	err := d.snapshots.find(req.GetSnapshotId(), &snapshot{})
+	id := parseHandle(req.GetSnapshotId())
+	err := d.snapshots.find(id, &snapshot{})
 	if err == nil {
-		err = d.snapshots.remove(req.GetSnapshotId())
+		err = d.snapshots.remove(id)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, internalError(err)
@@ -185,7 +194,7 @@ func (d *driver) listSnapshotEntries(id, volumeID string) ([]*csi.ListSnapshotsR
 		if err := d.snapshots.find(snapshotID, s); err != nil {
 			return nil, err
 		}
-		if (id == "" || id == s.ID) && (volumeID == "" || volumeID == s.VolumeID) {
+		if (id == "" || id == s.handle()) && (volumeID == "" || volumeID == s.VolumeID) {
 			entries = append(entries, &csi.ListSnapshotsResponse_Entry{Snapshot: s.toCSI()})
 		}
 	}

@@ -31,7 +31,7 @@ type volume struct {
 	Node string `json:"node,omitempty"`
 }
 
-// snapshot is the record of a snapshot. A snapshot does not depend on its source volume.
+// snapshot is the record of a snapshot.
 type snapshot struct {
 	ID        string    `json:"id"`
 	Name      string    `json:"name"`
@@ -41,6 +41,10 @@ type snapshot struct {
 	Created   time.Time `json:"created"`
 	// Delay is the time from Created until the snapshot is ready to use.
 	Delay time.Duration `json:"delay,omitempty"`
+	// Parameters are those of the source volume.
+	Parameters map[string]string `json:"parameters,omitempty"`
+	// Place contains the label of the only node that can restore the snapshot. It is empty if all can.
+	Place map[string]string `json:"place,omitempty"`
 }
 
 func (v *volume) id() string   { return v.ID }

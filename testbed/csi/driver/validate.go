@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
@@ -70,11 +71,11 @@ func checkCapabilities(capabilities ...*csi.VolumeCapability) error {
 func checkParameters(parameters map[string]string) error {
 	known := slices.Concat(ignoredParameters, delayParameters, []string{reachParameter, growthParameter, snapshotErrorParameter})
 	for name := range parameters {
-		if !slices.Contains(known, name) {
+		if !slices.Contains(known, name) && ruleValues[name] == nil {
 			return status.Errorf(codes.InvalidArgument, "unknown parameter %q", name)
 		}
 	}
-	return checkDelays(parameters)
+	return cmp.Or(checkDelays(parameters), checkRules(parameters))
 }
 
 // chooseCapacity returns the volume size in bytes: exactly the required size, but at least
