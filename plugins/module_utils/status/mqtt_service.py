@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import time
 import typing as t
+from concurrent.futures import ThreadPoolExecutor
 
 from ..aliases import Object
 from ..broker import findings
@@ -91,9 +92,12 @@ def check_mqtt_service(
 
     warnings = findings.check_managed_broker(broker, statefulset, observer.profile)
     problems = [outage] if outage else []
-    if broker.is_ready and members.mqtt.pods and (finding := findings.check_offsets(members, broker, shards)):
+    can_check_offsets = broker.is_ready and members.mqtt.pods
+    with ThreadPoolExecutor(1) as pool:  # a busy broker needs seconds to report its offsets
+        offsets = pool.submit(findings.check_offsets, members, broker, shards) if can_check_offsets else None
+        status = _check_through_members(ctx, observation, members, broker, shards)
+    if offsets and (finding := offsets.result()):
         (warnings if finding.code == "unknown_fact" else problems).append(finding)
-    status = _check_through_members(ctx, observation, members, broker, shards)
     return status._replace(
         warnings=warnings + status.warnings,
         problems=problems + status.problems,
