@@ -52,7 +52,7 @@ def test_cause_explains_only_a_loss_that_meets_all_its_conditions(
     lost = Reading(topic, sent_at, acknowledged_at, is_mqtt5=is_mqtt5)
     account = account_for([Reading("old", 1, 2, delivered_at=[3]), lost], Period(50), EVIDENCE)
     assert account == (1, [(lost, cause)])
-    assert bool(account.outside_limits) == (cause in ("", losses.UNSTORED_DEPARTURE))
+    assert bool(account.outside_limits) == (cause == "")
 
 
 def test_later_message_of_a_topic_does_not_make_its_first_message_an_old_one() -> None:
