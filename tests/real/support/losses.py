@@ -21,6 +21,8 @@ READ_DELAY_SECONDS = 1  # a client can read a PUBACK this long after the broker 
 
 POWER_LOSS = "power loss"
 NEW_TOPIC = "first MQTT 3.1.1 message of a topic while a member was down"
+# The broker can write to a new shard before it has set up the shard's offsets.
+FAILED_FIRST_WRITE = "first MQTT 3.1.1 message of a topic, counted as a failed write"
 CRASHED_SUBSCRIBER = "crashed subscriber"
 RESTORE = "newer than a restored backup"
 # The broker takes a client for connected until raft has stored its departure.
@@ -39,6 +41,7 @@ class Evidence:
     """The observed events that can cause a loss."""
 
     member_outages: list[Period] = field(default_factory=list)
+    failed_writes: list[Period] = field(default_factory=list)  # in which the broker's count has risen
     power_cuts: list[float] = field(default_factory=list)
     restores: list[Period] = field(default_factory=list)  # from the backup's start to the old broker's stop
     # By the topic of a subscriber: from its last complete visit until the broker must notice its crash.
@@ -85,18 +88,21 @@ def account_for(readings: t.Sequence[Reading], period: Period, evidence: Evidenc
     :param readings: all messages in the order of sending, because earlier ones show that a topic existed.
     """
     acknowledged, losses, existing_topics = 0, [], set()
+    first_readings: dict[str, Reading] = {}
     for reading in readings:
+        is_first = first_readings.setdefault(reading.topic, reading) is reading
         if reading.delivered_at:
             existing_topics.add(reading.topic)
         if reading.acknowledged_at is None or not period.start <= reading.sent_at < period.end:
             continue
         acknowledged += 1
         if not reading.delivered_at:
-            losses.append(Loss(reading, _find_cause(reading, reading.topic not in existing_topics, evidence)))
+            cause = _find_cause(reading, reading.topic not in existing_topics, is_first, evidence)
+            losses.append(Loss(reading, cause))
     return Account(acknowledged, losses)
 
 
-def _find_cause(reading: Reading, is_new_topic: bool, evidence: Evidence) -> str:
+def _find_cause(reading: Reading, is_new_topic: bool, is_first: bool, evidence: Evidence) -> str:
     sent_at, acknowledged_at = reading.sent_at, t.cast(float, reading.acknowledged_at)
 
     def was_acknowledged_in(start: float, end: float) -> bool:
@@ -108,6 +114,9 @@ def _find_cause(reading: Reading, is_new_topic: bool, evidence: Evidence) -> str
         return RESTORE
     if is_new_topic and not reading.is_mqtt5 and evidence.was_member_down(sent_at, acknowledged_at):
         return NEW_TOPIC
+    has_failed = any(start <= acknowledged_at and sent_at <= end for start, end in evidence.failed_writes)
+    if is_first and not reading.is_mqtt5 and has_failed:
+        return FAILED_FIRST_WRITE
     if any(was_acknowledged_in(*crash) for crash in evidence.crashes.get(reading.topic, ())):
         return CRASHED_SUBSCRIBER
     for start, end in evidence.departures.get(reading.topic, ()):

@@ -13,6 +13,7 @@ from tests.real.support.sensor_log import Reading
 ALWAYS = Period(0)
 EVIDENCE = Evidence(
     member_outages=[Period(100, 130)],
+    failed_writes=[Period(170, 173)],
     power_cuts=[200],
     restores=[Period(300, 350)],
     crashes={"inbox": [Period(400, 430)]},
@@ -29,6 +30,10 @@ EVIDENCE = Evidence(
         ("new", False, 131, 132, ""),
         ("new", True, 110, 111, ""),
         ("old", False, 110, 111, ""),
+        ("new", False, 171, 172, losses.FAILED_FIRST_WRITE),
+        ("new", False, 174, 175, ""),
+        ("new", True, 171, 172, ""),
+        ("old", False, 171, 172, ""),
         ("old", True, 198, 198.1, losses.POWER_LOSS),
         ("old", True, 199.9, 200.1, losses.POWER_LOSS),
         ("old", True, 197.8, 197.9, ""),
