@@ -17,12 +17,12 @@ from .sensor_log import Reading
 POWER_LOSS_SECONDS = 2
 KEEPALIVE_SECONDS = 10  # of the devices
 UNNOTICED_SECONDS = 2 * KEEPALIVE_SECONDS + 2  # after a dropped link; the broker checks once a second
+TOPIC_TIMEOUT_SECONDS = 5  # how long the broker waits for the members to announce a new topic
 READ_DELAY_SECONDS = 1  # a client can read a PUBACK this long after the broker has sent it
 
 POWER_LOSS = "power loss"
 NEW_TOPIC = "first MQTT 3.1.1 message of a topic while a member was down"
-# The broker can write to a new shard before it has set up the shard's offsets.
-FAILED_FIRST_WRITE = "first MQTT 3.1.1 message of a topic, counted as a failed write"
+FAILED_FIRST_WRITE = "first MQTT 3.1.1 message of a topic, whose creation failed or timed out"
 CRASHED_SUBSCRIBER = "crashed subscriber"
 RESTORE = "newer than a restored backup"
 # The broker takes a client for connected until raft has stored its departure.
@@ -115,7 +115,8 @@ def _find_cause(reading: Reading, is_new_topic: bool, is_first: bool, evidence: 
     if is_new_topic and not reading.is_mqtt5 and evidence.was_member_down(sent_at, acknowledged_at):
         return NEW_TOPIC
     has_failed = any(start <= acknowledged_at and sent_at <= end for start, end in evidence.failed_writes)
-    if is_first and not reading.is_mqtt5 and has_failed:
+    has_timed_out = 0 <= acknowledged_at - sent_at - TOPIC_TIMEOUT_SECONDS <= READ_DELAY_SECONDS
+    if is_first and not reading.is_mqtt5 and (has_failed or has_timed_out):
         return FAILED_FIRST_WRITE
     if any(was_acknowledged_in(*crash) for crash in evidence.crashes.get(reading.topic, ())):
         return CRASHED_SUBSCRIBER

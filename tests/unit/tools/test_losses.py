@@ -32,6 +32,8 @@ EVIDENCE = Evidence(
         ("old", False, 110, 111, ""),
         ("new", False, 171, 172, losses.FAILED_FIRST_WRITE),
         ("new", False, 174, 175, ""),
+        ("new", False, 174, 179.1, losses.FAILED_FIRST_WRITE),
+        ("new", False, 174, 190, ""),
         ("new", True, 171, 172, ""),
         ("old", False, 171, 172, ""),
         ("old", True, 198, 198.1, losses.POWER_LOSS),
