@@ -134,9 +134,14 @@ class Events:
         """
         shards = Messages(self.cluster).list_shards() if discarded else []
         true_code = "messages_at_risk" if any(shard.leader in discarded for shard in shards) else ""
+        start, tally = time.monotonic(), self.cluster.tally
+        failed_count = len(tally.failed_operations)
         run = self.cluster.play(playbook, true_code=true_code, **variables)
         if run.exit_code and run.changed:
             return self.cluster.play(playbook, true_code=true_code, **variables)
+        if len(tally.failed_operations) > failed_count and self.evidence.was_member_down(start):
+            tally.true_alarms.append(tally.failed_operations.pop())
+            self.cluster.log("  That refusal is true: a member was down.")
         return run
 
 
