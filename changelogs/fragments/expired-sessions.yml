@@ -5,6 +5,9 @@ bugfixes:
   - >-
     An expired MQTT session that only some members still have is no longer a difference between members. It made ``status``,
     ``backup``, ``upgrade``, ``drill`` and ``restore`` fail after a member's restart.
+  - >-
+    The members of a new cluster have 4,096 timer queues instead of 8, so that a returning device with a last will rarely stops a raft
+    group. ``status`` shows the setting for an existing cluster.
   - An image trial repeats a failed check on new pods, so that a slow node does not condemn the image.
   - Topics on members no longer keep a new broker from deleting old messages.
   - A restore keeps the current message retention if the backup's is shorter.

@@ -8,6 +8,7 @@ import difflib
 import typing as t
 
 from ..aliases import Object, Options
+from ..cluster.model import Reason
 from ..cluster.names import is_per_revision_secret_or_config_map
 from ..errors import BadInput
 from ..k8s.pod_references import KindAndName, find_configmap_and_secret_references
@@ -26,9 +27,14 @@ from .settings import ClusterSpec
 FIRST_GENERATION, LATEST_GENERATION = 1, 2
 
 MQTT_PLACEHOLDER = {"auth": {"default_password": False}}  # an environment variable has the password
-# At its start, the server allocates 128 request queues. By default, each has 5,000 entries.
-QUEUE_SIZE_PATH = "broker_network.queue_size"
-SHORT_QUEUES = {QUEUE_SIZE_PATH: 256}
+QUEUE_SIZE_PATH, TIMER_QUEUES_PATH = "broker_network.queue_size", "delay_task.delay_task_queue_num"
+# Only a new cluster gets these, in the order in which releases have added them.
+TUNED_SETTINGS = {
+    QUEUE_SIZE_PATH: 256,  # the server allocates 128 request queues, by default with 5,000 entries each
+    # A returning device with a last will can crash one of the queues. If that queue has another session's
+    # timer, raft stops at that session's next change. The default is 8 queues, and 4,096 take 50 MiB.
+    TIMER_QUEUES_PATH: 4096,
+}
 IMMUTABLE_COPY_KINDS = ("ConfigMap", "Secret")  # pod templates reference immutable copies of these
 
 
@@ -41,7 +47,7 @@ def render_config_files(
     settings: Settings | None = None,
     uses_dns_names: bool | None = None,
     generates_mqtt_password: bool = False,
-    has_short_queues: bool = False,
+    tuned_paths: t.Iterable[str] = (),
 ) -> dict[str, str]:
     """Render the server's configuration files, and return their content by file name.
 
@@ -55,7 +61,7 @@ def render_config_files(
     :param uses_dns_names: whether members register their DNS names instead of their IP addresses. With None,
         they use DNS names if the settings make that safe.
     :param generates_mqtt_password: take the first MQTT password from the environment.
-    :param has_short_queues: see ``SHORT_QUEUES``.
+    :param tuned_paths: the keys of ``TUNED_SETTINGS`` to write.
     :raises BadInput: a key is unknown to the profile or the version, or the collection manages it.
     """
     profile = cluster.profile
@@ -72,8 +78,7 @@ def render_config_files(
             base[profile.advertised_address_key] = node_address.ADDRESS_PLACEHOLDER
         if generates_mqtt_password and profile.admin_credential_env_vars:
             base["mqtt_runtime"] = MQTT_PLACEHOLDER
-        if has_short_queues:
-            base = merge_settings_into_config(base, SHORT_QUEUES)
+        base = merge_settings_into_config(base, {path: TUNED_SETTINGS[path] for path in tuned_paths})
     if level and "level" in KEYS_BY_PROFILE[profile.name]["log"]:
         base = deep_merge(base, {"log": {"level": level}})
 
@@ -88,9 +93,21 @@ def reads_mqtt_password_from_env(profile: Profile, files: t.Mapping[str, str]) -
     return get_by_dotted_path(parse_config(profile, files), admin_credentials.MQTT_PASSWORD_PATH) is False
 
 
-def sets_queue_size(profile: Profile, files: t.Mapping[str, str]) -> bool:
-    """Return whether the configuration sets the length of the request queues."""
-    return get_by_dotted_path(parse_config(profile, files), QUEUE_SIZE_PATH) is not None
+def sets_key(profile: Profile, path: str, files: t.Mapping[str, str]) -> bool:
+    """Return whether the configuration sets a key such as ``table.key``."""
+    return get_by_dotted_path(parse_config(profile, files), path) is not None
+
+
+def check_timer_queues(profile: Profile, files: t.Mapping[str, str]) -> list[Reason]:
+    """Return a warning if the members have RobustMQ's default number of timer queues."""
+    if profile.config_file not in files or sets_key(profile, TIMER_QUEUES_PATH, files):
+        return []
+    text = "The members have only 8 timer queues, so one returning device with a last will can stop raft."
+    hint = (
+        f"Add ``delay_task: {{delay_task_queue_num: {TUNED_SETTINGS[TIMER_QUEUES_PATH]}}}`` to ``pc_config``,"
+        " and run ``deploy`` with the cluster's usual variables. That restarts the members one at a time."
+    )
+    return [Reason("undersized", text, hint=hint)]
 
 
 def merge_settings_into_config(config: dict[str, t.Any], settings: Settings) -> dict[str, t.Any]:

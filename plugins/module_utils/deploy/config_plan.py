@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import typing as t
 from dataclasses import replace
+from functools import partial
 
 from ..aliases import Object, Options
 from ..definition import admin_credentials, network, node_address, preserved_settings, render
@@ -63,22 +64,25 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
     has_password = _keeps_or_gets_default(
         profile, facts, version, lambda files: deploy_config.reads_mqtt_password_from_env(profile, files)
     )
-    has_short_queues = has_message_storage(profile) and _keeps_or_gets_default(
-        profile, facts, version, lambda files: deploy_config.sets_queue_size(profile, files)
+    all_tuned_paths = tuple(deploy_config.TUNED_SETTINGS) if has_message_storage(profile) else ()
+    tuned_paths = tuple(
+        path
+        for path in all_tuned_paths
+        if _keeps_or_gets_default(profile, facts, version, partial(deploy_config.sets_key, profile, path))
     )
 
     def render_files(
         settings: Settings,
         generation: int = deploy_config.LATEST_GENERATION,
         with_password: bool = has_password,
-        with_queues: bool = has_short_queues,
+        with_paths: t.Iterable[str] = tuned_paths,
     ) -> dict[str, str]:
         values, level = config["values"], config["log_level"]
         uses_dns_names = _can_use_dns_names(
             profile, facts, settings | defaults.read_settings_from_config(profile, values)
         )
         return deploy_config.render_config_files(
-            cluster, values, level, version, generation, settings, uses_dns_names, with_password, with_queues
+            cluster, values, level, version, generation, settings, uses_dns_names, with_password, with_paths
         )
 
     new_cluster_settings = defaults.build_new_cluster_settings(profile, config["values"])
@@ -102,8 +106,10 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
         guesses = (
             render_files({}),
             render_files(new_cluster_settings),
-            render_files(new_cluster_settings, with_password=True),
-            render_files(new_cluster_settings, with_password=True, with_queues=True),
+            *(
+                render_files(new_cluster_settings, with_password=True, with_paths=all_tuned_paths[:count])
+                for count in range(len(all_tuned_paths) + 1)
+            ),
         )
         existing = [
             candidate

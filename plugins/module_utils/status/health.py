@@ -213,6 +213,7 @@ def _explain_and_report(
     }
     managed_broker = broker_view = None
     if statefulset and has_message_storage(observer.profile) and (params["protection"] or params["probe"]):
+        from ..definition.config import check_timer_queues
         from ..volumes.broker_pvc_act import check_broker_pvc
         from .mqtt_service import check_mqtt_service  # a plain health check does not load this code
 
@@ -231,6 +232,7 @@ def _explain_and_report(
             observation.addresses.uses_services,
             preserved_settings.get_effective_settings(observer.profile, config),
         )
+        warnings += check_timer_queues(observer.profile, config.files) if managed_broker else []
         if managed_broker:  # only a user's own broker needs the connection settings
             broker_view, notes = build_view(managed_broker, not mqtt.problems, mqtt.describe()), []
         else:

@@ -24,6 +24,7 @@ def build_config() -> str:
     """Return a new member's configuration, with local addresses and paths."""
     profile = profiles.PROFILES["v0_4"]
     spec = settings.ClusterSpec("aged", "aged", 1, "cluster.local", profile)
-    text = config.render_config_files(spec, {}, "", None, has_short_queues=True)[profile.config_file]
+    files = config.render_config_files(spec, {}, "", None, tuned_paths=config.TUNED_SETTINGS)
+    text = files[profile.config_file]
     tables = config.deep_merge(toml.parse(text), LOCAL_SETTINGS)
     return str(toml.render(tables | {"meta_addrs": {"1": f"{HOST}:{profile.grpc_port}"}}))

@@ -8,6 +8,7 @@ import dataclasses
 import typing as t
 
 import pytest
+import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import (
     config,
     node_address,
@@ -367,19 +368,27 @@ def test_invalid_engine_port_or_raft_group_count_is_rejected(invalid_settings: d
     assert raised.value.reason == "config_invalid"
 
 
-def test_request_queue_size_is_set_only_for_a_new_cluster_and_stays_set_in_later_deployments():
-    new, earlier = (
-        render_deployed_files(NEW_CLUSTER),
-        config.render_config_files(CLUSTER, {}, "", None, generates_mqtt_password=True),
-    )
-    assert config.sets_queue_size(PROFILE, new) and not config.sets_queue_size(PROFILE, earlier)
-    for files in (new, earlier):
-        facts = build_running_facts(files)
-        mounted = facts.active_configs.configs[0]._replace(files={})
-        deleted = dataclasses.replace(facts, config_map=None, active_configs=ActiveConfigs((mounted,)))
-        assert render_deployed_files(facts) == render_deployed_files(deleted) == files
-        changed = render_deployed_files(facts, {"runtime": {"channels_per_address": 8}})
-        assert config.sets_queue_size(PROFILE, changed) == (files is new)
+@pytest.mark.parametrize("count", range(len(config.TUNED_SETTINGS) + 1))
+def test_tuned_settings_are_set_only_for_a_new_cluster_and_stay_set_in_later_deployments(count):
+    def list_paths(files):
+        return [path for path in config.TUNED_SETTINGS if config.sets_key(PROFILE, path, files)]
+
+    assert list_paths(render_deployed_files(NEW_CLUSTER)) == list(config.TUNED_SETTINGS)
+    paths = list(config.TUNED_SETTINGS)[:count]
+    files = config.render_config_files(CLUSTER, {}, "", None, generates_mqtt_password=True, tuned_paths=paths)
+    facts = build_running_facts(files)
+    mounted = facts.active_configs.configs[0]._replace(files={})
+    deleted = dataclasses.replace(facts, config_map=None, active_configs=ActiveConfigs((mounted,)))
+    assert render_deployed_files(facts) == render_deployed_files(deleted) == files
+    assert list_paths(render_deployed_files(facts, {"runtime": {"channels_per_address": 8}})) == paths
+
+
+def test_advice_for_members_with_few_timer_queues_ends_the_warning():
+    files = config.render_config_files(CLUSTER, {}, "", None, generates_mqtt_password=True)
+    (warning,) = config.check_timer_queues(PROFILE, files)
+    advised = render_deployed_files(build_running_facts(files), yaml.safe_load(warning.hint.split("``")[1]))
+    for each in (advised, render_deployed_files(NEW_CLUSTER), {}):
+        assert not config.check_timer_queues(PROFILE, each)
 
 
 def test_only_a_new_cluster_without_its_own_mqtt_password_gets_a_generated_one():
