@@ -25,8 +25,8 @@ NEW_TOPIC = "first MQTT 3.1.1 message of a topic while a member was down"
 FAILED_FIRST_WRITE = "first MQTT 3.1.1 message of a topic, whose creation failed or timed out"
 CRASHED_SUBSCRIBER = "crashed subscriber"
 RESTORE = "newer than a restored backup"
-# The broker takes a client for connected until raft has stored its departure.
-UNSTORED_DEPARTURE = "subscriber left while a member was down"
+# The broker takes a client for connected until the members have stored and announced its departure.
+UNSTORED_DEPARTURE = "subscriber left while a member was down or the broker's address was new"
 
 
 class Period(t.NamedTuple):
@@ -36,12 +36,17 @@ class Period(t.NamedTuple):
     end: float = math.inf
 
 
+def _overlaps(periods: t.Iterable[Period], start: float, end: float) -> bool:
+    return any(period.start <= end and start <= period.end for period in periods)
+
+
 @dataclass
 class Evidence:
     """The observed events that can cause a loss."""
 
     member_outages: list[Period] = field(default_factory=list)
     failed_writes: list[Period] = field(default_factory=list)  # in which the broker's count has risen
+    new_broker_addresses: list[Period] = field(default_factory=list)  # until DNS caches have expired
     power_cuts: list[float] = field(default_factory=list)
     restores: list[Period] = field(default_factory=list)  # from the backup's start to the old broker's stop
     # By the topic of a subscriber: from its last complete visit until the broker must notice its crash.
@@ -51,7 +56,7 @@ class Evidence:
 
     def was_member_down(self, start: float, end: float = math.inf) -> bool:
         """Return whether a member was down at any moment of this time."""
-        return any(outage.start <= end and start <= outage.end for outage in self.member_outages)
+        return _overlaps(self.member_outages, start, end)
 
 
 class Loss(t.NamedTuple):
@@ -114,13 +119,14 @@ def _find_cause(reading: Reading, is_new_topic: bool, is_first: bool, evidence: 
         return RESTORE
     if is_new_topic and not reading.is_mqtt5 and evidence.was_member_down(sent_at, acknowledged_at):
         return NEW_TOPIC
-    has_failed = any(start <= acknowledged_at and sent_at <= end for start, end in evidence.failed_writes)
+    has_failed = _overlaps(evidence.failed_writes, sent_at, acknowledged_at)
     has_timed_out = 0 <= acknowledged_at - sent_at - TOPIC_TIMEOUT_SECONDS <= READ_DELAY_SECONDS
     if is_first and not reading.is_mqtt5 and (has_failed or has_timed_out):
         return FAILED_FIRST_WRITE
     if any(was_acknowledged_in(*crash) for crash in evidence.crashes.get(reading.topic, ())):
         return CRASHED_SUBSCRIBER
     for start, end in evidence.departures.get(reading.topic, ()):
-        if evidence.was_member_down(start, end) and was_acknowledged_in(start, end + UNNOTICED_SECONDS):
+        is_unannounced = _overlaps([*evidence.member_outages, *evidence.new_broker_addresses], start, end)
+        if is_unannounced and was_acknowledged_in(start, end + UNNOTICED_SECONDS):
             return UNSTORED_DEPARTURE
     return ""

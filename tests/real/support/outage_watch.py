@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Records when a member is down or the broker fails a write, without the collection's code."""
+"""Records the members' outages and the broker's troubles, without the collection's code."""
 
 from __future__ import annotations
 
@@ -21,7 +21,8 @@ from .broker import HTTP_PORT, POD
 from .losses import Evidence, Period
 
 INTERVAL_SECONDS = 1
-COUNTER_INTERVAL_SECONDS = 3
+BROKER_INTERVAL_SECONDS = 3
+DNS_CACHE_SECONDS = 30
 _FAILED_WRITES = re.compile(rb'^storage_engine_ops_fail_total\{operation="write"\} (\d+)$', re.M)
 
 
@@ -62,12 +63,12 @@ def count_failed_writes(cluster: Cluster) -> int | None:
 
 
 class OutageWatch(Background):
-    """Adds outages and failed writes to ``evidence``. An outage lasts until every group has a leader."""
+    """Adds what it sees to ``evidence``. An outage lasts until every group has a leader."""
 
     def __init__(self, cluster: Cluster) -> None:
         super().__init__()
         self._cluster = cluster
-        self._failed_count, self._counted_at = 0, 0.0
+        self._failed_count, self._counted_at, self._broker_address = 0, 0.0, self._read_broker_address()
         self.evidence = Evidence()
 
     def run(self) -> None:
@@ -81,8 +82,18 @@ class OutageWatch(Background):
                 elif is_up and not was_up:
                     outages[-1] = outages[-1]._replace(end=time.monotonic())
                 was_up, up_at = is_up, started_at if is_up else up_at
-                if started_at > self._counted_at + COUNTER_INTERVAL_SECONDS:
+                if started_at > self._counted_at + BROKER_INTERVAL_SECONDS:
+                    self._record_broker_address()
                     self._record_failed_writes()
+
+    def _read_broker_address(self) -> str:
+        return str((self._cluster.find("pod", POD) or {"status": {}})["status"].get("podIP", ""))
+
+    def _record_broker_address(self) -> None:
+        address, now = self._read_broker_address(), time.monotonic()
+        if address != self._broker_address:
+            self.evidence.new_broker_addresses.append(Period(now, now + DNS_CACHE_SECONDS))
+        self._broker_address = address
 
     def _record_failed_writes(self) -> None:
         started_at = time.monotonic()
