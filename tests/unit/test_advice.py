@@ -68,6 +68,7 @@ EXTERNAL_NAMES = {
     "my_variable": "an example of a user's own variable",
     "api_key ca_cert client_cert client_key impersonate_user": "options of kubernetes.core",
     "default_user default_password broker_id cluster_name meta_addrs": "keys of the server's configuration",
+    "delay_task": "a table of the server's configuration",
     "K8S_AUTH_CA_CERT K8S_AUTH_VERIFY_SSL": "environment variables of kubernetes.core",
     "KUBECONFIG ANSIBLE_DISPLAY_TRACEBACK": "environment variables of kubectl and Ansible",
     "jwt_secret": "a key of the administrator's Secret",
