@@ -83,15 +83,16 @@ keep_syncing() {
   done
 }
 
-# Tells the status playbook when no sync has succeeded for five seconds, and when one succeeds again. This is a
-# process of its own, because a sync can hang, and must not wait for the members.
+# Tells the status playbook whether a sync has succeeded in five seconds, or the data folder has been deleted. This
+# is a process of its own, because a sync can hang, and must not wait for the members.
 report_stalls() {
   local state logged=working stored=working
   while :; do
     : >"$folder/checked"
     pause 5
     if [[ $folder/synced -nt $folder/checked ]]; then state=working; else state=stalled; fi
-    [[ $state = "$logged" ]] || echo "lost writes: syncing the volume is $state"
+    [[ $(stat -c %h "$data") = 0 ]] && state=deleted
+    [[ $state = "$logged" ]] || echo "lost writes: the volume is $state"
     logged=$state
     [[ $state = "$stored" ]] && continue
     stored= # a write that fails may still take effect

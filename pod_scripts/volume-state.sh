@@ -8,7 +8,9 @@ explain_unwritable_volume() {
   local blocks block_size inodes all_inodes
   read -r blocks block_size inodes all_inodes <<<"$(stat -f -c '%a %S %d %c' "$1" 2>/dev/null)"
   [[ $blocks ]] || return 0
-  if [[ ! -w $1 ]]; then
+  if [[ $(stat -c %h "$1") = 0 ]]; then
+    echo "the data folder has been deleted, so the member's data is lost when it stops"
+  elif [[ ! -w $1 ]]; then
     echo "the volume is read-only"
   elif ((blocks * block_size < 1048576 || (all_inodes && !inodes))); then
     echo "the volume is full"

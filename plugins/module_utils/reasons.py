@@ -990,6 +990,15 @@ RULES: t.Mapping[str, Rule] = {
         "Put the original content back into the ConfigMap NAME-restore, where the restore saves its"
         " progress. If you cannot, you must bind the PVCs to their volumes by hand."
     ),
+    "folder_shared": Rule(
+        "Check that the unused PersistentVolume has the reclaim policy Retain. Then delete that"
+        " PersistentVolume object, which keeps the folder."
+    ),
+    "snapshots_on_nodes": Rule(
+        "Back up to a restic repository outside these nodes: run ``robustmq.placement_center.backup`` with"
+        " ``-e pc_backup_method=restic -e pc_backup_repository=s3:https://HOST/BUCKET``. The documentation"
+        ' page "Backup repositories" shows the Secret that it needs.'
+    ),
     "volume_foreign": Rule(
         "Find out why this cluster refers to a volume or snapshot that is not its own. Search for the"
         " volume's or snapshot's name in the members' PVCs, the ConfigMap NAME-restore (the restore's saved"
@@ -1060,10 +1069,10 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "no_snapshot_class": Rule(
         "If the CSI driver supports snapshots, install the snapshot controller and a VolumeSnapshotClass. To"
-        " back up without snapshots, set ``pc_backup_method`` to restic, ``pc_backup_source`` to cold (which"
-        " stops a member for the copy), and ``pc_backup_repository`` to the repository's address. To replace"
-        " a member without snapshots, allow a write pause: set ``pc_pause_writes`` to the number of seconds"
-        " that the error gives."
+        " back up without snapshots, set ``pc_backup_repository`` to a restic repository, and leave"
+        " ``pc_backup_method`` and ``pc_backup_source`` unset. That backup stops a member for the copy. To"
+        " replace a member without snapshots, turn on the log hold (``pc_log_hold``), or allow a write pause:"
+        " set ``pc_pause_writes`` to the number of seconds that the error gives."
     ),
     "retention_delete": Rule(
         "Set whenDeleted and whenScaled to ``Retain`` in the StatefulSet's"

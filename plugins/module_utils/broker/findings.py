@@ -118,18 +118,19 @@ def check_power_loss_protection(members: Members, broker: Broker) -> list[Reason
     return [Reason("restarts_unprotected", text, hint=RESTART_HINT)] if is_offered else []
 
 
-def check_syncing(mqtt: MqttClient, broker: Broker) -> list[Reason]:
-    """Return a warning if the script in the broker's pod reports that its syncs fail or hang."""
+def check_volume_state(mqtt: MqttClient, broker: Broker) -> Reason | None:
+    """Return what the script in the broker's pod reports: a deleted data folder, or syncs that stall."""
     if not broker.is_ready or LOST_WRITES not in pod_scripts.get_scripts(broker.container):
-        return []
+        return None
     request = GrpcCall(f"{mqtt.profile.kv_service}/GetPrefix", encode_request_with_string_fields(START_KEY))
-    text = (
-        f"The volume of pod {broker_names.get_pod_name(broker.name)} has not been synced for five seconds or"
-        " more, because the syncs fail or hang."
-    )
-    return (
-        [Reason("sync_stalled", text)] if pod_scripts.is_sync_stalled(mqtt.read_list(request, bytes)) else []
-    )
+    values, pod = mqtt.read_list(request, bytes), broker_names.get_pod_name(broker.name)
+    if pod_scripts.is_volume_reported_as("deleted", values):
+        text = (
+            f"The data folder of pod {pod} has been deleted, so all messages are lost when the broker stops."
+        )
+        return Reason("claim_lost", text, hint="Restore a backup with ``robustmq.placement_center.restore``.")
+    text = f"The volume of pod {pod} has not been synced for five seconds or more: the syncs fail or hang."
+    return Reason("sync_stalled", text) if pod_scripts.is_volume_reported_as("stalled", values) else None
 
 
 def check_topics_have_shards(

@@ -38,6 +38,7 @@ from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..k8s.lookups import discover_api_server_sources, read_cluster_domain
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.permissions import ADMIN_SECRET_PERMISSIONS, HEALTH_PERMISSIONS, PVC_GUARD_PERMISSION, Permission
+from ..k8s.storage.volumes import try_list_volumes
 from ..nodes import spread
 from ..nodes.observe import try_list_nodes
 from ..volumes.broker_pvc import filter_broker_pvcs
@@ -116,11 +117,9 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
             else ({}, ())
         )
         pvcs = {pvc["metadata"]["name"]: pvc for pvc in _get_listed_objects_or_empty(pvcs_future)}
-        leftovers = (
-            _find_leftover_volumes(kube, cluster, pvcs)
-            if sts_options and not orphans and _is_missing_or_scaled_to_zero(statefulset)
-            else {}
-        )
+        may_create_pvcs = sts_options and not orphans and _is_missing_or_scaled_to_zero(statefulset)
+        volumes = try_list_volumes(kube) if may_create_pvcs and not pvcs.keys() >= set(cluster.pvcs) else []
+        leftovers = leftover_volumes.find_leftover_volumes(cluster, pvcs, volumes)
         reusable_pvcs = {
             pvc["metadata"]["name"]: pvc
             for pvc in leftover_volumes.list_reusable_pvcs(cluster, pvcs, leftovers)
@@ -152,6 +151,7 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
             and member_startup.is_scaled_in_with_volumes_intact(cluster, statefulset, pvcs | reusable_pvcs),
             orphaned_pods=orphans,
             leftover_volumes=leftovers,
+            volumes=volumes,
             controller_revisions=revisions,
             cluster_domain=read_cluster_domain(kube, _get_result_or_none(nodes_future) or ())
             if is_first_deployment
@@ -522,20 +522,6 @@ def _find_orphaned_pods_and_revisions(
 
 def _is_missing_or_scaled_to_zero(statefulset: Object | None) -> bool:
     return statefulset is None or statefulset["spec"].get("replicas") == 0
-
-
-def _find_leftover_volumes(
-    kube: Kube, cluster: ClusterSpec, pvcs: t.Mapping[str, Object]
-) -> dict[str, leftover_volumes.LeftoverVolume]:
-    """Return the PersistentVolumes of deleted member PVCs; empty if this account may not list volumes."""
-    if pvcs.keys() >= set(cluster.pvcs):
-        return {}
-    try:
-        return leftover_volumes.find_leftover_volumes(
-            cluster, pvcs, kube.list_objects("PersistentVolume").items
-        )
-    except Forbidden:
-        return {}
 
 
 def _list_network_policies(kube: Kube, namespace: str) -> tuple[Object, ...]:

@@ -38,6 +38,7 @@ from ..k8s.http import rest
 from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
 from ..k8s.objects import get_desired_ordinals, strip_server_fields
 from ..k8s.quantities import parse_quantity
+from ..k8s.storage import locations
 from ..nodes import spread
 from ..nodes.fit import check_resource_requests_fit_on_a_node
 from ..reasons import get_hint
@@ -62,6 +63,7 @@ class DeployFacts:
     pvcs: t.Mapping[str, Object] = field(default_factory=dict)
     # name of a deleted PVC -> its volume
     leftover_volumes: t.Mapping[str, LeftoverVolume] = field(default_factory=dict)
+    volumes: t.Collection[Object] = ()  # all PersistentVolumes, if PVCs must be created
     quotas: tuple[Object, ...] = ()
     nodes: tuple[Object, ...] | None = None  # None if this account may not list nodes
     api_server_cidrs: tuple[ApiServerSource, ...] = ()
@@ -346,6 +348,10 @@ def _check_statefulset_preconditions(
 
     if statefulset is None and not facts.orphaned_pods:
         yield from leftover_volumes.check_leftover_storage(cluster, facts.pvcs, facts.leftover_volumes)
+        new_pvcs = [name for name in cluster.pvcs if name not in facts.pvcs]
+        yield from locations.check_folders_are_free(
+            facts.volumes, cluster.namespace, new_pvcs, pvc_spec["storageClassName"]
+        )
     if (statefulset is None or facts.is_first_start_unfinished) and not facts.orphaned_pods:
         yield from _check_data_compatibility(cluster, spec["template"], facts)
     if statefulset is None:

@@ -29,7 +29,9 @@ from ..k8s.client import require_statefulset
 from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import parse_quantity
+from ..k8s.storage import locations
 from ..k8s.storage.volume_commands import format_delete_pv_command
+from ..k8s.storage.volumes import try_list_volumes
 from ..operation import copy_estimates, state_annotations
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.reconcile import Iteration
@@ -224,6 +226,7 @@ class ScaleOperation(StepwiseOperation):
         new_member_count = len(scale.list_ordinals_to_add(state, self.scale_options))
         if new_member_count and state.sts.has_pvc_template and not scale.read_scaling_progress(state):
             reasons += self._check_admission_and_quota(state.statefulset, new_member_count)
+            reasons += () if self.scale_options.use_seed else self._check_folders_are_free(state)
 
         action = f"scale to {self.scale_options.replicas} members"
         remark = (
@@ -235,6 +238,12 @@ class ScaleOperation(StepwiseOperation):
         return reasons + shard_loss.check_message_loss_confirmed(
             self.message_loss, self.ctx.name, confirmed_ordinals, action, remark
         )
+
+    def _check_folders_are_free(self, state: StepState) -> list[Reason]:
+        pvc_names = map(state.sts.pvc_name, scale.list_ordinals_to_add(state, self.scale_options))
+        volumes = try_list_volumes(self.ctx.kube)
+        errors = locations.check_folders_are_free(volumes, self.ctx.namespace, pvc_names, None)
+        return [Reason(error.reason, str(error), hint=error.hint) for error in errors]
 
     def _check_config_ownership(self, state: StepState) -> t.Iterator[Reason]:
         """Dry-run the new list of members, and yield a reason if another field manager owns that setting."""

@@ -499,7 +499,8 @@ while :; do
 : >"$folder/checked"
 pause 5
 if [[ $folder/synced -nt $folder/checked ]]; then state=working; else state=stalled; fi
-[[ $state = "$logged" ]] || echo "lost writes: syncing the volume is $state"
+[[ $(stat -c %h "$data") = 0 ]] && state=deleted
+[[ $state = "$logged" ]] || echo "lost writes: the volume is $state"
 logged=$state
 [[ $state = "$stored" ]] && continue
 stored= # a write that fails may still take effect
@@ -1011,7 +1012,9 @@ explain_unwritable_volume() {
 local blocks block_size inodes all_inodes
 read -r blocks block_size inodes all_inodes <<<"$(stat -f -c '%a %S %d %c' "$1" 2>/dev/null)"
 [[ $blocks ]] || return 0
-if [[ ! -w $1 ]]; then
+if [[ $(stat -c %h "$1") = 0 ]]; then
+echo "the data folder has been deleted, so the member's data is lost when it stops"
+elif [[ ! -w $1 ]]; then
 echo "the volume is read-only"
 elif ((blocks * block_size < 1048576 || (all_inodes && !inodes))); then
 echo "the volume is full"

@@ -105,9 +105,9 @@ def remove_script(container: Object, name: str) -> bool:
     return is_present
 
 
-def is_sync_stalled(values: t.Collection[bytes]) -> bool:
-    """Return whether the broker's latest start reports a stall. The values' keys begin with START_KEY."""
-    return any(b"stalled " + token in values for token in values)
+def is_volume_reported_as(state: t.Literal["stalled", "deleted"], values: t.Collection[bytes]) -> bool:
+    """Return whether the broker's latest start reports this state. The values' keys begin with START_KEY."""
+    return any(f"{state} ".encode() + token in values for token in values)
 
 
 def _split_command(container: t.Mapping[str, t.Any]) -> tuple[Scripts, list[str]]:

@@ -238,6 +238,8 @@ def _explain_and_report(
         else:
             notes = [*mqtt.describe(), *notes]
     if params["protection"] and not _is_api_unusable(observation):
+        from ..volumes.broker_pvc_act import read_view
+        from ..volumes.shared_folders import warn_about_shared_folders
         from .capacity import check_capacity
         from .protection_reader import read_protection  # loads the backup package
         from .scheduled_jobs import check_scheduled_jobs
@@ -247,6 +249,9 @@ def _explain_and_report(
             details["memory"] = capacity.memory
             warnings += capacity.warnings
             notes = [*capacity.describe(), *notes]
+            pvcs = [member.pvc for member in observation.members]
+            pvcs.append(read_view(ctx, managed_broker.name) if managed_broker else None)
+            warnings += warn_about_shared_folders(ctx.kube, pvcs)
         protection = read_protection(ctx, observation, health)
         details |= protection.result
         warnings += [*protection.warnings, *check_scheduled_jobs(ctx.kube, ctx.namespace, ctx.name)]

@@ -15,6 +15,7 @@ from ..errors import BadInput, Refused
 from . import broker_pvc, findings, report
 from .model import StorageObservation
 from .observe import StorageObserver
+from .shared_folders import warn_about_shared_folders
 
 
 def check_pvcs(ctx: ModuleContext) -> dict[str, t.Any]:
@@ -49,6 +50,9 @@ def check_pvcs(ctx: ModuleContext) -> dict[str, t.Any]:
         broker_storage = replace(storage, sts=replace(storage.sts, ordinals=range(BROKER_ID, BROKER_ID + 1)))
         loss = broker.explain_lost_volume(read_pvc(ctx.kube, ctx.namespace, broker.name))
         evaluation = broker_pvc.add_findings(evaluation, broker_storage, min_free_percent, loss)
+    pvcs = [*observation.pvcs.values(), *(broker_storage.pvcs.values() if broker_storage else ())]
+    concerns = (*evaluation.concerns, *warn_about_shared_folders(ctx.kube, pvcs))
+    evaluation = replace(evaluation, concerns=concerns)
     previous_rows = [*previous_rows, previous_result.get("broker_claim")]
     result = {
         "changed": False,

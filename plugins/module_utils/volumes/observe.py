@@ -33,6 +33,7 @@ from .model import (
     PvcTemplate,
     StatefulSetStorageView,
     StorageObservation,
+    can_snapshot_pvc,
     parse_persistent_volume,
     parse_storage_class,
 )
@@ -63,6 +64,11 @@ class StorageObserver:
             duration_ms=round((time.monotonic() - started_at) * 1000),
             request_count=self.kube.request_count - initial_request_count,
         )
+
+    def is_sure_of_no_snapshot_class(self) -> bool:
+        """Return whether no volume can be snapshotted; False if that is unknown."""
+        storage = self.observe()
+        return {can_snapshot_pvc(pvc, storage) for pvc in storage.pvcs.values()} == {False}
 
     def _read_storage_objects(self, pool: ThreadPoolExecutor) -> StorageObservation:
         statefulset_future = pool.submit(self.kube.get, "StatefulSet", self.name, self.namespace)

@@ -299,7 +299,7 @@ def test_server_that_exits_after_sigterm_is_marked_as_cleanly_stopped(world):
 @pytest.mark.parametrize("fault", ["exit 1", "while [ -e $0.hangs ]; do sleep 0.1; done"])
 def test_failing_or_hanging_syncs_are_reported_until_one_succeeds_or_the_broker_restarts(world, fault):
     def is_stalled():
-        return pod_scripts.is_sync_stalled(list(world.keys.values()))
+        return pod_scripts.is_volume_reported_as("stalled", list(world.keys.values()))
 
     def start_fault():
         (world.folder / "sync.hangs").touch()

@@ -17,13 +17,15 @@ from ...cluster.managed_broker import Broker, read_pvc
 from ...cluster.model import Reason
 from ...context import ModuleContext
 from ...definition import leftover_volumes
-from ...errors import Forbidden, Refused, retry_on_conflict
+from ...errors import Forbidden, Refused, raise_first, retry_on_conflict
+from ...k8s.storage import locations
 from ...k8s.storage.volume_specs import build_reclaim_policy_patch
 from ...k8s.storage.volumes import (
     ClaimRef,
     make_claim_ref_matcher,
     patch_pv_after_owner_check,
     reserve_volume_again,
+    try_list_volumes,
 )
 from ...operation.run_context import RunContext
 from ...server.shards import format_topics
@@ -97,9 +99,22 @@ class VolumePlan(t.NamedTuple):
 def plan_volume(ctx: ModuleContext, members: Members, name: str, broker: Broker | None) -> VolumePlan:
     """Return the volume for a new or existing broker.
 
-    :raises Refused: the messages of an earlier broker are gone, and the user has not accepted that.
+    :raises Refused: the messages of an earlier broker are gone, and the user has not accepted that. Or a new
+        volume would get the folder of an old one.
     """
     pvc = read_pvc(ctx.kube, ctx.namespace, name)
+    plan = _choose_volume(ctx, members, name, broker, pvc)
+    if not pvc and not plan.earlier_volume:
+        volumes = try_list_volumes(ctx.kube)
+        raise_first(
+            list(locations.check_folders_are_free(volumes, ctx.namespace, [get_pvc_name(name)], None))
+        )
+    return plan
+
+
+def _choose_volume(
+    ctx: ModuleContext, members: Members, name: str, broker: Broker | None, pvc: Object | None
+) -> VolumePlan:
     loss = broker.explain_lost_volume(pvc) if broker else ""
     if pvc and broker and not loss and _is_discarded(ctx) and not broker.is_ready:
         if explain_unusable_volume(ctx.kube, broker):

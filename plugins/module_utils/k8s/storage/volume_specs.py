@@ -78,3 +78,4 @@ class ReadySnapshot(t.NamedTuple):
     handle: str
     driver: str
     restore_size_bytes: int  # minimum size of a volume restored from the snapshot; 0 if unknown
+    node_label: t.Mapping[str, str] = {}  # selects the only node that has the snapshot; empty if none does

@@ -8,11 +8,13 @@ ConfigMap that refers to a volume, can put any volume's name there.
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 from ...aliases import Object
-from ...errors import Conflict, Refused, retry_on_conflict
+from ...errors import Conflict, Forbidden, Refused, raise_first, retry_on_conflict
 from ..client import Kube
+from . import locations
 from .volume_specs import build_pv_reservation_patch, build_reclaim_policy_patch
 
 
@@ -78,8 +80,20 @@ def patch_pv_after_owner_check(
     _merge_patch_pv(kube, volume, patch, dry_run)
 
 
+def try_list_volumes(kube: Kube) -> list[Object]:
+    """Return all PersistentVolumes; none if this account may not list them."""
+    with contextlib.suppress(Forbidden):
+        return kube.list_objects("PersistentVolume").items
+    return []
+
+
 def _merge_patch_pv(kube: Kube, volume: Object, patch: Object, dry_run: bool = False) -> None:
     name = volume["metadata"]["name"]
+    if patch.get("spec", {}).get("persistentVolumeReclaimPolicy") == "Delete" and locations.get_folder(
+        volume
+    ):
+        # An account that may not list volumes only deletes those whose PVC had a unique name.
+        raise_first(locations.check_folder_not_shared(volume, try_list_volumes(kube), "delete"))
     meta = {"resourceVersion": volume["metadata"]["resourceVersion"], **patch.get("metadata", {})}
     kube.merge_patch("PersistentVolume", "", name, {**patch, "metadata": meta}, dry_run)
 
