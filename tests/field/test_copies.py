@@ -43,9 +43,8 @@ def test_copy_job_mounts_the_member_volume_read_only_to_keep_its_selinux_label()
     https://github.com/mariadb-operator/mariadb-operator/issues/1592
     """
     mover = jobs.DataMoverConfig("n", {}, {}, {"rclone": "r"})
-    pod = jobs.build_job(mover, jobs.build_file_hashing_task("h", "data-pc-0", "node"))["spec"]["template"][
-        "spec"
-    ]
+    task = jobs.build_file_listing_task("h", "data-pc-0")._replace(node="node")
+    pod = jobs.build_job(mover, task)["spec"]["template"]["spec"]
     (data,) = [each for each in pod["volumes"] if each["name"] == "data"]
     assert data["persistentVolumeClaim"]["readOnly"]
 

@@ -16,8 +16,8 @@ from ..cluster.content import get_leader_log_indexes
 from ..cluster.model import EvaluatedState, Member, Pod, Pvc
 from ..cluster.names import ReplacementRecord
 from ..errors import PcError, Refused
-from ..k8s.client import require_statefulset
 from ..k8s.quantities import parse_quantity
+from ..k8s.storage.locations import build_affinity_for_nodes
 from ..operation.copy_estimates import CopyTimings
 from . import jobs
 from .job_names import shorten_job_name
@@ -67,15 +67,8 @@ def _limit_task_to_pod_node_and_lifetime(
     elapsed_seconds = now - (views.parse_timestamp(blocker_pod["metadata"]["creationTimestamp"]) or now)
     remaining_seconds = max(1, round(blocker_pod["spec"]["activeDeadlineSeconds"] - elapsed_seconds))
 
-    affinity = _build_affinity_for_node(blocker_pod["spec"]["nodeName"])
+    affinity = build_affinity_for_nodes([blocker_pod["spec"]["nodeName"]])
     return task._replace(owner_pod=blocker_pod, deadline_seconds=remaining_seconds, affinity=affinity)
-
-
-def _build_affinity_for_node(node_name: str) -> Object:
-    """Return an affinity for one node. Unlike ``nodeName``, it lets the scheduler request a new volume."""
-    requirement = {"key": "metadata.name", "operator": "In", "values": [node_name]}
-    selector = {"nodeSelectorTerms": [{"matchFields": [requirement]}]}
-    return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": selector}}
 
 
 def _build_copy_task(source_pvc: Pvc, target_pvc_name: str) -> jobs.DataMoverTask:
@@ -99,7 +92,7 @@ class FileCopier:
 
         copier.require_node_ready_or_off(member.pod.node if member.pod else "")
         self._check_member_can_be_scheduled(source_pvc, member, state)
-        copier.kube.create(copier.build_pvc(name, self._read_statefulset(), source_pvc), dry_run=True)
+        copier.kube.create(copier.build_pvc(name, copier.read_statefulset(), source_pvc), dry_run=True)
         copier.kube.create(jobs.build_job(copier.mover, _build_copy_task(source_pvc, name)), dry_run=True)
 
     def pre_pull_image(self, source: Member) -> None:
@@ -121,10 +114,10 @@ class FileCopier:
 
         with copier.trial_pvc_name_with_cleanup() as name:
             started_at = time.monotonic()
-            copier.kube.create(copier.build_pvc(name, self._read_statefulset(), t.cast(Pvc, source.pvc)))
+            copier.kube.create(copier.build_pvc(name, copier.read_statefulset(), t.cast(Pvc, source.pvc)))
             task = jobs.build_rclone_task(shorten_job_name(name), "version", pvc=name)
             copier.runner.run_or_raise(
-                task._replace(affinity=_build_affinity_for_node(t.cast(Pod, source.pod).node))
+                task._replace(affinity=build_affinity_for_nodes([t.cast(Pod, source.pod).node]))
             )
             return copier.build_timings(name, 0.0, time.monotonic() - started_at)
 
@@ -141,7 +134,7 @@ class FileCopier:
         started_at = time.monotonic()
 
         with copier.clone_pvc_name_with_cleanup(record) as name:
-            copier.kube.create(copier.build_pvc(name, self._read_statefulset(), source_pvc))
+            copier.kube.create(copier.build_pvc(name, copier.read_statefulset(), source_pvc))
             task = _build_copy_task(source_pvc, name)
             self._run_copy_task(
                 source, _limit_task_to_pod_node_and_lifetime(blocker_pod, task, copier.kube.now())
@@ -189,7 +182,7 @@ class FileCopier:
             if other.pod and other.ordinal != member.ordinal
         ]
         if not scheduling.list_schedulable_nodes(
-            self._read_statefulset()["spec"]["template"],
+            self.volume_copier.read_statefulset()["spec"]["template"],
             volume,
             kube.list_objects("Node").items,
             occupied_nodes,
@@ -202,10 +195,6 @@ class FileCopier:
             raise Refused(
                 "nowhere_to_go",
                 text,
-                "Add a node that can access the source volume. Or set ``pc_fill=seed`` to copy the volume"
-                " with a VolumeSnapshot instead of file by file. Snapshots need a VolumeSnapshotClass.",
+                "Add a node that can access the source volume. Or unset ``pc_fill`` and ``pc_pause_writes``"
+                " to copy a running member, which needs a VolumeSnapshotClass or the log hold.",
             )
-
-    def _read_statefulset(self) -> Object:
-        observer = self.volume_copier.observer
-        return require_statefulset(observer.kube, observer.namespace, observer.name)

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import re
 import time
 import typing as t
 from dataclasses import dataclass
@@ -36,6 +37,8 @@ LOG_TAIL_LINES = 5
 REPORT_STUCK_AFTER_SECONDS = 10.0  # after this long, the reason why a pod is not running is logged
 # Reason codes for rejected access keys and for a wrong repository password.
 CREDENTIAL_ERROR_CODES = ("repository_forbidden", "repository_password")
+MOUNT_REJECTED_PATTERN = re.compile(r"FailedMount: .*rpc error")  # the CSI driver's answer
+SECOND_MOUNT_SECONDS = 20.0
 # The kubelet sends this text, with status 200, in place of the log of a container that it has removed.
 KUBELET_LOG_ERROR = "unable to retrieve container logs"
 LOG_LOST_REASON = "the pod was deleted before its output was read"
@@ -131,8 +134,8 @@ class JobRunner:
     @contextlib.contextmanager
     def run_in_background(
         self, task: DataMoverTask, ready_line: str, timeout_seconds: float
-    ) -> t.Iterator[None]:
-        """Start a task, wait until it logs ``ready_line``, and keep it running until the context exits.
+    ) -> t.Iterator[str]:
+        """Start a task, and yield its pod's name once it logs ``ready_line``. It ends with the context.
 
         :raises PcError: the Job cannot be created, has ended, or does not log the line in time.
         """
@@ -148,7 +151,7 @@ class JobRunner:
                 raise _build_stuck_pod_error(
                     task, status.stuck_reason or status.kill_reason or f"exit code {status.exit_code}"
                 )
-            yield
+            yield status.pod_name
         finally:
             with contextlib.suppress(PcError):
                 self.kube.delete({**job, "kind": "Job"})
@@ -287,15 +290,20 @@ class JobRunner:
                 not task.pvc and retried_error is not None and get_rule(retried_error.code).never_retry
             )
             if cannot_succeed or time.monotonic() - last_progress_at > self._choose_stall_timeout(
-                status, running_timeout_seconds
+                task, status, running_timeout_seconds
             ):
                 raise self._build_stall_error(task, status, time.monotonic() - last_progress_at)
             self.kube.wait_for_change("Pod", self.mover.namespace, status.resource_version, POLL_SECONDS)
 
-    def _choose_stall_timeout(self, status: JobStatus, running_timeout_seconds: float) -> float:
+    def _choose_stall_timeout(
+        self, task: DataMoverTask, status: JobStatus, running_timeout_seconds: float
+    ) -> float:
         """Return how many seconds the Job may stay in its current state."""
         if status.is_running:
             return running_timeout_seconds
+        # A task with a node reads a volume that is attached and mounted there already.
+        if task.node and MOUNT_REJECTED_PATTERN.search(status.stuck_reason):
+            return min(self.waiter.timeout_seconds, SECOND_MOUNT_SECONDS)
         return min(self.waiter.timeout_seconds, choose_pending_timeout(status.stuck_reason))
 
     def _read_job_status(self, task: DataMoverTask) -> JobStatus:

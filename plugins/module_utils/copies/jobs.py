@@ -330,12 +330,15 @@ def build_rclone_task(name: str, *args: str, pvc: str = "") -> DataMoverTask:
     return DataMoverTask(name, "rclone", (*args, "--log-level", "ERROR"), pvc)
 
 
-def build_file_hashing_task(name: str, pvc_name: str, node: str = "") -> DataMoverTask:
+def build_file_listing_task(name: str, pvc_name: str, *options: str) -> DataMoverTask:
+    """Return a task that lists every file on a PVC."""
+    args = ("lsjson", "--recursive", "--files-only", *options, "--exclude", f"/{LOST_AND_FOUND_DIR}/**")
+    return build_rclone_task(name, *args, DATA_MOUNT, pvc=pvc_name)
+
+
+def build_file_hashing_task(name: str, pvc_name: str) -> DataMoverTask:
     """Return a task that lists every file on a PVC with its hash."""
-    args = ("lsjson", "--recursive", "--files-only", "--hash", "--hash-type", "sha256", "--metadata")
-    return build_rclone_task(
-        name, *args, "--exclude", f"/{LOST_AND_FOUND_DIR}/**", DATA_MOUNT, pvc=pvc_name
-    )._replace(node=node)
+    return build_file_listing_task(name, pvc_name, "--hash", "--hash-type", "sha256", "--metadata")
 
 
 def build_pvc_copy_task(name: str, source_pvc_name: str, target_pvc_name: str) -> DataMoverTask:

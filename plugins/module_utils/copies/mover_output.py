@@ -219,7 +219,7 @@ def parse_json_array(log: str) -> list[Object]:
     return []
 
 
-def parse_file_list(log: str) -> tuple[HashedFile, ...] | None:
+def parse_file_list(log: str, needs_hashes: bool = True) -> tuple[HashedFile, ...] | None:
     """Return the files that rclone listed, sorted by path, or None if the list is incomplete."""
     lines = log.strip().split("\n")
     if "[" not in lines:
@@ -230,7 +230,7 @@ def parse_file_list(log: str) -> tuple[HashedFile, ...] | None:
         files = [_parse_file_entry(entry) for entry in parse_json(json_text)]
     except (ValueError, KeyError, TypeError, AttributeError):  # truncated output, or an unreadable file
         return None
-    if not all(file.sha256 for file in files):
+    if needs_hashes and not all(file.sha256 for file in files):
         return None
     return tuple(sorted(files, key=lambda file: file.path))
 
@@ -240,7 +240,7 @@ def _parse_file_entry(entry: Object) -> HashedFile:
     size = int(entry["Size"])
     metadata = entry.get("Metadata") or {}
     mode = str(metadata.get("mode", ""))
-    return HashedFile(path, size, mode[-4:], entry["Hashes"]["sha256"])
+    return HashedFile(path, size, mode[-4:], entry.get("Hashes", {}).get("sha256", ""))
 
 
 def find_file_read_error(log: str) -> str:

@@ -7,12 +7,14 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster import names
+from ..cluster import names, views
 from ..cluster.object_defaults import OBJECT_DEFAULTS_SPEC
 from ..context import ModuleContext
 from ..errors import BadInput
 from ..operation.run_context import WAIT_SPEC, RunContext
 from ..untrusted import parse_non_negative_int
+from ..volumes.observe import StorageObserver
+from .live_clone import LiveFileCopier
 from .mover_options import RCLONE_SPEC, build_rclone_config
 from .snapshot_clone import VolumeCopier
 
@@ -45,9 +47,17 @@ def parse_discard_messages_option(ctx: ModuleContext, pods: t.Sequence[str] | No
 
 
 def build_volume_copier(run: RunContext, statefulset: Object | None) -> VolumeCopier:
-    """Return a volume copier configured from the module options."""
+    """Return the volume copier that fits the storage and the module options."""
     ctx = run.ctx
     mover = build_rclone_config(
         ctx, {names.SEED_LABEL: ctx.name}, statefulset["spec"]["template"]["spec"] if statefulset else {}
     )
-    return VolumeCopier(run.kube, run.observer, ctx.params["snapshot_class"], run.log, run.waiter, mover)
+    copies_live_files = (
+        statefulset
+        and not ctx.params["snapshot_class"]
+        and not ctx.params.get("pause_writes")
+        and views.parse_statefulset(statefulset, ctx.profile).has_log_hold
+        and StorageObserver(ctx.kube, ctx.namespace, ctx.name).is_sure_of_no_snapshot_class()
+    )
+    copier = LiveFileCopier if copies_live_files else VolumeCopier
+    return copier(run.kube, run.observer, ctx.params["snapshot_class"], run.log, run.waiter, mover)

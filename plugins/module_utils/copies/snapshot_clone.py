@@ -146,7 +146,7 @@ class VolumeCopier:
 
         The snapshot and the clone are deleted again.
         """
-        statefulset = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
+        statefulset = self.read_statefulset()
         source_pvc = t.cast(Pvc, source.pvc)
         groups = commit_index.describe_raft_groups(state.observation, state.health)
 
@@ -247,7 +247,7 @@ class VolumeCopier:
         started_at = time.monotonic()
         required_indexes = get_leader_log_indexes(state.observation, state.health)
 
-        statefulset = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
+        statefulset = self.read_statefulset()
         source_pvc = t.cast(Pvc, source.pvc)
         snapshot = self._create_snapshot(name, source_pvc)
 
@@ -259,13 +259,7 @@ class VolumeCopier:
         if node_annotation:
             self.kube.create(self.build_pvc(name, statefulset, source_pvc, snapshot, node_annotation))
 
-        groups = commit_index.describe_raft_groups(state.observation, state.health)
-        copy_views = self._read_raft_status_of_copy(
-            statefulset, source, verification_pvc, f"{name}-open", groups
-        )
-        problems = commit_index.find_raft_problems_in_copy(copy_views, required_indexes, groups)
-        if problems:
-            raise problems[0].to_error()
+        log_ends = self._verify_copy(name, source, state, required_indexes)
         timings = self.build_timings(verification_pvc, snapshot_seconds, time.monotonic() - started_at)
 
         if not node_annotation:
@@ -275,8 +269,26 @@ class VolumeCopier:
         volume_name = self.wait_for_bound_volume(name)
         seconds = time.monotonic() - started_at
         self.log(f"cloned the volume to PersistentVolume {volume_name} and verified it in {seconds:.0f} s")
-        log_ends = {group: view.last_log or 0 for group, view in copy_views.items()}
         return ClonedVolume(volume_name, log_ends, timings)
+
+    def _verify_copy(
+        self, name: str, source: Member, state: EvaluatedState, required_indexes: LogIndexByGroup
+    ) -> LogIndexByGroup:
+        """Run a test server on the PVC ``NAME-twin``, and return where its raft logs end.
+
+        :raises Refused: the copy does not open, or is missing entries.
+        """
+        groups = commit_index.describe_raft_groups(state.observation, state.health)
+        views = self._read_raft_status_of_copy(
+            self.read_statefulset(), source, f"{name}-twin", f"{name}-open", groups
+        )
+        if problems := commit_index.find_raft_problems_in_copy(views, required_indexes, groups):
+            raise problems[0].to_error()
+        return {group: view.last_log or 0 for group, view in views.items()}
+
+    def read_statefulset(self) -> Object:
+        """Return the members' StatefulSet."""
+        return require_statefulset(self.kube, self.observer.namespace, self.observer.name)
 
     def _create_snapshot(self, name: str, source_pvc: Pvc) -> ReadySnapshot:
         snapshot_class = self.find_snapshot_class(source_pvc)
@@ -308,7 +320,7 @@ class VolumeCopier:
         Return the failed preconditions; an empty list means that a clone is possible. Call this before the
         member is stopped, so that problems are found early.
         """
-        statefulset = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
+        statefulset = self.read_statefulset()
         other_pvcs = [
             other.pvc for other in state.observation.members if other.pvc and other.ordinal != member.ordinal
         ]
@@ -328,17 +340,7 @@ class VolumeCopier:
         try:
             self.require_node_ready_or_off(member.pod.node if member.pod else "")
             self._verifier.apply_network_policy(dry_run=True)
-            source_pvc = other_pvcs[0]
-            snapshot_class = self.find_snapshot_class(source_pvc)
-            snapshot = self.snapshots.build_snapshot_object(
-                name, source_pvc.name, snapshot_class, self.labels
-            )
-            self.kube.create(snapshot, True)
-
-            placeholder_snapshot = ReadySnapshot(name, "", "", "", 0)
-            pvc = self.build_pvc(name, statefulset, source_pvc, placeholder_snapshot)
-            self.kube.create(pvc, True)
-
+            self._dry_run_copy(name, other_pvcs[0], state, member.ordinal)
             pod = verification.build_verification_pod(statefulset, member.ordinal, name, name, self.labels)
             self.kube.create(pod, True)
         except Unreachable:
@@ -346,6 +348,16 @@ class VolumeCopier:
         except PcError as exc:
             return [Refused(exc.reason, str(exc), exc.hint or None)]
         return []
+
+    def _dry_run_copy(self, name: str, source_pvc: Pvc, state: EvaluatedState, ordinal: int) -> None:
+        snapshot_class = self.find_snapshot_class(source_pvc)
+        self.kube.create(
+            self.snapshots.build_snapshot_object(name, source_pvc.name, snapshot_class, self.labels), True
+        )
+        placeholder_snapshot = ReadySnapshot(name, "", "", "", 0)
+        self.kube.create(
+            self.build_pvc(name, self.read_statefulset(), source_pvc, placeholder_snapshot), True
+        )
 
     def find_snapshot_class(self, source_pvc: Pvc) -> str:
         """Return the name of the VolumeSnapshotClass for a PVC's volume.

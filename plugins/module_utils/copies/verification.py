@@ -97,14 +97,27 @@ def keep_disk_synced(
 
 
 def list_files_with_hashes(
-    runner: JobRunner, job_name: str, pvc_name: str, node: str = ""
+    runner: JobRunner, job_name: str, pvc_name: str, affinity: Object | None = None
 ) -> tuple[HashedFile, ...]:
     """Return every file on a PVC with its hash.
 
     :raises Refused: a file could not be read, or the list is truncated.
     """
-    result = runner.run_or_raise(jobs.build_file_hashing_task(job_name, pvc_name, node))
-    files = mover_output.parse_file_list(result.log)
+    task = jobs.build_file_hashing_task(job_name, pvc_name)._replace(affinity=affinity)
+    return _run_listing_task(runner, task, needs_hashes=True)
+
+
+def list_files_in_use(runner: JobRunner, job_name: str, pvc_name: str, node: str) -> tuple[HashedFile, ...]:
+    """Return the files of a running server with their sizes, but without hashes."""
+    task = jobs.build_file_listing_task(job_name, pvc_name)._replace(node=node)
+    return _run_listing_task(runner, task, needs_hashes=False)
+
+
+def _run_listing_task(
+    runner: JobRunner, task: jobs.DataMoverTask, needs_hashes: bool
+) -> tuple[HashedFile, ...]:
+    job_name, result = task.name, runner.run_or_raise(task)
+    files = mover_output.parse_file_list(result.log, needs_hashes)
     if files is not None:
         return files
 

@@ -16,6 +16,7 @@ from ..cluster.names import (
     GUARD_FINALIZER,
     PHASE_DONE,
     PHASE_HELD,
+    PHASE_LEFT,
     PHASE_RELEASED,
     PHASE_SEEDED,
     REPLACING_FINALIZER,
@@ -24,7 +25,10 @@ from ..cluster.names import (
 from ..cluster.observe import Observer
 from ..cluster.shard_loss import MessageLoss
 from ..cluster.shard_survey import read_shards_with_offsets
+from ..copies import jobs
 from ..copies.file_clone import FileCopier, estimate_bytes_to_copy
+from ..copies.job_names import shorten_job_name
+from ..copies.live_clone import choose_nodes_for_new_volume
 from ..copies.pod_blocker import PodSchedulingBlocker
 from ..copies.snapshot_clone import ClonedVolume, VolumeCopier
 from ..copies.storage_speed import StorageSpeed
@@ -32,6 +36,7 @@ from ..copies.verification import UNSYNCED_DISK_CODES
 from ..definition.active_config import has_shard_failover
 from ..errors import Conflict, PcError, Refused, Unreachable, call_or_return_failure, raise_first
 from ..k8s.client import Kube, require_statefulset
+from ..k8s.storage import locations
 from ..k8s.storage.pvc_deletion import discard_volume_being_provisioned, has_newly_provisioned_volume
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
@@ -82,6 +87,7 @@ class VolumeReplacement(Operation[ReplaceState]):
     logged_progress: LoggedProgress = field(default_factory=LoggedProgress)
     last_call_error: str = ""  # the leader's rejection of the last request, or the connection error
     auto_chose_seed: bool | None = None  # the choice made for fill mode ``auto``; None until it is made
+    pvc_with_successor: str = ""  # the UID of the old PVC for whose name this run has reserved a new folder
     final_action_types = (Done,)
     poll_interval_seconds = POLL_SECONDS
 
@@ -261,11 +267,28 @@ class VolumeReplacement(Operation[ReplaceState]):
             if isinstance(action, (CopyVolume, ReserveClonedVolume, DiscardCopy)):
                 self._apply_volume_clone_action(action, state)
                 return True
+            if isinstance(action, RemoveFinalizer):
+                self._reserve_new_folder(action.pvc, state)
             self._write_to_kubernetes(action, state, dry_run=False)
         except Unreachable as error:
             self.last_call_error = str(error)
             return False
         return True
+
+    def _reserve_new_folder(self, pvc: Pvc, state: ReplaceState) -> None:
+        """Provision the member's empty volume under a new PVC name, if its own name selects a used folder."""
+        record, copier = decide.read_replacement_record(state), self.copier
+        if record.phase != PHASE_LEFT or not pvc.volume or pvc.uid == self.pvc_with_successor:
+            return
+        volume = self.kube.get("PersistentVolume", pvc.volume)
+        if volume and locations.may_reuse_folders(volume):
+            with copier.clone_pvc_name_with_cleanup(record) as name:
+                self.kube.create(copier.build_pvc(name, copier.read_statefulset(), pvc))
+                task = jobs.build_rclone_task(shorten_job_name(name), "version", pvc=name)
+                affinity = choose_nodes_for_new_volume(copier, state, record.ordinal)
+                copier.runner.run_or_raise(task._replace(affinity=affinity))
+                copier.reserve_volume_for_pvc(copier.wait_for_bound_volume(name), pvc.name)
+            self.pvc_with_successor = pvc.uid
 
     def _check_message_loss(self, state: ReplaceState) -> None:
         """Raise Refused if replacing the volume would lose messages and the user has not accepted that.

@@ -118,7 +118,9 @@ def test_mover_job_uses_a_running_members_pvc_read_only_to_avoid_selinux_relabel
     """A writable mount gives every file the Job pod's SELinux label, so the member would lose access."""
     (live_volume,) = [
         v
-        for v in build_pod_spec(MOVER, jobs.build_file_hashing_task("h", "c", "node"))["volumes"]
+        for v in build_pod_spec(MOVER, jobs.build_file_listing_task("h", "c")._replace(node="node"))[
+            "volumes"
+        ]
         if v["name"] == "data"
     ]
     (unused_volume,) = [
@@ -132,7 +134,9 @@ def test_mover_job_uses_a_running_members_pvc_read_only_to_avoid_selinux_relabel
 
 def test_mover_job_for_a_running_members_pvc_runs_on_that_members_node() -> None:
     assert (
-        build_pod_spec(MOVER, jobs.build_file_hashing_task("h", "data-pc-2", "node-7"))["nodeName"]
+        build_pod_spec(MOVER, jobs.build_file_listing_task("h", "data-pc-2")._replace(node="node-7"))[
+            "nodeName"
+        ]
         == "node-7"
     )
     assert (
