@@ -40,16 +40,17 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
 options:
   method:
-    description: Whether to store the backup as VolumeSnapshots or in a restic repository.
+    description: Whether to store the backup as VolumeSnapshots or in a restic repository. If unset, the
+      module uses V(snapshot), unless the storage has no VolumeSnapshotClass and O(repository) is set.
     type: str
     choices: [snapshot, restic]
-    default: snapshot
   source:
     description:
       - Where restic reads the data from.
-      - V(snapshot) reads a PVC created from a VolumeSnapshot. V(auto) is the same as V(snapshot).
+      - V(snapshot) reads a PVC created from a VolumeSnapshot. V(auto) is the same as V(snapshot), or as
+        V(cold) if the storage has no VolumeSnapshotClass.
       - V(cold) reads the PVC of the highest ordinal, and stops that member while restic reads. With
-        O(profile=v0_4), the other members are read while they run.
+        O(profile=v0_4), the broker and any further member are read while they run.
       - V(live) reads the database files while the server writes to them, and requires O(grade_c).
     type: str
     choices: [auto, snapshot, cold, live]
@@ -243,10 +244,8 @@ refusals:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.run import (
-    BACKUP_SPEC,
-    run_backup,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.options import BACKUP_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.run import run_backup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     OBJECT_DEFAULTS_SPEC,
 )

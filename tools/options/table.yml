@@ -862,7 +862,9 @@ variables:
       roles: [backup]
       option: method
       type: str
-      description: Where the backup is stored. C(snapshot) uses VolumeSnapshots, and C(restic) uses a restic repository.
+      description: >-
+        Where the backup is stored. C(snapshot) uses VolumeSnapshots, and C(restic) uses a restic repository. If unset, C(snapshot) is
+        used, unless the storage has no VolumeSnapshotClass and a repository is set.
     pc_snapshot_class:
       roles: [backup, fence, gather, recover, replace_member, scale]
       type: str

@@ -41,7 +41,9 @@ def build_all_volumes_manifest(captured: CapturedVolumes, main_manifest: Object)
     used_ordinals = set(restore_layout.copy_of.values())
 
     problem_messages = [f"Member {ordinal}: {problem}" for ordinal, problem in problems.items() if problem]
-    if restore_layout.members_without_own_copy and (mismatch := layout.explain_inconsistent_copies(copies)):
+    if captured.is_one_member_enough:
+        problem_messages = ["Only one member was copied, because no member stored messages before the copy."]
+    elif restore_layout.members_without_own_copy and (mismatch := layout.explain_inconsistent_copies(copies)):
         problem_messages.append(mismatch)
     ids_with_own_copy = {
         node for ordinal, node in member_ids.items() if ordinal not in restore_layout.members_without_own_copy
@@ -61,13 +63,12 @@ def build_all_volumes_manifest(captured: CapturedVolumes, main_manifest: Object)
         )
         for group in copies.leaders
     }
-    are_all_opened = all(captured.volumes[ordinal].raft_state for ordinal in used_ordinals)
-    are_all_opened &= broker is None or broker.raft_state is not None
+    used_volumes = [*(captured.volumes[ordinal] for ordinal in used_ordinals), *filter(None, [broker])]
+    are_all_opened = all(volume.raft_state is not None for volume in used_volumes)
     return {
         **main_manifest,
-        **(manifests.build_broker_keys(broker.settings) if broker else {}),
-        **({"broker_omitted": captured.broker.unusable_reason} if captured.broker and not broker else {}),
-        **({"broker_omitted": captured.broker_omission} if captured.broker_omission else {}),
+        **_describe_broker(captured),
+        "grade": max(GRADE_BY_SOURCE[volume.source] for volume in used_volumes),
         "schema": manifests.SCHEMA_WITH_BROKER if broker else manifests.SCHEMA_ALL_VOLUMES,
         "level": main_manifest["level"] if are_all_opened else min(main_manifest["level"], 1),
         "content": _add_log_difference_to_unapplied_count(
@@ -83,10 +84,31 @@ def build_all_volumes_manifest(captured: CapturedVolumes, main_manifest: Object)
             **restore_layout.to_manifest(),
             "longest": {group: list(end) for group, end in longest_log_ends.items()},
             "problems": problem_messages,
+            # With these, a restore can choose another layout if a copy is lost.
+            "log_ends": {
+                str(ordinal): {group: list(end) for group, end in ends.items()}
+                for ordinal, ends in log_ends.items()
+            },
+            "caught_up": list(copies.caught_up_ordinals),
+            "leaders": dict(copies.leaders),
         },
         "shards": shards,
         **_describe_difference(captured),
     }
+
+
+def _describe_broker(captured: CapturedVolumes) -> Object:
+    """Return the manifest's keys about the managed broker; empty if the cluster has none."""
+    broker = captured.broker
+    if broker is None:
+        return {"broker_omitted": captured.broker_omission} if captured.broker_omission else {}
+    if not broker.storage_location:
+        return {
+            "broker_omitted": broker.unusable_reason,
+            **({"broker_failed": True} if broker.is_serving else {}),
+        }
+    ends = {shard.name: end for shard, end in broker.end_offsets.items()}
+    return {**manifests.build_broker_keys(broker.settings), "broker_offsets": ends}
 
 
 def _describe_difference(captured: CapturedVolumes) -> Object:

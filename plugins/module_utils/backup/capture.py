@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Copies the volumes of one backup in the order that ``layout`` explains, and verifies the copies.
 
-Members that store only raft data are replicas of each other, so one of them is copied. Members that also
-store messages, or whose records differ, are all copied.
+Members that store only raft data are replicas of each other, so one of them is copied. Members that may also
+store messages, whose records differ, or whose snapshots are lost with their nodes are all copied.
 """
 
 from __future__ import annotations
@@ -13,13 +13,13 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..cluster.model import Member
+from ..cluster.model import Member, Observation
+from ..cluster.shard_survey import read_shard_placement
 from ..copies import commit_index
 from ..errors import PcError, Refused, end_sentence
 from ..k8s.namespace_limits import is_quota_error
 from ..progress import prefix_lines
 from ..reasons import get_rule
-from ..server.shard_calls import read_shards
 from ..server.shards import Shard, has_message_storage
 from . import layout
 from .broker_volume import BrokerVolumeCopy, plan_broker_copy
@@ -45,6 +45,7 @@ class CapturedVolumes:
     log_indexes_after: LogIndexes = field(default_factory=dict)  # upper bound for each copy's last index
     broker: BrokerVolumeCopy | None = None
     broker_omission: str = ""  # why no copy of the managed broker's volume could be started
+    is_one_member_enough: bool = False
 
     def build_copy_set(self, log_ends: t.Mapping[int, LogEndsByGroup]) -> VolumeCopySet:
         """Return the facts needed to choose which volume copy each member is restored from.
@@ -143,42 +144,64 @@ def verify_volumes(run: BackupRun, captured: CapturedVolumes, statefulset: Objec
         _run_in_parallel(lambda volume: volume.verify(captured.main_copy, statefulset), [volume])
 
 
+def plan_volumes(
+    run: BackupRun, main_copy: CopyContext, previous_bytes: t.Mapping[int, int]
+) -> CapturedVolumes:
+    """Return the volumes to copy. Nothing is written."""
+    observation, health = main_copy.state_before
+    observer, main_member = run.raft_monitor.observer, main_copy.member
+    main_volume = VolumeCopy(run, main_member, run.options.source, previous_bytes.get(main_member.ordinal))
+    captured = CapturedVolumes(main_copy, {main_member.ordinal: main_volume}, shards=[])
+    if has_message_storage(observer.profile):
+        captured.shards = _list_shards(run, observation)
+        captured.broker, captured.broker_omission = plan_broker_copy(run, main_member)
+
+    member_ids = {member.id for member in observation.members}
+    captured.is_one_member_enough = not run.has_restore_layout or bool(
+        captured.broker
+        and not run.options.difference
+        and captured.shards is not None
+        and all(member_ids.isdisjoint((shard.leader, *shard.replicas)) for shard in captured.shards)
+        and not (main_volume.source == "snapshot" and main_volume.is_stored_on_its_node())
+    )
+    caught_up = commit_index.find_caught_up_ordinals(
+        observation, health, run.raft_monitor.limits, needs_all_records=not run.options.difference
+    )
+    for member in () if captured.is_one_member_enough else observation.members:
+        if member is not main_member and commit_index.has_usable_pvc(member):
+            captured.volumes[member.ordinal] = _plan_secondary_volume_copy(
+                run, member, member.ordinal in caught_up, previous_bytes
+            )
+    return captured
+
+
+def _list_shards(run: BackupRun, observation: Observation) -> list[Shard] | None:
+    placement = read_shard_placement(run.raft_monitor.observer, observation)
+    return None if placement is None else list(placement.shards)
+
+
 def _try_capture_volumes(
     run: BackupRun, previous_bytes: t.Mapping[int, int], attempt: int
 ) -> CapturedVolumes:
     main_member, commit_indexes, state_before = run.raft_monitor.wait_for_caught_up_voter()
-    observation, health = state_before
-    observer = run.raft_monitor.observer
-    volumes = {
-        main_member.ordinal: VolumeCopy(
-            run, main_member, run.options.source, previous_bytes.get(main_member.ordinal)
-        )
-    }
-    captured = CapturedVolumes(
-        CopyContext(main_member, commit_indexes, state_before, state_before), volumes, shards=[]
-    )
-
-    if not run.copies_all_volumes:
-        _run_in_parallel(lambda volume: volume.capture(attempt), [volumes[main_member.ordinal]])
-    else:
-        if has_message_storage(observer.profile):
-            pod = f"{observer.name}-{main_member.ordinal}"
-            captured.shards = read_shards(run.kube, observer.namespace, pod, observer.profile)
-        caught_up = commit_index.find_caught_up_ordinals(
-            observation, health, run.raft_monitor.limits, needs_all_records=not run.options.difference
-        )
-        for member in observation.members:
-            if member is not main_member and commit_index.has_usable_pvc(member):
-                volumes[member.ordinal] = _plan_secondary_volume_copy(
-                    run, member, member.ordinal in caught_up, previous_bytes
-                )
-        _capture_followers_then_leaders(run, captured, attempt)
-
-    captured.main_copy.state_after = run.raft_monitor.observe()
-    run.record_checker.read_records_after_copy(main_member)
-    if has_message_storage(observer.profile):
-        captured.broker, captured.broker_omission = plan_broker_copy(run, main_member)
+    main_copy = CopyContext(main_member, commit_indexes, state_before, state_before)
+    captured = plan_volumes(run, main_copy, previous_bytes)
+    if run.options.source != "snapshot":  # before a member is stopped
+        for volume in filter(None, (captured.volumes[main_member.ordinal], captured.broker)):
+            volume.check_job_can_mount()
     if captured.broker:
+        captured.broker.read_end_offsets(captured.shards or ())
+
+    if run.has_restore_layout:
+        _capture_followers_then_leaders(run, captured, attempt)
+    else:
+        _run_in_parallel(lambda volume: volume.capture(attempt), [captured.volumes[main_member.ordinal]])
+
+    main_copy.state_after = run.raft_monitor.observe()
+    run.record_checker.read_records_after_copy(main_member)
+    if captured.broker:
+        if captured.is_one_member_enough:  # a new topic may have landed on a member meanwhile
+            captured.shards = _list_shards(run, main_copy.state_after[0]) or captured.shards
         # This comes last, so that no restored consumer offset points beyond the broker's messages.
         _run_in_parallel(lambda volume: volume.capture(attempt), [captured.broker])
     return captured
@@ -262,8 +285,10 @@ def _explain_why_snapshots_need_retry(captured: CapturedVolumes) -> str:
     New snapshots may help when a write arrived between the snapshots of two different raft leaders. Return an
     empty string if the copies are consistent, or if a retry would not help.
     """
-    if len(set(captured.leaders.values())) < 2 or any(
-        volume.unusable_reason for volume in captured.volumes.values()
+    if (
+        captured.is_one_member_enough
+        or len(set(captured.leaders.values())) < 2
+        or any(volume.unusable_reason for volume in captured.volumes.values())
     ):
         return ""
     log_ends = {

@@ -266,6 +266,15 @@ def check_backup_freshness(
     return refusals
 
 
+def warn_if_recent_backups_are_incomplete(rows: t.Sequence[Object], max_backup_hours: int) -> list[Reason]:
+    """Return a warning if only incomplete backups satisfy the age limit."""
+    recent = [row for row in rows if row["counts"] and row["age_seconds"] < max_backup_hours * 3600]
+    if not recent or any(row["complete"] for row in recent):
+        return []
+    text = f"Backup {recent[0]['id']} is recent enough, but lacks the MQTT messages of at least one volume."
+    return [Reason("messages_not_covered", text)]
+
+
 def merge_backup_lists(
     preferred: t.Sequence[StoredBackup], fallback: t.Sequence[StoredBackup], signing_keys: SigningKeys | None
 ) -> list[StoredBackup]:

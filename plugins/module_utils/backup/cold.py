@@ -20,17 +20,19 @@ from ..cluster.content import (
     get_leader_log_indexes,
     has_incomplete_snapshots,
     measure_write_rate,
+    would_fall_behind_log_retention,
 )
+from ..cluster.held_logs import describe_for_plan
+from ..cluster.model import Observation
 from ..cluster.names import COLD_REPLICAS_ANNOTATION
 from ..copies.commit_index import LogIndexByGroup
-from ..errors import Conflict, PcError, Refused, TimedOut, Unreachable
+from ..errors import Conflict, PcError, Refused, TimedOut, Unreachable, end_sentence
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.statefulset_patch import patch_without_restart
 from ..operation import downtime_estimates
 from ..operation.restart_costs import read_replay_ms
 from ..operation.run_context import RunContext
-from ..server.profiles import RaftSnapshotBehavior
 from ..untrusted import parse_non_negative_int
 from ..wait import Waiter, describe_wait, wait_scope
 from .source_member import ObservationWithHealth, RaftMonitor
@@ -38,9 +40,10 @@ from .source_member import ObservationWithHealth, RaftMonitor
 MIN_COPY_SECONDS = 10.0  # the shortest possible copy: two Jobs that run one after the other
 CHECK_INTERVAL_SECONDS = 1.0
 POLL_SECONDS = 0.5  # between two observations of raft or of a terminating pod
-HIGH_WRITE_RATE_HINT = (
-    "Set ``pc_backup_source=snapshot``, which does not stop a member. Otherwise reduce the write rate, or"
-    " back up at a quieter time."
+NO_LOG_HOLD_HINT = (
+    "On RobustMQ 0.4, turn on the log hold: run ``robustmq.placement_center.deploy`` with ``pc_log_hold`` set"
+    " to true. If the storage has snapshots, set ``pc_backup_source`` to snapshot, which stops no member."
+    " Otherwise back up at a quieter time."
 )
 
 
@@ -58,8 +61,8 @@ class StoppedMemberLagMonitor:
     _next_check_at: float = 0.0  # a time.monotonic() value
 
     @property
-    def _raft_snapshot_settings(self) -> RaftSnapshotBehavior:
-        return self.raft_monitor.observer.profile.raft_snapshots
+    def _has_incomplete_snapshots(self) -> bool:
+        return has_incomplete_snapshots(self.raft_monitor.observer.profile.raft_snapshots)
 
     def _update_write_rate(self, state: ObservationWithHealth) -> ObservationWithHealth:
         self.write_rate = measure_write_rate(self.write_rate, *state)
@@ -73,7 +76,7 @@ class StoppedMemberLagMonitor:
 
         :raises TimedOut: the write rate could not be measured.
         """
-        if not has_incomplete_snapshots(self._raft_snapshot_settings):
+        if not self._has_incomplete_snapshots:
             return []
 
         for _attempt in self.raft_monitor.waiter.poll(POLL_SECONDS):
@@ -94,38 +97,42 @@ class StoppedMemberLagMonitor:
             [member.pod for member in observation.members],
         )
         self._restart_seconds = downtime_estimates.compute_downtime_limits(expected_downtime).max_seconds
-        self._restart_seconds += observation.snapshot_behavior.dns_cache_seconds
         reason = check_write_rate(
-            self.write_rate, self._raft_snapshot_settings, ordinal, MIN_COPY_SECONDS + self._restart_seconds
+            self.write_rate, observation.snapshot_behavior, ordinal, MIN_COPY_SECONDS + self._restart_seconds
         )
-        return [Refused(reason.code, reason.message, HIGH_WRITE_RATE_HINT)] if reason else []
+        return [_build_write_rate_error(reason.message, observation)] if reason else []
 
     def abort_if_member_lags_too_far(self) -> None:
         """Abort the copy if the stopped member must restart now to be able to catch up from the raft log.
 
-        Call this repeatedly during the copy.
+        Call this repeatedly during the copy, because a log hold can end at any time.
 
         :raises Refused: the member would otherwise miss more entries than the raft log keeps.
         """
-        if (
-            not has_incomplete_snapshots(self._raft_snapshot_settings)
-            or time.monotonic() < self._next_check_at
-        ):
+        if not self._has_incomplete_snapshots or time.monotonic() < self._next_check_at:
             return
         observation, health = self._update_write_rate(self.raft_monitor.observe())
         self._next_check_at = time.monotonic() + CHECK_INTERVAL_SECONDS
-
-        entries_written = compute_max_log_growth(
-            self.log_ends_at_stop, get_leader_log_indexes(observation, health)
-        )
-        entries_during_restart = max(self.write_rate.entries_per_second, default=0.0) * self._restart_seconds
-        if entries_written + entries_during_restart >= self._raft_snapshot_settings.lag_threshold_entries:
-            text = (
-                "Aborted the cold copy (a backup of a stopped member) so that the member can still catch up"
-                f" from the raft log. {entries_written} entries were written while the member was stopped,"
-                f" and the log keeps only {self._raft_snapshot_settings.lag_threshold_entries} entries."
+        if would_fall_behind_log_retention(
+            observation, health, self.write_rate, self.log_ends_at_stop, self._restart_seconds
+        ):
+            written = compute_max_log_growth(
+                self.log_ends_at_stop, get_leader_log_indexes(observation, health)
             )
-            raise Refused("log_window", text, HIGH_WRITE_RATE_HINT)
+            text = (
+                "Aborted the cold copy (a backup of a stopped member), because the raft log cannot keep more"
+                f" entries for that member. {written} entries were written while the member was stopped."
+                f" Without the log hold, the log keeps {observation.snapshot_behavior.lag_threshold_entries}."
+            )
+            raise _build_write_rate_error(text, observation)
+
+
+def _build_write_rate_error(text: str, observation: Observation) -> Refused:
+    """Return the error for a log that is too short, with the state of the log hold as its cause."""
+    if observation.sts and observation.sts.has_log_hold:
+        hint = "Give every member's volume more than 10% of free space, or back up at a quieter time."
+        return Refused("log_window", " ".join([text, *describe_for_plan(observation)]), hint)
+    return Refused("log_window", text, NO_LOG_HOLD_HINT)
 
 
 def compute_max_log_growth(earlier: LogIndexByGroup, current: LogIndexByGroup) -> int:
@@ -149,9 +156,13 @@ def block_evictions_until_healthy(run: RunContext, raft_monitor: RaftMonitor) ->
     with run.block_evictions():
         try:
             yield
-        except PcError:
-            with contextlib.suppress(PcError):  # the user needs the first error
+        except PcError as error:
+            try:
                 raft_monitor.wait_until_healthy()
+            except Refused as damage:
+                raise Refused(error.reason, f"{end_sentence(str(error))} {damage}", damage.hint) from error
+            except PcError:
+                pass  # the user needs the first error
             raise
         raft_monitor.wait_until_healthy()
 

@@ -72,14 +72,16 @@ def summarize_shard_coverage(
     return summary
 
 
-def keep_only_member(summary: Object | None, kept_id: int, member_ids: t.Container[int]) -> Object | None:
-    """Return the summary for a restore in which every member gets the copy of one member."""
+def reassign_member_shards(
+    summary: Object | None, member_ids: t.Container[int], ids_with_own_copy: t.Container[int]
+) -> Object | None:
+    """Return the summary for a restore in which other members get their own copy than the backup planned."""
     if summary is None:
         return None
     result: Object = {"covered": [], "not_covered": []}
     for row in (*summary["covered"], *summary["not_covered"]):
         if row["node"] in member_ids and row["reason"] != IN_MEMORY:
-            row = {**row, "reason": "" if row["node"] == kept_id else NO_OWN_COPY}
+            row = {**row, "reason": "" if row["node"] in ids_with_own_copy else NO_OWN_COPY}
         result["not_covered" if row["reason"] else "covered"].append(row)
     return result
 

@@ -14,8 +14,9 @@ from ..aliases import Object
 from ..cluster.model import Reason
 from ..errors import BadInput, PcError
 from ..redact import sanitize_line
-from . import coverage, manifests
+from . import manifests
 from .gaps import format_member_list
+from .layout import RestoreLayout
 
 DIFFERENCE_CODES = (
     "content_missing",
@@ -51,22 +52,17 @@ def select_records_of_member(manifest: Object, ordinal: int | None) -> Object:
     if not manifests.has_differing_members(manifest) or ordinal in (None, manifest["source"]["ordinal"]):
         return manifest
     restorable = manifest["difference"]["restorable"]
-    volumes = {volume["source"]["ordinal"]: volume for volume in manifests.list_member_volumes(manifest)}
-    if ordinal not in restorable or ordinal not in volumes:
+    stored = [volume["source"]["ordinal"] for volume in manifests.list_member_volumes(manifest)]
+    if ordinal is None or ordinal not in restorable or ordinal not in stored:
         raise BadInput(
             "ordinal",
             ordinal,
             f"backup {manifest['id']} has verified copies only of {format_member_list(restorable)}.",
             "Set ``pc_ordinal`` to one of the members that the message lists.",
         )
-    layout = {"copy_of": dict.fromkeys(manifest["layout"]["copy_of"], ordinal), "start_first": []}
-    member_ids = {int(raft_id) for group in manifest["groups"].values() for raft_id in group["nodes"]}
-    return {
-        **manifest,
-        "layout": {**manifest["layout"], **layout, "problems": []},
-        "shards": coverage.keep_only_member(manifest["shards"], volumes[ordinal]["source"]["id"], member_ids),
-        "content": None,  # it counts the main copy's records
-    }
+    layout = RestoreLayout(dict.fromkeys(manifests.read_restore_layout(manifest).copy_of, ordinal))
+    # The digest counts the main copy's records.
+    return {**manifests.replace_restore_layout(manifest, layout), "content": None}
 
 
 def warn_about_difference(manifest: Object) -> list[Reason]:

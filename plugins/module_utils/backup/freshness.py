@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ..context import ModuleContext
 from ..errors import Refused
-from . import catalog
+from . import catalog, manifests
 from .store import BackupStore
 
 
@@ -19,6 +19,10 @@ def check_recent_backup(ctx: ModuleContext, max_backup_hours: int, max_drill_day
     now = ctx.kube.now()
     backups += store.list_deleted_tested_backups()
     rows = [catalog.build_backup_row(backup, signing_keys, now) for backup in backups]
+    for row, backup in zip(rows, backups, strict=True):
+        row["counts"] &= manifests.satisfies_age_limits(backup.manifest)
     warnings = catalog.warn_about_legacy_signatures(backups, signing_keys)
+    if max_backup_hours:
+        warnings += catalog.warn_if_recent_backups_are_incomplete(rows, max_backup_hours)
     ctx.warnings.extend(f"{warning.code}: {warning.message}" for warning in warnings)
     return catalog.check_backup_freshness(rows, max_backup_hours, max_drill_days, now)

@@ -14,6 +14,7 @@ from ..aliases import Object
 from ..cluster.pvc_findings import parse_pvc_bindings_annotation
 from ..context import ModuleContext
 from ..errors import Forbidden, Refused, TimedOut, raise_first, report_changed_on_error
+from ..k8s.storage import locations
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import get_claim_ref, patch_pv_after_owner_check
 from ..operation.lease_rules import format_kubernetes_microtime
@@ -22,7 +23,7 @@ from ..operation.stepwise import is_operation_confirmed
 from ..volumes.kept import list_latest_kept_volumes
 from ..volumes.kept_reader import read_cluster_volumes
 from ..wait import describe_wait
-from . import catalog, listing, manifests
+from . import catalog, listing, local_snapshots, manifests
 from .manifests import BackupRef
 from .methods import METHODS
 from .steps import generate_backup_id
@@ -57,13 +58,22 @@ def list_or_delete_kept_storage(ctx: ModuleContext) -> Object:
         found = [name for name in requested if name in storage.backups or name in storage.volumes]
         raise_first(list(storage.check_deletion(requested)))
         plan = [f"delete {storage.describe_item(name)}" for name in found]
+        dependents = storage.list_dependent_backups(found)
+        risks = [
+            f"deleting volume {name} can destroy the snapshots of {catalog.format_backup_ids(backup_ids)}"
+            for name, backup_ids in dependents.items()
+        ]
+        plan += risks
+        storage.warnings += [f"snapshot_gone: On this storage, {risk}." for risk in risks]
         missing = [name for name in requested if name not in found]
         result: Object = {"changed": bool(found), "state": "done", "plan": plan, "removed": []}
         if missing:
             storage.warnings.append(
                 f"These backups or volumes were not found, or are already deleted: {', '.join(missing)}."
             )
-        if storage.is_last_usable_backup_among(found):
+        if storage.is_last_usable_backup_among(
+            [*found, *(each for ids in dependents.values() for each in ids)]
+        ):
             storage.warnings.append("No usable backup of this cluster is left after the deletion.")
         if latest := [name for name in found if storage.is_latest_volume(name)]:
             effect = "may have destroyed" if is_confirmed else "may destroy"
@@ -147,6 +157,22 @@ class _KeptStorage:
         usable = {row["id"] for row in rows if row["counts"]}
         return bool(usable) and usable <= set(item_names)
 
+    def list_dependent_backups(self, item_names: t.Collection[str]) -> dict[str, list[str]]:
+        """Return, for each of these volumes that has any, the other backups whose snapshots depend on it."""
+        others = [
+            each
+            for each in self.backups.values()
+            if each.id not in item_names and not each.is_data_lost and manifests.is_well_formed(each.manifest)
+        ]
+        dependents = {
+            name: [
+                each.id for each in others if local_snapshots.is_at_risk_if_deleted(each.manifest, volume.raw)
+            ]
+            for name, volume in self.volumes.items()
+            if name in item_names
+        }
+        return {name: backup_ids for name, backup_ids in dependents.items() if backup_ids}
+
     def is_latest_volume(self, name: str) -> bool:
         """Return whether this is a kept volume whose PVC has no other volume in use."""
         return name in list_latest_kept_volumes(self._all_volumes.values())
@@ -176,6 +202,9 @@ class _KeptStorage:
             ):
                 text = f"Cannot delete volume {name}: it contains the current data of PVC {volume.pvc}."
                 yield Refused("bad_input", text, LIST_HINT)
+            elif volume and locations.get_folder(volume.raw):
+                volumes = self._ctx.kube.list_objects("PersistentVolume").items
+                yield from locations.check_folder_not_shared(volume.raw, volumes, "delete")
 
     def delete(self, item_names: t.Sequence[str]) -> None:
         """Delete these backups and volumes, with their data."""

@@ -421,6 +421,17 @@ def list_volumes(manifest: t.Mapping[str, t.Any]) -> list[Object]:
     return [dict(manifest), *({**manifest, **other} for other in other_volumes if isinstance(other, dict))]
 
 
+def list_used_volumes(manifest: t.Mapping[str, t.Any]) -> list[Object]:
+    """Return the result of ``list_volumes`` without the copies that the restore layout gives to no member."""
+    used = {*read_restore_layout(manifest).copy_of.values(), BROKER_ID}
+    volumes = list_volumes(manifest)
+    return (
+        [each for each in volumes if each["source"]["ordinal"] in used]
+        if has_all_volumes(manifest)
+        else volumes
+    )
+
+
 def read_restore_layout(manifest: t.Mapping[str, t.Any]) -> RestoreLayout:
     """Return the manifest's restore layout, which says from which volume copy each member is restored.
 
@@ -431,6 +442,21 @@ def read_restore_layout(manifest: t.Mapping[str, t.Any]) -> RestoreLayout:
     layout = manifest["layout"]
     copy_of = {int(ordinal): copy for ordinal, copy in layout["copy_of"].items()}
     return RestoreLayout(copy_of, tuple(layout["start_first"]))
+
+
+def replace_restore_layout(manifest: Object, layout: RestoreLayout) -> Object:
+    """Return the manifest with another restore layout, and with the shards that this layout restores."""
+    member_ids = {int(raft_id) for group in manifest["groups"].values() for raft_id in group["nodes"]}
+    ids_with_own_copy = {
+        volume["source"]["id"]
+        for volume in list_member_volumes(manifest)
+        if layout.copy_of.get(volume["source"]["ordinal"]) == volume["source"]["ordinal"]
+    }
+    return {
+        **manifest,
+        "layout": {**manifest["layout"], **layout.to_manifest(), "problems": []},
+        "shards": coverage.reassign_member_shards(manifest["shards"], member_ids, ids_with_own_copy),
+    }
 
 
 def find_volume_for_member(manifest: t.Mapping[str, t.Any], ordinal: int) -> Object:
@@ -450,6 +476,21 @@ def restores_every_member(manifest: t.Mapping[str, t.Any]) -> bool:
             and not coverage.omits_all_messages(manifest["shards"])
         )
     return manifest["cluster"]["replicas"] == 1 or not can_store_messages(manifest)
+
+
+def satisfies_age_limits(manifest: t.Mapping[str, t.Any]) -> bool:
+    """Return whether the backup protects the cluster well enough to count as its recent backup."""
+    return not has_differing_members(manifest) and "broker_failed" not in manifest
+
+
+def read_broker_offsets(manifest: t.Mapping[str, t.Any]) -> dict[str, int]:
+    """Return the end offsets of some shards from before the broker's volume was copied, by shard name."""
+    offsets = manifest.get("broker_offsets")
+    return (
+        {name: end for name, end in offsets.items() if isinstance(end, int)}
+        if isinstance(offsets, dict)
+        else {}
+    )
 
 
 def can_store_messages(manifest: t.Mapping[str, t.Any]) -> bool:

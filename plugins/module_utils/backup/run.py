@@ -8,18 +8,15 @@ import time
 import typing as t
 from dataclasses import replace
 
-from ..aliases import Object, Options
-from ..cluster.broker_names import BROKER_ID
-from ..cluster.model import Reason
+from ..aliases import Object
+from ..cluster.model import Member, Reason
 from ..cluster.observe import COMPARE_FULL
 from ..context import ModuleContext
-from ..copies.commit_index import has_usable_pvc
 from ..copies.job_runner import JobRunner
-from ..copies.jobs import validate_repository
-from ..copies.mover_options import MOVER_SPEC, build_data_mover_config
+from ..copies.mover_options import build_data_mover_config
 from ..copies.verification import retry_after_disk_sync
 from ..definition.new_pod_check import check_member_restart
-from ..errors import BadInput, PcError, Refused, end_sentence, raise_first
+from ..errors import PcError, Refused, end_sentence, raise_first
 from ..k8s.client import require_statefulset
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.storage.snapshots import VolumeSnapshotClient
@@ -27,10 +24,10 @@ from ..operation.last_runs import run_and_record_result
 from ..operation.message_watch import warn_before_stopping
 from ..operation.run_context import RunContext
 from ..reasons import get_rule
+from ..redact import sanitize_line
 from ..server.calls import KeyValueClient
 from ..server.protocol import MalformedReply
 from ..server.records import compute_session_cutoff
-from ..server.shard_calls import read_shards
 from ..server.shards import has_message_storage
 from . import (
     catalog,
@@ -45,77 +42,22 @@ from . import (
     retention_run,
 )
 from .all_volumes import build_all_volumes_manifest
-from .broker_volume import plan_broker_copy
-from .capture import capture_volumes, verify_volumes
-from .catalog import RetentionPolicy
+from .capture import capture_volumes, plan_volumes, verify_volumes
 from .cold import ColdBackupScaler, block_evictions_until_healthy
 from .gaps import format_member_list
 from .kept_run import list_or_delete_kept_storage
+from .local_snapshots import warn_about_snapshots_on_nodes
 from .manifests import SigningKeys, StoredBackup
-from .methods import METHODS
+from .options import WITHOUT_SNAPSHOTS_TEXT, choose_method_without_snapshots, parse_options
 from .plan import BackupOptions
 from .protected_objects import SNAPSHOT_KINDS
 from .source_member import MissingRecordChecker, RaftMonitor
-from .steps import BackupRun, build_manifest, generate_backup_id
+from .steps import BackupRun, CopyContext, build_manifest, generate_backup_id
 from .store import BackupStore
 
 MAX_CLOCK_SKEW_SECONDS = 60  # a larger difference from the cluster's clock causes a warning
 # The check of a copy skips the sessions that expire within this time, so that most backups need one cutoff.
 USUAL_BACKUP_SECONDS = 900
-BACKUP_SPEC: dict[str, t.Any] = {
-    "method": {"type": "str", "choices": list(METHODS), "default": "snapshot"},
-    "source": {"type": "str", "choices": list(plan.SOURCE_CHOICES), "default": "auto"},
-    "grade_c": {"type": "bool", "default": False},
-    "ordinal": {"type": "int"},
-    "snapshot_class": {"type": "str", "default": ""},
-    "verify": {"type": "bool", "default": True},
-    "allow_small": {"type": "bool", "default": False},
-    "keep_last": {"type": "int", "default": 0},
-    "keep_daily": {"type": "int", "default": 0},
-    "keep_weekly": {"type": "int", "default": 0},
-    **MOVER_SPEC,
-}
-
-
-def parse_options(params: Options) -> BackupOptions:
-    """Validate the module parameters and return them as backup options.
-
-    :raises BadInput: the parameters are invalid or contradict each other.
-    """
-    method = METHODS[params["method"]]
-    source = plan.resolve_source(params["source"])
-    method.validate_params(params)
-    validate_repository(params["repository"] or "")
-
-    if not method.STORES_SEPARATE_COPY and source != "snapshot":
-        supported_methods = " or ".join(
-            name for name, candidate in METHODS.items() if candidate.STORES_SEPARATE_COPY
-        )
-        raise BadInput(
-            "source",
-            source,
-            f"this backup source works only with the {supported_methods} backup method.",
-            f"Unset ``pc_backup_source``, or set ``pc_backup_method`` to {supported_methods}.",
-        )
-    if source == "live" and not params["grade_c"]:
-        raise BadInput(
-            "source",
-            source,
-            "a live backup reads the database files while the server writes to them (grade C, the lowest"
-            " consistency). The server may fail to open such a copy, and acknowledged writes may be missing"
-            " from the copy.",
-            reason="live_copy_refused",
-        )
-    return BackupOptions(
-        method=params["method"],
-        source=source,
-        ordinal=params["ordinal"],
-        allow_small=params["allow_small"],
-        snapshot_class=params["snapshot_class"],
-        should_verify=params["verify"],
-        retention=RetentionPolicy(params["keep_last"], params["keep_daily"], params["keep_weekly"]),
-        signing_key_file=params["signing_key_file"],
-    )
 
 
 def create_backup(
@@ -162,7 +104,7 @@ def create_backup(
             backup_run, statefulset, captured.main_copy, main_volume.files, main_volume.to_manifest()
         )
     )
-    if backup_run.copies_all_volumes:
+    if backup_run.has_restore_layout:
         manifest = build_all_volumes_manifest(captured, manifest)
     manifest["lineage"] = lineage.build_lineage(manifest, previous, has_previous_marker)
     if backup_run.is_repository_unused:
@@ -277,36 +219,26 @@ def _warn_about_settings(backup_run: BackupRun) -> list[Reason]:
     ]
 
 
-def build_check_mode_result(backup_run: BackupRun, main_ordinal: int) -> Object:
-    """Return what check mode reports: the members that would be copied, and the shards on their volumes."""
-    observer = backup_run.raft_monitor.observer
-    ordinals, broker = [main_ordinal], None
+def build_check_mode_result(backup_run: BackupRun, main_member: Member) -> Object:
+    """Return what check mode reports: the volumes that would be copied, and the shards on them."""
+    state = backup_run.raft_monitor.observe()
+    observation, _health = state
+    main_member = next(each for each in observation.members if each.ordinal == main_member.ordinal)
+    planned = plan_volumes(backup_run, CopyContext(main_member, {}, state, state), {})
+    volumes = [*planned.volumes.values(), *filter(None, [planned.broker])]
     warnings = _warn_about_settings(backup_run)
-    shards: Object | None = coverage.summarize_shard_coverage((), (), ())
-    if has_message_storage(observer.profile):
-        observation, _health = backup_run.raft_monitor.observe()
-        copied_members = [member for member in observation.members if has_usable_pvc(member)]
-        ordinals = [member.ordinal for member in copied_members]
-        broker, omission = plan_broker_copy(backup_run, observation.members[0])
-        if omission:
-            warnings.append(gaps.warn_about_omitted_broker(omission))
-        if broker:
-            copied_members.append(broker.member)
-        listed_shards = read_shards(
-            backup_run.kube, observer.namespace, f"{observer.name}-{main_ordinal}", observer.profile
-        )
+    if planned.broker_omission:
+        warnings.append(gaps.warn_about_omitted_broker(planned.broker_omission))
+    shards = None
+    if planned.shards is not None:
         member_ids = [member.id for member in observation.members]
-        shards = (
-            None
-            if listed_shards is None
-            else coverage.summarize_shard_coverage(
-                listed_shards, member_ids, [member.id for member in copied_members]
-            )
+        shards = coverage.summarize_shard_coverage(
+            planned.shards, member_ids, [each.member.id for each in volumes]
         )
-    sources = format_member_list([*ordinals, BROKER_ID] if broker else ordinals)
     return {
-        "summary": f"The backup would copy {sources}.",
-        "members": ordinals,
+        "summary": f"The backup would copy {format_member_list([each.member.ordinal for each in volumes])}.",
+        "grade": max(plan.GRADE_BY_SOURCE[each.source] for each in volumes),
+        "members": sorted(planned.volumes),
         "shards": shards,
         "concerns": [
             warning.to_dict("code", "message")
@@ -335,14 +267,14 @@ def back_up_and_apply_retention(run: RunContext, backup_run: BackupRun, base_res
     finally:
         backup_run.delete_temporary_objects()
 
-    warnings = gaps.list_message_loss_warnings(manifest)
+    warnings = [*gaps.list_message_loss_warnings(manifest), *warn_about_snapshots_on_nodes(manifest)]
     for warning in warnings:
         backup_run.log(f"warning: {warning.code}: {warning.message}")
     removed, concerns = retention_run.apply_retention(backup_run, backup_run.options.retention, manifest)
     concerns = [*_warn_about_settings(backup_run), *dict.fromkeys(backup_run.warnings), *warnings, *concerns]
     copied_ordinals = [volume["source"]["ordinal"] for volume in manifests.list_member_volumes(manifest)]
     sources = format_member_list([volume["source"]["ordinal"] for volume in manifests.list_volumes(manifest)])
-    return {
+    result = {
         "changed": True,
         "state": "done",
         **base_result,
@@ -352,7 +284,7 @@ def back_up_and_apply_retention(run: RunContext, backup_run: BackupRun, base_res
             f" The backup is stored in {manifests.describe_destination(manifest)}."
             + (f" Deleted the expired {catalog.format_backup_ids(removed)}." if removed else "")
         ),
-        **{key: manifest[key] for key in ("id", "level", "fence")},
+        **{key: manifest[key] for key in ("id", "level", "grade", "fence")},
         "members": sorted(copied_ordinals),
         "complete": manifests.restores_every_member(manifest),
         "shards": manifest.get("shards", coverage.summarize_shard_coverage((), (), ())),
@@ -362,15 +294,31 @@ def back_up_and_apply_retention(run: RunContext, backup_run: BackupRun, base_res
         "removed": removed,
         "concerns": [concern.to_dict("code", "message") for concern in concerns],
     }
+    if "broker_failed" in manifest and not backup_run.options.difference:
+        text = (
+            f"Backup {manifest['id']} has the members' data, but no MQTT messages, so it satisfies no age"
+            f" limit. The broker's volume could not be copied: {sanitize_line(manifest['broker_omitted'])}"
+        )
+        hint = "Remove that obstacle, and run the playbook again."
+        raise Refused("messages_not_covered", text, hint, _describe_stored_backup(result))
+    return result
+
+
+def _describe_stored_backup(result: Object) -> Object:
+    """Return the keys for the result of a run that fails although it has stored a backup."""
+    return {key: value for key, value in result.items() if key not in ("state", "summary")}
 
 
 def run_backup(ctx: ModuleContext) -> dict[str, t.Any]:
     """Run the ``pc_backup`` module, and record how the backup ended for ``status``."""
     if ctx.params["list_kept"] or ctx.params["delete_kept"]:
         return list_or_delete_kept_storage(ctx)
-    options = parse_options(ctx.params)
+    parse_options(ctx.params)  # bad input needs no request
+    chosen = choose_method_without_snapshots(ctx, ctx.params)
+    options = parse_options({**ctx.params, **chosen})
     with RunContext(ctx, "backup", stops_members=options.source == "cold") as run:
-        return run_and_record_result(run, lambda: _clean_up_and_back_up(run, options))
+        result = run_and_record_result(run, lambda: _clean_up_and_back_up(run, options))
+    return {**result, "summary": f"{result['summary']} {WITHOUT_SNAPSHOTS_TEXT}"} if chosen else result
 
 
 def _list_deletable_leftovers(store: BackupStore, signing_keys: SigningKeys | None) -> list[Object]:
@@ -437,8 +385,8 @@ def _check_and_back_up(run: RunContext, first_run: BackupRun, cleaned: list[str]
             raise_first(check_member_restart(ctx, [member.ordinal]))
             if has_message_storage(ctx.profile):
                 warn_before_stopping(ctx, backup_run.raft_monitor.observer.observe(), [member.ordinal])
-        if ctx.check_mode:
-            preview = build_check_mode_result(backup_run, result["member"])
+        if ctx.check_mode and member:
+            preview = build_check_mode_result(backup_run, member)
             return {"changed": True, "state": "planned", **result, **preview}
         run.take_lease()
         return back_up_and_apply_retention(run, backup_run, result)
@@ -468,5 +416,5 @@ def _back_up_differing_members(
             else f"Backup {result['id']} has the volumes as they are. It does not count as a usable backup,"
             " and is restored only by its ID."
         )
-    details = {key: value for key, value in result.items() if key not in ("state", "summary")}
-    return Refused(refusal.reason, f"{message} {outcome}", refusal.hint, details | refusal.partial_result)
+    details = _describe_stored_backup(result) | refusal.partial_result
+    return Refused(refusal.reason, f"{message} {outcome}", refusal.hint, details)

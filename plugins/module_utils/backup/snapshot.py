@@ -54,6 +54,7 @@ def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> Object:
         "handle": snapshot.handle,
         "driver": snapshot.driver,
         "size": snapshot.restore_size_bytes,
+        **({"node": dict(snapshot.node_label)} if snapshot.node_label else {}),
     }
 
 

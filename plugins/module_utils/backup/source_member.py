@@ -61,6 +61,7 @@ class RaftMonitor:
     def wait_until_healthy(self) -> None:
         """Wait until the cluster is healthy again after a member was stopped for a cold copy.
 
+        :raises Refused: the member has returned without some records, which no wait brings back.
         :raises TimedOut: the cluster is still unhealthy when the step timeout expires.
         """
         for _attempt in self.waiter.poll(POLL_SECONDS):
@@ -68,6 +69,9 @@ class RaftMonitor:
             describe_wait_by_reasons(health.reasons)
             if health.healthy:
                 return
+            for reason in health.reasons:
+                if reason.code == "filled_by_snapshot":
+                    raise reason.to_error()
         reason = health.reasons[0]
         text = (
             "Timed out waiting for the cluster to become healthy after a member was stopped for a cold copy:"

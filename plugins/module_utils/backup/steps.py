@@ -134,8 +134,8 @@ class BackupRun:
         return METHODS[self.options.method]
 
     @property
-    def copies_all_volumes(self) -> bool:
-        """Return whether one member's volume cannot stand for the others."""
+    def has_restore_layout(self) -> bool:
+        """Return whether the backup can have several volumes, so that it must say who gets which."""
         return has_message_storage(self.raft_monitor.observer.profile) or bool(self.options.difference)
 
     @property
@@ -174,19 +174,22 @@ class BackupRun:
             self.runner = original_runner
 
     def hash_files_and_check_size(
-        self, pvc: str, previous_bytes: int | None, node: str = ""
+        self, pvc: str, previous_bytes: int | None, affinity: Object | None = None
     ) -> tuple[HashedFile, ...]:
         """Return the files on a PVC with their hashes, after checking that their total size is plausible.
 
         :raises Refused: the volume is empty, or far smaller than in the previous backup.
         """
-        files = verification.list_files_with_hashes(self.runner, self.ref.object_name("hash"), pvc, node)
-        refusal = plan.check_source_volume_size(files, previous_bytes, self.options)
-        if refusal:
-            raise refusal
+        files = verification.list_files_with_hashes(self.runner, self.ref.object_name("hash"), pvc, affinity)
+        self.check_size(files, previous_bytes)
         size_mib = sum(file.size for file in files) / 2**20
         self.log(f"computed the SHA-256 of {len(files)} files ({size_mib:.1f} MiB)")
         return files
+
+    def check_size(self, files: t.Sequence[HashedFile], previous_bytes: int | None) -> None:
+        """Raise Refused if a volume is empty, or far smaller than in the previous backup."""
+        if refusal := plan.check_source_volume_size(files, previous_bytes, self.options):
+            raise refusal
 
     def store_copy(self, source: CopySource) -> Object:
         """Store a volume copy with the configured backup method.

@@ -4,15 +4,18 @@
 
 from __future__ import annotations
 
+import contextlib
 import time
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..cluster.model import Member, Pvc
 from ..copies import verification
+from ..copies.job_runner import MOUNT_REJECTED_PATTERN
 from ..copies.mover_output import HashedFile
-from ..errors import Refused, raise_first
+from ..errors import Forbidden, Refused, raise_first
 from ..k8s.client import require_statefulset
+from ..k8s.storage import locations
 from ..volumes.observe import StorageObserver
 from . import manifests, plan
 from .manifests import CopySource
@@ -20,6 +23,10 @@ from .steps import BackupRun, CopyContext
 
 # The server opened the copy, or tried to, and the copy cannot be used.
 UNUSABLE_COPY_CODES = (*verification.UNSYNCED_DISK_CODES, "content_missing")
+SECOND_MOUNT_HINT = (
+    "If the driver has a VolumeSnapshotClass, set ``pc_backup_source=snapshot``. Otherwise stop the broker"
+    " for the backup: scale its StatefulSet to 0, and afterwards run ``robustmq.placement_center.broker``."
+)
 
 
 @dataclass
@@ -41,6 +48,7 @@ class VolumeCopy:
     files: tuple[HashedFile, ...] = ()
     raft_state: Object | None = None  # what the server found in the copy; None if it did not open the copy
     unusable_reason: str = ""  # why a restore must not use the copy
+    _files_before: tuple[HashedFile, ...] = ()  # of a live copy: what the volume had before restic started
     _snapshot_name: str = ""
     _snapshot_requested_at: float = 0.0
 
@@ -50,6 +58,49 @@ class VolumeCopy:
         if self.run.options.difference:  # a damaged member must not cost the other copies
             return self.is_main
         return self.is_caught_up and self.source == self.run.options.source
+
+    def is_stored_on_its_node(self) -> bool:
+        """Return whether the stored copy would be lost with the volume's node."""
+        return not self.run.method.STORES_SEPARATE_COPY and bool(self._find_node_label())
+
+    def _read_volume(self, pvc_name: str = "") -> Object:
+        """Return the PersistentVolume of this copy's source, or of another PVC; empty if it is unknown."""
+        kube, name = self.run.kube, self.member.pvc.volume if self.member.pvc else ""
+        with contextlib.suppress(Forbidden):
+            if pvc_name:
+                pvc = kube.get("PersistentVolumeClaim", pvc_name, self.run.ref.namespace)
+                name = pvc["spec"].get("volumeName", "") if pvc else ""
+            return (kube.get("PersistentVolume", name) if name else None) or {"spec": {}}
+        return {"spec": {}}
+
+    def _find_node_label(self) -> locations.NodeLabel:
+        return locations.find_node_label(self._read_volume())
+
+    def check_job_can_mount(self) -> None:
+        """Check that restic's Job can read the member's own volume.
+
+        :raises Refused: the repository's PVC is elsewhere, or the CSI driver allows no second mount.
+        """
+        run, volume = self.run, self._read_volume()
+        pod, pvc = self.member.pod, self.member.pvc
+        repository, _folder = run.runner.mover.parse_pvc_repository() or ("", "")
+        if pvc and repository and not locations.can_share_a_node(volume, self._read_volume(repository)):
+            text = f"Cannot copy PVC {pvc.name}: no node can mount both it and the repository, {repository}."
+            hint = "Set ``pc_backup_repository`` to a repository that all nodes can reach, such as S3."
+            raise Refused("repository_unsupported", text, hint)
+        if (
+            self.source != "live"
+            or self.is_main
+            or "csi" not in volume["spec"]
+            or not (pvc and pod and pod.ready)
+        ):
+            return
+        try:
+            verification.list_files_in_use(run.runner, run.ref.object_name("mount"), pvc.name, pod.node)
+        except Refused as error:
+            if MOUNT_REJECTED_PATTERN.search(str(error)):
+                text = f"Cannot copy PVC {pvc.name}: its CSI driver allows no second mount. {error}"
+                raise Refused(error.reason, text, SECOND_MOUNT_HINT) from error
 
     def capture(self, attempt: int) -> None:
         """Take a VolumeSnapshot of the member's volume, or copy the volume's files into the repository."""
@@ -113,6 +164,8 @@ class VolumeCopy:
     def _store_snapshot(self) -> None:
         run = self.run
         snapshot = run.snapshots.wait_until_ready(self._snapshot_name, run.ref.labels)
+        node_label = self._find_node_label()
+        snapshot = snapshot._replace(node_label=node_label)
         run.step_seconds["snapshot"] = round(time.monotonic() - self._snapshot_requested_at, 2)
         run.step_seconds["ready"] = round(time.monotonic() - run.started_at, 2)
         run.log(f"VolumeSnapshot {snapshot.name} is ready, and no raft term has changed (no leader election)")
@@ -123,7 +176,8 @@ class VolumeCopy:
             "source", self.source_pvc, snapshot.name, snapshot.restore_size_bytes
         )
         with run.with_abort_check(lambda: run.snapshots.require_snapshot(snapshot.name)):
-            self.files = run.hash_files_and_check_size(temporary_pvc, self.previous_bytes)
+            affinity = locations.build_node_affinity(node_label)
+            self.files = run.hash_files_and_check_size(temporary_pvc, self.previous_bytes, affinity)
             self.storage_location = run.store_copy(
                 CopySource(temporary_pvc, self.files, pvc.name, volume_snapshot=snapshot)
             )
@@ -131,17 +185,20 @@ class VolumeCopy:
     def _back_up_stopped_member(self) -> None:
         """Stop the member, read its volume, and start the member again."""
         run = self.run
-        pvc = self._find_pvc()
-        self.source_pvc = plan.describe_source_pvc(self.member, pvc, "", "")
         raise_first(run.stopped_member_lag_monitor.check_write_rate_before_stop(self.member.ordinal))
 
         try:
             run.scaler.stop_last_member(require_statefulset(run.kube, run.store.namespace, run.store.name))
             with run.with_abort_check(run.stopped_member_lag_monitor.abort_if_member_lags_too_far):
-                self.files = run.hash_files_and_check_size(pvc.name, self.previous_bytes)
-                self.storage_location = run.store_copy(CopySource(pvc.name, self.files, pvc.name))
+                self._store_unused_pvc()
         finally:
             run.scaler.restart_stopped_member()
+
+    def _store_unused_pvc(self) -> None:
+        pvc = self._find_pvc()
+        self.source_pvc = plan.describe_source_pvc(self.member, pvc, "", "")
+        self.files = self.run.hash_files_and_check_size(pvc.name, self.previous_bytes)
+        self.storage_location = self.run.store_copy(CopySource(pvc.name, self.files, pvc.name))
 
     def _back_up_running_member(self) -> None:
         """Store the files while the server writes to them. Such a copy may be corrupt and must be tested."""
@@ -153,8 +210,12 @@ class VolumeCopy:
             )
         node = self.member.pod.node
         self.source_pvc = plan.describe_source_pvc(self.member, pvc, "", "")
-        self.run.hash_files_and_check_size(pvc.name, self.previous_bytes, node)
-        self.storage_location = self.run.store_copy(CopySource(pvc.name, (), pvc.name, node))
+        run = self.run
+        self._files_before = verification.list_files_in_use(
+            run.runner, run.ref.object_name("list"), pvc.name, node
+        )
+        run.check_size(self._files_before, self.previous_bytes)
+        self.storage_location = run.store_copy(CopySource(pvc.name, (), pvc.name, node))
 
     def _read_back_and_compare_hashes(self) -> None:
         """Restore the copy from the repository into a temporary PVC, and compare every file's hash."""

@@ -16,6 +16,9 @@ EMPTY_VOLUME_HINT = (
     " volume had MQTT messages, that playbook offers to reuse the volume. If it offers no volume, run"
     " ``robustmq.placement_center.replace_member`` with ``pc_ordinal`` set to the member's ordinal."
 )
+COLD_BACKUP_HINT = (
+    "If no backup is running, run ``robustmq.placement_center.backup`` again, which first starts that member."
+)
 
 
 def adapt_hints_to_cluster(observation: Observation, health: Health, namespace: str) -> Health:
@@ -34,6 +37,13 @@ def adapt_hints_to_cluster(observation: Observation, health: Health, namespace: 
             hint = EMPTY_VOLUME_HINT
         elif reason.code == "asleep" and observation.members:
             reason = _describe_start_during_hibernation(observation.sts.name, len(observation.members))
+        elif (
+            reason.code == "voter_unexpected"
+            and names.COLD_REPLICAS_ANNOTATION in observation.sts.annotations
+        ):
+            ordinal = observation.sts.first_ordinal + observation.sts.replicas
+            message = f"A cold backup has stopped pod {observation.sts.name}-{ordinal}. {reason.message}"
+            reason = replace(reason, message=message, member=ordinal, hint=COLD_BACKUP_HINT)
         elif fenced_ordinal is not None and reason.code in ("pod_missing", "pod_unschedulable"):
             hint = _build_hint_for_pod_during_fence(reason, fenced_ordinal)
         reasons.append(replace(reason, hint=hint or reason.hint))

@@ -10,7 +10,7 @@ from ..aliases import Object
 from ..backup import key_files
 from ..backup.catalog import warn_about_unused_repository
 from ..backup.methods import METHODS
-from ..backup.run import BACKUP_SPEC, parse_options
+from ..backup.options import BACKUP_SPEC, choose_method_without_snapshots, parse_options
 from ..backup.store import BackupStore
 from ..cluster.model import Reason
 from ..context import ModuleContext
@@ -37,7 +37,14 @@ def check_backup_settings(ctx: ModuleContext, playbook: str, variables: Object) 
         **{name: option.get("default") for name, option in BACKUP_SPEC.items()},
         **{name.removeprefix("pc_").removeprefix("backup_"): value for name, value in variables.items()},
     }
-    params["method"] = normalize_option("method", params["method"], "pc_backup_method", {"choices": METHODS})
+    if params["method"]:
+        params["method"] = normalize_option(
+            "method", params["method"], "pc_backup_method", {"choices": METHODS}
+        )
+    if playbook == "backup":  # decided now, because the Jobs' Role depends on it
+        chosen = choose_method_without_snapshots(ctx, params)
+        params |= chosen
+        variables |= {f"pc_backup_{name}": value for name, value in chosen.items()}
     options = parse_options(params)
     mover = build_data_mover_config(ModuleContext(params, True, True), {}, {})
     if mover.ca_certificate:

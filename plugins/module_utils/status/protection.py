@@ -9,6 +9,7 @@ import typing as t
 from ..aliases import Object
 from ..backup import catalog, lineage, manifests
 from ..backup.catalog import warn_about_unused_repository
+from ..backup.local_snapshots import warn_about_snapshots_on_nodes
 from ..backup.manifests import SigningKeys, StoredBackup
 from ..cluster.model import Health, Observation, Reason
 from ..cluster.raft import get_leader_status_by_group
@@ -68,17 +69,21 @@ def summarize_protection(
     }
 
 
-def check_repository_used(
+def check_destination(
     backups: t.Sequence[StoredBackup], keys: SigningKeys | None, is_set: bool
 ) -> list[Reason]:
-    """Return a warning if the newest backup ignored a repository, or if the user's has no backup."""
+    """Return warnings if a repository is ignored, or if the only backups are lost with a node.
+
+    :param is_set: the user has named a repository.
+    """
     newest = find_last_successes(backups, keys).backup
     has_backup = any(
         manifests.read_method_and_repository(each.manifest)[1] for each in backups if _is_usable(each, keys)
     )
-    return warn_about_unused_repository(
+    warnings = warn_about_unused_repository(
         bool(newest and ("repository_unused" in newest.manifest or (is_set and not has_backup)))
     )
+    return warnings + (warn_about_snapshots_on_nodes(newest.manifest) if newest and not has_backup else [])
 
 
 def _is_usable(backup: StoredBackup, keys: SigningKeys | None) -> bool:
@@ -86,7 +91,7 @@ def _is_usable(backup: StoredBackup, keys: SigningKeys | None) -> bool:
         catalog.find_problem_code(backup, keys) in ("", "signature_unknown")
         and manifests.is_well_formed(backup.manifest)
         and backup.manifest["level"] >= catalog.MIN_VERIFIED_LEVEL
-        and not manifests.has_differing_members(backup.manifest)
+        and manifests.satisfies_age_limits(backup.manifest)
         and not backup.is_data_lost
     )
 

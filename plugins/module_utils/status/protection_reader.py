@@ -18,7 +18,7 @@ from ..operation.receipts_and_events import list_stored_receipts
 from .operations import RECORDED_OPERATIONS, summarize_operations
 from .protection import (
     LastSuccesses,
-    check_repository_used,
+    check_destination,
     find_last_successes,
     format_protection_lines,
     list_protection_warnings,
@@ -55,7 +55,7 @@ def read_protection(ctx: ModuleContext, observation: Observation, health: Health
         + (
             []
             if isinstance(backups, Reason)
-            else check_repository_used(backups, keys, bool(params["repository"]))
+            else check_destination(backups, keys, bool(params["repository"]))
         ),
         format_protection_lines(protection, last_runs, now),
     )

@@ -37,7 +37,9 @@ argument_specs:
         description: Ordinal of the member whose volume is the backup's main source. The default is a follower that has caught up.
         type: int
       backup_method:
-        description: Where the backup is stored. C(snapshot) uses VolumeSnapshots, and C(restic) uses a restic repository.
+        description: >-
+          Where the backup is stored. C(snapshot) uses VolumeSnapshots, and C(restic) uses a restic repository. If unset, C(snapshot)
+          is used, unless the storage has no VolumeSnapshotClass and a repository is set.
         type: str
       backup_snapshot_class:
         description: The VolumeSnapshotClass. The default is the class of the volume's CSI driver.

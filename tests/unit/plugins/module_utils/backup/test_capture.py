@@ -41,6 +41,7 @@ def test_backup_progress_lines_are_prefixed_with_the_member_or_broker_of_their_v
         progress.log("stored")  # as the Job runner does, which all volumes share
 
     monkeypatch.setattr(VolumeCopy, "verify", verify)
+    monkeypatch.setattr(BrokerVolumeCopy, "verify", verify)
     capture.verify_volumes(backup, capture.CapturedVolumes(None, volumes, shards=[], broker=broker), {})
     backup.log("done")
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import types
 import typing as t
+from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import cold
@@ -28,10 +29,17 @@ from ..cluster.test_evaluation import LIMITS
 from .test_source_member import BACKUP_OPTIONS
 
 
+def replace_hold(behavior, room):
+    groups = build_observation_at(0, 0).members[0].raft
+    return behavior._replace(hold_room_entries=dict.fromkeys(groups, room) if room else {})
+
+
 class BusyClusterObserver:
     """Observes three members under a constant write rate. One second passes between two observations."""
 
     namespace, kube = "mq", types.SimpleNamespace(read_kubelet_stats=lambda _node: {})
+
+    hold_room = 0  # how many more entries the log hold can keep
 
     def __init__(self, profile: str, rate: int) -> None:
         self.profile, self.rate, self.now, self.last_log_index, self.observation_count = (
@@ -48,7 +56,8 @@ class BusyClusterObserver:
             self.last_log_index + self.rate,
             self.observation_count + 1,
         )
-        return build_observation_at(self.now, self.last_log_index)
+        behavior = replace_hold(self.profile.raft_snapshots, self.hold_room)
+        return replace(build_observation_at(self.now, self.last_log_index), snapshot_behavior=behavior)
 
 
 def build_lag_monitor(
@@ -97,6 +106,19 @@ def test_cold_backup_aborts_before_the_stopped_member_lags_too_far_to_catch_up_f
         and missed + 50 * cluster.profile.restart_downtime_ms / 1000
         < cluster.profile.raft_snapshots.lag_threshold_entries
     )
+
+
+def test_log_hold_allows_a_long_copy_under_load_until_the_hold_ends(monkeypatch):
+    monitor, cluster = build_lag_monitor(monkeypatch, "v0_4", 100)
+    cluster.hold_room = 200_000
+    assert not monitor.check_write_rate_before_stop(2)
+    for _second in range(600):
+        cluster.hold_room -= 100
+        monitor.abort_if_member_lags_too_far()
+
+    cluster.hold_room = 0
+    with pytest.raises(Refused, check=lambda error: error.reason == "log_window"):
+        monitor.abort_if_member_lags_too_far()
 
 
 def test_cold_backup_does_not_check_member_lag_on_a_server_whose_raft_snapshots_contain_all_records(

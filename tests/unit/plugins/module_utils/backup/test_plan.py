@@ -10,7 +10,11 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import plan, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import plan
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.options import (
+    BACKUP_SPEC,
+    parse_options,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
@@ -51,7 +55,7 @@ from ..volumes.test_findings import (
 Object = dict[str, t.Any]
 BUCKET = "s3:https://s3.example.com/b"
 DEFAULT_PARAMS: Object = {
-    **{name: option.get("default") for name, option in run.BACKUP_SPEC.items()},
+    **{name: option.get("default") for name, option in BACKUP_SPEC.items()},
     "method": "snapshot",
     "source": "auto",
     "grade_c": False,
@@ -62,7 +66,7 @@ DEFAULT_PARAMS: Object = {
 
 
 def build_options(**overrides: t.Any) -> plan.BackupOptions:
-    return run.parse_options({**DEFAULT_PARAMS, **overrides})
+    return parse_options({**DEFAULT_PARAMS, **overrides})
 
 
 RESTIC = {"method": "restic", "repository": BUCKET}
