@@ -34,7 +34,6 @@ from ..operation.reconcile import Iteration, Operation
 from ..reasons import get_rule
 from ..volumes import pvc_writes
 from . import client_isolation, manifest_objects, model, objects, plan, unfinished_update
-from .backup_source import VolumeRestorer
 from .decide import decide
 from .journal import RestoreJournal, is_member_or_staging_pvc
 from .model import (
@@ -46,6 +45,7 @@ from .model import (
     update_progress_tracker,
 )
 from .observe import RestoreObserver, read_template_after_update
+from .volume_restorer import VolumeRestorer
 
 
 @dataclass
@@ -287,6 +287,12 @@ class RestoreExecutor:
         profile = self.observer.cluster_observer.profile
         if template := read_template_after_update(self.kube, statefulset, profile, self.manifest):
             unfinished_update.add_to_scale_patch(patch, statefulset, template)
+        pod_spec = (template or statefulset["spec"]["template"])["spec"]
+        must_share_a_node = not state.sts.replicas and _get_journal(state).like.get("lost_copies")
+        constraints = spread.relax_spread_constraints(pod_spec).get(spread.SPREAD_CONSTRAINTS_KEY)
+        if must_share_a_node and constraints:
+            pod_patch = patch["spec"].setdefault("template", {}).setdefault("spec", {})
+            pod_patch[spread.SPREAD_CONSTRAINTS_KEY] = constraints
         if action.replicas:
             self.address_repair.apply(statefulset, self.volume_restorer.log)
             patch["metadata"]["annotations"] |= model.build_known_good_pvcs_annotation(

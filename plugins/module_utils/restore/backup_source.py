@@ -1,21 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the backup to restore, reads the state of the target cluster, and restores the data to new volumes.
-
-Every restored file is compared with the backup manifest. If a member gets another member's data, the files
-that name the member (identity files) are rewritten.
-
-Restoring a volume can be killed at any point and repeated. The next run reuses an existing staging PVC and
-waits for a Job that is still running. A volume counts as restored only after every file was verified.
-"""
+"""Finds the backup to restore, and reads the state of the target cluster."""
 
 from __future__ import annotations
 
-import contextlib
-import threading
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 
 from ..aliases import Object
 from ..backup import catalog, lineage, manifests, methods
@@ -23,27 +14,18 @@ from ..backup.manifests import SigningKeys, StoredBackup
 from ..backup.store import BackupStore
 from ..cluster.names import find_data_pvc_template
 from ..context import ModuleContext
-from ..copies import jobs, mover_output
 from ..copies.job_runner import JobRunner
-from ..copies.jobs import DataMoverConfig, DataMoverTask
+from ..copies.jobs import DataMoverConfig
 from ..copies.mover_options import build_data_mover_config
-from ..copies.mover_output import HashedFile
-from ..errors import Conflict, Refused, end_sentence
-from ..k8s.client import Kube
+from ..errors import Refused, end_sentence
 from ..k8s.openshift import fit_statefulset_to_namespace, wait_for_uid_range
-from ..k8s.storage.volume_specs import build_reclaim_policy_patch
-from ..k8s.storage.volumes import ClaimRef, patch_pv_after_owner_check
 from ..progress import Progress
 from ..reasons import get_hint, get_rule
-from ..server.profiles import Profile
 from ..wait import Waiter
-from . import manifest_objects, objects, verify
-from .journal import RestoreJournal
+from . import manifest_objects, objects
 from .plan import TargetClusterState
-from .verify import MemberIdentity
 
 MAX_PARALLEL_VOLUMES = 2
-FILE_SEPARATOR = "\n-- next file --\n"
 
 
 def find_backup(
@@ -281,286 +263,6 @@ def _explain_why_backup_is_unreadable(
         return problem
 
     with ThreadPoolExecutor(max_workers=MAX_PARALLEL_VOLUMES) as pool:
-        return " ".join(filter(None, pool.map(describe_volume_problem, manifests.list_volumes(manifest))))
-
-
-@dataclass
-class VolumeRestorer:
-    """Restores a backup to one new volume for each member, and verifies every file."""
-
-    kube: Kube
-    job_runner: JobRunner  # for a restore, it adopts the Jobs that a killed run left running
-    manifest: Object
-    profile: Profile
-    log: t.Callable[[str], None]
-    _identity_file_cache: dict[str, str] = field(default_factory=dict)
-    _cache_lock: threading.Lock = field(default_factory=threading.Lock)
-
-    def restore_volumes(
-        self,
-        journal: RestoreJournal,
-        ordinals: t.Sequence[int],
-        affinities: t.Mapping[int, Object],
-        on_restored: t.Callable[[int, str], None],
-    ) -> None:
-        """Restore one volume for each ordinal, two at a time.
-
-        :param affinities: ordinal -> affinity of the Job pods, which decides where the volume is provisioned.
-        :param on_restored: called with the ordinal and the volume's name once a volume is verified.
-        :raises Refused: a file differs from the manifest, or a Job failed.
-        """
-        restorers = {
-            ordinal: replace(self, manifest=manifests.find_volume_for_member(self.manifest, ordinal))
-            for ordinal in ordinals
-        }
-        snapshot_names = {}
-        for ordinal, restorer in restorers.items():
-            method, location = methods.find_storage_method_and_location(restorer.manifest)
-            snapshot_names[ordinal] = method.prepare_pvc_data_source(
-                self.job_runner, journal.backup_ref, location
-            )
-
-        with ThreadPoolExecutor(max_workers=MAX_PARALLEL_VOLUMES) as pool:
-            futures = [
-                pool.submit(
-                    restorers[ordinal]._restore_volume,
-                    journal,
-                    ordinal,
-                    snapshot_names[ordinal],
-                    affinities.get(ordinal),
-                    on_restored,
-                )
-                for ordinal in ordinals
-            ]
-            try:
-                for future in futures:
-                    future.result()
-            except BaseException:
-                for future in futures:
-                    future.cancel()
-                raise
-
-    def _restore_volume(
-        self,
-        journal: RestoreJournal,
-        ordinal: int,
-        snapshot_name: str,
-        affinity: Object | None,
-        on_restored: t.Callable[[int, str], None],
-    ) -> None:
-        self.job_runner.waiter.check()
-        pvc_name = journal.staging_pvc_name(ordinal)
-        with contextlib.suppress(Conflict):
-            self.kube.create(objects.build_staging_pvc(journal, ordinal, snapshot_name))
-
-        method, location = methods.find_storage_method_and_location(self.manifest)
-        method.restore_into_pvc(
-            self.job_runner, journal.backup_ref, location, f"fill{ordinal}", pvc_name, affinity
+        return " ".join(
+            filter(None, pool.map(describe_volume_problem, manifests.list_used_volumes(manifest)))
         )
-        hash_task = jobs.build_file_hashing_task(journal.backup_ref.object_name(f"hash{ordinal}"), pvc_name)
-        files = self._hash_volume_files(hash_task._replace(affinity=affinity))
-        self._verify_files_and_set_member_id(journal, ordinal, pvc_name, files)
-
-        volume_name = self._set_reclaim_policy_to_retain(journal.namespace, pvc_name)
-        self.log(
-            f"restored the data for PVC {journal.member_pvc_name(ordinal)} to volume {volume_name} and"
-            f" verified all {len(files)} files"
-        )
-        on_restored(ordinal, volume_name)
-
-        # The ConfigMap with the identity files must stay until the volume is recorded. Without it, a later
-        # run could not tell a rewritten identity file from a damaged one.
-        config_map = self.kube.get(
-            "ConfigMap", journal.backup_ref.object_name(f"i{ordinal}"), journal.namespace
-        )
-        if config_map is not None:
-            self.kube.delete({**config_map, "kind": "ConfigMap"})
-
-    def _set_reclaim_policy_to_retain(self, namespace: str, pvc_name: str) -> str:
-        """Set the reclaim policy of the PVC's volume to Retain, and return the volume's name."""
-        pvc = self.kube.get("PersistentVolumeClaim", pvc_name, namespace) or {"spec": {}}
-        self.job_runner.waiter.check()
-        volume_name = str(pvc["spec"].get("volumeName", ""))
-        if not volume_name:
-            raise Refused("claim_pending", f"PVC {pvc_name} is not bound to a volume.")
-        claim_ref = ClaimRef(namespace, pvc_name, pvc["metadata"]["uid"])
-        patch_pv_after_owner_check(
-            self.kube, volume_name, build_reclaim_policy_patch("Retain"), claim_ref.__eq__
-        )
-        return volume_name
-
-    def _hash_volume_files(self, task: DataMoverTask) -> tuple[HashedFile, ...]:
-        job_result = self.job_runner.run_or_raise(task)
-        files = mover_output.parse_file_list(job_result.log)
-        if files is None:
-            raise Refused(
-                "listing_incomplete",
-                f"Cannot verify the restored files: the file list in the log of Job {task.name}"
-                " is truncated.",
-            )
-        return files
-
-    # Identity files
-
-    def _verify_files_and_set_member_id(
-        self, journal: RestoreJournal, ordinal: int, pvc_name: str, files: tuple[HashedFile, ...]
-    ) -> None:
-        """Compare the restored files with the backup manifest, and correct the member ID in them if needed.
-
-        Some server versions reject data that contains another member's ID. In that case the files that
-        contain the ID (identity files) are rewritten for this member, and all files are compared again.
-        """
-        paths = verify.list_files_containing_member_id(self.manifest, self.profile.identity_files)
-        is_source_member = self.profile.member_id(ordinal) == self.manifest["source"]["id"]
-        if is_source_member or not paths:
-            self._check_files_match_manifest(self.manifest, files, pvc_name)
-            return
-
-        self._check_files_match_manifest(self.manifest, files, pvc_name, ignored_paths=paths)
-        config_map_name = journal.backup_ref.object_name(f"i{ordinal}")
-        rewritten_files = self._stage_member_id_files_in_config_map(
-            journal, ordinal, config_map_name, pvc_name, paths, files
-        )
-        expected = verify.build_expected_file_list(self.manifest, rewritten_files)
-        if not manifests.list_file_differences(expected, files):
-            return
-
-        # Only a directory's owner can set its modification time. If the server runs as root, that owner is
-        # not known.
-        args = ("copy", jobs.CONFIGMAP_MOUNT, jobs.DATA_MOUNT, "--ignore-times", "--no-update-dir-modtime")
-        write_task = jobs.build_rclone_task(
-            journal.backup_ref.object_name(f"name{ordinal}"), *args, pvc=pvc_name
-        )
-        self.job_runner.run_or_raise(
-            write_task._replace(is_writable=True, configmap=config_map_name, configmap_paths=paths)
-        )
-
-        hash_task = jobs.build_file_hashing_task(journal.backup_ref.object_name(f"again{ordinal}"), pvc_name)
-        rehashed_files = self._hash_volume_files(hash_task)
-        self._check_files_match_manifest(expected, rehashed_files, pvc_name)
-
-    def _check_files_match_manifest(
-        self,
-        manifest: t.Mapping[str, t.Any],
-        files: t.Sequence[HashedFile],
-        pvc_name: str,
-        ignored_paths: t.Collection[str] = (),
-    ) -> None:
-        expected_files = [row for row in manifest["files"] if row["path"] not in ignored_paths]
-        actual_files = [file for file in files if file.path not in ignored_paths]
-        differences = manifests.list_file_differences({**manifest, "files": expected_files}, actual_files)
-
-        if not differences:
-            return
-        others = f" (and {len(differences) - 1} more)" if len(differences) > 1 else ""
-        raise Refused(
-            "data_damaged",
-            f"The restored files on PVC {pvc_name} do not match the backup manifest:"
-            f" {differences[0]}{others}.",
-        )
-
-    def _stage_member_id_files_in_config_map(
-        self,
-        journal: RestoreJournal,
-        ordinal: int,
-        config_map_name: str,
-        pvc_name: str,
-        paths: tuple[str, ...],
-        files: tuple[HashedFile, ...],
-    ) -> dict[str, str]:
-        """Put this member's ID into the identity files, and store the rewritten files in a ConfigMap.
-
-        Identity files are the data files that contain the member ID. Return the rewritten contents by path.
-
-        The ConfigMap also stores the original files, because the volume's copies are about to be overwritten.
-        A later run does not trust the stored rewritten files. That run checks the stored originals against
-        the hashes in the backup manifest, and rewrites the originals again.
-        """
-        config_map = self.kube.get("ConfigMap", config_map_name, journal.namespace)
-        original_files = (
-            verify.read_original_member_id_files(config_map.get("data") or {}, self.manifest, paths)
-            if config_map
-            else None
-        )
-        if original_files is None:
-            if config_map and manifests.list_file_differences(self.manifest, files):
-                message = (
-                    f"Cannot verify the restored files on PVC {pvc_name}: an earlier run of this restore"
-                    " rewrote the member ID in some files. The check needs the originals of those files, but"
-                    f" they are missing from ConfigMap {config_map_name}."
-                )
-                hint = (
-                    "The restore has not stopped any member yet. Roll back the unfinished restore with"
-                    " ``pc_restore_rollback=true``, then start the restore again."
-                )
-                raise Refused("identity_unknown", message, hint)
-            self._check_files_match_manifest(self.manifest, files, pvc_name)
-            original_files = self._read_files_containing_member_id(journal, ordinal, pvc_name, paths)
-
-        rewritten_files = self._replace_member_id_in_files(ordinal, pvc_name, original_files)
-        data = verify.build_config_map_data_for_member_id_files(rewritten_files, original_files)
-        if config_map is not None and config_map.get("data") != data:
-            self.kube.delete({**config_map, "kind": "ConfigMap"})
-            config_map = None
-        if config_map is None:
-            labels = dict(self.job_runner.mover.labels)
-            metadata = {"name": config_map_name, "namespace": journal.namespace, "labels": labels}
-            self.kube.create({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data})
-        return rewritten_files
-
-    def _replace_member_id_in_files(
-        self, ordinal: int, pvc_name: str, original_files: t.Mapping[str, str]
-    ) -> dict[str, str]:
-        """Replace the member ID in the backed-up files with this member's ID. Return the contents by path.
-
-        :raises Refused: a file does not contain the source member's raft ID, or the manifest does not list
-            this member.
-        """
-        identities = verify.read_member_identities(self.manifest)
-        source_id = self.manifest["source"]["id"]
-        source = identities.get(source_id, MemberIdentity(0, ""))
-        target = identities.get(self.profile.member_id(ordinal))
-
-        rewritten_files = {}
-        for path, text in original_files.items():
-            rewritten_text = verify.replace_member_id_in_file(text, source, target) if target else None
-            if rewritten_text is None:
-                raise Refused(
-                    "identity_unknown",
-                    f"Cannot set the member ID on PVC {pvc_name}: the file {path} does not contain the"
-                    f" expected raft ID {source_id}.",
-                )
-            rewritten_files[path] = rewritten_text
-        return rewritten_files
-
-    def _read_files_containing_member_id(
-        self, journal: RestoreJournal, ordinal: int, pvc_name: str, paths: tuple[str, ...]
-    ) -> dict[str, str]:
-        """Return the contents of the backed-up files that contain the member ID, by path.
-
-        The files are read from the PVC only once and then cached.
-        """
-        with self._cache_lock:
-            if self._identity_file_cache:
-                return dict(self._identity_file_cache)
-
-            args = ["cat", jobs.DATA_MOUNT]
-            for path in paths:
-                args += ["--include", f"/{path}"]
-            args += ["--separator", FILE_SEPARATOR]
-            read_task = jobs.build_rclone_task(
-                journal.backup_ref.object_name(f"read{ordinal}"), *args, pvc=pvc_name
-            )
-            job_result = self.job_runner.run_or_raise(read_task)
-
-            texts_by_path = verify.extract_files_from_job_log(
-                job_result.log, FILE_SEPARATOR, self.manifest, paths
-            )
-            if texts_by_path is None:
-                raise Refused(
-                    "identity_unknown",
-                    f"Cannot read the files that contain the member ID from PVC {pvc_name}:"
-                    f" {', '.join(paths)}.",
-                )
-            self._identity_file_cache.update(texts_by_path)
-            return dict(self._identity_file_cache)

@@ -27,25 +27,22 @@ from ..context import ModuleContext
 from ..definition import admin_credentials
 from ..errors import Forbidden, InvalidObject, PcError, Refused, end_sentence
 from ..k8s.client import require_statefulset
-from ..k8s.quantities import parse_quantity
 from ..operation.run_context import RunContext
 from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
 from ..server.retention import DEFAULT_SECONDS
 from ..server.shards import has_message_storage
 from ..spelling.durations import format_seconds
-from ..volumes.broker_pvc_act import read_view
-from . import objects
 from .journal import RestoreJournal
 
 
-def build_journal_entry(ctx: ModuleContext, manifest: Object, member_settings: Object) -> Object:
+def complete_journal_entry(ctx: ModuleContext, entry: Object) -> Object:
     """Return the journal's field ``broker``; empty if neither the cluster nor the backup has a broker.
 
+    :param entry: the plan of the broker's volume; empty if the backup has none.
     :raises Refused: another broker is in the way of the backup's broker.
     """
     current = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
-    entry = objects.build_broker_entry(manifest, member_settings)
     if not entry:
         return {"name": current.name} if current else {}
     with contextlib.suppress(PcError, MalformedReply):  # the members may be down, or gone
@@ -57,8 +54,6 @@ def build_journal_entry(ctx: ModuleContext, manifest: Object, member_settings: O
             f" StatefulSet {other.name}."
         )
         raise Refused("set_foreign", text, f"Delete StatefulSet {other.name}, then run the playbook again.")
-    if (pvc := read_view(ctx, entry["name"])) and pvc.capacity:  # it may have grown since the backup
-        entry["like"]["size"] = max(entry["like"]["size"], pvc.capacity, key=parse_quantity)
     return entry
 
 

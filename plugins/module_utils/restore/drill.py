@@ -21,11 +21,20 @@ from ..k8s.objects import get_desired_ordinals
 from ..k8s.openshift import fit_statefulset_to_namespace
 from ..operation.run_context import RunContext
 from ..server.profiles import Profile
-from . import backup_source, class_change, drill_cleanup, drill_dry_run, manifest_objects, objects
-from .backup_source import VolumeRestorer
+from ..volumes.model import parse_storage_class
+from . import (
+    backup_source,
+    class_change,
+    drill_cleanup,
+    drill_dry_run,
+    manifest_objects,
+    objects,
+    volume_plan,
+)
 from .drill_cleanup import DrillObjectFilter
 from .drill_members import RestoreTester
 from .drill_rehearsal import rehearse
+from .volume_restorer import VolumeRestorer
 
 
 def check_scratch_namespace(ctx: ModuleContext, scope: DrillObjectFilter) -> None:
@@ -77,37 +86,50 @@ def check_drill_pod_privileges(ctx: ModuleContext, backup: StoredBackup) -> list
     )
 
 
-def run_restore_test(
-    run: RunContext, scope: DrillObjectFilter, profile: Profile, backup: StoredBackup
-) -> Object:
-    """Restore the backup into a test cluster and verify it. Always delete the test objects afterwards.
-
-    Return the keys for the module's result.
-    """
-    ctx = run.ctx
-    params, manifest = ctx.params, backup.manifest
-    deleted_leftovers = drill_cleanup.delete_leftover_objects(ctx.kube, scope, params["step_timeout"])
-    statefulset = manifest_objects.find_statefulset(manifest) or {}
-    template_name = find_data_pvc_template(statefulset)
-    pvc_settings = objects.build_pvc_settings(manifest, statefulset, template_name)
-    if current := ctx.kube.get("StatefulSet", ctx.name, ctx.namespace):  # a restore would use its class
-        is_portable = "driver" not in manifests.read_storage_location(manifest)[1]
-        if is_portable or not ctx.kube.get("StorageClass", pvc_settings["class"]):
-            pvc_settings["class"] = class_change.get_class_name(manifest, current)
-    journal = objects.DrillJournal(
-        backup=backup.id,
+def _build_journal(
+    ctx: ModuleContext, scope: DrillObjectFilter, manifest: Object, choice: Object
+) -> objects.DrillJournal:
+    """Return a journal with the volumes that a restore would request now."""
+    saved = manifest_objects.find_statefulset(manifest) or {}
+    current = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
+    first = get_desired_ordinals(saved).start
+    ordinals = range(first, first + manifest["cluster"]["replicas"])
+    driver = manifests.read_storage_location(manifest)[1].get("driver")
+    if current and driver:
+        current_class = ctx.kube.get("StorageClass", class_change.get_class_name(manifest, current))
+        if current_class and parse_storage_class(current_class).driver != driver:
+            current = None  # the snapshots can only be restored after ``destroy``, to their own class
+    settings, broker = volume_plan.plan_volumes(ctx, manifest, current or saved, ordinals, choice)
+    return objects.DrillJournal(
+        backup=manifest["id"],
         run="drill",
         began=manifest["created"],
         namespace=ctx.namespace,
         name=ctx.name,
-        template=template_name,
-        first=get_desired_ordinals(statefulset).start,
-        replicas=manifest["cluster"]["replicas"],
+        template=find_data_pvc_template(saved),
+        first=first,
+        replicas=len(ordinals),
         before=None,
-        like=pvc_settings,
-        broker=objects.build_broker_entry(manifest, pvc_settings),
+        like=settings,
+        broker=broker,
         prepared_namespace=scope.prepared_namespace,
     )
+
+
+def run_restore_test(
+    run: RunContext, scope: DrillObjectFilter, profile: Profile, manifest: Object, choice: Object
+) -> Object:
+    """Restore the backup into a test cluster and verify it. Always delete the test objects afterwards.
+
+    Return the keys for the module's result.
+
+    :param choice: the result of ``volume_plan.choose_copies``, which the manifest already follows.
+    """
+    ctx = run.ctx
+    params = ctx.params
+    deleted_leftovers = drill_cleanup.delete_leftover_objects(ctx.kube, scope, params["step_timeout"])
+    statefulset = manifest_objects.find_statefulset(manifest) or {}
+    journal = _build_journal(ctx, scope, manifest, choice)
     mover = backup_source.build_mover_config_for_backup(
         ctx, objects.build_drill_labels(ctx.namespace, ctx.name), manifest, is_restore_test=True
     )

@@ -77,6 +77,32 @@ def start(
     servers.wait_until_started(BROKER_ID, seconds=servers.waiter.timeout_seconds)
 
 
+def check_end_offsets(servers: Servers, expected: t.Mapping[str, int]) -> None:
+    """Check that the shards reach the offsets that they had before the broker's volume was copied."""
+    kube, namespace, profile = servers.kube, servers.namespace, servers.profile
+
+    def list_short_topics() -> list[str]:
+        short = []
+        for shard in _list_shards(servers):
+            if shard.name in expected:
+                stored = read_shard_offsets(kube, namespace, servers.get_pod_name(BROKER_ID), profile, shard)
+                if not stored or stored.end < expected[shard.name]:
+                    short.append(shard.topic)
+        return short
+
+    (topics,) = servers.expect("the broker reported no offsets", lambda: (list_short_topics(),))
+    if topics:
+        raise CheckFailed(f"messages from before the backup are missing in {shards.format_topics(topics)}")
+
+
+def _list_shards(servers: Servers) -> list[shards.Shard]:
+    pod = servers.get_pod_name(servers.member_ids[0])
+    return servers.expect(
+        "the members listed no shard",
+        lambda: read_all_shards(servers.kube, servers.namespace, pod, servers.profile),
+    )
+
+
 def choose_topics(servers: Servers) -> list[str]:
     """Return some of the clients' topics that have messages on the broker's volume."""
     members = servers.build_client()
@@ -86,12 +112,9 @@ def choose_topics(servers: Servers) -> list[str]:
         for each in members.read_list(build_request("ListTopic"), decode_topic)
         if each.tenant == TENANT
     }
-    listed = servers.expect(
-        "the members listed no shard", lambda: read_all_shards(kube, namespace, members.pods[0], profile)
-    )
     candidates = [
         each
-        for each in listed
+        for each in _list_shards(servers)
         if each.leader == BROKER_ID and each.topic in names and not each.topic.startswith("$")
     ]
     topics: set[str] = set()

@@ -36,9 +36,9 @@ from . import (
     objects,
     verify,
 )
-from .backup_source import VolumeRestorer
 from .first_members import have_first_members_caught_up
 from .objects import DrillJournal
+from .volume_restorer import VolumeRestorer
 
 POLL_INTERVAL_SECONDS = 0.5
 

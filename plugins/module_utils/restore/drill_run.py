@@ -7,7 +7,7 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ..backup import catalog, differences, gaps, manifests
+from ..backup import catalog, differences, gaps, local_snapshots, manifests
 from ..backup.store import BackupStore
 from ..cluster.names import get_drill_lease_scope
 from ..context import ModuleContext
@@ -16,7 +16,7 @@ from ..errors import raise_first
 from ..operation.last_runs import run_and_record_result
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.run_context import RunContext
-from . import backup_source, drill, drill_cleanup, manifest_objects, objects, plan
+from . import backup_source, drill, drill_cleanup, manifest_objects, objects, plan, volume_plan
 from .drill_cleanup import DrillObjectFilter
 
 
@@ -48,9 +48,12 @@ def _test_backup(run: RunContext) -> dict[str, t.Any]:
     raise_first(drill.check_drill_pod_privileges(ctx, backup))
     drill.check_volume_snapshots_exist(ctx, backup)
     backup_source.check_storage_access(ctx, backup.manifest)
+    choice = volume_plan.choose_copies(ctx, backup.manifest)
+    manifest = volume_plan.apply_choice_of_copies(backup.manifest, choice)
     warnings = [
-        *differences.warn_about_difference(backup.manifest),
-        *gaps.list_message_loss_warnings(backup.manifest),
+        *differences.warn_about_difference(manifest),
+        *local_snapshots.warn_about_snapshots_on_nodes(manifest),
+        *gaps.list_message_loss_warnings(manifest),
         *catalog.warn_about_legacy_signatures([backup], keys),
     ]
     result: dict[str, t.Any] = {
@@ -69,7 +72,7 @@ def _test_backup(run: RunContext) -> dict[str, t.Any]:
         return {"changed": True, "state": "planned", "proven": "", "cleaned": leftovers, **result}
     started_at = time.monotonic()
     run.take_lease()
-    result |= drill.run_restore_test(run, scope, profile, backup)
+    result |= drill.run_restore_test(run, scope, profile, manifest, choice)
     if manifests.has_differing_members(backup.manifest):
         result["proven"] = ""  # it says nothing about the usable backups
     elif keys:  # always true here: without a signing key, the backup was rejected above

@@ -88,7 +88,8 @@ class RestoreJournal:
     first: int  # the lowest member ordinal
     replicas: int  # the replica count after the restore
     before: int | None  # the replica count before the restore; None if there was no StatefulSet
-    like: Object  # the size, StorageClass, access mode and labels for new PVCs
+    # The size, StorageClass, access mode and labels for new PVCs, and the optional keys of ``volume_plan``.
+    like: Object
     old: t.Mapping[int, OriginalPvc] = field(default_factory=dict)  # ordinal -> original PVC and volume
     policy: Object = field(default_factory=dict)  # the original NetworkPolicy; empty if there was none
     # ordinal -> the restored volume, once all of its files are verified
@@ -116,8 +117,7 @@ class RestoreJournal:
     @property
     def source_ordinal(self) -> int | None:
         """The member whose records all members get; None if the members agreed when they were backed up."""
-        ordinal = self.like.get("source_ordinal")
-        return ordinal if isinstance(ordinal, int) else None
+        return self.like.get("source_ordinal")
 
     @property
     def volume_ordinals(self) -> tuple[int, ...]:
@@ -126,7 +126,8 @@ class RestoreJournal:
 
     def get_pvc_settings(self, ordinal: int) -> Object:
         """Return the size, StorageClass, access mode and labels of a new PVC."""
-        return dict(self.broker.get("like", self.like) if ordinal == BROKER_ID else self.like)
+        settings = self.broker.get("like", self.like) if ordinal == BROKER_ID else self.like
+        return {**settings, "size": self.like.get("sizes", {}).get(str(ordinal), settings["size"])}
 
     @property
     def labels(self) -> dict[str, str]:
@@ -141,7 +142,7 @@ class RestoreJournal:
 
     def staging_pvc_name(self, ordinal: int) -> str:
         """Return the name of the temporary PVC into which the member's data is restored first."""
-        return self.backup_ref.object_name(f"r{ordinal}")
+        return self.backup_ref.object_name(f"r{ordinal}{self.like.get('name_suffix', '')}")
 
 
 def build_restore_labels(name: str, backup_id: str) -> dict[str, str]:
@@ -326,6 +327,12 @@ _JOURNAL_FIELD_TYPES: t.Mapping[str, type] = {
     **dict.fromkeys(("stopped", "back", "opened"), bool),
 }
 _PVC_SETTINGS_FIELD_TYPES: t.Mapping[str, type] = {"size": str, "mode": str, "labels": dict}
+_VOLUME_PLAN_FIELD_TYPES: t.Mapping[str, type] = {
+    "name_suffix": str,
+    "sizes": dict,
+    "source_ordinal": int,
+    "lost_copies": list,
+}
 _ORIGINAL_PVC_FIELD_TYPES: t.Mapping[str, type] = {"uid": str, "spec": dict}
 
 
@@ -368,6 +375,9 @@ def _validate_journal_fields(fields: Object) -> None:
         raise ValueError("a raft log index in the journal's field 'newest' is not an integer")
     if not is_dict_with_value_types(fields["like"], _PVC_SETTINGS_FIELD_TYPES):
         raise ValueError("the PVC settings in the journal's field 'like' are not valid")
+    optional_types = {key: kind for key, kind in _VOLUME_PLAN_FIELD_TYPES.items() if key in fields["like"]}
+    if not is_dict_with_value_types(fields["like"], optional_types):
+        raise ValueError("the plan of the volumes in the journal's field 'like' is not valid")
     broker = fields.get("broker", {})
     if broker != {} and not (
         is_dict_with_value_types(broker, {"name": str})

@@ -51,7 +51,7 @@ def build_pvc_settings(manifest: t.Mapping[str, t.Any], statefulset: Object, tem
             break
 
     sizes = [template_spec.get("resources", {}).get("requests", {}).get("storage", "0")]
-    sizes += map(_get_required_size, manifests.list_member_volumes(manifest))
+    sizes += map(get_saved_size, manifests.list_member_volumes(manifest))
     access_modes = template_spec.get("accessModes") or [source["mode"] or "ReadWriteOnce"]
     return {
         "size": max(sizes, key=parse_quantity),
@@ -61,7 +61,8 @@ def build_pvc_settings(manifest: t.Mapping[str, t.Any], statefulset: Object, tem
     }
 
 
-def _get_required_size(volume: Object) -> str:
+def get_saved_size(volume: Object) -> str:
+    """Return the size that a volume had when it was backed up."""
     _method, location = manifests.read_storage_location(volume)
     pvc = volume["source"]
     return str(
@@ -78,7 +79,7 @@ def build_broker_entry(manifest: Object, member_settings: Object) -> Object:
     if settings is None:
         return {}
     labels = {**build_selector_labels(settings.name), BROKER_LABEL: manifest["cluster"]["name"]}
-    size = _get_required_size(manifests.find_volume_for_member(manifest, BROKER_ID))
+    size = get_saved_size(manifests.find_volume_for_member(manifest, BROKER_ID))
     return {"name": settings.name, "like": {**member_settings, "size": size, "labels": labels}}
 
 
@@ -167,7 +168,7 @@ class DrillJournal(RestoreJournal):
 
     def staging_pvc_name(self, ordinal: int) -> str:
         """Return the name of the temporary PVC into which the test member's data is restored first."""
-        return self.backup_ref.object_name(f"d{ordinal}")
+        return self.backup_ref.object_name(f"d{ordinal}{self.like.get('name_suffix', '')}")
 
 
 def build_drill_labels(namespace: str, name: str) -> dict[str, str]:

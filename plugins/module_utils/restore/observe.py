@@ -22,6 +22,7 @@ from ..errors import PcError, Refused
 from ..k8s.client import Kube
 from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..k8s.objects import get_owner_uids
+from ..k8s.storage import locations
 from ..operation import client_access
 from ..server.calls import KeyValueClient, read_member_records
 from ..server.profiles import Profile
@@ -284,6 +285,7 @@ class RestoreObserver:
                 name
                 for name, volume in cluster_volumes.items()
                 if restore_journal.is_volume_safe_to_delete(journal, volume)
+                and not locations.list_volumes_sharing_folder(volume, self.raw_objects.volumes.values())
             ),
             pods_by_pvc=pods_by_pvc,
             attached_volumes=frozenset(attached_volumes & cluster_volumes.keys()),

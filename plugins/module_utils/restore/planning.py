@@ -9,7 +9,7 @@ import time
 from dataclasses import dataclass, replace
 
 from ..aliases import Object, Options
-from ..backup import catalog, differences, manifests
+from ..backup import catalog, manifests
 from ..backup.manifests import SigningKeys, StoredBackup
 from ..cluster import names
 from ..cluster.broker_names import BROKER_ID
@@ -32,7 +32,7 @@ from ..server.shards import Shard
 from ..volumes.kept import list_latest_kept_volumes
 from ..volumes.kept_reader import read_cluster_volumes
 from ..volumes.member_pvcs import is_guard_requested
-from . import backup_source, broker, class_change, manifest_objects, message_coverage, objects, verify
+from . import backup_source, broker, class_change, manifest_objects, message_coverage, verify, volume_plan
 from . import plan as restore_plan
 from .journal import DONE, JournalSigner, RestoreJournal
 from .model import RestoreState, check_volumes_belong_to_cluster, restored_cluster_exists
@@ -142,8 +142,8 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
         abandoned, unfinished_journal = unfinished_journal, None
     class_name = unfinished_journal.like["class"] if unfinished_journal else params["storage_class"]
     manifest = class_change.set_class_in_manifest(manifest, class_name)
-    ordinal = unfinished_journal.source_ordinal if unfinished_journal else params["ordinal"]
-    manifest = differences.select_records_of_member(manifest, ordinal)
+    choice = unfinished_journal.like if unfinished_journal else volume_plan.choose_copies(ctx, manifest)
+    manifest = volume_plan.apply_choice_of_copies(manifest, choice)
     target = backup_source.read_target_cluster_state(ctx, manifest, progress, unfinished_journal is not None)
     update_lines = []
     if abandoned:  # its PVCs still count, so the quotas are checked after its rollback
@@ -168,7 +168,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     if statefulset is None:
         raise_first(refusals)
 
-    journal = unfinished_journal or build_new_journal(ctx, manifest, statefulset or {})
+    journal = unfinished_journal or build_new_journal(ctx, manifest, statefulset or {}, choice)
     refusals = _check_requested_class(ctx, manifest, journal, target) + refusals
     cluster_spec = settings.ClusterSpec(ctx.namespace, ctx.name, journal.replicas, "cluster.local", profile)
     if not refusals:
@@ -320,7 +320,7 @@ def _build_plan_from_cluster_state(
     shards = _read_current_message_shards(observer.cluster_observer, observation, manifest)
     if shards and journal.broker:  # a backup of a single volume leaves the managed broker's volume as it is
         shards = [shard for shard in shards if shard.leader != BROKER_ID]
-    warnings = differences.warn_about_difference(manifest)
+    warnings = list(volume_plan.list_warnings(manifest, journal))
     warnings += message_coverage.list_message_loss_warnings(manifest, shards)
     lines = restore_plan.format_restore_plan(
         manifest,
@@ -407,32 +407,34 @@ def build_rollback_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: 
     return RestorePlan({}, journal, signer, tuple(lines), confirmed=confirmed, warnings=warnings)
 
 
-def build_new_journal(ctx: ModuleContext, manifest: Object, statefulset: Object) -> RestoreJournal:
+def build_new_journal(
+    ctx: ModuleContext, manifest: Object, statefulset: Object, choice: Object
+) -> RestoreJournal:
     """Return the journal (saved progress) for a new restore.
 
     The cluster's original PVCs, replica count and NetworkPolicy are added later, after they are observed.
     """
-    template_name = names.find_data_pvc_template(statefulset)
-    pvc_settings = objects.build_pvc_settings(manifest, statefulset, template_name)
+    first = find_server_profile(ctx, manifest).first_ordinal  # a hibernation moves ordinals.start
+    ordinals = range(first, first + manifest["cluster"]["replicas"])
+    pvc_settings, broker_entry = volume_plan.plan_volumes(ctx, manifest, statefulset, ordinals, choice)
     pvcs = ctx.kube.list_objects(PVC_KIND, ctx.namespace).items
     is_saved = "uid" not in statefulset["metadata"]  # an existing StatefulSet has the user's current choice
     is_guarded = is_guard_requested(statefulset, pvcs) or (is_saved and manifest["cluster"].get("guarded"))
     pvc_settings["guarded"] = bool(is_guarded)
-    if manifests.has_differing_members(manifest):
-        ordinal = ctx.params.get("ordinal")
-        pvc_settings["source_ordinal"] = manifest["source"]["ordinal"] if ordinal is None else ordinal
+    if broker_entry:
+        broker_entry["like"]["guarded"] = bool(is_guarded)
     return RestoreJournal(
         backup=manifest["id"],
         run=secrets.token_hex(4),
         began=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
         namespace=ctx.namespace,
         name=ctx.name,
-        template=template_name,
-        first=find_server_profile(ctx, manifest).first_ordinal,  # a hibernation moves ordinals.start
-        replicas=manifest["cluster"]["replicas"],
+        template=names.find_data_pvc_template(statefulset),
+        first=first,
+        replicas=len(ordinals),
         before=None,
         like=pvc_settings,
-        broker=broker.build_journal_entry(ctx, manifest, pvc_settings),
+        broker=broker.complete_journal_entry(ctx, broker_entry),
     )
 
 

@@ -28,7 +28,6 @@ from . import backup_source
 from . import journal as restore_journal
 from . import plan as restore_plan
 from .act import RestoreExecutor, RestoreOperation
-from .backup_source import VolumeRestorer
 from .broker import restore_mqtt_service
 from .journal import DONE, ROLLED_BACK, RestoreJournal
 from .model import RestoreRunOptions, RestoreState
@@ -40,6 +39,7 @@ from .planning import (
     find_server_profile,
     validate_options,
 )
+from .volume_restorer import VolumeRestorer
 
 
 def restore_cluster(ctx: ModuleContext) -> Object:

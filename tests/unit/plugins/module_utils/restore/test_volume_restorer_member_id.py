@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_output import HashedFile
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import verify
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.backup_source import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.volume_restorer import (
     VolumeRestorer,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES

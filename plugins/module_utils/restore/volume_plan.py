@@ -1,0 +1,116 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decides which volumes to request, and from which copies. A restore and a drill both use this plan.
+
+A passed restore test therefore shows that the storage accepts the restore's requests.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import secrets
+import typing as t
+
+from ..aliases import Object
+from ..backup import differences, local_snapshots, manifests
+from ..backup.gaps import format_member_list
+from ..cluster import names
+from ..cluster.broker_names import BROKER_ID
+from ..cluster.model import Reason
+from ..cluster.scheduling import is_kubelet_silent, is_out_of_service
+from ..context import ModuleContext
+from ..errors import Forbidden
+from ..k8s.quantities import parse_quantity
+from ..nodes.observe import try_list_nodes
+from ..volumes.broker_pvc_act import read_view
+from . import objects
+from .journal import RestoreJournal
+
+
+def choose_copies(ctx: ModuleContext, manifest: Object) -> Object:
+    """Return the journal's keys that say which copies a new restore uses; empty for the usual ones."""
+    choice: Object = {}
+    if manifests.has_differing_members(manifest):
+        ordinal = ctx.params.get("ordinal")
+        choice["source_ordinal"] = manifest["source"]["ordinal"] if ordinal is None else ordinal
+    labels = local_snapshots.index_node_labels(manifest)
+    if labels and (nodes := try_list_nodes(ctx.kube)):
+        running = [node for node in nodes if not is_out_of_service(node) and not is_kubelet_silent(node)]
+        choice["lost_copies"] = [
+            ordinal
+            for ordinal, label in labels.items()
+            if not any(label.items() <= node["metadata"].get("labels", {}).items() for node in running)
+        ]
+    return choice
+
+
+def apply_choice_of_copies(manifest: Object, choice: Object) -> Object:
+    """Return the manifest with the restore layout for the result of ``choose_copies``.
+
+    :raises PcError: a copy that the restore needs does not exist.
+    """
+    selected = differences.select_records_of_member(manifest, choice.get("source_ordinal"))
+    return local_snapshots.replace_lost_copies(selected, choice.get("lost_copies", ()))
+
+
+def plan_volumes(
+    ctx: ModuleContext, manifest: Object, statefulset: Object, ordinals: t.Sequence[int], choice: Object
+) -> tuple[Object, Object]:
+    """Return the journal's fields ``like`` and ``broker``. The second is empty if the backup has no broker.
+
+    :param statefulset: the one that the restored members will belong to.
+    """
+    settings = objects.build_pvc_settings(manifest, statefulset, names.find_data_pvc_template(statefulset))
+    broker = objects.build_broker_entry(manifest, settings)
+    with contextlib.suppress(Forbidden):
+        if broker and (pvc := read_view(ctx, broker["name"])) and pvc.capacity:  # it may have grown since
+            broker["like"]["size"] = max(broker["like"]["size"], pvc.capacity, key=parse_quantity)
+    ordinals = [*ordinals, *([BROKER_ID] if broker else [])]
+    sizes = {
+        str(each): _find_only_size(ctx, manifests.find_volume_for_member(manifest, each)) for each in ordinals
+    }
+    return {
+        **settings,
+        **choice,
+        # A provisioner that names folders after PVCs would hand out an earlier restore's folder again.
+        "name_suffix": f"-{secrets.token_hex(3)}",
+        "sizes": {ordinal: size for ordinal, size in sizes.items() if size},
+    }, broker
+
+
+def _find_only_size(ctx: ModuleContext, volume: Object) -> str:
+    """Return the only size in which the storage may clone this copy; empty if any larger size works too."""
+    if local_snapshots.can_grow_on_restore(volume):
+        return ""
+    if local_snapshots.is_inside_longhorn_volume(volume):
+        source = ctx.kube.get("PersistentVolume", str(volume["source"].get("volume")))
+        if source:
+            return str(source["spec"]["capacity"]["storage"])
+    return objects.get_saved_size(volume)
+
+
+def list_warnings(manifest: Object, journal: RestoreJournal) -> t.Iterator[Reason]:
+    """Yield what the user must know about the planned volumes."""
+    yield from differences.warn_about_difference(manifest)
+    if lost := journal.like.get("lost_copies"):
+        text = (
+            f"The snapshots of {format_member_list(lost)} are on a node that is down, so the restore uses the"
+            " other copies. Members that get the same copy share its node."
+        )
+        yield Reason("snapshots_on_nodes", text)
+    for ordinals, settings, advice in (
+        (journal.ordinals, journal.like, "expand with pc_storage_size"),
+        (
+            [BROKER_ID] if "like" in journal.broker else [],
+            journal.broker.get("like"),
+            "broker with pc_broker_storage_size",
+        ),
+    ):
+        sizes = [journal.get_pvc_settings(ordinal)["size"] for ordinal in ordinals]
+        if settings and sizes and min(map(parse_quantity, sizes)) < parse_quantity(settings["size"]):
+            text = (
+                f"This storage restores a snapshot only in one size, so the volumes of"
+                f" {format_member_list(ordinals)} get less than {settings['size']}. Afterwards, run"
+                f" {advice}={settings['size']}."
+            )
+            yield Reason("claim_size", text)
