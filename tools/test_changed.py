@@ -20,10 +20,10 @@ NODES = "tests/nodes"
 NEEDS_REAL_SERVER = f"{NODES}/test_broker.py"
 # A package of plugins/module_utils, and its tests. A plain name is a folder of tests/integration.
 TESTS_BY_PACKAGE = {
-    "backup": ("backup", "broker"),
+    "backup": ("backup", "broker", "storage"),
     "broker": ("broker", f"{NODES}/test_dead_broker.py"),
     "cluster": ("health", CORE),
-    "copies": ("backup", "replace", "restore"),
+    "copies": ("backup", "replace", "restore", "storage"),
     "definition": ("deploy", "broker", "log_hold", CORE),
     "destroy": ("deploy", "broker"),
     "deploy": ("deploy", "broker", "log_hold"),
@@ -37,7 +37,7 @@ TESTS_BY_PACKAGE = {
     "recover": ("membership", "broker"),
     "replace": ("replace", f"{NODES}/test_dead.py"),
     "report": ("evidence",),
-    "restore": ("restore", "broker"),
+    "restore": ("restore", "broker", "storage"),
     "schedule": ("schedule",),
     "server": ("health", "log_hold", CORE),
     "spelling": ("tests/integration/playbooks/test_spellings.py",),

@@ -15,6 +15,14 @@ import pytest
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.faults import try_to_evict
+from tests.integration.support.playbooks.backup_kills import (
+    Trigger,
+    kill_backup_at,
+    list_names,
+    when_created,
+    when_job_runs,
+    when_printed,
+)
 from tests.integration.support.playbooks.backup_runs import (
     RESTIC,
     SLOW_MOVER,
@@ -28,7 +36,6 @@ from tests.integration.support.playbooks.backup_runs import (
     read_verified_manifest,
 )
 from tests.integration.support.playbooks.upgrade_runs import (
-    PlaybookProcess,
     deploy_cluster,
     list_unready_members,
     start_upgrade,
@@ -39,32 +46,6 @@ from tests.support.phrases import Phrase
 KILLS = int(os.environ.get("KILLS", "4"))
 COLD: Object = {**RESTIC, "pc_backup_source": "cold"}
 DATA_PVCS = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
-
-# Decides when to kill a run. The last argument has the names of the objects that existed before the run.
-Trigger = t.Callable[[Cluster, PlaybookProcess, t.Collection[str]], t.Any]
-
-
-def when_printed(text: str) -> Trigger:
-    """Return a trigger that fires when the run has printed this text."""
-    return lambda _cluster, run, _old_names: text in run.output
-
-
-def when_created(kind: str, suffix: str) -> Trigger:
-    """Return a trigger that fires when the run has created an object whose name has this suffix."""
-    return lambda cluster, _run, old_names: any(
-        o.endswith(suffix) and o not in old_names for o in list_names(cluster, kind)
-    )
-
-
-def list_names(cluster: Cluster, kind: str) -> list[str]:
-    """Return the names of the objects of this kind."""
-    return [o["metadata"]["name"] for o in cluster.get(kind)["items"]]
-
-
-def when_job_runs(suffix: str) -> Trigger:
-    """Return a trigger that fires while a new pod of the Job with this name suffix is running."""
-    return lambda cluster, _run, old_names: set(list_running_job_pods(cluster, suffix)) - set(old_names)
-
 
 SNAPSHOT_KILL_POINTS: tuple[tuple[str, Trigger], ...] = (
     ("the commit index is read", when_printed(f"  {Phrase.COMMIT_INDEX_READ}")),
@@ -100,20 +81,6 @@ COLD_KILL_POINTS: tuple[tuple[str, Trigger], ...] = (
     ("the member is started again", when_printed(Phrase.COLD_COPY_STARTS_MEMBER)),
     ("all files are read back", when_printed(Phrase.RESTIC_READ_BACK)),
 )
-
-
-def kill_backup_at(cluster: Cluster, kill_point: tuple[str, Trigger], **variables: t.Any) -> None:
-    """Start a backup, and kill it with all its child processes when the trigger fires."""
-    description, trigger = kill_point
-    old_names = [
-        name for kind in ("pod", "job", "pvc", "volumesnapshot") for name in list_names(cluster, kind)
-    ]
-    run = start_upgrade(cluster, playbook="backup", **variables)
-    try:
-        run.wait_until(lambda: trigger(cluster, run, old_names), description, 300)
-    finally:
-        run.kill()
-    print(f"killed when {description}: {list_backup_leftovers(cluster)}")
 
 
 def check_next_backup_succeeds(cluster: Cluster, **variables: t.Any) -> Object:

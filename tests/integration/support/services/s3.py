@@ -68,19 +68,19 @@ class _Server(ThreadingHTTPServer):
 class S3:
     """An rclone pod that serves a PVC's folders as S3 buckets. The test sets its Service's endpoints."""
 
-    def __init__(self, cluster: Cluster, size: str = "1Gi") -> None:
+    def __init__(self, cluster: Cluster, size: str = "1Gi", storage_class: str = "ssd") -> None:
         """Deploy the S3 service and wait until it responds.
 
         :param size: the size of the PVC for the buckets. The minimum for ext4 is 16Mi.
         """
-        self.cluster = cluster
+        self.cluster, objects = cluster, _build_objects(size, storage_class)
         kubectl(
             "apply",
             "-n",
             cluster.namespace,
             "-f",
             "-",
-            text=json.dumps({"apiVersion": "v1", "kind": "List", "items": _build_objects(size)}),
+            text=json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}),
         )
         kubectl("wait", "-n", cluster.namespace, f"pod/{NAME}", "--for=condition=Ready", "--timeout=60s")
         self._pod_ip = str(cluster.get("pod", NAME)["status"]["podIP"])
@@ -230,7 +230,7 @@ class S3:
             connection.close()
 
 
-def _build_objects(size: str) -> list[Object]:
+def _build_objects(size: str, storage_class: str) -> list[Object]:
     serve_args = ["serve", "s3", "--addr", f":{PORT}", "--auth-key", f"{ACCESS_KEY},{SECRET_KEY}", "/buckets"]
     container = {
         "name": "rclone",
@@ -242,7 +242,7 @@ def _build_objects(size: str) -> list[Object]:
     volume = {"name": "buckets", "persistentVolumeClaim": {"claimName": NAME}}
     pvc_spec = {
         "accessModes": ["ReadWriteOnce"],
-        "storageClassName": "ssd",
+        "storageClassName": storage_class,
         "resources": {"requests": {"storage": size}},
     }
     return [
