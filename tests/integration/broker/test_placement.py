@@ -57,7 +57,8 @@ def test_mqtt_clients_of_a_new_cluster_are_unaffected_by_a_member_outage(members
     broker = ManagedBroker.deploy(members)
     assert pods.items() <= read_pod_uids(members).items()
 
-    with Sensors(broker.address, broker.superuser, SENSOR_COUNT) as sensors:
+    # Without devices, whose new topics can land on a starting member. The next test covers that.
+    with Sensors(broker.address, broker.superuser, SENSOR_COUNT, device_seed=None) as sensors:
         with faults.suspend_members(members, 2):
             sensors.wait_for_flow(25)
         assert not list_topics_on_members(members)
@@ -112,7 +113,8 @@ def test_enabling_pc_messages_on_broker_on_an_old_cluster_under_load_disconnects
     assert "pc_messages_on_broker=true" in run_status(members)["output"]
     assert "3.1.1" in members.play_successfully("deploy", "--check", pc_messages_on_broker=True).output
 
-    with Sensors(broker.address, broker.superuser, SENSOR_COUNT) as sensors:
+    # Without devices, whose topics would crowd the old ones out of the warning.
+    with Sensors(broker.address, broker.superuser, SENSOR_COUNT, device_seed=None) as sensors:
         old = list_topics_on_members(members)
         assert "3.1.1" in members.play_successfully("deploy", pc_messages_on_broker=True).output
         print(figures := sensors.measure(20))
