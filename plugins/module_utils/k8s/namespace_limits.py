@@ -237,7 +237,9 @@ def find_quotas_blocking_replacements(
             if max(values) > 0 or not is_in_place
         }
         if counted:
-            yield from (text for text, _ in find_exceeded_quotas([quota], demand, counted[0].new["spec"]))
+            yield from (
+                text for text, _details in find_exceeded_quotas([quota], demand, counted[0].new["spec"])
+            )
 
 
 def _compute_usage(quota: Object, pod: Object) -> QuotaDemand:

@@ -126,7 +126,9 @@ def _extract_session_identity(record: bytes, cutoff: int = 0) -> bytes | None:
         return None
 
     with contextlib.suppress(MalformedReply):  # a session without these fields is always compared
-        connection, broker, connected_at, disconnected_at = (reader.read_optional_number() for _ in range(4))
+        connection, broker, connected_at, disconnected_at = (
+            reader.read_optional_number() for _field in range(4)
+        )
         is_offline = connection is None and broker is None
         if is_offline and disconnected_at is not None and disconnected_at + expiry_seconds <= cutoff:
             return None
