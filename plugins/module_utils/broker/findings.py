@@ -20,7 +20,7 @@ from ..server.mqtt_calls import MqttClient
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOST_WRITES, START_KEY, TOPIC_REPAIR
 from ..server.profiles import Profile, find_server_container
-from ..server.protocol import GrpcCall, MalformedReply, encode_request_with_string_fields
+from ..server.protocol import MalformedReply
 from ..server.shards import Shard, format_topics, has_message_storage
 from .config import list_missing_defaults
 from .members import Members
@@ -122,8 +122,7 @@ def check_volume_state(mqtt: MqttClient, broker: Broker) -> Reason | None:
     """Return what the script in the broker's pod reports: a deleted data folder, or syncs that stall."""
     if not broker.is_ready or LOST_WRITES not in pod_scripts.get_scripts(broker.container):
         return None
-    request = GrpcCall(f"{mqtt.profile.kv_service}/GetPrefix", encode_request_with_string_fields(START_KEY))
-    values, pod = mqtt.read_list(request, bytes), broker_names.get_pod_name(broker.name)
+    values, pod = mqtt.list_values(START_KEY), broker_names.get_pod_name(broker.name)
     if pod_scripts.is_volume_reported_as("deleted", values):
         text = (
             f"The data folder of pod {pod} has been deleted, so all messages are lost when the broker stops."

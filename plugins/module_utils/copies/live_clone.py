@@ -100,9 +100,11 @@ class LiveFileCopier(VolumeCopier):
 
         return live_files.repeat_until_sound(copy, self.log)
 
-    def _dry_run_copy(self, name: str, source_pvc: Pvc, state: EvaluatedState, ordinal: int) -> None:
+    def _dry_run_copy(
+        self, name: str, statefulset: Object, source_pvc: Pvc, state: EvaluatedState, ordinal: int
+    ) -> None:
         choose_nodes_for_new_volume(self, state, ordinal)
-        self.kube.create(self.build_pvc(name, self.read_statefulset(), source_pvc), dry_run=True)
+        self.kube.create(self.build_pvc(name, statefulset, source_pvc), dry_run=True)
         task = jobs.build_pvc_copy_task(shorten_job_name(name), source_pvc.name, name)
         self.kube.create(jobs.build_job(self.mover, task), dry_run=True)
 
@@ -120,7 +122,7 @@ class LiveFileCopier(VolumeCopier):
         if self._hash_files(name) != files:
             raise Refused("copy_short", f"The files on PVC {name} differ from those that were sent to it.")
 
-        log_ends = self._verify_copy(name, source, state, required_indexes)
+        log_ends = self._verify_copy(name, statefulset, source, state, required_indexes)
         volume_name, seconds = self.wait_for_bound_volume(name), time.monotonic() - started_at
         self.log(f"copied the files to PersistentVolume {volume_name} and verified them in {seconds:.0f} s")
         return ClonedVolume(volume_name, log_ends, self.build_timings(name, 0.0, seconds))

@@ -259,7 +259,7 @@ class VolumeCopier:
         if node_annotation:
             self.kube.create(self.build_pvc(name, statefulset, source_pvc, snapshot, node_annotation))
 
-        log_ends = self._verify_copy(name, source, state, required_indexes)
+        log_ends = self._verify_copy(name, statefulset, source, state, required_indexes)
         timings = self.build_timings(verification_pvc, snapshot_seconds, time.monotonic() - started_at)
 
         if not node_annotation:
@@ -272,16 +272,19 @@ class VolumeCopier:
         return ClonedVolume(volume_name, log_ends, timings)
 
     def _verify_copy(
-        self, name: str, source: Member, state: EvaluatedState, required_indexes: LogIndexByGroup
+        self,
+        name: str,
+        statefulset: Object,
+        source: Member,
+        state: EvaluatedState,
+        required_indexes: LogIndexByGroup,
     ) -> LogIndexByGroup:
         """Run a test server on the PVC ``NAME-twin``, and return where its raft logs end.
 
         :raises Refused: the copy does not open, or is missing entries.
         """
         groups = commit_index.describe_raft_groups(state.observation, state.health)
-        views = self._read_raft_status_of_copy(
-            self.read_statefulset(), source, f"{name}-twin", f"{name}-open", groups
-        )
+        views = self._read_raft_status_of_copy(statefulset, source, f"{name}-twin", f"{name}-open", groups)
         if problems := commit_index.find_raft_problems_in_copy(views, required_indexes, groups):
             raise problems[0].to_error()
         return {group: view.last_log or 0 for group, view in views.items()}
@@ -340,7 +343,7 @@ class VolumeCopier:
         try:
             self.require_node_ready_or_off(member.pod.node if member.pod else "")
             self._verifier.apply_network_policy(dry_run=True)
-            self._dry_run_copy(name, other_pvcs[0], state, member.ordinal)
+            self._dry_run_copy(name, statefulset, other_pvcs[0], state, member.ordinal)
             pod = verification.build_verification_pod(statefulset, member.ordinal, name, name, self.labels)
             self.kube.create(pod, True)
         except Unreachable:
@@ -349,15 +352,15 @@ class VolumeCopier:
             return [Refused(exc.reason, str(exc), exc.hint or None)]
         return []
 
-    def _dry_run_copy(self, name: str, source_pvc: Pvc, state: EvaluatedState, ordinal: int) -> None:
+    def _dry_run_copy(
+        self, name: str, statefulset: Object, source_pvc: Pvc, state: EvaluatedState, ordinal: int
+    ) -> None:
         snapshot_class = self.find_snapshot_class(source_pvc)
         self.kube.create(
             self.snapshots.build_snapshot_object(name, source_pvc.name, snapshot_class, self.labels), True
         )
         placeholder_snapshot = ReadySnapshot(name, "", "", "", 0)
-        self.kube.create(
-            self.build_pvc(name, self.read_statefulset(), source_pvc, placeholder_snapshot), True
-        )
+        self.kube.create(self.build_pvc(name, statefulset, source_pvc, placeholder_snapshot), True)
 
     def find_snapshot_class(self, source_pvc: Pvc) -> str:
         """Return the name of the VolumeSnapshotClass for a PVC's volume.

@@ -243,7 +243,7 @@ class ScaleOperation(StepwiseOperation):
         pvc_names = map(state.sts.pvc_name, scale.list_ordinals_to_add(state, self.scale_options))
         volumes = try_list_volumes(self.ctx.kube)
         errors = locations.check_folders_are_free(volumes, self.ctx.namespace, pvc_names, None)
-        return [Reason(error.reason, str(error), hint=error.hint) for error in errors]
+        return list(map(Reason.from_error, errors))
 
     def _check_config_ownership(self, state: StepState) -> t.Iterator[Reason]:
         """Dry-run the new list of members, and yield a reason if another field manager owns that setting."""

@@ -24,8 +24,7 @@ from ..reasons import get_hint, get_rule
 from ..wait import Waiter
 from . import manifest_objects, objects
 from .plan import TargetClusterState
-
-MAX_PARALLEL_VOLUMES = 2
+from .volume_restorer import MAX_PARALLEL_VOLUMES
 
 
 def find_backup(

@@ -41,10 +41,12 @@ class MqttClient:
 
     def is_placement_on_broker(self) -> bool:
         """Return whether the key is set that lets the members' script act."""
-        request = GrpcCall(
-            f"{self.profile.kv_service}/GetPrefix", encode_request_with_string_fields(engine_role.KEY)
-        )
-        return any(engine_role.ON_BROKER.encode() in value for value in self.read_list(request, bytes))
+        return any(engine_role.ON_BROKER.encode() in value for value in self.list_values(engine_role.KEY))
+
+    def list_values(self, prefix: str) -> list[bytes]:
+        """Return the values of the raft keys that begin with this prefix."""
+        request = GrpcCall(f"{self.profile.kv_service}/GetPrefix", encode_request_with_string_fields(prefix))
+        return self.read_list(request, bytes)
 
     def find_user(self, name: str) -> User | None:
         """Return a user of the default tenant, or None if there is none."""

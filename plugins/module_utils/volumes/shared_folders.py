@@ -4,24 +4,22 @@
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
 
 from ..cluster.model import Pvc, Reason
-from ..errors import Forbidden
 from ..k8s.client import Kube
+from ..k8s.lookups import try_read_volume
 from ..k8s.storage import locations
+from ..k8s.storage.volumes import try_list_volumes
 
 
 def warn_about_shared_folders(kube: Kube, pvcs: t.Iterable[Pvc | None]) -> list[Reason]:
     """Return a warning for each such PVC; none if this account may not read PersistentVolumes."""
-    with contextlib.suppress(Forbidden):
-        volumes = [kube.get("PersistentVolume", pvc.volume) for pvc in pvcs if pvc and pvc.volume]
-        suspects = [volume for volume in volumes if volume and locations.may_reuse_folders(volume)]
-        all_volumes = kube.list_objects("PersistentVolume").items if suspects else []
-        return [
-            Reason(error.reason, str(error))
-            for volume in suspects
-            for error in locations.check_folder_not_shared(volume, all_volumes, "safely use")
-        ]
-    return []
+    volumes = [try_read_volume(kube, pvc.volume) for pvc in pvcs if pvc and pvc.volume]
+    suspects = [volume for volume in volumes if volume and locations.may_reuse_folders(volume)]
+    all_volumes = try_list_volumes(kube) if suspects else []
+    return [
+        Reason(error.reason, str(error))
+        for volume in suspects
+        for error in locations.check_folder_not_shared(volume, all_volumes, "safely use")
+    ]
