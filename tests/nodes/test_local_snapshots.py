@@ -6,7 +6,16 @@ from tests.integration.broker.conftest import members
 from tests.integration.broker.support import assert_messages_kept, deploy_with_messages, restore, run_status
 from tests.integration.storage.support import list_codes
 from tests.integration.support.cluster import kubectl
-from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.playbooks.backup_runs import (
+    PASSWORD,
+    RESTIC,
+    apply_restic_secret,
+    create_backup,
+    create_pvc,
+    create_repository,
+    expect_backup_failure,
+    list_backup_leftovers,
+)
 from tests.integration.support.services.slow_storage import slow_storage_class
 from tests.real.support.broker import POD
 
@@ -38,3 +47,19 @@ def test_backup_and_status_warn_and_a_restore_after_expand_needs_no_dead_node(me
         result = restore(members, backup["id"], pc_step_timeout=300).last_result("pc_restore")
         assert {"snapshots_on_nodes", "claim_size"} <= set(list_codes(result))
         assert_messages_kept(broker)
+
+
+def test_repository_on_one_node_is_rejected_for_snapshots_on_nodes(members):
+    with slow_storage_class(members, **ZFS_RULES) as storage:
+        members.play_successfully("deploy", **storage)
+        create_pvc(members, "repository", "1Gi", storageClassName=storage["pc_storage_class"])
+        apply_restic_secret(members, RESTIC_PASSWORD=PASSWORD)
+        assert expect_backup_failure(members, **RESTIC)["reason"] == "repository_unsupported"
+        assert not list_backup_leftovers(members)
+
+
+def test_zonal_snapshots_are_cloned_in_the_zone_of_the_repository(members):
+    members.play_successfully("deploy")
+    assert len(set(read_member_nodes(members).values())) == 3
+    create_repository(members)
+    assert create_backup(members, **RESTIC)["members"] == [1, 2, 3]

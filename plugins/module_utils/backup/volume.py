@@ -76,6 +76,15 @@ class VolumeCopy:
     def _find_node_label(self) -> locations.NodeLabel:
         return locations.find_node_label(self._read_volume())
 
+    def _choose_affinity_of_clone(self, node_label: locations.NodeLabel) -> Object:
+        """Return where to clone the snapshot, so that restic's Job can mount the clone and the repository."""
+        repository = self.run.method.STORES_SEPARATE_COPY and self.run.runner.mover.parse_pvc_repository()
+        if repository and not node_label:
+            return locations.build_affinity_for_volume(self._read_volume(repository[0]))
+        if repository:
+            self.check_job_can_mount()
+        return locations.build_node_affinity(node_label)
+
     def check_job_can_mount(self) -> None:
         """Check that restic's Job can read the member's own volume.
 
@@ -176,7 +185,7 @@ class VolumeCopy:
             "source", self.source_pvc, snapshot.name, snapshot.restore_size_bytes
         )
         with run.with_abort_check(lambda: run.snapshots.require_snapshot(snapshot.name)):
-            affinity = locations.build_node_affinity(node_label)
+            affinity = self._choose_affinity_of_clone(node_label)
             self.files = run.hash_files_and_check_size(temporary_pvc, self.previous_bytes, affinity)
             self.storage_location = run.store_copy(
                 CopySource(temporary_pvc, self.files, pvc.name, volume_snapshot=snapshot)

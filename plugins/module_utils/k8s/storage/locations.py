@@ -56,6 +56,12 @@ def build_node_affinity(node: NodeLabel) -> Object:
     return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": selector}} if node else {}
 
 
+def build_affinity_for_volume(volume: Object) -> Object:
+    """Return the affinity for the nodes that can mount the volume; empty if all nodes can."""
+    selector = volume["spec"].get("nodeAffinity", {}).get("required")
+    return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": selector}} if selector else {}
+
+
 def build_affinity_for_nodes(node_names: t.Iterable[str]) -> Object:
     """Return an affinity for these nodes. Unlike ``nodeName``, it lets the scheduler request a new volume."""
     terms = [
