@@ -11,6 +11,8 @@ bugfixes:
     and gives the backup grade C. A backup that cannot copy a Ready broker fails, and satisfies no age limit.
   - A restore and a restore test request the same volumes, in a size that the storage accepts.
   - A dead node no longer blocks the restore of snapshots that are stored on their volumes' nodes.
+  - On ``local-path``, a backup, a restore test and a restore no longer fill the running servers' disk with their copies.
+  - A restic backup of snapshots works with a ``pvc:`` repository in one zone, and fails at once if no node can mount both volumes.
 minor_changes:
   - A backup copies only one member and the broker if no member stores a topic.
   - Without a VolumeSnapshotClass, a backup with ``pc_backup_repository`` uses restic and the cold source.

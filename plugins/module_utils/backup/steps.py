@@ -19,7 +19,7 @@ from ..copies import commit_index, verification
 from ..copies.job_runner import JobRunner
 from ..copies.mover_output import HashedFile
 from ..copies.verification import VolumeCopyVerifier
-from ..errors import PcError, Refused, end_sentence
+from ..errors import PcError, Refused, end_sentence, raise_first
 from ..k8s.client import Kube
 from ..k8s.objects import get_container_status
 from ..k8s.pod_references import find_configmap_and_secret_references
@@ -36,6 +36,7 @@ from ..version import COLLECTION_VERSION
 from ..volumes import model
 from ..volumes.member_pvcs import is_guard_requested
 from ..volumes.observe import StorageObserver
+from ..volumes.shared_disks import check_copies_fit
 from ..wait import Waiter
 from . import manifests, plan
 from .cold import ColdBackupScaler, StoppedMemberLagMonitor
@@ -204,11 +205,17 @@ class BackupRun:
             self.step_seconds[self.options.method] = round(time.monotonic() - start, 1)
         return {self.options.method: location}
 
-    def read_back_stored_files(self, source_pvc: Object, locations: Object) -> tuple[HashedFile, ...]:
+    def read_back_stored_files(
+        self, source_pvc: Object, locations: Object, source_files: t.Sequence[HashedFile]
+    ) -> tuple[HashedFile, ...]:
         """Restore the stored copy into a temporary PVC, and return the restored files with their hashes.
 
         The name of the temporary PVC ends in ``proof``.
+
+        :raises Refused: the files could fill a disk that the members use.
         """
+        storage = StorageObserver(self.kube, self.store.namespace, self.store.name).observe()
+        raise_first(check_copies_fit(storage, source_pvc["class"], [sum(file.size for file in source_files)]))
         location = locations[self.options.method]
         snapshot = self.method.prepare_pvc_data_source(self.runner, self.ref, location)
         pvc = self.create_temporary_pvc("proof", source_pvc, snapshot)

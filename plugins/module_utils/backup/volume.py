@@ -229,9 +229,13 @@ class VolumeCopy:
     def _read_back_and_compare_hashes(self) -> None:
         """Restore the copy from the repository into a temporary PVC, and compare every file's hash."""
         if self.source == "live":
-            self.files = self.run.read_back_stored_files(self.source_pvc, self.storage_location)
+            self.files = self.run.read_back_stored_files(
+                self.source_pvc, self.storage_location, self._files_before
+            )
         elif self.run.options.should_verify:
-            restored_files = self.run.read_back_stored_files(self.source_pvc, self.storage_location)
+            restored_files = self.run.read_back_stored_files(
+                self.source_pvc, self.storage_location, self.files
+            )
             differences = manifests.list_file_differences(
                 {"files": manifests.build_manifest_file_entries(self.files)}, restored_files
             )

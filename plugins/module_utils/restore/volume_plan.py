@@ -19,10 +19,12 @@ from ..cluster.broker_names import BROKER_ID
 from ..cluster.model import Reason
 from ..cluster.scheduling import is_kubelet_silent, is_out_of_service
 from ..context import ModuleContext
-from ..errors import Forbidden
+from ..errors import Forbidden, raise_first
 from ..k8s.quantities import parse_quantity
 from ..nodes.observe import try_list_nodes
 from ..volumes.broker_pvc_act import read_view
+from ..volumes.observe import StorageObserver
+from ..volumes.shared_disks import check_copies_fit
 from . import objects
 from .journal import RestoreJournal
 
@@ -59,6 +61,7 @@ def plan_volumes(
     """Return the journal's fields ``like`` and ``broker``. The second is empty if the backup has no broker.
 
     :param statefulset: the one that the restored members will belong to.
+    :raises Refused: the copies could fill a disk that the running members use.
     """
     settings = objects.build_pvc_settings(manifest, statefulset, names.find_data_pvc_template(statefulset))
     broker = objects.build_broker_entry(manifest, settings)
@@ -66,9 +69,13 @@ def plan_volumes(
         if broker and (pvc := read_view(ctx, broker["name"])) and pvc.capacity:  # it may have grown since
             broker["like"]["size"] = max(broker["like"]["size"], pvc.capacity, key=parse_quantity)
     ordinals = [*ordinals, *([BROKER_ID] if broker else [])]
-    sizes = {
-        str(each): _find_only_size(ctx, manifests.find_volume_for_member(manifest, each)) for each in ordinals
-    }
+    copies = {str(each): manifests.find_volume_for_member(manifest, each) for each in ordinals}
+    if manifests.read_storage_location(manifest)[0] != "snapshot":  # folders have no snapshots
+        copy_bytes = [copy["bytes"] for copy in copies.values()]
+        with contextlib.suppress(Forbidden):
+            storage = StorageObserver(ctx.kube, ctx.namespace, ctx.name).observe()
+            raise_first(check_copies_fit(storage, settings["class"], copy_bytes))
+    sizes = {ordinal: _find_only_size(ctx, copy) for ordinal, copy in copies.items()}
     return {
         **settings,
         **choice,

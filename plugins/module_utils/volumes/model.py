@@ -11,6 +11,7 @@ from ..aliases import Object
 from ..cluster.model import Pvc, PvcMount, Reason
 from ..cluster.names import DEFAULT_PVC_TEMPLATE
 from ..cluster.views import has_kubelet_stats
+from ..k8s.storage.locations import get_folder
 
 EBS_PROVISIONERS = ("ebs.csi.aws.com", "kubernetes.io/aws-ebs")
 
@@ -39,6 +40,7 @@ class PersistentVolumeView:
     pvc: str = ""  # the PVC name in ``claimRef``
     pvc_namespace: str = ""  # the PVC namespace in ``claimRef``
     has_usage_stats: bool = True  # whether the kubelet reports usage statistics for this type of volume
+    is_folder: bool = False  # of a node or an NFS server, whose disk other volumes may use too
 
 
 @dataclass(frozen=True)
@@ -101,6 +103,7 @@ def parse_persistent_volume(volume: Object) -> PersistentVolumeView:
         pvc=claim_ref.get("name", "") if "namespace" in claim_ref else "",
         pvc_namespace=claim_ref.get("namespace", ""),
         has_usage_stats=has_kubelet_stats(volume),
+        is_folder=bool(get_folder(volume)),
     )
 
 
