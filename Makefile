@@ -12,7 +12,7 @@ SCENARIOS ?= $(if $(CORE),default)
 ONLY_CORE := $(if $(CORE),-m core)
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-changed test-all lint unit sanity package release docs reference matrix testbed-lint testbed-checks up down integration molecule nodes kubernetes bench bench-drain bench-unattended bench-outages bench-aged bench-next chaos real env pins clean
+.PHONY: help demo test test-changed test-all lint unit sanity package release docs reference matrix testbed-lint testbed-checks up down integration molecule nodes total-loss kubernetes bench bench-drain bench-unattended bench-outages bench-aged bench-next chaos real env pins clean
 
 help:  ## Show this list
 	@$(PYTHON) -m tools.make_help $(firstword $(MAKEFILE_LIST))
@@ -76,6 +76,9 @@ molecule: up  ## Test each role separately against the cluster; SCENARIOS="NAME 
 nodes:  ## Test drains, dead nodes and enforced policies on four nodes; SERVER=PATH adds a real broker, TESTS=PATH or CORE=1 selects tests
 	@$(TESTBED) up --nodes 4
 	@$(INSIDE) pytest -v -rP $(ONLY_CORE) $(if $(SERVER),,--ignore tests/nodes/test_broker.py) $(or $(TESTS),tests/nodes)
+
+total-loss:  ## Back up, destroy the test cluster, start a new one and follow the disaster runbook; SERVER=PATH uses a real server
+	@$(INSIDE) pytest -v -rP tests/total_loss
 
 kubernetes:  ## Test the main operations on older Kubernetes versions
 	@$(INSIDE) python -m tools.kubernetes_versions

@@ -47,6 +47,7 @@ PATTERNS_BY_PART = {
     "molecule": (*CLUSTER, "molecule/*", ".config/molecule/*"),
     "chaos": (*PLAYBOOK_RUNS, "tools/bench/chaos.py", "tests/unit/plugins/module_utils/test_untrusted.py"),
     "nodes": PLAYBOOK_RUNS,
+    "total-loss": (*PLAYBOOK_RUNS, "tests/total_loss/*", "docs/docsite/rst/disaster.rst"),
     "kubernetes": (*PLAYBOOK_RUNS, "tools/kubernetes_versions.py", "tests/versions/*"),
     "real": (*PLAYBOOK_RUNS, "tools/real.py"),
 }

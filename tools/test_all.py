@@ -33,7 +33,7 @@ PARTS_THAT_COMPLETE_EVERY_PLAYBOOK = ("integration", "nodes")
 def list_parts() -> list[Stage]:
     """Return all parts in the order in which they run."""
     without_cluster = ("lint", "unit", "sanity", "package", "docs", "testbed-lint", "testbed-checks")
-    with_cluster = ("matrix", "integration", "molecule", "chaos", "nodes", "kubernetes", "real")
+    with_cluster = ("matrix", "integration", "molecule", "chaos", "total-loss", "nodes", "kubernetes", "real")
     return list(map(Stage, without_cluster + with_cluster))
 
 
@@ -46,7 +46,7 @@ def find_missing_input(name: str) -> str:
 
 def hash_part(name: str) -> Digests:
     """Return the digests of a part's inputs. A pass on one real server does not count for another."""
-    settings = {"real": ("SERVER", "NEXT"), "nodes": ("SERVER",)}.get(name, ())
+    settings = {"real": ("SERVER", "NEXT"), "nodes": ("SERVER",), "total-loss": ("SERVER",)}.get(name, ())
     return inputs.hash_inputs(name, *(os.environ.get(setting, "") for setting in settings))
 
 

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
 # Optional, in addition to observe.yml: reaches the members even if a NetworkPolicy blocks the API server's pod proxy.
+# The playbook restore also needs it to bring back the Secrets that a backup contains.
 # Apply with -n NAMESPACE, and bind the Role to the account.
 # For the playbook drill, also apply and bind it in the drill's namespace.
 ---

@@ -73,6 +73,8 @@ schedule_variables:
   pc_proof_max_age: "{{ pc_proof_max_age | default('') | robustmq.placement_center.given }}"
   pc_metrics_dest: "{{ pc_metrics_dest | default('') | robustmq.placement_center.given }}"
   pc_grade_c: "{{ pc_grade_c | default('') | robustmq.placement_center.given(false) }}"
+  # Left out unless true, because the Jobs' image may have a release that rejects this variable.
+  pc_backup_include_secrets: "{{ pc_backup_include_secrets | default('') | robustmq.placement_center.given(false) or '' }}"
   pc_allow_small: "{{ pc_allow_small | default('') | robustmq.placement_center.given(false) }}"
   pc_backup_verify: "{{ pc_backup_verify | default('') | robustmq.placement_center.given(true) }}"
   pc_mover_resources: "{{ pc_mover_resources | default('') | robustmq.placement_center.structured({}) }}"
@@ -91,6 +93,7 @@ backup_ordinal: "{{ pc_ordinal | default('') | robustmq.placement_center.given(o
 backup_method: "{{ pc_backup_method | default('') | robustmq.placement_center.given(omit) }}"
 backup_snapshot_class: "{{ pc_snapshot_class | default('') | robustmq.placement_center.given }}"
 backup_verify: "{{ pc_backup_verify | default('') | robustmq.placement_center.given(true) }}"
+backup_include_secrets: "{{ pc_backup_include_secrets | default('') | robustmq.placement_center.given(false) }}"
 backup_allow_small: "{{ pc_allow_small | default('') | robustmq.placement_center.given(false) }}"
 backup_keep_last: "{{ pc_keep_last | default('') | robustmq.placement_center.given(omit) }}"
 backup_keep_daily: "{{ pc_keep_daily | default('') | robustmq.placement_center.given(omit) }}"

@@ -904,7 +904,8 @@ RULES: t.Mapping[str, Rule] = {
         manifest_untrusted=True,
     ),
     "signature_unknown": Rule(
-        "Set ``pc_backup_signing_key_file`` to your saved copy of the backup signing key."
+        "Set ``pc_backup_signing_key_file`` to your saved copy of the backup signing key. If that key is"
+        " lost, a restore can use the backup unverified: set ``pc_accept_unsigned`` to true."
     ),
     "signature_bad": Rule(
         "Set ``pc_backup_signing_key_file`` to the key that was in use when the backup was taken. If you"
@@ -959,6 +960,10 @@ RULES: t.Mapping[str, Rule] = {
     "driver_differs": Rule(
         "Restore a backup that was taken with the ``restic`` method, or recreate the StorageClass with the"
         " CSI driver that took the snapshot."
+    ),
+    "secrets_omitted": Rule(
+        "Remove the cause that the message names, and repeat the backup or the restore's plan. Only a restic"
+        " backup with ``pc_backup_include_secrets`` contains Secrets."
     ),
     "secret_missing": Rule(
         "Create the Secret that contains the backup repository's password. If its namespace is missing,"

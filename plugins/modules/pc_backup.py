@@ -76,6 +76,14 @@ options:
       not open the copy.
     type: bool
     default: true
+  include_secrets:
+    description:
+      - Whether to also store the managed broker's TLS Secret and the administrator credentials in the restic
+        repository. A restore then brings them back if they are missing.
+      - Everyone who has the repository's password can then read them. The signing key is never stored.
+    type: bool
+    default: false
+    version_added: "0.6.0"
   allow_small:
     description: Whether to accept a backup that is less than half the size of the newest verified backup.
     type: bool

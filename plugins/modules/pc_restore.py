@@ -87,14 +87,16 @@ options:
     type: bool
     default: false
   clone:
-    description: Whether to accept a backup that was made in another Kubernetes cluster. The namespace and the
-      name must be the same.
+    description:
+      - Whether to accept a backup that was made in another Kubernetes cluster. The namespace and the name
+        must be the same. The plan then names the connectors and the broker's addresses that return.
+      - O(backup_id=latest) is rejected if the backups of two Kubernetes clusters overlap in time.
     type: bool
     default: false
   admin_secret:
     description:
-      - Name of the Secret with the admin API credentials (O(profile=v0_4)), which backups do not contain. If
-        empty, the name is C(NAME-admin).
+      - Name of the Secret with the admin API credentials (O(profile=v0_4)). If empty, the name is
+        C(NAME-admin). If the Secret is missing and the backup has the credentials, the module creates it.
       - If the members' copy of the credentials is missing, the module recreates it from this Secret.
       - A recreated StatefulSet uses the Secret's current values, or new random values if the Secret does not
         exist. An existing StatefulSet keeps its pod template, so the Secret must contain the same values as
@@ -183,6 +185,12 @@ made:
   type: list
   elements: str
   returned: success or held
+not_restored:
+  description: The kinds of objects that no backup contains, and that you may have to recreate.
+  type: list
+  elements: str
+  returned: after the restore of a lost namespace
+  version_added: "0.6.0"
 receipt_path:
   description: Path of the receipt (operation record) file. Empty if no file was written.
   type: str

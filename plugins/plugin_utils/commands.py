@@ -59,6 +59,7 @@ PLACEHOLDERS = {
 }
 # Without the variables that a cluster was deployed with, deploy would reset its settings to the defaults.
 DEPLOY_VARIABLES_PLACEHOLDER = "@YOUR_DEPLOY_VARIABLES.yml"
+SCHEDULE_VARIABLES_PLACEHOLDER = "@YOUR_SCHEDULE_VARIABLES.yml"
 SIZE_VARIABLES = frozenset({"pc_replicas", "pc_storage_size"})
 REPEAT_INSTRUCTION = "Repeat this run"
 STATUS_VARIABLES = frozenset({"pc_min_free_percent", "pc_profile"})  # all that hints set and status reads
@@ -119,7 +120,8 @@ def _choose_cluster_variables(
     another cluster, or the command confirms a risk, which must not follow a later edit of a file.
     """
     names = {each.name for each in extra_vars} | {name for name, value in settings.items() if value}
-    is_incomplete = DEPLOY_VARIABLES_PLACEHOLDER in names or target.list_unprintable_variables()
+    has_placeholder = names & {DEPLOY_VARIABLES_PLACEHOLDER, SCHEDULE_VARIABLES_PLACEHOLDER}
+    is_incomplete = has_placeholder or target.list_unprintable_variables()
     implied = () if is_incomplete or names & CONFIRMATIONS else target.implied_names
     values = {**target.variables, **target.connection.variables}
     return {name: value for name, value in values.items() if name not in implied}
@@ -197,6 +199,8 @@ def build_follow_up_command(
         cancelled = {name: "" for name in stored if name in target.list_used_variables(playbook)}
     if playbook == "deploy" and not _has_deploy_variables(target):
         extra_vars.append(ExtraVar(DEPLOY_VARIABLES_PLACEHOLDER, DEPLOY_VARIABLES_PLACEHOLDER))
+    if (current, playbook) == ("restore", "schedule") and "pc_schedules" not in target.given_names:
+        extra_vars.append(ExtraVar(SCHEDULE_VARIABLES_PLACEHOLDER, SCHEDULE_VARIABLES_PLACEHOLDER))
 
     required = {} if "pc_restore_rollback" in settings else PLACEHOLDERS.get(playbook, {})
     # deploy refers to scale or expand for a size that the user has asked for.

@@ -27,10 +27,10 @@ SENSITIVE_VARIABLES = (
     "pc_annotations",
     "pc_storage_parameters",
 )
-# These variables name a file or a Secret, although the redactor takes them for credentials.
+# These variables name a file or a Secret, or are switches, although the redactor takes them for credentials.
 REFERENCE_VARIABLES = (
     *("pc_admin_secret", "pc_backup_secret", "pc_broker_tls_secret", "pc_mqtt_secret", "pc_pull_secrets"),
-    "pc_backup_signing_key_file",
+    *("pc_backup_signing_key_file", "pc_backup_include_secrets"),
 )
 SECRET_CONNECTION_OPTIONS = ("api_key", "password", "proxy_headers")
 

@@ -54,6 +54,10 @@ FLEET_ADVICE = (
     "To see all findings of one cluster, run the status playbook for that cluster's inventory host. For the"
     " cluster in the worst state, run:"
 )
+AFTER_LOST_NAMESPACE_ADVICE = (
+    "To recreate what did not return, run the schedule playbook, the monitoring playbook and, for pc_protect,"
+    " the deploy playbook."
+)
 SELECT_CLUSTER_ADVICE = "First check that this run selected the right cluster; see the last warning above."
 NEEDS_NO_CHECK = ("destroy", "drill", "history", "monitoring", "pause", "status")
 READ_ONLY = ("history", "status")
@@ -352,6 +356,8 @@ def _suggest_next_step_after_success(
         return "Review the plan above. To confirm and apply the plan, run:", [rerun]
 
     advice = _choose_advice_after_success(run, result, warnings)
+    if result.get("not_restored"):
+        advice += f" {AFTER_LOST_NAMESPACE_ADVICE}"
     return advice, commands.build_commands_from_hint(advice, (), run.target, run.operation)
 
 

@@ -30,7 +30,8 @@ def find_blocks_used_by_tests() -> set[str]:
         NAME_PREFIX + ast.literal_eval(node.args[0])
         for test in tests
         for node in ast.walk(test)
-        if isinstance(node, ast.Call) and ast.unparse(node.func) in ("runbook.run", "runbook.save")
+        if isinstance(node, ast.Call)
+        and ast.unparse(node.func) in ("runbook.run", "runbook.run_and_follow", "runbook.save")
     }
 
 

@@ -882,6 +882,15 @@ variables:
       type: bool
       default: true
       description: Verify the backup by reading every file back and starting a server on the copy.
+    pc_backup_include_secrets:
+      roles: [backup]
+      option: include_secrets
+      type: bool
+      description: >-
+        Also store the broker's TLS Secret and the administrator credentials in the restic repository, so that a restore brings them
+        back. Everyone who has the repository's password can then read them.
+      version_added: 0.6.0
+      if_unset: false
     pc_allow_small:
       roles: [backup]
       type: bool

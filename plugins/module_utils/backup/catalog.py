@@ -177,7 +177,8 @@ def warn_about_lost_signing_key(backups: t.Sequence[StoredBackup]) -> list[Reaso
     text = (
         f"No signing key was found, so a new key was created. {len(signed_ids)} existing backup(s) were"
         f" signed with another key; the newest is {signed_ids[0]}. These backups are treated as invalid"
-        " until you add their key to the signing key Secret."
+        " until you add their key to the signing key Secret. If their key is lost, you can still restore one"
+        " of them: save and delete that Secret, and set pc_accept_unsigned."
     )
     return [Reason("signing_key_new", text)]
 

@@ -37,6 +37,7 @@ from .layout import RestoreLayout
 # Schema 3 adds the managed broker's settings (``broker``). Its volume is the last entry of ``others``.
 # If that volume could not be copied, the manifest has schema 2, and the cause in ``broker_omitted``.
 # Schema 4 has the keys of any of these, but one hash (``unlisted``) stands for most of each volume's files.
+# Any schema can have the keys ``secrets`` and ``connectors``, which releases up to 0.5.0 ignore.
 SCHEMAS = (1, 2, 3, 4, 5)
 SCHEMA_ONE_VOLUME, SCHEMA_ALL_VOLUMES, SCHEMA_WITH_BROKER, SCHEMA_MANY_FILES, SCHEMA_MEMBERS_DIFFERED = (
     SCHEMAS
@@ -49,6 +50,7 @@ STATEFULSET_LABEL, BACKUP_LABEL, STATE_LABEL = (
 MANIFEST_ANNOTATION = f"{KEY_PREFIX}manifest"  # stores the manifest on a VolumeSnapshotContent
 STATE_UNFINISHED, STATE_COMPLETE = "unfinished", "complete"
 BACKUP_ID_PATTERN = re.compile(r"[0-9]{8}-[0-9]{6}-[0-9a-f]{4}")
+LATEST = "latest"  # in place of an ID: the newest usable backup
 SURVIVOR_KEY = "survivor"  # in a manifest written by ``recover``: the surviving member's ordinal
 UNFINISHED_MANIFEST_SUFFIX = "papers"  # name suffix of the ConfigMap from which Jobs read the manifest
 RESTORE_TEST_FILE = "proof.json"

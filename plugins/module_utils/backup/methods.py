@@ -72,7 +72,7 @@ class BackupMethod(t.Protocol):
         """Return the StatefulSet's backups whose manifests are in this method's storage.
 
         :param runner: None means that no Job may run. With a runner, a non-empty ``ref.id`` limits the search
-            to that backup.
+            to that backup, and ``LATEST`` allows leaving out those that cannot be the newest usable one.
         """
 
     def is_part_of_copy(self, location: Object, obj: Object) -> bool:
@@ -89,10 +89,10 @@ class BackupMethod(t.Protocol):
 
     # Reading, for a restore, a restore test or the verification of a backup
 
-    def explain_unreadable_copy(
-        self, runner: JobRunner, ref: BackupRef, location: Object, is_clone: bool
-    ) -> str:
-        """Return why the stored copy cannot be read now, or an empty string if it can.
+    def explain_unreadable_copies(
+        self, runner: JobRunner, ref: BackupRef, locations: t.Sequence[Object], is_clone: bool
+    ) -> list[str]:
+        """Return for each stored copy why it cannot be read now, or an empty string if it can.
 
         :param is_clone: whether the backup comes from another cluster.
         """

@@ -27,6 +27,7 @@ BACKUP_SPEC: dict[str, t.Any] = {
     "ordinal": {"type": "int"},
     "snapshot_class": {"type": "str", "default": ""},
     "verify": {"type": "bool", "default": True},
+    "include_secrets": {"type": "bool", "default": False, "no_log": False},
     "allow_small": {"type": "bool", "default": False},
     "keep_last": {"type": "int", "default": 0},
     "keep_daily": {"type": "int", "default": 0},
@@ -74,7 +75,20 @@ def parse_options(params: Options) -> BackupOptions:
         should_verify=params["verify"],
         retention=RetentionPolicy(params["keep_last"], params["keep_daily"], params["keep_weekly"]),
         signing_key_file=params["signing_key_file"],
+        includes_secrets=bool(params.get("include_secrets")),
     )
+
+
+def check_method_can_store_secrets(options: BackupOptions) -> None:
+    """Raise BadInput if Secrets are to be stored, but the backup goes to no encrypted repository."""
+    if options.includes_secrets and not METHODS[options.method].NEEDS_SECRET:
+        raise BadInput(
+            "include_secrets",
+            True,
+            "only an encrypted repository can store Secrets.",
+            "Set ``pc_backup_repository`` and ``pc_backup_method=restic``, or unset"
+            " ``pc_backup_include_secrets``.",
+        )
 
 
 def choose_method_without_snapshots(ctx: ModuleContext, params: Options) -> Object:

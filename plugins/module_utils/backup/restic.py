@@ -7,7 +7,6 @@ The data and the manifest are separate restic snapshots, identified by their tag
 
 from __future__ import annotations
 
-import secrets
 import typing as t
 
 from ..aliases import Object, Options
@@ -16,9 +15,10 @@ from ..copies.job_runner import JobRunner
 from ..copies.repository_access import check_repository_access
 from ..errors import BadInput, Refused
 from ..k8s.client import Kube
-from . import manifests, restic_retention
+from . import manifests, restic_manifests, restic_retention
 from .manifests import BackupRef, CopySource, Signature, StoredBackup
-from .restic_tags import DATA_TAG, ID_TAG_PREFIX, MANIFEST_TAG, build_cluster_tag, build_tags, find_backup_id
+from .restic_manifests import generate_read_only_job_prefix
+from .restic_tags import DATA_TAG, ID_TAG_PREFIX, MANIFEST_TAG, build_series_tag, build_tags
 
 STORES_SEPARATE_COPY, NEEDS_SECRET = True, True
 LOCATION_SCHEMA: t.Mapping[str, type] = {"repository": str, "snapshot": str}
@@ -123,7 +123,7 @@ def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> Object:
 def store_manifest(runner: JobRunner, ref: BackupRef, manifest: Object, signature: Signature) -> None:
     """Store the manifest as a separate restic snapshot. The manifest's ConfigMap must already exist."""
     host = manifest["source"]["claim"]
-    tags = ",".join(build_tags(ref, MANIFEST_TAG))
+    tags = ",".join([*build_tags(ref, MANIFEST_TAG), build_series_tag(manifest, signature)])
     args = ("backup", "--host", host, "--tag", tags, "--force", jobs.CONFIGMAP_MOUNT)
     name = ref.object_name(manifests.UNFINISHED_MANIFEST_SUFFIX)
     runner.run_or_raise(jobs.build_restic_task(name, *args, configmap=name))
@@ -132,36 +132,12 @@ def store_manifest(runner: JobRunner, ref: BackupRef, manifest: Object, signatur
 def list_stored_backups(kube: Kube, ref: BackupRef, runner: JobRunner | None) -> list[StoredBackup]:
     """Return the backups in the restic repository.
 
-    One Job lists the backups. Two more Jobs per backup read its manifest and its signature.
-
     :raises PcError: the repository could not be read.
     """
     if runner is None:
         return []
     check_storage_access(runner)
-    tags = [MANIFEST_TAG, build_cluster_tag(ref)]
-    if ref.id:
-        tags.append(f"{ID_TAG_PREFIX}{ref.id}")
-
-    job_prefix = _generate_read_only_job_prefix(ref)
-    args = ("snapshots", "--no-lock", "--tag", ",".join(tags))
-    listing = runner.run_or_raise(jobs.build_restic_task(f"{job_prefix}-list", *args))
-    backups = []
-    for index, snapshot in enumerate(mover_output.parse_snapshot_list(listing.log)):
-        backups.append(_read_stored_backup(runner, f"{job_prefix}-{index}", snapshot))
-    return backups
-
-
-def _read_stored_backup(runner: JobRunner, job_prefix: str, snapshot: Object) -> StoredBackup:
-    files = {}
-    for file in jobs.MANIFEST_FILES:
-        stem, _dot, _suffix = file.partition(".")
-        args = ("dump", "--no-lock", snapshot["id"], f"{jobs.CONFIGMAP_MOUNT}/{file}")
-        result = runner.run_or_raise(jobs.build_restic_task(f"{job_prefix}-{stem}", *args))
-        files[file] = result.log.strip()
-
-    backup_id = find_backup_id(snapshot)
-    return manifests.parse_stored_backup(files, backup_id, "repository")
+    return restic_manifests.read_backups(runner, ref)
 
 
 def is_part_of_copy(location: Object, obj: Object) -> bool:
@@ -180,25 +156,25 @@ def find_copies(
     }
     if runner is None or not snapshot_ids:
         return {}
-    snapshots = restic_retention.list_snapshots(runner, ref, f"{_generate_read_only_job_prefix(ref)}-find")
+    snapshots = restic_retention.list_snapshots(runner, ref, f"{generate_read_only_job_prefix(ref)}-find")
     listed_ids = {snapshot["id"] for snapshot in snapshots}
     return {key: snapshot_id in listed_ids for key, snapshot_id in snapshot_ids.items()}
 
 
-def explain_unreadable_copy(runner: JobRunner, ref: BackupRef, location: Object, is_clone: bool) -> str:
-    """Return a message if the repository does not contain the copy, or else an empty string.
+def explain_unreadable_copies(
+    runner: JobRunner, ref: BackupRef, locations: t.Sequence[Object], is_clone: bool
+) -> list[str]:
+    """Return a message for each copy, which is empty if the repository contains that copy.
 
     :raises PcError: the repository could not be read.
     """
     args = ("snapshots", "--no-lock", "--tag", f"{ID_TAG_PREFIX}{ref.id}")
-    listing = runner.run_or_raise(
-        jobs.build_restic_task(f"{_generate_read_only_job_prefix(ref)}-look", *args)
-    )
-    snapshot_id = location["snapshot"]
-    for snapshot in mover_output.parse_snapshot_list(listing.log):
-        if snapshot["id"] == snapshot_id:
-            return ""
-    return f"The restic repository does not contain snapshot {snapshot_id}."
+    listing = runner.run_or_raise(jobs.build_restic_task(f"{generate_read_only_job_prefix(ref)}-look", *args))
+    listed_ids = {snapshot["id"] for snapshot in mover_output.parse_snapshot_list(listing.log)}
+    return [
+        "" if snapshot_id in listed_ids else f"The restic repository does not contain snapshot {snapshot_id}."
+        for snapshot_id in (location["snapshot"] for location in locations)
+    ]
 
 
 def prepare_pvc_data_source(runner: JobRunner, ref: BackupRef, location: Object) -> str:
@@ -220,11 +196,6 @@ def restore_into_pvc(
 
 
 delete_backups = restic_retention.delete_backups
-
-
-def _generate_read_only_job_prefix(ref: BackupRef) -> str:
-    """Return a random name prefix for read-only Jobs, so that several runs can read at the same time."""
-    return f"{ref.name[:30]}-r-{secrets.token_hex(3)}"
 
 
 def format_progress(job_log: str) -> str:

@@ -17,9 +17,9 @@ from ..errors import Refused, TimedOut, end_sentence
 from ..reasons import get_rule
 from .catalog import format_backup_ids, parse_timestamp
 from .manifests import BackupRef
-from .restic_tags import DATA_TAG, MANIFEST_TAG, build_cluster_tag, find_backup_id, has_tag
+from .restic_tags import DATA_TAG, build_cluster_tag, find_backup_id, has_tag, select_manifests
 
-Snapshot = t.Mapping[str, t.Any]
+Snapshot = Object
 
 # Newer data without a manifest may belong to a running backup of another cluster with the same name.
 MIN_ORPHAN_AGE_HOURS = 24
@@ -100,7 +100,7 @@ def _forget_snapshots(
     # that were not renewed for 30 minutes.
     runner.run_or_raise(jobs.build_restic_task(ref.object_name("unlock"), "unlock"))
     first_error = ""
-    for step, select in enumerate((_select_manifests, _select_data_without_manifest), start=1):
+    for step, select in enumerate((select_manifests, _select_data_without_manifest), start=1):
         snapshot_ids = [snapshot["id"] for snapshot in select(snapshots) if snapshot["id"] in unwanted_ids]
         if not snapshot_ids:
             continue
@@ -113,12 +113,8 @@ def _forget_snapshots(
     return snapshots, first_error
 
 
-def _select_manifests(snapshots: t.Sequence[Snapshot]) -> list[Snapshot]:
-    return [snapshot for snapshot in snapshots if has_tag(snapshot, MANIFEST_TAG)]
-
-
 def _select_data_without_manifest(snapshots: t.Sequence[Snapshot]) -> list[Snapshot]:
-    ids_with_manifest = set(map(find_backup_id, _select_manifests(snapshots)))
+    ids_with_manifest = set(map(find_backup_id, select_manifests(snapshots)))
     return [snapshot for snapshot in snapshots if find_backup_id(snapshot) not in ids_with_manifest]
 
 
@@ -167,7 +163,7 @@ def select_snapshots_to_forget(
 
     :param now: when the newest backup was created, in RFC 3339 format.
     """
-    ids_with_manifest = set(map(find_backup_id, _select_manifests(snapshots)))
+    ids_with_manifest = set(map(find_backup_id, select_manifests(snapshots)))
     snapshot_ids = []
     for snapshot in snapshots:
         backup_id = find_backup_id(snapshot)

@@ -4,11 +4,18 @@
 
 from __future__ import annotations
 
+import hashlib
+import json
+import re
 import typing as t
 
-from .manifests import BackupRef
+from ..aliases import Object
+from . import lineage, manifests
+from .catalog import MIN_VERIFIED_LEVEL
+from .manifests import BackupRef, Signature
 
 DATA_TAG, MANIFEST_TAG, ID_TAG_PREFIX = "pc-data", "pc-manifest", "pc-id="
+_SERIES_TAG_PATTERN = re.compile(r"pc-series=([0-9a-f]+)-([0-9]{1,18})")
 
 
 def find_backup_id(snapshot: t.Mapping[str, t.Any]) -> str:
@@ -32,3 +39,36 @@ def build_tags(ref: BackupRef, kind: str) -> list[str]:
 def build_cluster_tag(ref: BackupRef) -> str:
     """Return the restic tag that all snapshots of one cluster have."""
     return f"pc-set={ref.namespace}/{ref.name}"
+
+
+def select_manifests(snapshots: t.Iterable[Object]) -> list[Object]:
+    """Return the restic snapshots that contain a backup manifest."""
+    return [snapshot for snapshot in snapshots if has_tag(snapshot, MANIFEST_TAG)]
+
+
+def build_series_tag(manifest: Object, signature: Signature) -> str:
+    """Return the tag that gives a backup's series, and its position in that series.
+
+    The backups of a *series* differ in nothing that the choice of ``latest`` depends on, except their time.
+    The tag only spares reading their manifests, so no decision trusts it.
+    """
+    properties = [
+        manifest.get("lineage", {}).get("id", manifest["id"]),  # a lineage stays in one Kubernetes cluster
+        signature.key,
+        manifest["level"] >= MIN_VERIFIED_LEVEL,
+        manifests.has_differing_members(manifest),
+        manifests.restores_every_member(manifest),
+    ]
+    series = hashlib.sha256(json.dumps(properties).encode()).hexdigest()[:12]
+    return f"pc-series={series}-{lineage.get_sequence(manifest)}"
+
+
+def select_first_and_last_of_each_series(snapshots: t.Iterable[Object]) -> list[Object]:
+    """Return the manifests that ``latest`` needs. These include all that release 0.5.0 or earlier stored."""
+    positions: dict[str, list[tuple[int, Object]]] = {}
+    for snapshot in snapshots:
+        match = next(filter(None, map(_SERIES_TAG_PATTERN.fullmatch, snapshot["tags"])), None)
+        series, position = (match[1], int(match[2])) if match else (snapshot["id"], 0)
+        positions.setdefault(series, []).append((position, snapshot))
+    ends = (pick(each, key=lambda entry: entry[0])[1] for each in positions.values() for pick in (min, max))
+    return list({snapshot["id"]: snapshot for snapshot in ends}.values())

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import time
 import typing as t
 from dataclasses import replace
@@ -26,6 +27,7 @@ from ..operation.run_context import RunContext
 from ..reasons import get_rule
 from ..redact import sanitize_line
 from ..server.calls import KeyValueClient
+from ..server.mqtt_calls import MqttClient
 from ..server.protocol import MalformedReply
 from ..server.records import compute_session_cutoff
 from ..server.shards import has_message_storage
@@ -40,6 +42,7 @@ from . import (
     manifests,
     plan,
     retention_run,
+    stored_secrets,
 )
 from .all_volumes import build_all_volumes_manifest
 from .capture import capture_volumes, plan_volumes, verify_volumes
@@ -48,7 +51,12 @@ from .gaps import format_member_list
 from .kept_run import list_or_delete_kept_storage
 from .local_snapshots import warn_about_snapshots_on_nodes
 from .manifests import SigningKeys, StoredBackup
-from .options import WITHOUT_SNAPSHOTS_TEXT, choose_method_without_snapshots, parse_options
+from .options import (
+    WITHOUT_SNAPSHOTS_TEXT,
+    check_method_can_store_secrets,
+    choose_method_without_snapshots,
+    parse_options,
+)
 from .plan import BackupOptions
 from .protected_objects import SNAPSHOT_KINDS
 from .source_member import MissingRecordChecker, RaftMonitor
@@ -58,14 +66,20 @@ from .store import BackupStore
 MAX_CLOCK_SKEW_SECONDS = 60  # a larger difference from the cluster's clock causes a warning
 # The check of a copy skips the sessions that expire within this time, so that most backups need one cutoff.
 USUAL_BACKUP_SECONDS = 900
+MAX_NAMED_CONNECTORS = 50  # in the manifest
 
 
 def create_backup(
-    run: RunContext, backup_run: BackupRun, signing_keys: SigningKeys, existing: t.Sequence[StoredBackup]
+    run: RunContext,
+    backup_run: BackupRun,
+    signing_keys: SigningKeys,
+    existing: t.Sequence[StoredBackup],
+    is_key_new: bool,
 ) -> Object:
     """Copy and verify the volumes, then sign, store and return the manifest.
 
     :param existing: the cluster's earlier backups, newest first.
+    :param is_key_new: this run has generated the signing key.
     """
     signed = [backup for backup in existing if catalog.is_finished_and_signed(backup, signing_keys)]
     previous_manifest = next(
@@ -82,8 +96,11 @@ def create_backup(
     )
     if backup_run.options.should_verify:
         backup_run.record_checker.read_records_before_copy()
+    # The next two steps come before the copy, because this backup may still fail.
     if method.prepare_storage(backup_run.runner, backup_run.ref):
-        retention_run.find_and_record_losses(backup_run)  # now, because this backup may still fail
+        retention_run.find_and_record_losses(backup_run)
+    elif is_key_new and method.STORES_SEPARATE_COPY:
+        _warn_about_new_key_in_repository(backup_run)
 
     previous_bytes = (
         _read_volume_sizes_by_ordinal(previous_manifest, get_desired_ordinals(statefulset))
@@ -113,6 +130,12 @@ def create_backup(
         manifest, backup_run.raft_monitor.observer.profile.identity_files
     )
     backup_run.name_suffix = ""
+    profile = backup_run.raft_monitor.observer.profile
+    manifest |= _list_connectors(MqttClient(backup_run.kube, store.namespace, profile, pods))
+    if backup_run.options.includes_secrets:
+        backup_run.warnings += stored_secrets.add_secrets_to_backup(
+            backup_run.runner, backup_run.ref, manifest, statefulset, profile
+        )
     signature = manifests.sign_manifest(manifest, signing_keys[0])
     backup_run.waiter.check()
     if method.STORES_SEPARATE_COPY:  # the method's Jobs read the manifest from this ConfigMap
@@ -120,6 +143,24 @@ def create_backup(
     method.store_manifest(backup_run.runner, backup_run.ref, manifest, signature)
     backup_run.waiter.retry(lambda: store.write_manifest(manifest, signature, finished=True))
     return manifest
+
+
+def _warn_about_new_key_in_repository(backup_run: BackupRun) -> None:
+    """Replace the warning about the new signing key with one that covers the repository's backups too."""
+    with contextlib.suppress(PcError):
+        backups = backup_run.store.list_backups(backup_run.signing_keys, backup_run.runner)
+        backup_run.warnings[:] = [each for each in backup_run.warnings if each.code != "signing_key_new"]
+        backup_run.warnings += catalog.warn_about_lost_signing_key(backups)
+
+
+def _list_connectors(client: MqttClient) -> Object:
+    """Return the manifest's key with the connectors' names; empty if they are unknown."""
+    with contextlib.suppress(PcError):
+        if has_message_storage(client.profile):
+            return {
+                "connectors": list(map(sanitize_line, client.list_connector_names()[:MAX_NAMED_CONNECTORS]))
+            }
+    return {}
 
 
 def write_marker(client: KeyValueClient, pods: list[str], backup_id: str, previous_id: str) -> bool:
@@ -254,13 +295,14 @@ def back_up_and_apply_retention(run: RunContext, backup_run: BackupRun, base_res
     """
     start = time.monotonic()
     existing = backup_run.store.list_backups(backup_run.signing_keys)
+    is_key_new = backup_run.signing_keys is None
     if backup_run.signing_keys is None:
         backup_run.signing_keys = backup_run.store.create_signing_key()
         backup_run.warnings += catalog.warn_about_lost_signing_key(existing)
     signing_keys = backup_run.signing_keys
     backup_run.warnings += catalog.warn_about_legacy_signatures(existing, signing_keys)
     try:
-        manifest = create_backup(run, backup_run, signing_keys, existing)
+        manifest = create_backup(run, backup_run, signing_keys, existing, is_key_new)
     except PcError as exc:
         exc.partial_result["changed"] = True
         raise
@@ -316,6 +358,7 @@ def run_backup(ctx: ModuleContext) -> dict[str, t.Any]:
     parse_options(ctx.params)  # bad input needs no request
     chosen = choose_method_without_snapshots(ctx, ctx.params)
     options = parse_options({**ctx.params, **chosen})
+    check_method_can_store_secrets(options)
     with RunContext(ctx, "backup", stops_members=options.source == "cold") as run:
         result = run_and_record_result(run, lambda: _clean_up_and_back_up(run, options))
     return {**result, "summary": f"{result['summary']} {WITHOUT_SNAPSHOTS_TEXT}"} if chosen else result

@@ -139,8 +139,14 @@ def find_copies(
     return {key: str(location.get("handle")) in handles for key, location in locations.items()}
 
 
-def explain_unreadable_copy(runner: JobRunner, ref: BackupRef, location: Object, is_clone: bool) -> str:
-    """Return why no volume can be created from the snapshot now, or an empty string if one can."""
+def explain_unreadable_copies(
+    runner: JobRunner, ref: BackupRef, locations: t.Sequence[Object], is_clone: bool
+) -> list[str]:
+    """Return for each snapshot why no volume can be created from it now, or an empty string if one can."""
+    return [_explain_unreadable_copy(runner, ref, location, is_clone) for location in locations]
+
+
+def _explain_unreadable_copy(runner: JobRunner, ref: BackupRef, location: Object, is_clone: bool) -> str:
     snapshot = runner.kube.get("VolumeSnapshot", location["name"], ref.namespace)
     if snapshot is not None:
         status = snapshot.get("status", {})

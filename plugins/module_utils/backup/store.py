@@ -146,7 +146,7 @@ class BackupStore:
         """Return every backup known to the cluster or the backup storage, newest first and without repeats.
 
         :param runner: if given, Jobs also search the repository.
-        :param backup_id: limits the search of the repository to this backup.
+        :param backup_id: limits the search of the repository to this backup, or to what ``latest`` needs.
         :raises PcError: the backups could not be read.
         """
         ref = BackupRef(self.namespace, self.name, backup_id)
@@ -163,6 +163,8 @@ class BackupStore:
         """
         locations_by_method: dict[str, dict[str, Object]] = {name: {} for name in METHODS}
         for backup in backups:
+            if backup.found_in == "repository":  # the listing that found it has shown its data too
+                continue
             for index, volume in enumerate(manifests.list_volumes(backup.manifest)):
                 method, location = manifests.read_storage_location(volume)
                 if method in locations_by_method:

@@ -86,11 +86,13 @@ class JobRunner:
         task: DataMoverTask,
         format_progress: t.Callable[[str], str] = lambda log: "",
         timeout_seconds: float = 0,
+        use_pod: t.Callable[[str], None] = lambda pod_name: None,
     ) -> JobResult:
         """Run a task and return its result, whether it succeeded or failed.
 
         :param format_progress: builds a progress line from the log tail. The line is logged when it changes.
         :param timeout_seconds: a stall timeout shorter than the waiter's; 0 uses the waiter's.
+        :param use_pod: called with the pod's name after a success, while the task's companion still runs.
         :raises TimedOut: the task made no progress for too long.
         :raises Refused: the pod cannot run, or the repository is unavailable.
         """
@@ -102,6 +104,8 @@ class JobRunner:
                 format_progress,
                 min(timeout_seconds or self.waiter.timeout_seconds, self.waiter.timeout_seconds),
             )
+            if final_status.exit_code == 0:
+                use_pod(final_status.pod_name)
             if final_status.kill_reason.startswith(START_FAILURE_REASONS):
                 raise _build_stuck_pod_error(task, final_status.kill_reason)
             log = self.waiter.retry(lambda: self._read_pod_log(final_status.pod_name, task.program))
@@ -114,13 +118,16 @@ class JobRunner:
         return JobResult(final_status.exit_code, log, time.monotonic() - started_at, final_status.kill_reason)
 
     def run_or_raise(
-        self, task: DataMoverTask, format_progress: t.Callable[[str], str] = lambda log: ""
+        self,
+        task: DataMoverTask,
+        format_progress: t.Callable[[str], str] = lambda log: "",
+        use_pod: t.Callable[[str], None] = lambda pod_name: None,
     ) -> JobResult:
         """Run a task and return its result, requiring exit code 0.
 
         :raises Refused: the program failed or was killed.
         """
-        result = self.run(task, format_progress)
+        result = self.run(task, format_progress, use_pod=use_pod)
         if result.exit_code != 0:
             failure = mover_output.classify_failure(task.program, result.exit_code, result.log)
             if result.kill_reason:

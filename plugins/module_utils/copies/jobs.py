@@ -92,6 +92,9 @@ class DataMoverTask(t.NamedTuple):
     needs_repository: bool = False  # if the repository is a PVC, it is mounted at REPOSITORY_MOUNT
     source_pvc: str = ""  # mounted read-only at SOURCE_MOUNT
     owner_pod: Object | None = None  # the Job is garbage-collected with this pod
+    extra_volumes: tuple[Object, ...] = ()
+    extra_mounts: tuple[Object, ...] = ()
+    companion: DataMoverTask | None = None  # a server in a second container, which ends with the Job
     command: tuple[str, ...] = ()  # overrides the image's entrypoint
     deadline_seconds: int = DAY_SECONDS  # the Job's activeDeadlineSeconds
     fatal_exit_codes: tuple[int, ...] = FATAL_EXIT_CODES
@@ -164,6 +167,8 @@ def build_job(mover: DataMoverConfig, task: DataMoverTask) -> Object:
         pod_spec["nodeName"] = task.node
     if task.affinity:
         pod_spec["affinity"] = dict(task.affinity)
+    if task.companion:
+        pod_spec["containers"].append(_build_container(mover, task.companion))
 
     labels = dict(mover.labels)
     pod_metadata: Object = {"labels": labels, "annotations": dict(DO_NOT_EVICT_ANNOTATIONS)}
@@ -271,7 +276,7 @@ def _build_container(mover: DataMoverConfig, task: DataMoverTask) -> Object:
 
 
 def _build_volume_mounts(mover: DataMoverConfig, task: DataMoverTask) -> list[Object]:
-    mounts: list[Object] = [{"name": "tmp", "mountPath": "/tmp"}]
+    mounts: list[Object] = [{"name": "tmp", "mountPath": "/tmp"}, *task.extra_mounts]
     if task.pvc:
         mounts.append({"name": "data", "mountPath": DATA_MOUNT, "readOnly": not task.is_writable})
     if task.source_pvc:
@@ -300,7 +305,10 @@ def to_configmap_key(path: str) -> str:
 
 
 def _build_volumes(mover: DataMoverConfig, task: DataMoverTask) -> list[Object]:
-    volumes: list[Object] = [{"name": "tmp", "emptyDir": {"sizeLimit": CACHE_SIZE_LIMIT}}]
+    volumes: list[Object] = [
+        {"name": "tmp", "emptyDir": {"sizeLimit": CACHE_SIZE_LIMIT}},
+        *task.extra_volumes,
+    ]
     if task.pvc:
         data_volume: Object = {"claimName": task.pvc}
         # A writable volume's files would get this pod's group and SELinux label, locking the member out.

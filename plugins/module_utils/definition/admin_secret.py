@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read, recover or generate the administrator Secret.
 
-Backups do not contain this Secret. Before a server starts from a backup, the existing Secret is reused, a new
-one is generated, or the run fails with an error that names the Secret.
+Before a server starts from a backup, the existing Secret is reused, the backup's own is restored, a new one
+is generated, or the run fails with an error that names the Secret.
 """
 
 from __future__ import annotations
@@ -78,7 +78,12 @@ def _recover_deleted_secret(kube: Kube, cluster: ClusterSpec) -> Object | None:
 
 
 def add_missing_secrets_to_backup_manifest(
-    kube: Kube, cluster: ClusterSpec, manifest: Object, statefulset: Object | None, configured_name: str
+    kube: Kube,
+    cluster: ClusterSpec,
+    manifest: Object,
+    statefulset: Object | None,
+    configured_name: str,
+    restored: Object | None = None,
 ) -> Object:
     """Return the backup manifest with the administrator Secrets that a restore must create.
 
@@ -89,6 +94,7 @@ def add_missing_secrets_to_backup_manifest(
     - If the StatefulSet exists, the copy must have its original values, because its name contains their hash.
 
     :param configured_name: the ``admin_secret`` option; empty for the default name.
+    :param restored: the administrator Secret from the backup, if the cluster's is lost.
     :raises Refused: the copy cannot be recreated, so the pods would never start.
     :raises Forbidden: this account is not allowed to check whether the Secret exists.
     """
@@ -107,7 +113,11 @@ def add_missing_secrets_to_backup_manifest(
         return manifest
 
     read_secret = read_secret_if_allowed if has_copy else read_or_generate_secret
-    admin_secret = read_secret(kube, cluster, configured_name)
+    admin_secret = (
+        AdminSecret(restored, needs_creation=True)
+        if restored
+        else read_secret(kube, cluster, configured_name)
+    )
     if admin_secret is None or (has_copy and (admin_secret.needs_creation or admin_secret.read_error)):
         return manifest  # the backup's copy has the only credentials that are known
     secret_copy = admin_credentials.build_immutable_secret_copy(

@@ -113,7 +113,7 @@ def format_available_classes_hint(classes: t.Sequence[Object] | None) -> str:
     """
     ordered = sorted(
         classes or (),
-        key=lambda storage_class: (not _is_default_class(storage_class), storage_class["metadata"]["name"]),
+        key=lambda storage_class: (not is_default_class(storage_class), storage_class["metadata"]["name"]),
     )
     name = ordered[0]["metadata"]["name"] if ordered else "NAME"
     variables = f"-e pc_storage_class={name} -e pc_storage_class_managed=false"
@@ -126,13 +126,13 @@ def format_available_classes_hint(classes: t.Sequence[Object] | None) -> str:
         )
     listing = ", ".join(
         f"{storage_class['metadata']['name']}"
-        f" ({storage_class['provisioner']}{', default' * _is_default_class(storage_class)})"
+        f" ({storage_class['provisioner']}{', default' * is_default_class(storage_class)})"
         for storage_class in ordered
     )
     return f"Available StorageClasses: {listing}. Select one with ``{variables}``."
 
 
-def _is_default_class(storage_class: Object) -> bool:
+def is_default_class(storage_class: Object) -> bool:
     return (storage_class["metadata"].get("annotations") or {}).get(DEFAULT_CLASS_ANNOTATION) == "true"
 
 

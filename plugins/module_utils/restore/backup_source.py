@@ -5,30 +5,58 @@
 from __future__ import annotations
 
 import typing as t
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
 from ..aliases import Object
 from ..backup import catalog, lineage, manifests, methods
-from ..backup.manifests import SigningKeys, StoredBackup
+from ..backup.manifests import LATEST, SigningKeys, StoredBackup
 from ..backup.store import BackupStore
 from ..cluster.names import find_data_pvc_template
 from ..context import ModuleContext
 from ..copies.job_runner import JobRunner
 from ..copies.jobs import DataMoverConfig
 from ..copies.mover_options import build_data_mover_config
-from ..errors import Refused, end_sentence
+from ..errors import Refused, end_sentence, raise_first
 from ..k8s.openshift import fit_statefulset_to_namespace, wait_for_uid_range
 from ..progress import Progress
 from ..reasons import get_hint, get_rule
 from ..wait import Waiter
-from . import manifest_objects, objects
+from . import clones, manifest_objects, objects
 from .plan import TargetClusterState
-from .volume_restorer import MAX_PARALLEL_VOLUMES
+
+
+class BackupSearch(t.NamedTuple):
+    """The backups that a run may use. The defaults are those of a restore test."""
+
+    keys: SigningKeys | None
+    accept_unsigned: bool = False
+    is_clone: bool = False
+    # If set, the run is a restore into the Kubernetes cluster with this ID.
+    target_cluster_uid: str | None = None
+
+    def may_plan_without_signature(self, backup: StoredBackup) -> bool:
+        """Return whether a plan may be built from the backup although no key can verify it.
+
+        Without the user's consent, only restic's password can vouch for a manifest. A forged ConfigMap could
+        direct the plan's Jobs, and with them the repository's credentials, to another server.
+        """
+        is_restore = self.target_cluster_uid is not None
+        return self.accept_unsigned or (is_restore and backup.found_in == "repository")
+
+    def find_obstacle(self, backup: StoredBackup) -> str:
+        """Return the reason code that keeps a backup from being ``latest``; empty if there is none."""
+        code = catalog.find_problem_code(backup, self.keys)
+        if manifests.has_differing_members(backup.manifest):
+            return "members_differed"
+        if code == "signature_unknown" and self.may_plan_without_signature(backup):
+            code = "backup_unverified" if backup.manifest["level"] < catalog.MIN_VERIFIED_LEVEL else ""
+        # The snapshots of another Kubernetes cluster have no objects in this one, so they only appear lost.
+        only_appears_lost = self.is_clone and backup.found_in != "repository"
+        return code or ("snapshot_gone" if backup.is_data_lost and not only_appears_lost else "")
 
 
 def find_backup(
-    ctx: ModuleContext, backup_id: str, keys: SigningKeys | None, accept_unsigned: bool, progress: Progress
+    ctx: ModuleContext, backup_id: str, search: BackupSearch, progress: Progress
 ) -> tuple[StoredBackup, str]:
     """Find the requested backup, and return it together with a problem code.
 
@@ -36,9 +64,9 @@ def find_backup(
     string if nothing is wrong.
 
     :param backup_id: an exact ID, or ``latest`` for the newest usable backup.
-    :raises Refused: there is no such backup.
+    :raises Refused: there is no such backup, or ``latest`` is ambiguous.
     """
-    is_exact_id = backup_id != "latest"
+    keys, is_exact_id = search.keys, backup_id != LATEST
     store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
     backups = store.list_backups(keys)
     if is_exact_id:
@@ -48,15 +76,16 @@ def find_backup(
     else:
         is_in_namespace = any(backup.found_in == "cluster" for backup in backups)
     if ctx.params["repository"] and not is_in_namespace:
-        backups = store.list_backups(
-            keys, _build_read_only_job_runner(ctx, progress), backup_id if is_exact_id else ""
-        )
+        runner = build_read_only_job_runner(ctx, progress)
+        backups = store.list_backups(keys, runner, backup_id)
+        if not is_exact_id and backups and search.find_obstacle(backups[0]):
+            backups = store.list_backups(keys, runner)  # a backup that was left out may be the next best
     store.reject_unusable_keys(ctx.params["signing_key_file"], keys, backups)
 
     if is_exact_id:
         found = next((backup for backup in backups if backup.id == backup_id), None)
     else:
-        found = _select_latest(backups, keys, accept_unsigned, bool(ctx.params.get("clone")), progress)
+        found = _select_latest(backups, search, progress)
     if found:
         problem_code = catalog.find_problem_code(found, keys)
         return found, "" if problem_code == "members_differed" else problem_code
@@ -81,31 +110,26 @@ def find_backup(
 
 
 def _select_latest(
-    backups: t.Sequence[StoredBackup],
-    keys: SigningKeys | None,
-    accept_unsigned: bool,
-    is_clone: bool,
-    progress: Progress,
+    backups: t.Sequence[StoredBackup], search: BackupSearch, progress: Progress
 ) -> StoredBackup | None:
     """Return the newest usable backup, and log the newer ones. Return None if there is no usable backup."""
-    accepted_codes = ("", "signature_unknown") if accept_unsigned else ("",)
+    if search.target_cluster_uid is not None:
+        usable = [backup for backup in backups if not search.find_obstacle(backup)]
+        raise_first(clones.check_latest_is_unambiguous(usable, search.target_cluster_uid, search.is_clone))
     for backup in backups:
-        problem_code = catalog.find_problem_code(backup, keys)
-        # The snapshots of another Kubernetes cluster have no objects in this one, so they only appear lost.
-        is_data_lost = backup.is_data_lost and not is_clone
-        if manifests.has_differing_members(backup.manifest):
+        obstacle = search.find_obstacle(backup)
+        if obstacle == "members_differed":
             progress.log(
                 f"skipping the newer backup {backup.id}, because the members' records differed when it was"
                 f" taken; to use that backup, set pc_backup_id={backup.id}"
             )
-        elif problem_code not in accepted_codes or is_data_lost:
-            skip_code = problem_code or "snapshot_gone"
-            progress.log(f"skipping the newer backup {backup.id}, which is not usable: {skip_code}")
+        elif obstacle:
+            progress.log(f"skipping the newer backup {backup.id}, which is not usable: {obstacle}")
         else:
             if not manifests.restores_every_member(backup.manifest):
-                _suggest_older_complete_backup(backups, keys, progress)
-            if not problem_code:
-                _suggest_backup_of_earlier_cluster(backup, backups, keys, progress)
+                _suggest_older_complete_backup(backups, search.keys, progress)
+            if not catalog.find_problem_code(backup, search.keys):
+                _suggest_backup_of_earlier_cluster(backup, backups, search.keys, progress)
             return backup
     return None
 
@@ -158,10 +182,10 @@ def check_storage_access(ctx: ModuleContext, manifest: Object) -> None:
     :raises Refused: the Jobs cannot use the storage.
     """
     method, _location = methods.find_storage_method_and_location(manifest)
-    method.check_storage_access(_build_read_only_job_runner(ctx, ctx.progress, manifest))
+    method.check_storage_access(build_read_only_job_runner(ctx, ctx.progress, manifest))
 
 
-def _build_read_only_job_runner(
+def build_read_only_job_runner(
     ctx: ModuleContext, progress: Progress, manifest: Object | None = None
 ) -> JobRunner:
     """Return a JobRunner for Kubernetes Jobs that only read backups.
@@ -198,16 +222,22 @@ def build_mover_config_for_backup(
     return replace(mover, repository=location.get("repository", ""))
 
 
+def read_cluster_uid(ctx: ModuleContext) -> str:
+    """Return the ID of the Kubernetes cluster, which is the UID of its namespace kube-system."""
+    return str((ctx.kube.get("Namespace", "kube-system") or {}).get("metadata", {}).get("uid", ""))
+
+
 def read_target_cluster_state(
-    ctx: ModuleContext, manifest: Object, progress: Progress, is_resuming: bool
+    ctx: ModuleContext, backup: StoredBackup, manifest: Object, is_resuming: bool
 ) -> TargetClusterState:
     """Read the state of the cluster to restore into, for the precondition checks.
 
+    :param manifest: the backup's manifest, with the StorageClass and the copies that this restore uses.
     :param is_resuming: this run continues an unfinished restore. The new PVCs may already exist, so the
         quotas and the backup's data are not checked again.
     """
     kube = ctx.kube
-    job_runner = _build_read_only_job_runner(ctx, progress, manifest)
+    job_runner = build_read_only_job_runner(ctx, ctx.progress, manifest)
     method, _location = methods.find_storage_method_and_location(manifest)
     statefulset = kube.get("StatefulSet", ctx.name, ctx.namespace)
     effective_statefulset = statefulset or manifest_objects.find_statefulset(manifest)
@@ -223,13 +253,13 @@ def read_target_cluster_state(
     )
 
     namespace = kube.get("Namespace", ctx.namespace) or {}
-    kube_system = kube.get("Namespace", "kube-system") or {}
     storage_class = kube.get("StorageClass", class_name) if class_name else None
     quotas = [] if is_resuming else kube.list_objects("ResourceQuota", ctx.namespace).items
     snapshot_problem = ""
     if has_needed_secret:
         method.check_storage_access(job_runner)
-    if has_needed_secret and not is_resuming:
+    was_data_just_listed = backup.found_in == "repository" and not backup.is_data_lost
+    if has_needed_secret and not is_resuming and not was_data_just_listed:
         snapshot_problem = _explain_why_backup_is_unreadable(
             job_runner, ctx.name, manifest, ctx.params["clone"]
         )
@@ -238,7 +268,6 @@ def read_target_cluster_state(
         namespace=ctx.namespace,
         name=ctx.name,
         is_namespace_terminating=bool(namespace.get("metadata", {}).get("deletionTimestamp")),
-        cluster_uid=kube_system.get("metadata", {}).get("uid", ""),
         statefulset=statefulset,
         storage_class=storage_class,
         quotas=tuple(quotas),
@@ -253,15 +282,13 @@ def _explain_why_backup_is_unreadable(
 ) -> str:
     """Return why one of the backup's volumes cannot be read, or an empty string if all can."""
     backup_ref = manifests.BackupRef(job_runner.mover.namespace, name, manifest["id"])
-
-    def describe_volume_problem(volume: Object) -> str:
-        method, location = methods.find_storage_method_and_location(volume)
-        problem = end_sentence(method.explain_unreadable_copy(job_runner, backup_ref, location, is_clone))
-        if problem and manifests.has_all_volumes(manifest):
-            return f"Volume of member {volume['source']['ordinal']}: {problem}"
-        return problem
-
-    with ThreadPoolExecutor(max_workers=MAX_PARALLEL_VOLUMES) as pool:
-        return " ".join(
-            filter(None, pool.map(describe_volume_problem, manifests.list_used_volumes(manifest)))
-        )
+    method, _location = methods.find_storage_method_and_location(manifest)
+    volumes = manifests.list_used_volumes(manifest)
+    locations = [methods.find_storage_method_and_location(volume)[1] for volume in volumes]
+    problems = method.explain_unreadable_copies(job_runner, backup_ref, locations, is_clone)
+    prefix = "Volume of member {}: " if manifests.has_all_volumes(manifest) else ""
+    return " ".join(
+        prefix.format(volume["source"]["ordinal"]) + end_sentence(problem)
+        for volume, problem in zip(volumes, problems, strict=True)
+        if problem
+    )

@@ -127,9 +127,7 @@ def restore_mqtt_service(
         "PersistentVolumeClaim", broker_names.get_pvc_name(settings.name), ctx.namespace
     ):
         if not ctx.kube.get("Secret", settings.tls_secret, ctx.namespace):
-            text = f"TLS Secret {settings.tls_secret} was lost, so the broker has a self-signed certificate."
-            warnings.append(Reason("tls_secret_invalid", text))
-            settings = settings._replace(tls_secret="")
+            settings = settings._replace(tls_secret="")  # the plan has warned of this
         settings, service_warnings = _restore_service(run, members, settings)
         warnings += service_warnings
         lines += deploy_broker(run, members, settings, {}, is_restore=True)["plan"]

@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 import copy
+import typing as t
 
 from ..aliases import Object
 from ..cluster.names import find_data_pvc_template
+from ..definition.storage_class import is_default_class
 from ..errors import Refused
 from . import manifest_objects, objects
 from .journal import RestoreJournal
@@ -30,6 +32,12 @@ def set_class_in_manifest(manifest: Object, class_name: str) -> Object:
         if template["metadata"]["name"] == find_data_pvc_template(statefulset):
             template["spec"]["storageClassName"] = class_name
     return changed
+
+
+def choose_replacement(classes: t.Sequence[Object]) -> str:
+    """Return the cluster's only StorageClass, or else its only default one; empty if there is neither."""
+    candidates = classes if len(classes) == 1 else list(filter(is_default_class, classes))
+    return str(candidates[0]["metadata"]["name"]) if len(candidates) == 1 else ""
 
 
 def check_class_can_be_used(journal: RestoreJournal, requested: str) -> list[Refused]:

@@ -38,7 +38,9 @@ def _test_backup(run: RunContext) -> dict[str, t.Any]:
     drill.check_scratch_namespace(ctx, scope)
     progress, store = ctx.progress, BackupStore(ctx.kube, ctx.namespace, ctx.name)
     keys = store.read_verification_keys(ctx.params["signing_key_file"])
-    backup, problem_code = backup_source.find_backup(ctx, ctx.params["backup_id"], keys, False, progress)
+    backup, problem_code = backup_source.find_backup(
+        ctx, ctx.params["backup_id"], backup_source.BackupSearch(keys), progress
+    )
     profile = plan.resolve_server_profile(backup.manifest, ctx.params["profile"])
     raise_first(plan.check_manifest_usable(backup.id, problem_code, plan.RestoreOptions(profile)))
     raise_first(plan.check_server_profile_matches_backup(backup.manifest, profile))

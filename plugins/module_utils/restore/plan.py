@@ -50,7 +50,6 @@ class TargetClusterState:
 
     namespace: str
     name: str
-    cluster_uid: str  # identifies the Kubernetes cluster: the UID of its kube-system namespace
     is_namespace_terminating: bool = False
     statefulset: Object | None = None  # None if it does not exist
     storage_class: Object | None = None  # None if it does not exist
@@ -65,7 +64,6 @@ class RestoreOptions:
     """The module options that affect the precondition checks."""
 
     profile: Profile
-    allow_other_cluster: bool = False
     accept_unsigned: bool = False
     is_quorum_recovery: bool = False  # the ``recover`` playbook chose the backup; no user confirmed its ID
 
@@ -152,12 +150,6 @@ def _check_backup_belongs_to_cluster(
             " membership in the backup contains the members' original DNS names."
         )
         yield Refused("other_names", message)
-    if cluster["uid"] != target.cluster_uid and not options.allow_other_cluster:
-        yield Refused(
-            "other_cluster",
-            "Cannot restore the backup: it was made in a different Kubernetes cluster"
-            f" (UID {cluster['uid'] or 'unknown'}).",
-        )
     if options.is_quorum_recovery and manifests.SURVIVOR_KEY not in manifest:
         yield Refused(
             "survivor_foreign",

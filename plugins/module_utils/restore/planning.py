@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import secrets
 import time
 from dataclasses import dataclass, replace
@@ -16,9 +17,9 @@ from ..cluster.broker_names import BROKER_ID
 from ..cluster.model import Observation, Reason
 from ..cluster.observe import Observer
 from ..context import ModuleContext
-from ..definition import admin_secret, schedules, settings
+from ..definition import schedules, settings
 from ..definition.address_repair import AddressRepair
-from ..errors import BadInput, Refused, raise_first
+from ..errors import BadInput, Forbidden, Refused, raise_first
 from ..k8s.objects import replace_pod_template
 from ..k8s.openshift import fit_statefulset_to_namespace
 from ..k8s.security import describe_security_context_change
@@ -32,9 +33,20 @@ from ..server.shards import Shard
 from ..volumes.kept import list_latest_kept_volumes
 from ..volumes.kept_reader import read_cluster_volumes
 from ..volumes.member_pvcs import is_guard_requested
-from . import backup_source, broker, class_change, manifest_objects, message_coverage, verify, volume_plan
+from . import (
+    backup_source,
+    broker,
+    class_change,
+    clones,
+    lost_secrets,
+    manifest_objects,
+    message_coverage,
+    verify,
+    volume_plan,
+)
 from . import plan as restore_plan
 from .journal import DONE, JournalSigner, RestoreJournal
+from .missing_choices import MissingChoices
 from .model import RestoreState, check_volumes_belong_to_cluster, restored_cluster_exists
 from .observe import RestoreObserver, read_template_after_update
 from .plan import TargetClusterState
@@ -127,24 +139,26 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     stored_journal, signer, journal_warnings = _read_journal_and_build_signer(ctx, keys)
     unfinished_journal = stored_journal if stored_journal is not None and not stored_journal.ended else None
     backup_id = _choose_backup_id(params, unfinished_journal)
-    backup, problem_code = backup_source.find_backup(
-        ctx, backup_id, keys, params["accept_unsigned"], progress
-    )
+    cluster_uid = backup_source.read_cluster_uid(ctx)
+    search = backup_source.BackupSearch(keys, params["accept_unsigned"], params["clone"], cluster_uid)
+    backup, problem_code = backup_source.find_backup(ctx, backup_id, search, progress)
     manifest = backup.manifest
     profile = restore_plan.resolve_server_profile(manifest, params["profile"])
     options = restore_plan.RestoreOptions(
-        profile, params["clone"], params["accept_unsigned"], params["recovery"]
+        profile, search.may_plan_without_signature(backup), params["recovery"]
     )
     raise_first(restore_plan.check_manifest_usable(backup.id, problem_code, options))
     raise_first(manifest_objects.check_for_unexpected_objects(manifest, ctx.name))
     abandoned = None
     if unfinished_journal and _is_superseded(unfinished_journal, backup.id, params):
         abandoned, unfinished_journal = unfinished_journal, None
-    class_name = unfinished_journal.like["class"] if unfinished_journal else params["storage_class"]
+    choices = _find_missing_choices(ctx, manifest, cluster_uid, problem_code, unfinished_journal)
+    class_name = params["storage_class"] or choices.storage_class
+    class_name = unfinished_journal.like["class"] if unfinished_journal else class_name
     manifest = class_change.set_class_in_manifest(manifest, class_name)
     choice = unfinished_journal.like if unfinished_journal else volume_plan.choose_copies(ctx, manifest)
     manifest = volume_plan.apply_choice_of_copies(manifest, choice)
-    target = backup_source.read_target_cluster_state(ctx, manifest, progress, unfinished_journal is not None)
+    target = backup_source.read_target_cluster_state(ctx, backup, manifest, unfinished_journal is not None)
     update_lines = []
     if abandoned:  # its PVCs still count, so the quotas are checked after its rollback
         target = replace(target, quotas=())
@@ -171,16 +185,23 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     journal = unfinished_journal or build_new_journal(ctx, manifest, statefulset or {}, choice)
     refusals = _check_requested_class(ctx, manifest, journal, target) + refusals
     cluster_spec = settings.ClusterSpec(ctx.namespace, ctx.name, journal.replicas, "cluster.local", profile)
+    secrets_plan = lost_secrets.SecretsPlan(manifest, [], [])
     if not refusals:
-        manifest_with_services = manifest_objects.add_missing_services(manifest, cluster_spec)
-        manifest = admin_secret.add_missing_secrets_to_backup_manifest(
-            ctx.kube, cluster_spec, manifest_with_services, target.statefulset, params["admin_secret"]
+        secrets_plan = lost_secrets.plan_secrets(
+            ctx,
+            backup_source.build_read_only_job_runner(ctx, progress, manifest),
+            cluster_spec,
+            manifest_objects.add_missing_services(manifest, cluster_spec),
+            target.statefulset,
         )
+        manifest = secrets_plan.manifest
         refusals += AddressRepair(ctx.kube, ctx.namespace, ctx.name, journal.replicas, profile).check()
     plan = _build_plan_from_cluster_state(ctx, backup, manifest, journal, stored_journal, signer)
     if not plan.is_already_restored:
         update_lines += class_change.format_plan_lines(manifest, journal)
         update_lines += broker.list_plan_lines(ctx, journal, profile)
+        update_lines += secrets_plan.lines
+        update_lines += clones.list_outside_effects(manifest) if params["clone"] or choices.is_clone else []
         plan = replace(plan, lines=(*plan.lines, *update_lines))
     if statefulset and target.statefulset is None:
         fitted = fit_statefulset_to_namespace(ctx.kube, statefulset, ctx.namespace)
@@ -188,16 +209,45 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
         plan = replace(plan, lines=(*plan.lines, *user_lines))
     for line in plan.lines:
         progress.log(line)
-    raise_first(refusals)
+    raise_first([*refusals, *choices.list_refusals(ctx.name, backup.id)])
 
-    warnings = (*plan.warnings, *journal_warnings, *catalog.warn_about_legacy_signatures([backup], keys))
+    warnings = (*plan.warnings, *secrets_plan.warnings, *journal_warnings)
+    warnings += tuple(catalog.warn_about_legacy_signatures([backup], keys))
     warnings += tuple(schedules.warn_about_suspended_schedules(ctx))
     if problem_code:
         problem = restore_plan.MANIFEST_PROBLEM_MESSAGES[problem_code]
-        message = f"Backup {backup.id} is accepted because pc_accept_unsigned is set, although {problem}."
+        message = (
+            f"Backup {backup.id} is accepted because pc_accept_unsigned is set, although {problem}. The next"
+            " backup generates a new key, and restore then rejects all older backups while that key exists."
+        )
         warnings += (Reason(problem_code, message),)
     plan = replace(plan, confirmed=_has_user_confirmed(ctx, backup.id), abandoned=abandoned)
     return replace(plan, warnings=(*warnings, *_warn_about_kept_volumes(ctx, plan, statefulset)))
+
+
+def _find_missing_choices(
+    ctx: ModuleContext,
+    manifest: Object,
+    cluster_uid: str,
+    problem_code: str,
+    unfinished: RestoreJournal | None,
+) -> MissingChoices:
+    """Return what the user must still decide before this backup can be restored here."""
+    params, kube = ctx.params, ctx.kube
+    choices = MissingChoices(is_clone=clones.get_cluster_uid(manifest) != cluster_uid and not params["clone"])
+    if problem_code and not params["accept_unsigned"]:
+        reason = "backup_missing" if params["backup_id"] == manifests.LATEST else problem_code
+        choices = choices._replace(unsigned_reason=reason)
+
+    saved = manifest_objects.find_statefulset(manifest)
+    if unfinished or params["storage_class"] or not saved or kube.get("StatefulSet", ctx.name, ctx.namespace):
+        return choices
+    name = class_change.get_class_name(manifest, saved)
+    if name and not kube.get("StorageClass", name):
+        with contextlib.suppress(Forbidden):
+            other = class_change.choose_replacement(kube.list_objects("StorageClass").items)
+            return choices._replace(missing_class=name, storage_class=other)
+    return choices
 
 
 def _warn_about_kept_volumes(

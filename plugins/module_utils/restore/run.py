@@ -41,6 +41,14 @@ from .planning import (
 )
 from .volume_restorer import VolumeRestorer
 
+NOT_IN_BACKUPS = (
+    "schedules",
+    "alert rules",
+    "the admission policy of pc_protect",
+    "the backup signing key",
+    "your own Roles and Secrets, such as those with the devices' passwords",
+)
+
 
 def restore_cluster(ctx: ModuleContext) -> Object:
     """Plan the restore, carry it out if it is confirmed, and return the module's result.
@@ -171,6 +179,9 @@ class _RestoreProcedure(Procedure[RestoreState]):
                 summary += f" The members run image {sts.image}."
             if self._can_lose_messages():
                 summary += " Messages that members or a managed broker stored after that backup are lost."
+            if self._plan.stored_backup and self._plan.stored_backup.found_in != "cluster":
+                self.result["not_restored"] = list(NOT_IN_BACKUPS)  # the namespace was lost
+                summary += f" If the cluster had these, they did not return: {'; '.join(NOT_IN_BACKUPS)}."
             return Ending(DONE, summary)
 
         self.result |= {"lost": [], "kept": [], "members": self._journal.before or 0}

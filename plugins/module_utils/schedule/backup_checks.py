@@ -10,7 +10,12 @@ from ..aliases import Object
 from ..backup import key_files
 from ..backup.catalog import warn_about_unused_repository
 from ..backup.methods import METHODS
-from ..backup.options import BACKUP_SPEC, choose_method_without_snapshots, parse_options
+from ..backup.options import (
+    BACKUP_SPEC,
+    check_method_can_store_secrets,
+    choose_method_without_snapshots,
+    parse_options,
+)
 from ..backup.store import BackupStore
 from ..cluster.model import Reason
 from ..context import ModuleContext
@@ -46,6 +51,7 @@ def check_backup_settings(ctx: ModuleContext, playbook: str, variables: Object) 
         params |= chosen
         variables |= {f"pc_backup_{name}": value for name, value in chosen.items()}
     options = parse_options(params)
+    check_method_can_store_secrets(options)
     mover = build_data_mover_config(ModuleContext(params, True, True), {}, {})
     if mover.ca_certificate:
         variables["pc_backup_ca"] = mover.ca_certificate

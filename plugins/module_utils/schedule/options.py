@@ -26,7 +26,7 @@ VARIABLES_BY_PLAYBOOK = {
         *_COMMON,
         *_MOVER,
         *("pc_backup_method", "pc_backup_source", "pc_grade_c", "pc_snapshot_class", "pc_backup_verify"),
-        *("pc_allow_small", "pc_keep_last", "pc_keep_daily", "pc_keep_weekly"),
+        *("pc_backup_include_secrets", "pc_allow_small", "pc_keep_last", "pc_keep_daily", "pc_keep_weekly"),
     ),
     "drill": (*_COMMON, *_MOVER, "pc_drill_namespace", "pc_stable_seconds"),
     "status": (

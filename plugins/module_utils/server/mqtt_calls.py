@@ -15,6 +15,7 @@ from .calls import LONG_LIST_TIMEOUT_SECONDS, KeyValueClient
 from .mqtt_records import TENANT, Login, Subscription, User, build_request
 from .profiles import Profile
 from .protocol import GrpcCall, MalformedReply, encode_request_with_string_fields
+from .records import CONNECTORS, read_record_name
 from .shard_calls import call_streaming_method
 from .shards import RegisteredBroker
 
@@ -91,6 +92,14 @@ class MqttClient:
         """Return all stored subscriptions."""
         return self.read_list(
             build_request("ListSubscribe"), mqtt_records.decode_subscription, LONG_LIST_TIMEOUT_SECONDS
+        )
+
+    def list_connector_names(self) -> list[str]:
+        """Return the connectors' names. Their settings can contain passwords."""
+        return sorted(
+            self.read_list(
+                build_request("ListConnectors"), lambda record: read_record_name(CONNECTORS, record)
+            )
         )
 
     def announce(self, subscription: Subscription) -> bool:

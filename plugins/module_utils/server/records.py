@@ -31,6 +31,7 @@ TOPICS = "topics"
 USERS = "users"
 SESSIONS = "sessions"
 SUBSCRIPTIONS = "subscriptions"
+CONNECTORS = "connectors"
 SHARE_GROUPS = "share_groups"
 NATS_SUBSCRIPTIONS = "nats_subscriptions"
 OFFSETS = "offsets"
@@ -171,7 +172,7 @@ RECORD_KINDS: t.Mapping[str, RecordKind] = {
     TOPICS: RecordKind(f"{MQTT_SERVICE}/ListTopic", _extract_topic_identity, _sort_bytes),
     USERS: RecordKind(f"{MQTT_SERVICE}/ListUser", _extract_tenant_and_name, bytes),
     SUBSCRIPTIONS: RecordKind(f"{MQTT_SERVICE}/ListSubscribe", _extract_mqtt_subscription_identity),
-    "connectors": RecordKind(f"{MQTT_SERVICE}/ListConnectors", _extract_tenant_and_name),
+    CONNECTORS: RecordKind(f"{MQTT_SERVICE}/ListConnectors", _extract_tenant_and_name),
     "schemas": RecordKind(f"{COMMON_SERVICE}/ListSchema", _extract_tenant_and_name),
     SESSIONS: RecordKind(f"{MQTT_SERVICE}/ListSession", _extract_session_identity, bytes),
     SHARE_GROUPS: RecordKind(f"{COMMON_SERVICE}/ListShareGroup", _extract_id_tenant_and_name, bytes),
@@ -186,7 +187,7 @@ RECORD_KIND_NAMES = (*RECORD_KINDS, OFFSETS)
 # One raft entry can remove any number of records of these kinds, but at most one of each other kind.
 KINDS_DELETED_IN_BULK = frozenset({SUBSCRIPTIONS, NATS_SUBSCRIPTIONS, OFFSETS})
 _NAME_POSITIONS = {TOPICS: 3, SHARE_GROUPS: 3} | dict.fromkeys(
-    (USERS, SESSIONS, SUBSCRIPTIONS, "connectors", "schemas", "mailboxes", "agents"), 2
+    (USERS, SESSIONS, SUBSCRIPTIONS, CONNECTORS, "schemas", "mailboxes", "agents"), 2
 )
 
 

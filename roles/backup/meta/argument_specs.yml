@@ -49,6 +49,12 @@ argument_specs:
         description: Verify the backup by reading every file back and starting a server on the copy.
         type: bool
         default: true
+      backup_include_secrets:
+        description: >-
+          Also store the broker's TLS Secret and the administrator credentials in the restic repository, so that a restore brings
+          them back. Everyone who has the repository's password can then read them.
+        type: bool
+        version_added: 0.6.0
       backup_allow_small:
         description: Accept a new backup that has less than half the bytes of the newest verified backup.
         type: bool

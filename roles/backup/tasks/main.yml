@@ -16,6 +16,7 @@
         method: "{{ backup_method | default(omit) }}"
         snapshot_class: "{{ backup_snapshot_class }}"
         verify: "{{ backup_verify }}"
+        include_secrets: "{{ backup_include_secrets | default(omit) }}"
         allow_small: "{{ backup_allow_small }}"
         keep_last: "{{ backup_keep_last | default(omit) }}"
         keep_daily: "{{ backup_keep_daily | default(omit) }}"

@@ -8,15 +8,17 @@ import contextlib
 import json
 import os
 
+from tests.integration.membership.support import REAL_SERVER
 from tests.integration.support.cluster import kubectl
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.members.broker_records import encode_bincode
-from tests.integration.support.members.messages import SHARD_SERVICE, Messages, call_grpc
+from tests.integration.support.members.broker_records import TENANT, encode_bincode
+from tests.integration.support.members.messages import SHARD_SERVICE, Messages, call_grpc, encode_field
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.restore_runs import run_restore
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.mqtt import Connection, Credentials, LoginRejected
 
+MQTT_SERVICE = "/meta.service.mqtt.MqttService"
 PUBLISHED = Credentials("admin", "robustmq")
 
 
@@ -41,6 +43,16 @@ def build_deny_rule(name, topic, **changes):
     return (
         {"name": name, "desc": "", "topic": topic, "action": "All", "permission": "Deny"} | subject | changes
     )
+
+
+def create_connector(members, broker):
+    if REAL_SERVER:
+        fields = {"connector_name": "archive", "connector_type": "file", "topic_name": "saved/1"}
+        config = {"config": '{"local_file_path": "/robustmq/data/archive"}'}
+        broker.create("connector", [fields | config | {"failure_strategy": {"strategy": "discard"}}])
+    else:
+        request = encode_field(2, "archive") + encode_field(3, encode_bincode(TENANT, "archive"))
+        call_grpc(read_member_ip(members, 1), f"{MQTT_SERVICE}/CreateConnector", request)
 
 
 def create_key_file(folder):

@@ -9,16 +9,13 @@ import pytest
 from tests.integration.membership.support import REAL_SERVER
 from tests.integration.support.cluster import Cluster, kubectl
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.members.broker_records import TENANT, encode_bincode
-from tests.integration.support.members.messages import call_grpc, encode_field
+from tests.integration.support.members.messages import call_grpc
 from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.restore_runs import list_drill_leftovers
 from tests.integration.trial.support import format_faulty_image_name
 
-from .support import assert_messages_kept, deploy_with_messages
-
-MQTT_SERVICE = "/meta.service.mqtt.MqttService"
+from .support import MQTT_SERVICE, assert_messages_kept, create_connector, deploy_with_messages
 
 
 @pytest.fixture
@@ -28,16 +25,6 @@ def drill_cluster(members):
     kubectl("create", "namespace", cluster.namespace)
     yield cluster
     cluster.remove()
-
-
-def create_connector(members, broker):
-    if REAL_SERVER:
-        fields = {"connector_name": "archive", "connector_type": "file", "topic_name": "saved/1"}
-        config = {"config": '{"local_file_path": "/robustmq/data/archive"}'}
-        broker.create("connector", [fields | config | {"failure_strategy": {"strategy": "discard"}}])
-    else:
-        request = encode_field(2, "archive") + encode_field(3, encode_bincode(TENANT, "archive"))
-        call_grpc(read_member_ip(members, 1), f"{MQTT_SERVICE}/CreateConnector", request)
 
 
 def list_connectors(cluster):

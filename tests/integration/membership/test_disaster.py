@@ -24,6 +24,7 @@ from tests.integration.support.members.crashes import (
 from tests.integration.support.playbooks.backup_runs import PASSWORD
 from tests.integration.support.playbooks.call_health import get_reason_codes, get_reason_codes_with_members
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete, run_until_killed
+from tests.integration.support.playbooks.runbook import EXAMPLE_REPOSITORY
 from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX, read_member_versions
 from tests.integration.support.services.s3 import ACCESS_KEY, S3, SECRET_KEY
 from tests.real.support.members import RealCluster
@@ -52,7 +53,6 @@ pytestmark = pytest.mark.long
 
 CRASHING_IMAGE = f"{IMAGE_PREFIX}0.4.2-exit-at-start"
 EXAMPLE_BACKUP_ID = "20261125-080910-405c"
-EXAMPLE_REPOSITORY = "s3:https://s3.example.com/bucket/folder"
 
 
 def test_runbook_replaces_one_lost_member_and_restores_a_backup_after_all_are_lost(
@@ -379,17 +379,16 @@ def test_runbook_restores_a_cluster_from_only_the_repository_and_the_keys(
     for name, text in files.items():
         (tmp_path / name).write_text(text)
     s3.apply_credentials(cluster=members)
-    run = members.play_successfully(
-        "backup", pc_backup_signing_key_file=f"{tmp_path}/{NAME}.key", **s3.backup_variables
-    )
+    key_file = {"pc_backup_signing_key_file": f"{tmp_path}/{NAME}.key"}
+    run = members.play_successfully("backup", **key_file, **s3.backup_variables)
     backup_id = run.last_result("pc_backup")["id"]
     members.remove()
     wait_until(lambda: not members.find("namespace", members.namespace), seconds=180, pause=2)
 
     repository = {EXAMPLE_REPOSITORY: s3.backup_variables["pc_backup_repository"]}
     runbook.run("repository-secret")
-    assert backup_id in runbook.run("repository-plan", repository)
-    runbook.run("repository-restore", {**repository, EXAMPLE_BACKUP_ID: backup_id})
+    output = runbook.run_and_follow("repository-plan", repository, **key_file)
+    assert backup_id in output and "pc_accept_unsigned" not in output
     assert count_missing_values(members, earlier_writes) == {}
 
 

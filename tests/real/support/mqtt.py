@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import ssl
 import threading
 import typing as t
 import uuid
@@ -16,7 +17,7 @@ from paho.mqtt.subscribeoptions import SubscribeOptions
 
 from tests.integration.support.eventually import wait_until
 
-PORT = 1883
+PORT, TLS_PORT = 1883, 1885
 TIMEOUT_SECONDS = 45.0  # longer than the 30 s after which the broker gives up on a storage node
 SESSION_SECONDS = 1800  # the broker's default maximum
 SUCCESS, NOT_AUTHORIZED = 0x00, 0x87
@@ -55,6 +56,7 @@ class Connection:
         resume: bool = False,
         keep_session: bool = False,
         will: tuple[str, str] | None = None,
+        tls: ssl.SSLContext | None = None,
     ) -> None:
         """Connect and log in.
 
@@ -82,7 +84,15 @@ class Connection:
         self._session_seconds = SESSION_SECONDS if keep_session else 0
         properties = self._build_properties(PacketTypes.CONNECT)
         keepalive = 10 if will else 600  # the broker sends a will only when this time has run out
-        client.connect(address, PORT, keepalive=keepalive, clean_start=not resume, properties=properties)
+        if tls:
+            client.tls_set_context(tls)
+        client.connect(
+            address,
+            TLS_PORT if tls else PORT,
+            keepalive=keepalive,
+            clean_start=not resume,
+            properties=properties,
+        )
         client.loop_start()
         code = self._wait_for_answer(0)
         if code != SUCCESS:

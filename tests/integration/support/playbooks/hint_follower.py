@@ -6,11 +6,13 @@ from __future__ import annotations
 
 import pathlib
 import re
+import shlex
 import subprocess
 
 from tests.integration.support.cluster import Cluster, Object, PlaybookResult
 
 PLAYBOOKS = {path.stem for path in (pathlib.Path(__file__).parents[4] / "playbooks").glob("*.yml")}
+OFFERED_COMMAND = re.compile(r"^ +(ansible-playbook \S+\.(\w+) .*)$", re.MULTILINE)
 SETTING = re.compile(r"\b(pc_\w+)=([^\s`);,]*[^\s`);,.:])")
 
 
@@ -31,6 +33,11 @@ def follow_hint(
     settings = dict(SETTING.findall(hint))
     assert commands or named_playbook or settings, f"the hint has no command, playbook or variable: {hint}"
     return cluster.play(named_playbook or playbook, *flags, **{**variables, **settings})
+
+
+def list_offered_commands(output: str) -> dict[str, list[str]]:
+    """Return the words of each command that a summary prints, by playbook."""
+    return {playbook: shlex.split(command) for command, playbook in OFFERED_COMMAND.findall(output)}
 
 
 def parse_suggested_pause(refusal: Object) -> int:

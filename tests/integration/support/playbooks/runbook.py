@@ -17,11 +17,13 @@ import textwrap
 import typing as t
 
 from tests.integration.support.cluster import Cluster, Object, PlaybookResult
+from tests.integration.support.playbooks.hint_follower import list_offered_commands
 from tests.real.support.members import STEP_TIMEOUTS
 from tests.support.documented import RST
 
 PAGE = RST / "disaster.rst"
 NAME_PREFIX = "disaster-"
+EXAMPLE_REPOSITORY = "s3:https://s3.example.com/bucket/folder"
 CODE_BLOCK = re.compile(
     r"^(?P<indent> *)\.\. code-block:: (?P<language>\S+)\n(?: +:name: (?P<name>\S+)\n)?\n"
     r"(?P<text>(?:(?P=indent) +\S.*\n)+)",
@@ -51,7 +53,6 @@ class Runbook:
             "-n robustmq": f"-n {cluster.namespace}",
             "namespace robustmq": f"namespace {cluster.namespace}",
             "@cluster.yml": f"@{folder}/cluster.yml",
-            "=placement-center.key": f"={folder}/placement-center.key",
         }
         self.playbook_runs: list[PlaybookResult] = []
         self._deploy_variables: Object = {}
@@ -80,6 +81,17 @@ class Runbook:
             assert exit_code == 0, f"{command}\n{output}"
             outputs.append(output)
         return "\n".join(outputs)
+
+    def run_and_follow(self, name: str, replacements: dict[str, str], **variables: t.Any) -> str:
+        """Run a block's playbook, which may fail, and then the command that it prints. Return the output."""
+        (command,) = split_commands(self._fill_in(read_block(name), replacements))
+        _exit_code, output = self._play(command, variables)
+        print(f"$ {command}\n{output}")
+        (offered,) = list_offered_commands(output).values()
+        run = self.cluster.run_ansible(offered)
+        print(f"$ {shlex.join(offered)}\n{run.output}")
+        assert run.exit_code == 0, run.output
+        return f"{output}\n{run.output}"
 
     def _fill_in(self, text: str, replacements: dict[str, str]) -> str:
         assert all(old in text for old in replacements), f"{list(replacements)} not all in:\n{text}"

@@ -54,7 +54,8 @@ def test_invalid_restic_snapshot_id_is_never_passed_to_forget_dump_or_restore(sn
     runner = FakeJobRunner([{"id": snapshot_id, "tags": tags, "time": "2026-11-25T07:05:01Z"}])
     with pytest.raises(Refused):
         list(restic.delete_backups(t.cast(JobRunner, runner), REF, "2026-11-26T00:00:00Z", [{"id": REF.id}]))
-    assert restic.list_stored_backups(t.cast(t.Any, None), REF, t.cast(JobRunner, runner)) == []
+    with pytest.raises(Refused):
+        restic.list_stored_backups(t.cast(t.Any, None), REF, t.cast(JobRunner, runner))
     assert "forget" not in runner.args and "dump" not in runner.args
 
     with pytest.raises(Refused):

@@ -47,7 +47,7 @@ def build_runner(*namespaces: str) -> t.Any:
 def test_snapshot_is_reported_unreadable_when_it_is_missing_or_bound_to_another_namespace(
     namespaces: list[str], is_clone: bool, names: list[str]
 ) -> None:
-    message = snapshot.explain_unreadable_copy(build_runner(*namespaces), REF, LOCATION, is_clone)
+    (message,) = snapshot.explain_unreadable_copies(build_runner(*namespaces), REF, [LOCATION], is_clone)
     assert mentions(message, *names) and bool(message) == bool(names)
 
 

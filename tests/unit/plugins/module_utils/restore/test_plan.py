@@ -117,7 +117,7 @@ MANIFEST: Object = {
     "files": [],
 }
 TARGET = TargetClusterState(
-    "ns", "pc", "here", statefulset=STS, storage_class={"provisioner": "kubernetes.io/aws-ebs"}
+    "ns", "pc", statefulset=STS, storage_class={"provisioner": "kubernetes.io/aws-ebs"}
 )
 OPTIONS = RestoreOptions(PROFILES["contract"])
 
@@ -145,13 +145,6 @@ QUOTA = {
 PRECONDITION_CASES: list[tuple[str, TargetClusterState, RestoreOptions, list[str]]] = [
     ("all preconditions are met", TARGET, OPTIONS, []),
     ("under another name", replace(TARGET, name="other"), OPTIONS, ["other_names"]),
-    ("in another cluster", replace(TARGET, cluster_uid="there"), OPTIONS, ["other_cluster"]),
-    (
-        "in another cluster, with allow_other_cluster",
-        replace(TARGET, cluster_uid="there"),
-        replace(OPTIONS, allow_other_cluster=True),
-        [],
-    ),
     (
         "with another profile",
         TARGET,
