@@ -115,8 +115,16 @@ FOREIGN_RESULTS = {
 }
 
 
+def list_registered_results(role: str) -> set[str]:
+    """Return the results that a role's tasks register, and those of the roles that it includes."""
+    text = "".join(path.read_text() for path in (ROOT / f"roles/{role}/tasks").glob("*.yml"))
+    included = re.findall(r"_role:\n +name: robustmq\.placement_center\.(\w+)", text)
+    own = set(re.findall(r"(?m)^ +register: (\w+)", text))
+    return own.union(*map(list_registered_results, included))
+
+
 @pytest.mark.parametrize("role", ROLES)
-def test_job_artifact_of_a_role_uses_variables_of_other_roles_only_if_they_are_allowlisted(role: str) -> None:
+def test_job_artifact_of_a_role_uses_only_results_of_its_own_tasks_and_of_included_roles(role: str) -> None:
     main_tasks = load_tasks(ROOT / f"roles/{role}/tasks/main.yml")
     (stats_task,) = find_set_stats_tasks(main_tasks)
     used = [stats_task["ansible.builtin.set_stats"], stats_task.get("vars"), main_tasks[-1].get("vars")]
@@ -124,6 +132,8 @@ def test_job_artifact_of_a_role_uses_variables_of_other_roles_only_if_they_are_a
     others = {f"{other}_" for other in ROLES if other != role} - {f"{role}_"}
     foreign = {word for word in words if word.startswith(tuple(others)) and not word.startswith(f"{role}_")}
     assert foreign == FOREIGN_RESULTS.get(role, set())
+    optional = set(re.findall(r"(\w+) \| default\(\{\}\)", str(used)))  # a misspelled result would be empty
+    assert foreign | optional <= list_registered_results(role)
 
 
 def test_backup_after_a_restore_targets_the_restored_cluster() -> None:

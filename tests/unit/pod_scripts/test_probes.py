@@ -140,11 +140,17 @@ def test_only_the_subscriptions_of_current_persistent_sessions_are_loaded(server
 
 
 @pytest.mark.parametrize("reply", [b"", b"<html>", build_stream([b"record"])[:9], ENDLESS], ids=repr)
-def test_subscription_loader_sends_the_broker_nothing_and_reports_no_leader_if_the_list_is_incomplete(
+def test_subscription_loader_sends_nothing_from_an_incomplete_list_and_reads_the_list_again_next_time(
     servers, tmp_path, reply
 ):
-    servers[1].replies["ListSubscribe"] = reply
+    session = encode_bincode("default", "client", 60, NO, NO, 100)
+    subscription = encode_bincode("default", "client", "topic", 100)
+    servers[1].replies |= {"ListSession": build_stream([session]), "ListSubscribe": reply}
     assert load_subscriptions(servers[1], tmp_path) == ("no_leader", b"")
+
+    servers[1].replies["ListSubscribe"] = build_stream([subscription])
+    result, sent = load_subscriptions(servers[1], tmp_path)
+    assert result == "" and subscription in sent
 
 
 @pytest.mark.parametrize("size", [2**20 - 4, 2**20, 2**20 + 77, 3 * 2**20])

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The outage benchmark picks the right member, replaces a damaged cluster and leaves the host alone."""
 
+import typing as t
 from unittest import mock
 
 import pytest
@@ -32,10 +33,11 @@ def test_outage_benchmark_fails_instead_of_changing_the_icmp_rate_limit_of_the_h
 
 
 @pytest.mark.parametrize(
-    "refused, wrong_topic, exit_code, clusters", [(0, 0, 0, 1), (1, 0, 1, 1), (0, 1, 1, 2)]
+    "fault, exit_code, clusters",
+    [("duplicates", 0, 1), ("missing", 1, 1), ("refused", 1, 1), ("unanswered", 1, 1), ("wrong_topic", 1, 2)],
 )
-def test_outage_benchmark_fails_on_a_refused_or_misrouted_message_and_redeploys_only_after_misrouting(
-    monkeypatch: pytest.MonkeyPatch, refused: int, wrong_topic: int, exit_code: int, clusters: int
+def test_outage_benchmark_fails_on_any_failed_message_and_redeploys_only_after_misrouting(
+    monkeypatch: pytest.MonkeyPatch, fault: t.Any, exit_code: int, clusters: int
 ) -> None:
     fakes = mock.MagicMock()
     for name in (
@@ -53,7 +55,7 @@ def test_outage_benchmark_fails_on_a_refused_or_misrouted_message_and_redeploys_
     monkeypatch.setattr(outages, "SETTLE_SECONDS", 0)
     monkeypatch.delenv("SERVER", raising=False)
     clean = SensorLog(["a"]).summarize(1, 2, 2)
-    rounds = [clean._replace(refused=refused, wrong_topic=wrong_topic), clean]
+    rounds = [clean._replace(**{fault: 1}), clean]
     fakes.Sensors.return_value.__enter__.return_value.measure.side_effect = rounds
 
     assert outages.main(["--parts", "leader-frozen"]) == exit_code

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """An edit repeats the parts and tests of `make test-all` that depend on the file, and no others."""
 
+import fnmatch
 import functools
 
 import pytest
@@ -37,9 +38,10 @@ def edit(monkeypatch):
     return find_repeated
 
 
-def test_editing_plugin_code_makes_test_all_rerun_every_part_that_uses_the_plugins(edit):
+def test_editing_plugin_code_makes_test_all_rerun_every_part_and_cluster_test_that_uses_the_plugins(edit):
     parts, tests = edit("plugins/module_utils/errors.py")
-    assert parts == PARTS - {"lint", "unit", "testbed-lint", "testbed-checks"} and tests >= {GATHER, TUTORIAL}
+    assert parts == PARTS - {"lint", "unit", "testbed-lint", "testbed-checks"}
+    assert tests == set(fnmatch.filter(inputs.list_checkout_files(), "tests/integration/*/test_*.py"))
 
 
 def test_editing_a_docs_page_makes_test_all_rerun_only_those_cluster_tests_that_read_the_docs(edit):

@@ -35,9 +35,15 @@ init_plugin_loader()
 def ask(name):
     module = module_loader.find_plugin_with_context(name)
     action = module.action_plugin or (name if action_loader.has_plugin(name) else None)
-    kinds = [kind.__name__ for kind in action_loader.get(action, class_only=True).__mro__] if action else []
-    defaults = Base()._resolve_action(name)
-    return {"module": module.resolved_fqcn, "action": action, "kinds": kinds, "defaults": defaults}
+    plugin = action_loader.get(action or "normal", class_only=True)
+    kinds = [kind.__name__ for kind in plugin.__mro__]
+    return {
+        "module": module.resolved_fqcn,
+        "action": action,
+        "kinds": kinds,
+        "defaults": Base()._resolve_action(name),
+        "prints_waits": "ProgressAction" in kinds or "print_wait_reminders" in plugin.run.__code__.co_names,
+    }
 
 print(json.dumps({name: ask(name) for name in sys.argv[1:]}))
 """
@@ -60,12 +66,13 @@ def run_python(*arguments: str, temp: pathlib.Path) -> str:
 @pytest.fixture(name="found", scope="module")
 def _found(tmp_path_factory: pytest.TempPathFactory) -> dict[str, dict[str, t.Any]]:
     """Return each module's resolved name, action plugin, and the name that selects its module_defaults."""
-    names = [f"{COLLECTION}.pc_{short_name}" for short_name in (*ROUTED, *WITH_OWN_ACTION, *NO_PROGRESS)]
+    modules = (pathlib.Path(__file__).parents[4] / "plugins/modules").glob("pc_*.py")
+    names = [f"{COLLECTION}.{path.stem}" for path in modules]
     printed = run_python("-c", RESOLVE_SCRIPT, *names, temp=tmp_path_factory.mktemp("ansible"))
     return t.cast(dict[str, dict[str, t.Any]], json.loads(printed.splitlines()[-1]))
 
 
-def test_ansible_resolves_each_module_and_its_module_defaults_key_to_that_modules_own_name(
+def test_ansible_resolves_every_module_and_its_module_defaults_key_to_that_modules_own_name(
     found: dict[str, dict[str, t.Any]],
 ) -> None:
     assert [(resolved["module"], resolved["defaults"]) for resolved in found.values()] == [
@@ -127,10 +134,9 @@ def test_modules_that_share_an_action_plugin_each_get_their_own_module_defaults(
     assert f"({COLLECTION}.pc_backup) module: of_backup_alone, of_the_group, of_the_task." in backup["msg"]
 
 
-def test_every_module_of_the_collection_resolves_to_an_action_plugin(tmp_path: pathlib.Path) -> None:
-    modules = (pathlib.Path(__file__).parents[4] / "plugins/modules").glob("pc_*.py")
-    printed = run_python(
-        "-c", RESOLVE_SCRIPT, *(f"{COLLECTION}.{path.stem}" for path in modules), temp=tmp_path
-    )
-    actions = {name: each["action"] for name, each in json.loads(printed.splitlines()[-1]).items()}
-    assert actions and all(actions.values()), actions
+def test_every_module_has_an_action_plugin_that_prints_its_waits_unless_the_action_runs_no_module(
+    found: dict[str, dict[str, t.Any]],
+) -> None:
+    assert all(resolved["action"] for resolved in found.values()), found
+    silent = {name for name, resolved in found.items() if not resolved["prints_waits"]}
+    assert silent == {f"{COLLECTION}.pc_summary", f"{COLLECTION}.pc_variables"}

@@ -317,6 +317,21 @@ def test_a_password_is_hidden_whatever_text_follows_it(text: str) -> None:
     assert "swordfish" not in redactor.redact_known_secrets(f"{text} swordfish")
 
 
+# These letters spell no name of a secret.
+PLAIN_WORDS = st.lists(st.text("bcfgl019./", min_size=1, max_size=8), min_size=1).map(" ".join)
+
+
+@given(PLAIN_WORDS, PLAIN_WORDS)
+def test_redaction_changes_only_the_secret_and_keeps_the_text_around_it(before: str, after: str) -> None:
+    redactor = Redactor()
+    for template, redact in (
+        (f"{before} password={{}} {after}", redactor.redact_text),
+        (f"{before}\npassword = {{}}\n{after}", redactor.redact_config),
+        (f"{before} {{}} {after}", redactor.redact_known_secrets),
+    ):
+        assert redact(template.format("swordfish")) == template.format(REDACTED)
+
+
 @given(st.text())
 def test_redaction_leaves_text_unchanged_if_it_hides_no_secret(text: str) -> None:
     redactor = Redactor()

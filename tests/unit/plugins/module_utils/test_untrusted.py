@@ -88,9 +88,13 @@ def test_json_parser_returns_the_same_value_for_valid_json_given_as_text_or_byte
 
 @pytest.mark.parametrize(
     "text, number",
-    [("7", 7), (7, 7), ("007", 7), ("²", None), ("٣", None), ("-1", None), ("9" * 5000, None), (None, None)],
+    [
+        *[("7", 7), (7, 7), ("007", 7)],
+        *[(text, None) for text in ("²", "٣", "-1", "+1", " 1", "1\n", "1_0", "1.0", "1e3", "0x1", "")],
+        *[("9" * 5000, None), (None, None), (True, None)],
+    ],
 )
-def test_non_negative_integer_parser_returns_none_for_signs_non_ascii_digits_and_huge_numbers(
+def test_non_negative_integer_parser_accepts_only_plain_ascii_digits_and_no_huge_number(
     text: object, number: int | None
 ) -> None:
     assert parse_non_negative_int(text) == number

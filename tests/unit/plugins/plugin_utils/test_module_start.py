@@ -103,9 +103,11 @@ def test_module_on_the_controller_starts_without_ansible_packaging_and_gets_the_
     assert ("ansible_job_id" in results[name]) == (name == "background")
 
 
-def test_module_on_the_controller_runs_once_per_loop_item_with_that_items_values(play):
+def test_module_on_the_controller_starts_without_ansible_packaging_for_each_loop_item_with_its_values(play):
     first, second = play[0]["looped"]["results"]
     assert "/missing/a" in first["msg"] and "/missing/b" in second["msg"]
+    output = play[1]["looped"]
+    assert output.count("/pc_launch_") >= 2 and "plugins/modules/pc_pause.py" not in output, output
 
 
 def test_no_log_hides_the_options_and_the_result(play):

@@ -4,7 +4,9 @@
 
 from __future__ import annotations
 
+import pathlib
 import re
+import typing as t
 
 import pytest
 import yaml
@@ -14,6 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.started_
     find_started_playbook,
 )
 
+from tests.unit.plugins.test_playbook_environment import run_without_cluster
 from tools import reference
 from tools.environment import ROOT
 from tools.options.table import OptionTable
@@ -53,13 +56,20 @@ def test_each_playbook_uses_the_variables_that_the_manual_lists_for_it() -> None
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_every_variable_that_a_role_declares_appears_in_its_tasks_or_vars_files(role: str) -> None:
-    text = "".join(
-        path.read_text()
-        for folder in ("tasks", "vars")
-        for path in (ROOT / "roles" / role / folder).glob("*.yml")
-    )
-    assert set(read_role_options(role)) - set(re.findall(r"\w+", text)) == set()
+def test_every_variable_that_a_role_declares_reaches_one_of_its_tasks(role: str) -> None:
+    """A comment does not count, and neither does an entry in ``vars`` that no task uses."""
+
+    def load(folder: str) -> list[t.Any]:
+        return [yaml.safe_load(path.read_text()) for path in (ROOT / "roles" / role / folder).glob("*.yml")]
+
+    def list_words(value: object) -> set[str]:
+        return set(re.findall(r"\w+", str(value).replace("\\n", " ")))
+
+    unreached = {name: value for file in load("vars") for name, value in file.items()}
+    reached = list_words(load("tasks"))
+    while names := reached & unreached.keys():
+        reached |= list_words([unreached.pop(name) for name in names])
+    assert set(read_role_options(role)) - reached == set()
 
 
 def test_an_upgrade_passes_metadata_and_scheduling_variables_to_the_members() -> None:
@@ -108,3 +118,13 @@ def test_started_playbook_has_no_name_if_the_command_runs_a_users_playbook_or_tw
     arguments: list[str], expected: str
 ) -> None:
     assert find_started_playbook(arguments).name == expected
+
+
+@pytest.mark.parametrize("playbook, warns", [("robustmq.placement_center.pause", True), ("site.yml", False)])
+def test_unused_variable_causes_no_warning_if_a_users_playbook_imports_the_collections_playbook(
+    tmp_path: pathlib.Path, playbook: str, warns: bool
+) -> None:
+    (tmp_path / "site.yml").write_text("- import_playbook: robustmq.placement_center.pause\n")
+    run = run_without_cluster(tmp_path, "-e", "pc_ordinal=1", playbook=playbook)
+    assert "unreachable" in run.stdout, "the run must get past the variable check"
+    assert ("pc_ordinal" in run.stderr) == warns, run.stderr

@@ -20,7 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     encode,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import ClusterSpec
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults, toml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.trial import objects
 
@@ -87,7 +87,7 @@ def test_certificate_is_reported_as_invalid_only_outside_its_validity_period(day
     assert certificate.explain_invalid_dates(encoded, now + days * 86400).partition(" 20")[0] == problem
 
 
-def test_broker_trial_pod_is_network_isolated_and_has_no_label_env_or_volume_of_the_live_cluster():
+def test_broker_trial_pod_is_network_isolated_and_has_no_label_env_volume_or_password_of_the_live_cluster():
     container = {"name": "broker", "image": "server", "env": [{"name": "live"}]}
     template = {
         "metadata": {"labels": {"app": "live"}},
@@ -96,10 +96,15 @@ def test_broker_trial_pod_is_network_isolated_and_has_no_label_env_or_volume_of_
     statefulset = {"metadata": {"name": "pc", "namespace": "mq"}, "spec": {"template": template}}
     pod = trial.build_pod(statefulset, CLUSTER.profile, Broker(statefulset, None), has_bash=True)
     pod["metadata"]["uid"] = "1"
-    files = ServerFiles(config.render_trial_config(CLUSTER.profile, render_config(), "password"))
+    tables = toml.parse(render_config())
+    tables["admin"] = {"password": "live", "jwt_secret": "live"}
+    tables["mqtt_runtime"]["auth"] = {"default_user": "live", "default_password": "live"}
+    files = ServerFiles(config.render_trial_config(CLUSTER.profile, toml.render(tables), "of-the-trial"))
     policy, secret = objects.build_dependents(pod, CLUSTER.profile, files)
     assert "live" not in json.dumps(pod)
-    assert b"member.mq" not in base64.b64decode(secret["data"]["server.toml"])
+    trial_config = base64.b64decode(secret["data"]["server.toml"]).decode()
+    assert "member.mq" not in trial_config
+    assert '"live"' not in trial_config and trial_config.count('"of-the-trial"') == 4
     assert policy["spec"].pop("podSelector")["matchLabels"].items() <= pod["metadata"]["labels"].items()
     assert policy["spec"] == {"policyTypes": ["Ingress", "Egress"]}
 

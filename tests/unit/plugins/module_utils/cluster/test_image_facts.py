@@ -13,7 +13,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.pod_scripts import (
     ENGINE_ROLE,
+    LOAD_SUBSCRIPTIONS,
     LOG_HOLD,
+    LOST_WRITES,
+    TOPIC_REPAIR,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
@@ -26,10 +29,11 @@ def list_codes(facts, old, new, allow=False):
 
 
 @pytest.mark.parametrize("image", [NEW, MIRRORED, "mq@sha256:" + "a" * 64, "mq:0.1.2", "mq:2027.1.2"])
-def test_image_of_an_unknown_release_needs_trial_runs_and_may_not_use_the_log_hold_script_untested(image):
+def test_image_of_an_unknown_release_needs_trial_runs_and_may_run_no_release_specific_script_untested(image):
     assert NO_TRIALS.list_trials(image, [KNOWN]) == [KNOWN, ""]
     assert NO_TRIALS.list_trials(KNOWN, [image]) == [image]
-    assert NO_TRIALS.explain_unusable_script(image, LOG_HOLD) and NO_TRIALS.can_offer(image, LOG_HOLD)
+    for script in (LOG_HOLD, ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOST_WRITES, TOPIC_REPAIR):
+        assert NO_TRIALS.explain_unusable_script(image, script) and NO_TRIALS.can_offer(image, script), script
 
 
 def test_image_needs_no_trial_run_for_a_known_release_or_on_the_contract_profile():

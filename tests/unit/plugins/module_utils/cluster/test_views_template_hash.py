@@ -10,7 +10,12 @@ import json
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import history, names, views
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import hibernate, peers
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import (
+    hibernate,
+    joins,
+    peers,
+    scale,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.stage import StagedTemplate
@@ -75,26 +80,25 @@ def test_pod_template_with_a_changed_image_no_longer_matches_its_stored_hash(sto
     assert StagedTemplate(live, live, {}).changed
 
 
-def test_waking_a_cluster_hibernated_on_kubernetes_1_33_reports_no_template_change_on_1_34():
+def test_cluster_hibernated_on_kubernetes_1_33_finishes_waking_on_1_34():
     stored = hash_like_earlier_release(convert_to_1_33(build_step_state().statefulset["spec"]["template"]))
     record = state_annotations.HibernationRecord(
         1, 2, stored, ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": 5000}] * 3
     )
-    assert "foreign_change" not in describe(
-        hibernate.choose_action_to_wake_cluster(
-            build_step_state(
-                sts_annotations={
-                    names.HIBERNATION_ANNOTATION: state_annotations.serialize_record_for_annotation(record)
-                }
-            ),
-            (),
-        )
-    )
+    annotations = {names.HIBERNATION_ANNOTATION: state_annotations.serialize_record_for_annotation(record)}
+    action = hibernate.choose_action_to_wake_cluster(build_step_state(sts_annotations=annotations), ())
+    assert action.patch["metadata"]["annotations"][names.HIBERNATION_ANNOTATION] is None
 
 
-def test_pod_template_hashed_for_scaling_on_kubernetes_1_33_counts_as_unchanged_on_1_34():
+def test_scaling_that_began_on_kubernetes_1_33_continues_on_1_34_unless_the_pod_template_has_changed():
+    def decide(stored_hash):
+        record = state_annotations.ScalingRecord(0, stored_hash)
+        annotations = {names.SCALING_ANNOTATION: state_annotations.serialize_record_for_annotation(record)}
+        state = build_step_state(sts_annotations=annotations)
+        return describe(scale.decide_next_scaling_action(state, joins.ScaleOptions(5, use_seed=True)))
+
     state = build_step_state()
-    assert peers.is_template_unchanged(
-        state, hash_like_earlier_release(convert_to_1_33(state.statefulset["spec"]["template"]))
-    )
-    assert not peers.is_template_unchanged(state, STORED_HASHES[0])
+    stored = hash_like_earlier_release(convert_to_1_33(state.statefulset["spec"]["template"]))
+    assert decide(stored) == decide(peers.hash_template_ignoring_config(state))
+    assert not decide(stored) & {"Hold", "Wait"}
+    assert decide(STORED_HASHES[0]) >= {"Hold", "foreign_change"}

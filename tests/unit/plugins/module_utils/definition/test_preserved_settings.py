@@ -165,12 +165,11 @@ def get_advertised_address(files):
     return env.get(PROFILE.advertised_address_env_var)
 
 
-def test_member_of_a_new_cluster_advertises_the_dns_name_from_its_raft_peer_address():
+def test_every_member_of_a_new_cluster_advertises_the_dns_name_from_its_raft_peer_address():
     address = get_advertised_address(render_deployed_files(NEW_CLUSTER))
-    assert (
-        address.replace(f"$({PROFILE.node_id_env_var})", "2")
-        == f'"{CLUSTER.build_peer_addresses()[2].removesuffix(":1228")}"'
-    )
+    for node_id, peer in CLUSTER.build_peer_addresses().items():
+        host = peer.removesuffix(":1228")
+        assert address.replace(f"$({PROFILE.node_id_env_var})", str(node_id)) == f'"{host}"'
 
 
 DISABLED_TIMEOUT_MS = defaults.DISABLED_NODE_TIMEOUT_MS

@@ -124,6 +124,7 @@ def test_statefulset_passes_the_pod_index_starting_at_one_to_robustmq_as_its_nod
     statefulset = render.build_statefulset(build_cluster_spec(profile), DEFAULTS, "c", {})
     env = statefulset["spec"]["template"]["spec"]["containers"][0]["env"]
     assert statefulset["spec"]["ordinals"] == {"start": 1}
+    assert env[0]["name"] == PROFILES[profile].node_id_env_var
     assert env[0]["valueFrom"]["fieldRef"]["fieldPath"] == "metadata.labels['apps.kubernetes.io/pod-index']"
 
 

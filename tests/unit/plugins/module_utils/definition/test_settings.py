@@ -287,6 +287,9 @@ def test_config_file_of_every_server_profile_has_only_valid_keys_and_lists_every
     )
     for address in spec.build_peer_addresses().values():
         assert address in text
+    # The value false is a placeholder, which an environment variable replaces.
+    rendered = tomllib.loads(text.replace("= false", '= "text"'))
+    config.validate_keys_and_types("file", rendered, server_keys.KEYS_BY_PROFILE[profile], None)
 
 
 def test_config_overrides_are_merged_into_the_base_config() -> None:

@@ -64,8 +64,9 @@ def build_dead_node_state(*zones: str) -> dead_node.DeadNodeState:
     )
 
 
-def test_dead_node_evacuation_asks_to_add_a_node_if_none_is_schedulable_in_the_volumes_zones() -> None:
+def test_dead_node_evacuation_asks_to_add_a_node_only_if_none_is_schedulable_in_the_volumes_zones() -> None:
     state = build_dead_node_state("b", "c")
+    assert dead_node.check_preconditions(state, test_dead_node.OPTIONS) is None
     state.topology.nodes["n1"]["spec"]["unschedulable"] = True
     reason = dead_node.check_preconditions(state, test_dead_node.OPTIONS)
     assert reason and reason.code == "nowhere_to_go"

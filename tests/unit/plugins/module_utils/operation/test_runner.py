@@ -154,19 +154,23 @@ def test_successful_operation_stores_a_receipt_creates_an_event_and_releases_the
     "actions, check_mode, changed, state",
     [([], False, False, "done"), ([], True, False, "planned"), ([WRITE, Done()], True, True, "planned")],
 )
-def test_operation_in_check_mode_or_with_an_empty_plan_creates_no_kubernetes_object(
+def test_operation_in_check_mode_or_with_an_empty_plan_runs_no_action_and_creates_no_kubernetes_object(
     actions, check_mode, changed, state
 ):
     kube = FakeKube()
-    result = run_procedure(ScriptedProcedure(kube, actions, check_mode))
+    procedure = ScriptedProcedure(kube, list(actions), check_mode)
+    result = run_procedure(procedure)
     assert (result["changed"], result["state"], kube.created) == (changed, state, {})
+    assert procedure.actions == actions
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
-def test_operation_that_fails_a_precondition_creates_no_kubernetes_object(check_mode):
+def test_operation_that_fails_a_precondition_runs_no_action_and_creates_no_kubernetes_object(check_mode):
     kube = FakeKube()
-    error = run_to_failure(ScriptedProcedure(kube, [WRITE], check_mode, Refused("lagging", "It lags.")))
+    procedure = ScriptedProcedure(kube, [WRITE], check_mode, Refused("lagging", "It lags."))
+    error = run_to_failure(procedure)
     assert (error.reason, error.partial_result, kube.created) == ("lagging", {}, {})
+    assert procedure.actions == [WRITE]
 
 
 @pytest.mark.parametrize("problems, created", [((), {"Lease"}), (STOP.reasons, set())])

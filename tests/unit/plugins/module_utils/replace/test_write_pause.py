@@ -342,12 +342,16 @@ def test_replacement_with_a_write_pause_finishes_after_a_kill_at_any_point_and_a
     assert all(map(world.is_up, IDS)) and (world.missing, world.blocker_expires_at) == (0, None)
 
 
-def test_replaced_member_starts_with_all_records_even_if_the_stopped_clone_source_never_restarts() -> None:
+def test_replaced_member_has_all_records_and_restores_quorum_even_if_the_clone_source_never_restarts() -> (
+    None
+):
     world = OrderedWorld([Group(1)])
     run_until(world, until=lambda: world.copy)
     world.source, world.blocker_expires_at, world.down[3] = None, None, 10_000
     assert run_until(world) == "step_timeout"
     assert world.is_up(TARGET) and world.missing == 0
+    assert [member for member in IDS if world.is_up(member)] == [1, TARGET]
+    assert world.rate == FAST, "the log grows only while there is quorum"
 
 
 def test_clone_source_member_is_not_stopped_if_its_node_was_cordoned_after_it_was_chosen() -> None:

@@ -58,7 +58,7 @@ WRITES_OF_EVERY_COPY = {"jobs", "persistentvolumeclaims", "persistentvolumes", "
         ("drill", "auto", "", "leases"),
     ],
 )
-def test_rbac_rules_let_a_scheduled_job_patch_or_delete_only_what_its_backup_source_needs(
+def test_rbac_rules_let_a_scheduled_job_change_only_what_its_backup_source_needs(
     playbook, source, any_object, named_objects
 ):
     variables = {"pc_backup_source": source}
@@ -72,6 +72,13 @@ def test_rbac_rules_let_a_scheduled_job_patch_or_delete_only_what_its_backup_sou
     writes = [entry for entry in set().union(*granted.values()) if entry[2] in ("patch", "delete")]
     assert {entry[1] for entry in writes if not entry[3]} == WRITES_OF_EVERY_COPY | set(any_object.split())
     assert {entry[1] for entry in writes if entry[3]} == set(named_objects.split())
+    entries = set().union(*granted.values())
+    assert {entry[2] for entry in entries} <= {"get", "list", "watch", "create", "patch", "delete"}
+    assert {entry[1] for entry in entries if entry[2] == "create"} == {
+        *("jobs", "persistentvolumeclaims", "configmaps", "leases", "pods/proxy"),
+        *(("pods", "secrets", "networkpolicies") if playbook == "backup" else ()),
+        *(("volumesnapshots",) if (playbook, source) == ("backup", "auto") else ()),
+    }
     assert (("", "nodes", "list", "") in granted["ClusterRole"]) == (source == "cold")
 
 
@@ -120,7 +127,7 @@ def test_schedule_creates_a_pushgateway_unless_a_pushgateway_url_is_set(dest, ha
     assert json.loads(container["command"][-1])["pc_metrics_dest"] == expected
 
 
-def test_scheduled_pods_disable_service_mesh_injection_unless_they_push_to_the_users_pushgateway():
+def test_only_the_scheduled_pod_that_pushes_to_the_users_pushgateway_allows_service_mesh_injection():
     def list_annotations(objects):
         workloads = [
             obj["spec"].get("jobTemplate", obj) for obj in objects if obj["kind"] in ("CronJob", "Deployment")
@@ -130,7 +137,8 @@ def test_scheduled_pods_disable_service_mesh_injection_unless_they_push_to_the_u
     assert [each["linkerd.io/inject"] for each in list_annotations(build_schedule_objects())] == [
         "disabled"
     ] * 4
-    status = list_annotations(build_schedule_objects(status={"pc_metrics_dest": "http://gw:9091"}))[-1]
+    *others, status = list_annotations(build_schedule_objects(status={"pc_metrics_dest": "http://gw:9091"}))
+    assert [each["linkerd.io/inject"] for each in others] == ["disabled"] * 2
     assert "linkerd.io/inject" not in status and status["sidecar.istio.io/nativeSidecar"] == "true"
 
 

@@ -13,7 +13,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
     evaluate_health,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
+    Observation,
+    Reason,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
@@ -24,7 +27,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.reconcile import Iteration
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import act
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import UpgradeState
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import (
+    RaisePartition,
+    ReplacePod,
+    RestoreStrategy,
+    UpgradeState,
+)
 
 from .test_decide import CRASHING, UNREADY, UPGRADE_OPTIONS, observe_rollout
 
@@ -107,6 +115,27 @@ def follow_restart(states: dict[int, Observation]) -> tuple[ScriptedCluster, Sta
         return cluster, update.wait_for_next_iteration(Iteration(state, Wait(()), False)).state.stability
 
 
+@pytest.mark.parametrize(
+    "action",
+    [
+        ReplacePod(2, 2, "", uid="uid-2"),
+        ReplacePod(2, 2, ""),
+        RaisePartition(3, Reason("lagging", "")),
+        RestoreStrategy(0),
+    ],
+    ids=["delete a pod", "lower the partition", "raise the partition", "restore the strategy"],
+)
+def test_each_upgrade_action_patches_the_statefulset_first_with_its_version_as_a_precondition(
+    action: ReplacePod | RaisePartition | RestoreStrategy,
+) -> None:
+    kube, observation = mock.Mock(), observe_rollout("aaa", spec=NEW_VERSION)
+    observer = ScriptedObserver(kube, "ns", "pc", PROFILES["contract"])
+    update = act.RollingUpdate(kube, observer, HealthLimits(), UPGRADE_OPTIONS, *[mock.Mock()] * 3)
+    update.act(action, UpgradeState(observation, evaluate_health(observation, HealthLimits()), Stability()))
+    assert kube.method_calls[0] == mock.call.merge_patch("StatefulSet", "ns", "pc", mock.ANY)
+    assert [call.args[3]["metadata"]["resourceVersion"] for call in kube.merge_patch.call_args_list] == ["8"]
+
+
 def test_polling_an_unchanged_restarting_member_takes_two_api_requests() -> None:
     cluster, _stability = follow_restart({0: observe_rollout("aab", 2, m2=LAGGING)})
     assert cluster.requests == ["StatefulSet", "pc-2"] * 18
@@ -118,10 +147,13 @@ def test_upgrade_watches_instead_of_polling_a_restarted_member_that_has_caught_u
     assert cluster.requests == ["watch", "StatefulSet"]
 
 
-def test_pod_event_that_changes_nothing_does_not_end_the_wait_for_a_restarted_member() -> None:
+def test_pod_event_that_changes_nothing_neither_ends_the_wait_for_a_member_nor_reads_its_raft_status() -> (
+    None
+):
     caught_up = observe_rollout("aab", 2, m2=UNREADY)
     cluster, _stability = follow_restart({0: caught_up, 1: caught_up, 9: READY})
     assert 9 < cluster.seconds < 10
+    assert set(cluster.requests) == {"watch", "StatefulSet", "Pod"}
 
 
 @pytest.mark.parametrize("leader, queried", [(1, {"pc-0", "pc-2"}), (2, {"pc-0", "pc-1", "pc-2"})])

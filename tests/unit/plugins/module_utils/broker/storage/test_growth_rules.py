@@ -18,6 +18,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     PvcMount,
     VolumeUsage,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.monitoring.dashboard import (
+    build_dashboard,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.monitoring.target import Target
 from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.broker_rules import (
     choose_rebind,
@@ -133,6 +136,11 @@ def test_broker_recovery_rebinds_its_pvc_only_to_a_volume_that_the_user_named_or
     assert choose_rebind(pvc, named_volume, recorded_volume, is_lost) == expected
 
 
-def test_prometheus_query_for_free_volume_space_matches_the_member_pvcs_and_the_broker_pvc():
+def test_prometheus_volume_queries_also_on_the_dashboard_match_the_member_pvcs_and_the_broker_pvc():
     target = Target("mq", "pc", {}, ("data",), None, "http", 0, 0, broker_pvc=PVC.name)
     assert '"(data)-pc-[0-9]+|data-broker-101"' in target.query_volumes("available_bytes")
+    queries = [
+        each["expr"] for panel in build_dashboard(target)["panels"] for each in panel.get("targets", ())
+    ]
+    volume_queries = [query for query in queries if "kubelet_volume_stats" in query]
+    assert volume_queries and all(PVC.name in query for query in volume_queries)
