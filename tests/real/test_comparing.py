@@ -29,7 +29,7 @@ def test_comparing_up_to_500000_records_per_member_finds_the_missing_ones_within
     assert cost.mib <= MAX_MIB
 
 
-def test_health_check_of_a_healthy_cluster_with_many_records_reports_no_missing_record(
+def test_health_check_compares_all_of_many_records_and_reports_none_missing_on_a_healthy_cluster(
     members: RealCluster, row: RecordFigure
 ) -> None:
     with WriteFlood(members, "many", writers=16) as flood:
@@ -43,6 +43,7 @@ def test_health_check_of_a_healthy_cluster_with_many_records_reports_no_missing_
         assert all(result["healthy"] for result in results)
         if content != "off":
             assert [member["content"]["missing"] for member in results[-1]["members"]] == [0, 0, 0]
+            assert all(member["content"]["records"] >= RECORD_COUNT for member in results[-1]["members"])
     row(
         f"{len(flood.acknowledged):,} records",
         ", ".join(f"{value:.2f} s with content={content}" for content, value in seconds.items()),

@@ -149,7 +149,9 @@ def test_the_offered_kubectl_command_reaches_the_same_api_server_as_the_failed_r
 
 @pytest.mark.long
 @pytest.mark.parametrize("shell", ["new_user"], indirect=True)
-def test_backup_drill_and_restore_commands_pasted_from_hints_succeed_for_the_same_backup(shell, new_user):
+def test_backup_drill_and_restore_commands_pasted_from_hints_succeed_with_the_same_backup_and_key(
+    shell, new_user
+):
     new_user.succeed("deploy")
     arguments = "-i all.yml -e @settings.yml"
     # With this stored choice, the offered backup would only list the backups.
@@ -163,3 +165,7 @@ def test_backup_drill_and_restore_commands_pasted_from_hints_succeed_for_the_sam
 
     plan = shell.run(f"{PLAYBOOK_COMMAND}.restore {arguments} -e pc_backup_id=latest")
     assert "done, changed" in shell.paste(plan, f"pc_confirm_backup={backup_id}")
+    listed = new_user.cluster.run_module("pc_backup_info", signing_key_file=str(shell.folder / "key"))
+    (row,) = (each for each in listed["backups"] if each["id"] == backup_id)
+    assert row["counts"] and row["level"] == 3, "the key file must verify the backup and its restore test"
+    assert not new_user.cluster.find("secret", f"{NAME}-backup-key"), "no command may generate another key"

@@ -69,7 +69,7 @@ def test_backup_reports_a_deleted_restic_snapshot_and_a_killed_restore_blocks_no
     assert not s3.list_repository_files("snapshots")
 
 
-def test_backup_of_20000_files_passes_a_restore_test_that_stays_valid_after_the_backup_is_deleted(cluster):
+def test_backup_of_20000_files_is_restored_and_its_restore_test_counts_after_the_backup_is_deleted(cluster):
     members = deploy_generation(cluster, "contract")
     folder = find_data_dir(members, 2)
     for number in range(20000):
@@ -77,9 +77,15 @@ def test_backup_of_20000_files_passes_a_restore_test_that_stays_valid_after_the_
     backup = create_backup(members, pc_ordinal=2)
     assert backup["files"] > 20000 and read_verified_manifest(members, backup["id"])["schema"] == 4
     run_successfully(members, "drill")
-    assert create_backup(members, pc_ordinal=2, pc_keep_last=1)["removed"] == [backup["id"]]
+    newer = create_backup(members, pc_ordinal=2, pc_keep_last=1)
+    assert newer["removed"] == [backup["id"]]
     assert run_status(members)["protection"]["restore_test_time"]
     run_successfully(members, "upgrade", "--check", pc_image=f"{IMAGE_PREFIX}0.4.1", pc_proof_max_age=1)
+
+    (folder / "000000.sst").unlink()
+    restore(members, newer["id"])
+    restored = {path.name: path.read_text() for path in find_data_dir(members, 2).glob("*.sst")}
+    assert restored == {f"{number:06}.sst": str(number) for number in range(20000)}
 
 
 def test_schedule_playbook_rejects_unusable_backup_settings_and_destroy_suspends_the_schedule(

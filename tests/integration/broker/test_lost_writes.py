@@ -13,6 +13,7 @@ from tests.integration.support.members.messages import Messages
 from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.evidence_archive import read_archive
 from tests.integration.support.playbooks.health_cases import read_member_ip
+from tests.integration.trial.support import list_scripts
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.power_loss import measure_power_loss, read_payloads
 
@@ -129,7 +130,7 @@ def test_status_recover_and_the_support_bundle_report_a_broker_that_is_down(memb
     assert f'"data-{POD}"'.encode() in files["objects/persistentvolumeclaims.json"]
 
 
-def test_status_warns_restarts_unprotected_for_a_broker_of_release_0_4_0_until_the_broker_restarts(
+def test_broker_of_release_0_4_0_causes_one_warning_until_a_restart_adds_the_consumer_offset_check(
     members, tmp_path
 ):
     members.env = releases.install_release(releases.FIFTH, tmp_path)
@@ -140,5 +141,7 @@ def test_status_warns_restarts_unprotected_for_a_broker_of_release_0_4_0_until_t
     assert health["healthy"] and health["codes"].count("restarts_unprotected") == 1
     assert "pc_broker_action=restart" in health["output"]
     assert not members.play_successfully("broker").changed
+    assert "lost-writes" not in list_scripts(members, POD)
     members.play_successfully("broker", pc_broker_action="restart")
+    assert "lost-writes" in list_scripts(members, POD)
     assert "restarts_unprotected" not in run_status(members)["codes"]

@@ -29,6 +29,10 @@ def create_user(members, folder):
     )
 
 
+def list_pvc_sizes(members):
+    return [pvc["spec"]["resources"]["requests"]["storage"] for pvc in members.get("pvc")["items"]]
+
+
 def run_status(user):
     """Return the run and its warnings about sizes, once the kubelet has measured all four pods."""
     run = wait_until(
@@ -58,7 +62,7 @@ def test_default_sizes_cause_no_warning_and_impossible_memory_sizes_are_rejected
     assert user.succeed("deploy").changed == user.succeed("broker").changed == 0
 
 
-def test_cluster_of_0_4_0_keeps_its_memory_limits_until_the_advised_values_resize_its_pods_in_place(
+def test_cluster_of_0_4_0_keeps_its_limits_and_pvc_sizes_until_the_advised_values_resize_its_pods_in_place(
     members, tmp_path
 ):
     user = create_user(members, tmp_path)
@@ -66,10 +70,12 @@ def test_cluster_of_0_4_0_keeps_its_memory_limits_until_the_advised_values_resiz
     user.succeed("deploy")
     user.succeed("broker")
     members.env, pods = {}, read_pod_uids(members)
+    broker_limit, pvc_sizes = read_broker_limit(members), list_pvc_sizes(members)
 
     plans = [user.succeed(*arguments) for arguments in (["deploy"], ["upgrade", "--check"], ["broker"])]
     assert plans[0].changed == 0 and read_pod_uids(members) == pods
     assert list_memory_limits(members) == ["1Gi"] * 3
+    assert (read_broker_limit(members), list_pvc_sizes(members)) == (broker_limit, pvc_sizes)
     assert all("undersized" in run.output for run in plans[:2])
 
     warnings = run_status(user)[1]

@@ -38,6 +38,10 @@ def list_member_services(cluster):
     return [name for name in names if "-member-" in name]
 
 
+def read_service_addresses(cluster):
+    return [cluster.get("service", f"{NAME}-member-{each}")["spec"]["clusterIP"] for each in cluster.ordinals]
+
+
 def assert_names_resolve_to(cluster, kind):
     """Assert that each member's DNS name has the address of its "service" or of its "pod"."""
     for ordinal in cluster.ordinals:
@@ -52,10 +56,13 @@ def assert_names_resolve_to(cluster, kind):
     return concerns
 
 
-def test_member_dns_names_resolve_to_their_services_after_killed_restarts_and_a_service_deletion(cluster):
+def test_members_keep_their_addresses_through_killed_restarts_and_the_repair_of_another_members_service(
+    cluster,
+):
     deploy(cluster)
     assert STALL not in assert_names_resolve_to(cluster, "service")
     assert deploy(cluster).changed == 0
+    addresses = read_service_addresses(cluster)
     messages = Messages(cluster)
     messages.publish(topics=3)
 
@@ -69,6 +76,8 @@ def test_member_dns_names_resolve_to_their_services_after_killed_restarts_and_a_
     kills = rerun_until_complete(cluster, "pc_partition_step", stable_seconds=1, to="all")
     assert {f"patch Pod {NAME}-{ordinal}" for ordinal in cluster.ordinals} <= set(kills)
     assert not old_pods & read_pod_uids(cluster)
+    assert_names_resolve_to(cluster, "service")
+    assert read_service_addresses(cluster) == addresses
 
     kubectl("delete", "service", f"{NAME}-member-2", "-n", cluster.namespace)
     wait_until(lambda: not cluster.run_module("pc_health")["healthy"], message="the deletion is not reported")
@@ -76,6 +85,7 @@ def test_member_dns_names_resolve_to_their_services_after_killed_restarts_and_a_
     old_pods = read_pod_uids(cluster)
     deploy(cluster, pc_env={"CHANGED": "1"})
     assert_names_resolve_to(cluster, "service")
+    assert read_service_addresses(cluster)[::2] == addresses[::2]  # a recreated Service has a new address
     assert read_pod_uids(cluster) == old_pods and messages.count_lost() == {}
 
     cluster.play_successfully("destroy", pc_confirm=NAME)

@@ -103,7 +103,7 @@ def test_restic_backup_from_plain_kubernetes_is_restored_into_an_openshift_proje
         storage.remove()
 
 
-def test_recover_succeeds_when_its_restore_test_namespace_has_another_openshift_uid_range(
+def test_recover_verifies_its_copy_in_a_restore_test_namespace_that_has_another_openshift_uid_range(
     cluster: Cluster,
 ) -> None:
     scratch = Cluster(f"{cluster.namespace}-drill")
@@ -125,6 +125,7 @@ def test_recover_succeeds_when_its_restore_test_namespace_has_another_openshift_
             run = cluster.play("recover", pc_confirm=NAME, pc_drill_namespace=scratch.namespace)
             assert run.exit_code == 0, run.output
             assert run.last_result("pc_drill")["scratch"] == scratch.namespace
+            assert ranges.read_first_uid(scratch.namespace) != ranges.read_first_uid(cluster.namespace)
             assert_members_run_as(cluster, ranges.read_first_uid(cluster.namespace))
             assert_members_have_value(cluster, "before the loss")
         finally:

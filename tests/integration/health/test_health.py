@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
+from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.members.faults import set_fault
 from tests.integration.support.playbooks.call_health import probe_health
 
@@ -65,20 +65,22 @@ def test_health_reports_each_fault_of_a_running_member_with_its_reason_code(runn
     kubectl("delete", "pod", f"{NAME}-2", "-n", running_cluster.namespace, "--grace-period=1")
 
 
-def test_deploy_fails_with_pod_crashing_and_the_exit_code_when_a_member_container_crashes(
+def test_deploy_stops_waiting_early_with_pod_crashing_and_the_exit_code_when_a_member_container_crashes(
     cluster: Cluster,
 ) -> None:
     failure = cluster.play(
         "deploy", pc_env={"REFERENCE_FAULT": "exit_at_start"}, pc_wait_patience=5
     ).failure()
     assert failure["reason"] == "pod_crashing" and "exit code" in failure["msg"]
+    assert failure["waited_seconds"] < QUICK_VARIABLES["pc_step_timeout"]
 
 
-def test_deploy_fails_with_pod_image_and_names_the_image_when_the_image_does_not_exist(
+def test_deploy_stops_waiting_early_with_pod_image_and_names_the_image_when_the_image_does_not_exist(
     cluster: Cluster,
 ) -> None:
     failure = cluster.play("deploy", pc_image="robustmq/placement-center:9.9.9").failure()
     assert failure["reason"] == "pod_image" and "9.9.9" in failure["msg"]
+    assert failure["waited_seconds"] < QUICK_VARIABLES["pc_step_timeout"]
 
 
 @pytest.mark.parametrize(

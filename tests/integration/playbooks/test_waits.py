@@ -11,7 +11,12 @@ import pytest
 
 from tests.integration.support.cluster import NAME, QUICK_VARIABLES, kubectl
 from tests.integration.support.members.client_writer import Writer
-from tests.integration.support.playbooks.upgrade_runs import PlaybookProcess, run_rollback, start_upgrade
+from tests.integration.support.playbooks.upgrade_runs import (
+    PlaybookProcess,
+    read_pod_uid,
+    run_rollback,
+    start_upgrade,
+)
 from tests.support.phrases import Phrase
 
 MAX_SILENCE_SECONDS = 30
@@ -53,16 +58,16 @@ def test_upgrade_stops_early_and_reports_the_404_when_a_pod_probe_has_a_wrong_ht
 
 
 @pytest.mark.long
-def test_upgrade_prints_why_it_waits_during_a_high_write_rate_and_continues_when_writes_stop(
-    cluster, cleanup
-):
+def test_upgrade_delays_its_first_restart_until_a_high_write_rate_ends_and_prints_why(cluster, cleanup):
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
     # These settings give a low write rate limit.
     cluster.play_successfully("deploy", pc_image=V0_4_IMAGE, pc_member_services=False, pc_log_hold=False)
+    pod_uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
     with Writer(cluster, 0.001):
         run = start_upgrade(cluster, pc_env={"CHANGED": "1"})
         cleanup.callback(run.kill)
         follow_until_line(run, "waiting: log_window")
+        assert [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals] == pod_uids
     follow_until_line(run, Phrase.STILL_WAITING, "log_window")
     follow_until_line(run, Phrase.READY)
 

@@ -13,6 +13,7 @@ import pytest
 from testbed import node, paths, processes, topology
 from tests.integration.support.access.api_proxy import faulty_api_proxy
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.faults import kill_member, try_to_evict
 from tests.integration.support.playbooks.upgrade_runs import (
@@ -49,8 +50,11 @@ def test_member_evicted_during_an_upgrade_returns_on_the_version_that_it_ran_bef
         wait_for_pod_deletion(cluster, run, 1)
         upgraded_pod_uid = read_pod_uid(cluster, 2)
         evict_or_delete_pod(cluster, 2)
+        first_new_uid = wait_until(
+            lambda: read_pod_uid(cluster, 2), lambda uid: uid not in ("", upgraded_pod_uid), seconds=120
+        )
         assert run.wait_for_exit() == 0 and read_member_versions(cluster) == ["0.4.0"] * 3, run.output
-        assert read_pod_uid(cluster, 2) not in ("", upgraded_pod_uid)
+        assert read_pod_uid(cluster, 2) == first_new_uid, "the member must not need a second upgrade"
         run = start_upgrade(cluster, "0.4.1")
         wait_for_pod_deletion(cluster, run, 2)
         waiting_pod_uid = read_pod_uid(cluster, 0)
