@@ -216,8 +216,8 @@ seconds:
     - Duration of each phase, in seconds. C(whole) is the total.
     - C(snapshot) is the time from requesting the snapshot until it was ready to use. C(ready) is the time
       from the start of the backup until then.
-    - C(restic) is the duration of the Job that stores the files, and C(fill) that of the Job that reads them
-      back.
+    - C(restic) is the duration of the Job that hashes and stores the files, and C(fill) that of the Job that
+      reads them back and hashes them again.
   type: dict
   returned: success and not check mode
 summary:

@@ -10,12 +10,14 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..cluster import broker_names, views
+from ..cluster import broker_names, names, views
 from ..cluster.broker_names import BROKER_ID, CONTAINER, BrokerSettings
 from ..cluster.managed_broker import find_managed_broker, find_name_of_lost_broker, read_settings
 from ..cluster.model import Member, Pvc, Reason
+from ..cluster.scheduling import HOSTNAME_LABEL
 from ..copies import commit_index, live_files
 from ..errors import PcError, Refused, end_sentence
+from ..nodes import spread
 from ..server.protocol import MalformedReply
 from ..server.shard_calls import read_shard_offsets
 from ..server.shards import Shard
@@ -43,6 +45,11 @@ class BrokerVolumeCopy(VolumeCopy):
     def is_required_for_backup(self) -> bool:
         """Return False for a broker that is down, whose volume must not block the members' backups."""
         return super().is_required_for_backup and self.is_serving
+
+    def build_anti_affinity(self) -> Object:
+        """Return an affinity that prefers any node but the broker's."""
+        selector = {"matchLabels": names.build_selector_labels(self.settings.name)}
+        return spread.build_preferred_anti_affinity(selector, (HOSTNAME_LABEL,))
 
     def read_end_offsets(self, shards: t.Iterable[Shard]) -> None:
         """Remember where some topics end, which a restore test expects the copy to reach."""

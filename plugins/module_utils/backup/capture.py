@@ -132,6 +132,8 @@ def verify_volumes(run: BackupRun, captured: CapturedVolumes, statefulset: Objec
         if volume and (volume.storage_location or not volume.unusable_reason)
     ]
     for volume in volumes:
+        if captured.broker:
+            volume.run.affinity = captured.broker.build_anti_affinity()
         if not volume.is_main:
             volume.run.record_checker = replace(run.record_checker)
     _run_in_parallel(verify_or_postpone, volumes)

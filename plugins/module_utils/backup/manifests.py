@@ -123,13 +123,13 @@ class BackupRef(t.NamedTuple):
 
 
 class CopySource(t.NamedTuple):
-    """The PVC and files that a backup method reads to store one member's volume."""
+    """The PVC that a backup method reads to store one member's volume."""
 
     pvc: str  # the PVC to read the data from
-    files: tuple[HashedFile, ...]  # empty for a live copy, whose files may change during the read
     member_pvc: str  # the member's own PVC
-    node: str = ""  # the node on which the PVC must be read; empty for any node
+    node: str = ""  # for a live copy, the node of the server that uses the PVC; otherwise empty
     volume_snapshot: ReadySnapshot | None = None  # the snapshot that ``pvc`` was created from
+    affinity: Object | None = None  # of the pod that reads the PVC
 
 
 def to_canonical_json(manifest: t.Mapping[str, t.Any]) -> str:

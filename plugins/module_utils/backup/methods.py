@@ -12,6 +12,7 @@ import typing as t
 
 from ..aliases import Object, Options
 from ..copies.job_runner import JobRunner
+from ..copies.mover_output import HashedFile
 from ..errors import Refused
 from ..k8s.client import Kube
 from ..untrusted import is_dict_with_value_types
@@ -53,8 +54,12 @@ class BackupMethod(t.Protocol):
 
     # Storing
 
-    def store_copy(self, runner: JobRunner, ref: BackupRef, source: CopySource) -> Object:
-        """Store the copy of a volume and return its location.
+    def store_copy(
+        self, runner: JobRunner, ref: BackupRef, source: CopySource
+    ) -> tuple[Object, tuple[HashedFile, ...]]:
+        """Store the copy of a volume. Return its location, and the files that the PVC had just before.
+
+        The files have hashes, except for a live copy.
 
         :raises Refused: the copy could not be stored completely.
         """
@@ -111,10 +116,10 @@ class BackupMethod(t.Protocol):
         job_suffix: str,
         pvc: str,
         affinity: Object | None,
-    ) -> None:
-        """Write the stored copy into a PVC that was created as ``prepare_pvc_data_source`` specifies.
+    ) -> tuple[HashedFile, ...]:
+        """Write the stored copy into a PVC, and return the files that the PVC then has, with their hashes.
 
-        The PVC may already contain part of the data.
+        The PVC was created as ``prepare_pvc_data_source`` specifies, and may already have part of the data.
 
         :param job_suffix: the last part of the Job's name.
         :param affinity: the affinity of the Job's pod.

@@ -10,8 +10,9 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object, Options
-from ..copies import jobs, mover_output
+from ..copies import jobs, mover_output, verification
 from ..copies.job_runner import JobRunner
+from ..copies.mover_output import HashedFile
 from ..copies.repository_access import check_repository_access
 from ..errors import BadInput, Refused
 from ..k8s.client import Kube
@@ -89,20 +90,24 @@ def _probe_repository(runner: JobRunner, job_name: str, *options: str) -> mover_
     return mover_output.classify_failure("restic", result.exit_code, result.log)
 
 
-def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> Object:
-    """Back up the PVC with restic, and return the repository and the full ID of the restic snapshot.
+def store_copy(
+    runner: JobRunner, ref: BackupRef, source: CopySource
+) -> tuple[Object, tuple[HashedFile, ...]]:
+    """Back up the PVC with restic. Return the repository with the restic snapshot's ID, and the PVC's files.
 
     :raises Refused: restic failed, or did not store every file.
     """
     task = jobs.build_backup_task(
         ref.object_name("store"), source.pvc, source.member_pvc, build_tags(ref, DATA_TAG), source.node
     )
-    result = runner.run_or_raise(task, format_progress)
+    files, result = verification.list_files_and_run(
+        runner, task._replace(affinity=source.affinity), format_progress
+    )
     summaries = mover_output.list_messages_of_type(result.log, "summary")
     summary = summaries[-1] if summaries else {}
 
     stored_count = summary.get("total_files_processed")
-    expected_count = len(source.files)
+    expected_count = len(files)
     if stored_count != expected_count and not source.node:
         text = (
             f"The backup of PVC {source.member_pvc} is incomplete: restic stored {stored_count} of"
@@ -117,7 +122,7 @@ def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> Object:
         f"stored restic snapshot {snapshot_id[:8]} ({added_mib:.1f} MiB of new data)"
         f" in {result.duration_seconds:.0f} s"
     )
-    return {"repository": runner.mover.repository, "snapshot": snapshot_id}
+    return {"repository": runner.mover.repository, "snapshot": snapshot_id}, files
 
 
 def store_manifest(runner: JobRunner, ref: BackupRef, manifest: Object, signature: Signature) -> None:
@@ -184,15 +189,15 @@ def prepare_pvc_data_source(runner: JobRunner, ref: BackupRef, location: Object)
 
 def restore_into_pvc(
     runner: JobRunner, ref: BackupRef, location: Object, job_suffix: str, pvc: str, affinity: Object | None
-) -> None:
-    """Restore the restic snapshot into the PVC.
+) -> tuple[HashedFile, ...]:
+    """Restore the restic snapshot into the PVC, and return the restored files with their hashes.
 
     :raises Refused: restic failed.
     """
     task = jobs.build_restore_task(
         ref.object_name(job_suffix), mover_output.validate_snapshot_id(location["snapshot"]), pvc
     )
-    runner.run_or_raise(task._replace(affinity=affinity), format_progress)
+    return verification.fill_and_hash_files(runner, task._replace(affinity=affinity), format_progress)
 
 
 delete_backups = restic_retention.delete_backups

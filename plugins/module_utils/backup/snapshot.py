@@ -9,6 +9,8 @@ import typing as t
 from ..aliases import Object, Options
 from ..cluster.names import is_terminating
 from ..copies.job_runner import JobRunner
+from ..copies.mover_output import HashedFile
+from ..copies.verification import list_files_with_hashes
 from ..errors import Refused
 from ..k8s.client import Kube
 from ..k8s.storage.snapshots import VolumeSnapshotClient, get_snapshot_handle
@@ -42,13 +44,15 @@ def prepare_storage(runner: JobRunner, ref: BackupRef) -> bool:
     return False
 
 
-def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> Object:
-    """Return the name and identifiers of the source's VolumeSnapshot, for the backup manifest.
+def store_copy(
+    runner: JobRunner, ref: BackupRef, source: CopySource
+) -> tuple[Object, tuple[HashedFile, ...]]:
+    """Return the name and identifiers of the source's VolumeSnapshot, and its files with their hashes.
 
     No data is copied, because the VolumeSnapshot itself is the backup.
     """
     snapshot = t.cast(ReadySnapshot, source.volume_snapshot)
-    return {
+    location = {
         "name": snapshot.name,
         "content": snapshot.content_name,
         "handle": snapshot.handle,
@@ -56,6 +60,7 @@ def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> Object:
         "size": snapshot.restore_size_bytes,
         **({"node": dict(snapshot.node_label)} if snapshot.node_label else {}),
     }
+    return location, list_files_with_hashes(runner, ref.object_name("hash"), source.pvc, source.affinity)
 
 
 def store_manifest(runner: JobRunner, ref: BackupRef, manifest: Object, signature: Signature) -> None:
@@ -204,8 +209,9 @@ def prepare_pvc_data_source(runner: JobRunner, ref: BackupRef, location: Object)
 
 def restore_into_pvc(
     runner: JobRunner, ref: BackupRef, location: Object, job_suffix: str, pvc: str, affinity: Object | None
-) -> None:
-    """Do nothing, because a PVC created from the snapshot already contains the data."""
+) -> tuple[HashedFile, ...]:
+    """Only hash the files, because a PVC created from the snapshot already contains the data."""
+    return list_files_with_hashes(runner, ref.object_name(job_suffix), pvc, affinity)
 
 
 def delete_backups(

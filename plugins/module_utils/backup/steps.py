@@ -88,6 +88,7 @@ class BackupRun:
         0  # the longest time that committed writes need to reach the disk; 0 skips the sync
     )
     name_suffix: str = ""  # appended to object names; differs between the volumes of one backup
+    affinity: Object = field(default_factory=dict)  # of the pods that store and verify the copies
     record_summary: Object | None = None  # the manifest's digest of the records in the verified copy
     has_differing_members: bool = False  # when the preconditions were checked
     warnings: list[Reason] = field(default_factory=list)
@@ -147,7 +148,13 @@ class BackupRun:
     @property
     def verifier(self) -> VolumeCopyVerifier:
         """Return the helper that starts test servers on this backup's copies."""
-        return VolumeCopyVerifier(self.raft_monitor.observer, self.ref.labels, self.waiter)
+        return VolumeCopyVerifier(
+            self.raft_monitor.observer,
+            self.ref.labels,
+            self.waiter,
+            waits_for_pod_deletion=False,
+            background_affinity=self.affinity,
+        )
 
     @cached_property
     def stopped_member_lag_monitor(self) -> StoppedMemberLagMonitor:
@@ -174,36 +181,27 @@ class BackupRun:
         finally:
             self.runner = original_runner
 
-    def hash_files_and_check_size(
-        self, pvc: str, previous_bytes: int | None, affinity: Object | None = None
-    ) -> tuple[HashedFile, ...]:
-        """Return the files on a PVC with their hashes, after checking that their total size is plausible.
+    def store_copy(
+        self, source: CopySource, previous_bytes: int | None
+    ) -> tuple[Object, tuple[HashedFile, ...]]:
+        """Store a volume copy with the configured backup method, and check that its size is plausible.
 
-        :raises Refused: the volume is empty, or far smaller than in the previous backup.
-        """
-        files = verification.list_files_with_hashes(self.runner, self.ref.object_name("hash"), pvc, affinity)
-        self.check_size(files, previous_bytes)
-        size_mib = sum(file.size for file in files) / 2**20
-        self.log(f"computed the SHA-256 of {len(files)} files ({size_mib:.1f} MiB)")
-        return files
+        Return the backup manifest's ``data`` entry, which maps the method's name to the storage location, and
+        the files that the volume had just before.
 
-    def check_size(self, files: t.Sequence[HashedFile], previous_bytes: int | None) -> None:
-        """Raise Refused if a volume is empty, or far smaller than in the previous backup."""
-        if refusal := plan.check_source_volume_size(files, previous_bytes, self.options):
-            raise refusal
-
-    def store_copy(self, source: CopySource) -> Object:
-        """Store a volume copy with the configured backup method.
-
-        Return the backup manifest's ``data`` entry, which maps the method's name to the storage location.
-
-        :raises Refused: the copy could not be stored completely.
+        :raises Refused: the copy is incomplete, empty, or far smaller than in the previous backup.
         """
         start = time.monotonic()
-        location = self.method.store_copy(self.runner, self.ref, source)
+        affinity = {**self.affinity, **(source.affinity or {})}
+        location, files = self.method.store_copy(self.runner, self.ref, source._replace(affinity=affinity))
         if self.method.STORES_SEPARATE_COPY:
             self.step_seconds[self.options.method] = round(time.monotonic() - start, 1)
-        return {self.options.method: location}
+        if refusal := plan.check_source_volume_size(files, previous_bytes, self.options):
+            raise refusal
+        if not source.node:
+            size_mib = sum(file.size for file in files) / 2**20
+            self.log(f"computed the SHA-256 of {len(files)} files ({size_mib:.1f} MiB)")
+        return {self.options.method: location}, files
 
     def read_back_stored_files(
         self, source_pvc: Object, locations: Object, source_files: t.Sequence[HashedFile]
@@ -221,9 +219,9 @@ class BackupRun:
         pvc = self.create_temporary_pvc("proof", source_pvc, snapshot)
 
         start = time.monotonic()
-        self.method.restore_into_pvc(self.runner, self.ref, location, "fill", pvc, None)
+        files = self.method.restore_into_pvc(self.runner, self.ref, location, "fill", pvc, self.affinity)
         self.step_seconds["fill"] = round(time.monotonic() - start, 1)
-        return verification.list_files_with_hashes(self.runner, self.ref.object_name("rehash"), pvc)
+        return files
 
     def create_temporary_pvc(
         self, part: str, source_pvc: Object, snapshot: str = "", min_bytes: int = 0

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import time
 from dataclasses import dataclass, field, replace
 
@@ -13,8 +12,9 @@ from ..cluster.model import Member, Pvc
 from ..copies import verification
 from ..copies.job_runner import MOUNT_REJECTED_PATTERN
 from ..copies.mover_output import HashedFile
-from ..errors import Forbidden, Refused, raise_first
+from ..errors import Refused, raise_first
 from ..k8s.client import require_statefulset
+from ..k8s.lookups import try_read_volume
 from ..k8s.storage import locations
 from ..volumes.observe import StorageObserver
 from . import manifests, plan
@@ -66,12 +66,10 @@ class VolumeCopy:
     def _read_volume(self, pvc_name: str = "") -> Object:
         """Return the PersistentVolume of this copy's source, or of another PVC; empty if it is unknown."""
         kube, name = self.run.kube, self.member.pvc.volume if self.member.pvc else ""
-        with contextlib.suppress(Forbidden):
-            if pvc_name:
-                pvc = kube.get("PersistentVolumeClaim", pvc_name, self.run.ref.namespace)
-                name = pvc["spec"].get("volumeName", "") if pvc else ""
-            return (kube.get("PersistentVolume", name) if name else None) or {"spec": {}}
-        return {"spec": {}}
+        if pvc_name:
+            pvc = kube.get("PersistentVolumeClaim", pvc_name, self.run.ref.namespace)
+            name = pvc["spec"].get("volumeName", "") if pvc else ""
+        return try_read_volume(kube, name) or {"spec": {}}
 
     def _find_node_label(self) -> locations.NodeLabel:
         return locations.find_node_label(self._read_volume())
@@ -186,10 +184,8 @@ class VolumeCopy:
         )
         with run.with_abort_check(lambda: run.snapshots.require_snapshot(snapshot.name)):
             affinity = self._choose_affinity_of_clone(node_label)
-            self.files = run.hash_files_and_check_size(temporary_pvc, self.previous_bytes, affinity)
-            self.storage_location = run.store_copy(
-                CopySource(temporary_pvc, self.files, pvc.name, volume_snapshot=snapshot)
-            )
+            source = CopySource(temporary_pvc, pvc.name, volume_snapshot=snapshot, affinity=affinity)
+            self.storage_location, self.files = run.store_copy(source, self.previous_bytes)
 
     def _back_up_stopped_member(self) -> None:
         """Stop the member, read its volume, and start the member again."""
@@ -206,8 +202,8 @@ class VolumeCopy:
     def _store_unused_pvc(self) -> None:
         pvc = self._find_pvc()
         self.source_pvc = plan.describe_source_pvc(self.member, pvc, "", "")
-        self.files = self.run.hash_files_and_check_size(pvc.name, self.previous_bytes)
-        self.storage_location = self.run.store_copy(CopySource(pvc.name, self.files, pvc.name))
+        source = CopySource(pvc.name, pvc.name)
+        self.storage_location, self.files = self.run.store_copy(source, self.previous_bytes)
 
     def _back_up_running_member(self) -> None:
         """Store the files while the server writes to them. Such a copy may be corrupt and must be tested."""
@@ -217,14 +213,9 @@ class VolumeCopy:
                 "claim_missing",
                 f"Cannot take a live copy of member {self.member.ordinal}: no pod mounts its PVC.",
             )
-        node = self.member.pod.node
         self.source_pvc = plan.describe_source_pvc(self.member, pvc, "", "")
-        run = self.run
-        self._files_before = verification.list_files_in_use(
-            run.runner, run.ref.object_name("list"), pvc.name, node
-        )
-        run.check_size(self._files_before, self.previous_bytes)
-        self.storage_location = run.store_copy(CopySource(pvc.name, (), pvc.name, node))
+        source = CopySource(pvc.name, pvc.name, self.member.pod.node)
+        self.storage_location, self._files_before = self.run.store_copy(source, self.previous_bytes)
 
     def _read_back_and_compare_hashes(self) -> None:
         """Restore the copy from the repository into a temporary PVC, and compare every file's hash."""

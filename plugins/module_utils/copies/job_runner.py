@@ -17,7 +17,7 @@ from ..errors import Conflict, Forbidden, PcError, Refused, TimedOut, Unauthoriz
 from ..k8s.client import Kube, ObjectList
 from ..k8s.event_messages import find_pod_creation_error, format_relevant_event
 from ..k8s.lookups import list_object_events
-from ..k8s.objects import get_exit_code, get_true_condition_types
+from ..k8s.objects import get_container_status, get_exit_code, get_true_condition_types
 from ..k8s.pod_diagnosis import OOM_KILLED, START_FAILURE_REASONS, describe_abnormal_termination
 from ..kubectl_commands import format_secret_patch_command
 from ..operation.pending_pods import (
@@ -51,11 +51,14 @@ class JobResult(t.NamedTuple):
     log: str
     duration_seconds: float
     kill_reason: str = ""  # why Kubernetes killed the program; empty if it exited by itself
+    program: str = ""  # the program that ran last, which the fields above describe
+    first_step_log: str = ""  # of a task with a first step; empty unless both steps have succeeded
 
 
 class JobStatus(t.NamedTuple):
     """The current status of a restic or rclone Job and of its newest pod."""
 
+    step: DataMoverTask  # the first step of the task that has not succeeded, or else the last step
     pod_name: str  # the newest pod
     resource_version: str  # of the pod list; a watch for changes starts here
     has_ended: bool = False
@@ -65,6 +68,10 @@ class JobStatus(t.NamedTuple):
     stuck_reason: str = ""  # why the pod is not running
     lingering_pod: Object | None = None  # the pod, if a sidecar keeps it running after the program exited
     kill_reason: str = ""  # why Kubernetes killed the program; empty if it did not
+
+
+class _SidecarInjected(Exception):
+    """restic would run in an init container of a pod whose proxy starts only after the init containers."""
 
 
 @dataclass(frozen=True)
@@ -108,14 +115,18 @@ class JobRunner:
                 use_pod(final_status.pod_name)
             if final_status.kill_reason.startswith(START_FAILURE_REASONS):
                 raise _build_stuck_pod_error(task, final_status.kill_reason)
-            log = self.waiter.retry(lambda: self._read_pod_log(final_status.pod_name, task.program))
-            if final_status.exit_code == 0 and self._is_log_lost(task, final_status.pod_name, log):
-                final_status = final_status._replace(exit_code=None, kill_reason=LOG_LOST_REASON)
+            pod_name, exit_code = final_status.pod_name, final_status.exit_code
+            steps = task.steps if exit_code == 0 else (final_status.step,)
+            logs = self.waiter.retry(lambda: [self._read_pod_log(pod_name, step.program) for step in steps])
+            kill_reason = final_status.kill_reason
+            if exit_code == 0 and any(self._is_log_lost(task, pod_name, log) for log in logs):
+                exit_code, kill_reason = None, LOG_LOST_REASON
         finally:
             with contextlib.suppress(PcError):
                 self.kube.delete({**job, "kind": "Job"})
 
-        return JobResult(final_status.exit_code, log, time.monotonic() - started_at, final_status.kill_reason)
+        seconds = time.monotonic() - started_at
+        return JobResult(exit_code, logs[-1], seconds, kill_reason, steps[-1].program, "".join(logs[:-1]))
 
     def run_or_raise(
         self,
@@ -129,14 +140,31 @@ class JobRunner:
         """
         result = self.run(task, format_progress, use_pod=use_pod)
         if result.exit_code != 0:
-            failure = mover_output.classify_failure(task.program, result.exit_code, result.log)
+            failure = mover_output.classify_failure(result.program, result.exit_code, result.log)
             if result.kill_reason:
                 text = end_sentence(
-                    f"Kubernetes killed {task.program} in Job {task.name}: {result.kill_reason}"
+                    f"Kubernetes killed {result.program} in Job {task.name}: {result.kill_reason}"
                 )
                 raise Refused("mover_killed", text, find_hint_for_error(text))
             raise self.build_job_failure_error(failure.code, f"Job {task.name} failed: {failure.message}")
         return result
+
+    def run_both_or_raise(
+        self, first: DataMoverTask, second: DataMoverTask, format_progress: t.Callable[[str], str]
+    ) -> JobResult:
+        """Run two tasks on one PVC in one pod, so that the volume is attached and mounted only once.
+
+        A service mesh can leave init containers without a network. In that case each task gets a pod.
+
+        :raises Refused: a program failed or was killed.
+        """
+        with contextlib.suppress(_SidecarInjected):
+            return self.run_or_raise(second._replace(first_step=first), format_progress)
+        results = []
+        for task in (first, second):
+            self.delete_job_and_wait(task.name)
+            results.append(self.run_or_raise(task, format_progress))
+        return results[1]._replace(first_step_log=results[0].log)
 
     @contextlib.contextmanager
     def run_in_background(
@@ -272,7 +300,7 @@ class JobRunner:
                 if status.is_running
                 else status.stuck_reason.partition(":")[0]
             )
-            current_state = f"{min(len(pod_names), BACKOFF_LIMIT)} {fingerprint}"
+            current_state = f"{min(len(pod_names), BACKOFF_LIMIT)} {status.step.program} {fingerprint}"
             if current_state not in known_states:
                 known_states.add(current_state)
                 last_progress_at = time.monotonic()
@@ -299,7 +327,7 @@ class JobRunner:
             if cannot_succeed or time.monotonic() - last_progress_at > self._choose_stall_timeout(
                 task, status, running_timeout_seconds
             ):
-                raise self._build_stall_error(task, status, time.monotonic() - last_progress_at)
+                raise self._build_stall_error(status.step, status, time.monotonic() - last_progress_at)
             self.kube.wait_for_change("Pod", self.mover.namespace, status.resource_version, POLL_SECONDS)
 
     def _choose_stall_timeout(
@@ -326,13 +354,18 @@ class JobRunner:
         pod = max(pods.items, key=lambda item: item["metadata"]["creationTimestamp"], default={})
         pod_name = pod.get("metadata", {}).get("name", "")
         phase = pod.get("status", {}).get("phase")
+        step = next((step for step in task.steps if get_exit_code(pod, step.program) != 0), task)
+        if step is not task and step.program == "restic" and pod and len(pod["spec"]["containers"]) > 1:
+            raise _SidecarInjected
+        if "running" in get_container_status(pod, step.program).get("state", {}) and phase == "Pending":
+            phase = "Running"  # a pod is Pending while its init container runs
         log_tail = (
-            self._read_pod_log(pod_name, task.program, LOG_TAIL_LINES)
+            self._read_pod_log(pod_name, step.program, LOG_TAIL_LINES)
             if phase in ("Running", "Failed")
             else ""
         )
-        exit_code = get_exit_code(pod, task.program)
-        kill_reason = describe_abnormal_termination(pod, task.program)
+        exit_code = get_exit_code(pod, step.program)
+        kill_reason = describe_abnormal_termination(pod, step.program)
         # restic may exit with 1 on SIGTERM, and its log may already be gone.
         if exit_code == 1 and names.is_terminating(pod):
             kill_reason = kill_reason or "the pod was deleted"
@@ -340,27 +373,31 @@ class JobRunner:
         job_conditions = get_true_condition_types(job)
         succeeded = phase == "Succeeded" or exit_code == 0  # 1 or 2 s before the Job reports it
         if "Complete" in job_conditions or succeeded:
-            return JobStatus(pod_name, pods.resource_version, True, 0)
+            return JobStatus(task, pod_name, pods.resource_version, True, 0)
 
         has_exited = phase == "Failed" or exit_code is not None
-        failure = mover_output.classify_failure(task.program, exit_code, log_tail)
+        failure = mover_output.classify_failure(step.program, exit_code, log_tail)
         is_evicted = jobs.DISRUPTION_CONDITION in get_true_condition_types(pod)
         has_failed_permanently = (
-            exit_code in task.fatal_exit_codes or mover_output.is_permanent_failure(failure)
+            exit_code in step.fatal_exit_codes or mover_output.is_permanent_failure(failure)
         ) and not is_evicted
         cannot_run = kill_reason.startswith((OOM_KILLED, *START_FAILURE_REASONS)) and not any(
             text in kill_reason for text in RUNTIME_TIMEOUT_TEXTS
         )
         is_final = has_exited and (has_failed_permanently or cannot_run)
         if "Failed" in job_conditions or is_final:
-            return JobStatus(pod_name, pods.resource_version, True, exit_code, kill_reason=kill_reason)
+            return JobStatus(step, pod_name, pods.resource_version, True, exit_code, kill_reason=kill_reason)
 
-        stuck_reason = self._explain_pending_pod(pod, task.program) if pod else self._explain_missing_pod(job)
+        stuck_reason = "" if pod else self._explain_missing_pod(job)
+        if phase == "Pending":
+            events = list_object_events(self.kube, self.mover.namespace, pod["metadata"]["uid"])
+            stuck_reason = explain_pending_pod(pod, task.program, events)
         is_running = phase == "Running" and not has_exited
         lingering_pod = None
         if has_exited and phase == "Running" and not names.is_terminating(pod):
             lingering_pod = pod
         return JobStatus(
+            step,
             pod_name,
             pods.resource_version,
             False,
@@ -406,14 +443,6 @@ class JobRunner:
         ):
             return f"{FAILED_CREATE_REASON}: {creation_error}"
         return "the Job controller has not created the pod"
-
-    def _explain_pending_pod(self, pod: Object, program: str) -> str:
-        """Return why the pod is Pending; empty if it is not Pending or no cause is reported."""
-        is_pending = pod.get("status", {}).get("phase") == "Pending"
-        events = (
-            list_object_events(self.kube, self.mover.namespace, pod["metadata"]["uid"]) if is_pending else []
-        )
-        return explain_pending_pod(pod, program, events)
 
     def _explain_unbound_pvc(self, pvc_name: str) -> str:
         """Return why a PVC is not bound, according to its Events.

@@ -98,6 +98,13 @@ class DataMoverTask(t.NamedTuple):
     command: tuple[str, ...] = ()  # overrides the image's entrypoint
     deadline_seconds: int = DAY_SECONDS  # the Job's activeDeadlineSeconds
     fatal_exit_codes: tuple[int, ...] = FATAL_EXIT_CODES
+    # A task of the other program on the same PVC. It runs first, in an init container of this task's pod.
+    first_step: DataMoverTask | None = None
+
+    @property
+    def steps(self) -> tuple[DataMoverTask, ...]:
+        """Return the tasks of the pod's containers, in the order in which they run."""
+        return (self.first_step, self) if self.first_step else (self,)
 
 
 # The pattern is broad because a password may contain a slash, and a token has no user name before it.
@@ -155,14 +162,17 @@ def extract_ca_certificates(text: str, option_value: str) -> str:
 
 def build_job(mover: DataMoverConfig, task: DataMoverTask) -> Object:
     """Return the manifest of the Job that runs a task."""
+    volumes = {volume["name"]: volume for step in task.steps for volume in _build_volumes(mover, step)}
     pod_spec: Object = {
         "restartPolicy": "Never",
         "automountServiceAccountToken": False,
         "enableServiceLinks": False,
         "securityContext": dict(mover.security_context),
         "containers": [_build_container(mover, task)],
-        "volumes": _build_volumes(mover, task),
+        "volumes": list(volumes.values()),
     }
+    if task.first_step:
+        pod_spec["initContainers"] = [_build_container(mover, task.first_step)]
     if task.node:
         pod_spec["nodeName"] = task.node
     if task.affinity:
@@ -172,9 +182,9 @@ def build_job(mover: DataMoverConfig, task: DataMoverTask) -> Object:
 
     labels = dict(mover.labels)
     pod_metadata: Object = {"labels": labels, "annotations": dict(DO_NOT_EVICT_ANNOTATIONS)}
-    if _needs_custom_ca(mover, task):
+    if any(_needs_custom_ca(mover, step) for step in task.steps):
         pod_metadata["annotations"][CA_ANNOTATION] = mover.ca_certificate
-    if mover.service_account and task.program == "restic":
+    if mover.service_account and any(step.program == "restic" for step in task.steps):
         pod_spec["serviceAccountName"] = mover.service_account
         del pod_spec["automountServiceAccountToken"]  # the ServiceAccount's own setting applies
         if mover.repository.startswith("azure:"):
@@ -183,7 +193,7 @@ def build_job(mover: DataMoverConfig, task: DataMoverTask) -> Object:
         "activeDeadlineSeconds": task.deadline_seconds,
         "ttlSecondsAfterFinished": DAY_SECONDS,
         "backoffLimit": BACKOFF_LIMIT,
-        "podFailurePolicy": {"rules": [IGNORE_EVICTION_RULE, _build_fatal_exit_code_rule(task)]},
+        "podFailurePolicy": {"rules": [IGNORE_EVICTION_RULE, *map(_build_fatal_exit_code_rule, task.steps)]},
         "template": {"metadata": pod_metadata, "spec": pod_spec},
     }
     metadata: Object = {"name": task.name, "namespace": mover.namespace, "labels": labels}
@@ -210,12 +220,15 @@ def is_equivalent_job(existing: Object, desired: Object) -> bool:
     )
     if existing_user != desired_user:
         return False
-    program = desired_spec["containers"][0]["name"]
-    return _read_task_settings(existing, program) == _read_task_settings(desired, program)
+    return all(
+        _read_task_settings(existing_spec, kind, container["name"])
+        == _read_task_settings(desired_spec, kind, container["name"])
+        for kind in ("initContainers", "containers")
+        for container in desired_spec.get(kind, ())
+    )
 
 
-def _read_task_settings(job: Object, program: str) -> tuple[object, ...]:
-    pod_spec = job["spec"]["template"]["spec"]
+def _read_task_settings(pod_spec: Object, container_kind: str, program: str) -> tuple[object, ...]:
     volumes = [
         volume["persistentVolumeClaim"]
         for volume in pod_spec.get("volumes") or ()
@@ -223,7 +236,7 @@ def _read_task_settings(job: Object, program: str) -> tuple[object, ...]:
     ]
     pvc_names = {volume["claimName"] for volume in volumes}
 
-    matches = [candidate for candidate in pod_spec["containers"] if candidate["name"] == program]
+    matches = [candidate for candidate in pod_spec.get(container_kind) or () if candidate["name"] == program]
     container: Object = matches[0] if matches else {}
     repository = [each for each in container.get("env") or () if each["name"] == "RESTIC_REPOSITORY"]
     return container.get("image"), container.get("args"), pvc_names, repository, container.get("envFrom")

@@ -14,6 +14,7 @@ from ..aliases import Log, Object
 from ..cluster import names, views
 from ..cluster.model import Member
 from ..cluster.names import COPY_OF_LABEL, POD_INDEX_LABEL, find_data_pvc_template
+from ..cluster.object_defaults import HELPER_POD_REQUESTS
 from ..cluster.observe import Observer
 from ..errors import Forbidden, InvalidObject, PcError, Refused, end_sentence
 from ..k8s.api_server_peers import add_current_sources, find_api_server_policy_peers
@@ -33,7 +34,7 @@ from ..server.metrics import RaftGroupView
 from ..server.pod_scripts import ENGINE_ROLE, remove_script
 from ..wait import Waiter, describe_wait, wait_scope
 from . import isolation, jobs, mover_output
-from .job_runner import JobRunner
+from .job_runner import JobResult, JobRunner
 from .mover_output import HashedFile
 
 T = t.TypeVar("T")
@@ -104,24 +105,48 @@ def list_files_with_hashes(
     :raises Refused: a file could not be read, or the list is truncated.
     """
     task = jobs.build_file_hashing_task(job_name, pvc_name)._replace(affinity=affinity)
-    return _run_listing_task(runner, task, needs_hashes=True)
+    return _read_file_list(job_name, runner.run_or_raise(task).log, needs_hashes=True)
 
 
 def list_files_in_use(runner: JobRunner, job_name: str, pvc_name: str, node: str) -> tuple[HashedFile, ...]:
     """Return the files of a running server with their sizes, but without hashes."""
     task = jobs.build_file_listing_task(job_name, pvc_name)._replace(node=node)
-    return _run_listing_task(runner, task, needs_hashes=False)
+    return _read_file_list(job_name, runner.run_or_raise(task).log, needs_hashes=False)
 
 
-def _run_listing_task(
-    runner: JobRunner, task: jobs.DataMoverTask, needs_hashes: bool
+def list_files_and_run(
+    runner: JobRunner, task: jobs.DataMoverTask, format_progress: t.Callable[[str], str]
+) -> tuple[tuple[HashedFile, ...], JobResult]:
+    """List the files on a restic task's PVC, and run the task in the same pod. Return files and result.
+
+    The files of a running server get no hashes.
+
+    :raises Refused: the task failed, a file could not be read, or the list is truncated.
+    """
+    build_listing_task = jobs.build_file_listing_task if task.node else jobs.build_file_hashing_task
+    listing = build_listing_task(task.name, task.pvc)._replace(node=task.node)
+    result = runner.run_both_or_raise(listing, task, format_progress)
+    return _read_file_list(task.name, result.first_step_log, needs_hashes=not task.node), result
+
+
+def fill_and_hash_files(
+    runner: JobRunner, task: jobs.DataMoverTask, format_progress: t.Callable[[str], str]
 ) -> tuple[HashedFile, ...]:
-    job_name, result = task.name, runner.run_or_raise(task)
-    files = mover_output.parse_file_list(result.log, needs_hashes)
+    """Run a restic task that fills a PVC, hash the PVC's files in the same pod, and return them.
+
+    :raises Refused: the task failed, a file could not be read, or the list is truncated.
+    """
+    hashing = jobs.build_file_hashing_task(task.name, task.pvc)._replace(affinity=task.affinity)
+    result = runner.run_both_or_raise(task, hashing, format_progress)
+    return _read_file_list(task.name, result.log, needs_hashes=True)
+
+
+def _read_file_list(job_name: str, log: str, needs_hashes: bool) -> tuple[HashedFile, ...]:
+    files = mover_output.parse_file_list(log, needs_hashes)
     if files is not None:
         return files
 
-    read_error = mover_output.find_file_read_error(result.log)
+    read_error = mover_output.find_file_read_error(log)
     if read_error:
         raise Refused("backup_incomplete", f"Job {job_name} could not read a file: {read_error}")
     raise Refused(
@@ -178,6 +203,18 @@ def build_verification_pod(
     }
 
 
+def move_to_background(pod: Object, affinity: Object) -> None:
+    """Make a verification pod yield the CPU to the servers, and replace its affinity unless that is empty.
+
+    A busy node divides its CPU by the pods' requests, and a member requests more than the broker.
+    """
+    spec = pod["spec"]
+    spec["affinity"] = affinity or spec["affinity"]
+    for container in (*spec.get("initContainers", ()), *spec["containers"]):
+        if resources := container.get("resources"):  # any other container gets a helper pod's resources
+            resources["requests"] = {**(resources.get("requests") or {}), "cpu": HELPER_POD_REQUESTS["cpu"]}
+
+
 POLL_SECONDS = 0.5
 # How long to wait for capacity for the extra pod. A copy that cannot be verified is only a warning.
 MAX_PENDING_SECONDS = 120.0
@@ -229,6 +266,8 @@ class VolumeCopyVerifier:
     labels: t.Mapping[str, str]
     waiter: Waiter
     waits_for_pod_deletion: bool = True  # needed if another pod mounts the PVC next
+    # None runs the test server as a member would run. Any other value is passed to ``move_to_background``.
+    background_affinity: Object | None = None
 
     def inspect_copy(
         self,
@@ -249,6 +288,8 @@ class VolumeCopyVerifier:
         """
         kube = self.observer.kube
         pod_manifest = build_verification_pod(statefulset, ordinal, pvc_name, pod_name, self.labels)
+        if self.background_affinity is not None:
+            move_to_background(pod_manifest, self.background_affinity)
         missing_references = check_configmaps_and_secrets_exist(
             kube, self.observer.namespace, find_configmap_and_secret_references(pod_manifest)
         )

@@ -74,8 +74,12 @@ def get_true_condition_types(obj: Object) -> set[str]:
 
 
 def get_container_status(pod: Object, name: str) -> Object:
-    """Return the status of the pod's container with this name, or an empty dict if there is none."""
-    statuses = pod.get("status", {}).get("containerStatuses") or []
+    """Return the status of the container or init container with this name; empty if there is none."""
+    pod_status = pod.get("status", {})
+    statuses = [
+        *(pod_status.get("containerStatuses") or ()),
+        *(pod_status.get("initContainerStatuses") or ()),
+    ]
     container_status: Object = next((status for status in statuses if status["name"] == name), {})
     return container_status
 

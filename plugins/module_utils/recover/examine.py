@@ -158,9 +158,8 @@ class SurvivingVolumeInspector:
         unmodified_pvc = backup.create_temporary_pvc(
             "source", source_pvc_info, snapshot.name, snapshot.restore_size_bytes
         )
-        files = backup.hash_files_and_check_size(unmodified_pvc, None)
-        stored_data = backup.store_copy(
-            CopySource(unmodified_pvc, files, source_pvc_info["claim"], volume_snapshot=snapshot)
+        stored_data, files = backup.store_copy(
+            CopySource(unmodified_pvc, source_pvc_info["claim"], volume_snapshot=snapshot), None
         )
 
         log_ends = {group_name: view.last_log or 0 for group_name, view in survivor.raft_groups.items()}

@@ -162,7 +162,7 @@ class RestoreExecutor:
             nonlocal journal
             label_patch = {"metadata": {"labels": journal.labels}}  # marks the volume as safe to delete
             self._patch_volume_owned_by_cluster(state, volume_name, label_patch)
-            with self._journal_lock:  # two volumes are restored in parallel
+            with self._journal_lock:  # the volumes are restored in parallel
                 journal = replace(journal, new={**journal.new, ordinal: volume_name})
                 self._save_journal(journal)
 

@@ -219,7 +219,7 @@ def _decide_how_to_replace_all_pvcs(
 ) -> Action | None:
     """Return the next action that switches the members' PVCs to the restored volumes; None when done.
 
-    Kubernetes can take 15 seconds to bind a PVC, so no PVC waits for another. After all PVCs are switched,
+    Each PVC has to wait for Kubernetes, so no PVC also waits for another. After all PVCs are switched,
     the original volumes are labelled as retained.
     """
     actions = [

@@ -228,6 +228,10 @@ def decide_how_to_bind_volume(
         return Hold.from_reasons(Reason("volume_gone", message, ordinal))
     if (volume.pvc, volume.pvc_uid) != (pvc_name, ""):
         return ReserveVolumeForPvc(volume_name, pvc_name)
+    # A PVC that is created before Kubernetes has seen the reservation is bound up to 15 seconds later.
+    if volume.phase in ("Bound", "Released"):
+        message = f"PersistentVolume {volume_name} is not Available for PVC {pvc_name} yet."
+        return wait_with_timeout(state, options, Reason("claim_pending", message, ordinal))
     return CreateMemberPvc(ordinal, volume_name)
 
 

@@ -19,11 +19,10 @@ from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..backup import local_snapshots, manifests, methods
-from ..copies import jobs, mover_output
+from ..copies import jobs, verification
 from ..copies.job_runner import JobRunner
-from ..copies.jobs import DataMoverTask
 from ..copies.mover_output import HashedFile
-from ..errors import Conflict, Refused
+from ..errors import Conflict, Forbidden, Refused
 from ..k8s.client import Kube
 from ..k8s.storage import locations
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
@@ -33,7 +32,8 @@ from . import objects, verify
 from .journal import RestoreJournal
 from .verify import MemberIdentity
 
-MAX_PARALLEL_VOLUMES = 2
+MAX_PARALLEL_VOLUMES = 4  # three members and the broker
+MAX_PARALLEL_VOLUMES_IF_LIMITED = 2
 FILE_SEPARATOR = "\n-- next file --\n"
 
 
@@ -56,7 +56,7 @@ class VolumeRestorer:
         affinities: t.Mapping[int, Object],
         on_restored: t.Callable[[int, str], None],
     ) -> None:
-        """Restore one volume for each ordinal, two at a time.
+        """Restore one volume for each ordinal, several at a time.
 
         :param affinities: ordinal -> affinity of the Job pods, which decides where the volume is provisioned.
         :param on_restored: called with the ordinal and the volume's name once a volume is verified.
@@ -73,7 +73,7 @@ class VolumeRestorer:
                 self.job_runner, journal.backup_ref, location
             )
 
-        with ThreadPoolExecutor(max_workers=MAX_PARALLEL_VOLUMES) as pool:
+        with ThreadPoolExecutor(max_workers=self._count_parallel_volumes(journal.namespace)) as pool:
             futures = [
                 pool.submit(
                     restorers[ordinal]._restore_volume,
@@ -93,6 +93,17 @@ class VolumeRestorer:
                     future.cancel()
                 raise
 
+    def _count_parallel_volumes(self, namespace: str) -> int:
+        """Return how many volumes to restore at once.
+
+        A Job times out if it waits too long for a ResourceQuota, or for a repository PVC on another node.
+        """
+        with contextlib.suppress(Forbidden):
+            has_quota = self.kube.list_objects("ResourceQuota", namespace).items
+            if not has_quota and not self.job_runner.mover.parse_pvc_repository():
+                return MAX_PARALLEL_VOLUMES
+        return MAX_PARALLEL_VOLUMES_IF_LIMITED
+
     def _restore_volume(
         self,
         journal: RestoreJournal,
@@ -110,11 +121,9 @@ class VolumeRestorer:
             self.kube.create(objects.build_staging_pvc(journal, ordinal, snapshot_name))
 
         method, location = methods.find_storage_method_and_location(self.manifest)
-        method.restore_into_pvc(
+        files = method.restore_into_pvc(
             self.job_runner, journal.backup_ref, location, f"fill{ordinal}", pvc_name, affinity
         )
-        hash_task = jobs.build_file_hashing_task(journal.backup_ref.object_name(f"hash{ordinal}"), pvc_name)
-        files = self._hash_volume_files(hash_task._replace(affinity=affinity))
         self._verify_files_and_set_member_id(journal, ordinal, pvc_name, files)
 
         volume_name = self._set_reclaim_policy_to_retain(journal.namespace, pvc_name)
@@ -160,17 +169,6 @@ class VolumeRestorer:
         )
         return volume_name
 
-    def _hash_volume_files(self, task: DataMoverTask) -> tuple[HashedFile, ...]:
-        job_result = self.job_runner.run_or_raise(task)
-        files = mover_output.parse_file_list(job_result.log)
-        if files is None:
-            raise Refused(
-                "listing_incomplete",
-                f"Cannot verify the restored files: the file list in the log of Job {task.name}"
-                " is truncated.",
-            )
-        return files
-
     # Identity files
 
     def _verify_files_and_set_member_id(
@@ -206,8 +204,8 @@ class VolumeRestorer:
             write_task._replace(is_writable=True, configmap=config_map_name, configmap_paths=paths)
         )
 
-        hash_task = jobs.build_file_hashing_task(journal.backup_ref.object_name(f"again{ordinal}"), pvc_name)
-        rehashed_files = self._hash_volume_files(hash_task)
+        job_name = journal.backup_ref.object_name(f"again{ordinal}")
+        rehashed_files = verification.list_files_with_hashes(self.job_runner, job_name, pvc_name)
         self._check_files_match_manifest(expected, rehashed_files, pvc_name)
 
     def _check_files_match_manifest(

@@ -60,7 +60,7 @@ SNAPSHOT_KILL_POINTS: tuple[tuple[str, Trigger], ...] = (
 RESTIC_KILL_POINTS: tuple[tuple[str, Trigger], ...] = (
     ("the repository is checked", when_created("job", "-repo")),
     ("a snapshot is ready", when_printed(Phrase.SNAPSHOT_READY)),
-    ("the files are listed", when_printed(Phrase.FILES_HASHED)),
+    ("the files are being hashed", when_created("job", "-store")),
     ("restic uploads", when_job_runs("-store")),
     ("restic has uploaded", when_printed(Phrase.RESTIC_STORED)),
     ("restic reads the files back", when_job_runs("-fill")),
@@ -76,7 +76,7 @@ COLD_KILL_POINTS: tuple[tuple[str, Trigger], ...] = (
             Phrase.COLD_COPY_STOPS_MEMBER in run.output and f"{NAME}-2" not in list_names(cluster, "pod")
         ),
     ),
-    ("the files are listed", when_printed(Phrase.FILES_HASHED)),
+    ("the files are being hashed", when_created("job", "-store")),
     ("restic uploads", when_job_runs("-store")),
     ("the member is started again", when_printed(Phrase.COLD_COPY_STARTS_MEMBER)),
     ("all files are read back", when_printed(Phrase.RESTIC_READ_BACK)),

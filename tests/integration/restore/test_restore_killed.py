@@ -13,6 +13,7 @@ import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, wait_healthy
 from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.backup_runs import (
     RESTIC,
     create_backup,
@@ -108,13 +109,17 @@ def test_restore_of_a_lost_cluster_finishes_after_kills_at_random_times(cluster:
 
 
 @pytest.mark.long
-def test_restore_from_a_repository_resumes_after_a_kill_while_filling_a_volume(cluster: Cluster) -> None:
+@pytest.mark.parametrize("release", ["", releases.SIXTH], ids=["this release", "0.5.0"])
+def test_restore_from_a_repository_resumes_after_a_kill_while_filling_a_volume(
+    cluster: Cluster, release: str, tmp_path
+) -> None:
     log_start = deploy_and_read_log_end(cluster)
     create_repository(cluster)
     with Writer(cluster) as writer:
         backup_id = create_backup(cluster, **RESTIC)["id"]
         destroy_members_and_data(cluster)
-    run = start_restore(cluster, backup_id)
+    starter = Cluster(cluster.namespace, releases.install_release(release, tmp_path)) if release else cluster
+    run = start_restore(starter, backup_id)
     run.wait_until(lambda: is_filling_volumes(cluster), "a volume being filled", 180)
     run.kill()
     finish_restore_and_verify(cluster, writer, backup_id, log_start)

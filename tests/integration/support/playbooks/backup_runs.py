@@ -161,7 +161,7 @@ def add_random_data(cluster: Cluster, mib: int) -> None:
 
 
 def list_running_job_pods(cluster: Cluster, job_suffix: str) -> list[str]:
-    """Return the names of the running pods of the Jobs whose names end with ``job_suffix``."""
+    """Return the pods in which restic runs, of the Jobs whose names end with ``job_suffix``."""
     pods = [
         pod
         for pod in cluster.get("pods")["items"]
@@ -170,5 +170,9 @@ def list_running_job_pods(cluster: Cluster, job_suffix: str) -> list[str]:
     return [
         pod["metadata"]["name"]
         for pod in pods
-        if pod["status"].get("phase") == "Running" and "deletionTimestamp" not in pod["metadata"]
+        for kind in ("initContainerStatuses", "containerStatuses")
+        for status in pod["status"].get(kind, ())
+        if status["name"] == "restic"
+        and "running" in status["state"]
+        and "deletionTimestamp" not in pod["metadata"]
     ]

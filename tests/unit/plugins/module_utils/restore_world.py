@@ -63,6 +63,7 @@ class SimulatedVolume:
     claim_ref: tuple[str, str]  # the PVC's name and UID; the UID is empty if the volume is only reserved
     is_marked_retained: bool = False
     has_restore_labels: bool = False
+    released_until: float = 0  # the controller sees a reservation only after a delay
 
 
 class World:
@@ -122,7 +123,7 @@ class World:
         }
         volumes = {
             name: PersistentVolumeView(
-                self.get_phase(volume.claim_ref[0]),
+                "Released" if self.now < volume.released_until else self.get_phase(volume.claim_ref[0]),
                 volume.reclaim_policy,
                 "ebs",
                 volume.claim_ref[1],
@@ -326,10 +327,12 @@ class World:
 
     def do_reservevolumeforpvc(self, action: model.ReserveVolumeForPvc) -> None:
         self.volumes[action.volume].claim_ref = (action.pvc, "")
+        self.volumes[action.volume].released_until = self.now + 2
 
     def do_creatememberpvc(self, action: model.CreateMemberPvc) -> None:
         pvc_name = f"data-pc-{action.ordinal}"
         assert pvc_name not in self.pvcs
+        assert self.now >= self.volumes[action.volume].released_until, "the PVC would be bound 15 s late"
         self.pvcs[pvc_name] = SimulatedPvc(self.generate_uid(), action.volume)
 
     def do_updateoriginalvolumelabels(self, action: model.UpdateOriginalVolumeLabels) -> None:

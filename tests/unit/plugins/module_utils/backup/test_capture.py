@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pathlib
 import threading
+import types
 from dataclasses import replace
 
 import pytest
@@ -32,7 +33,10 @@ def test_backup_progress_lines_are_prefixed_with_the_member_or_broker_of_their_v
     )
     volumes = {0: VolumeCopy(backup, members[0], "snapshot", None)}
     volumes |= {n: capture._plan_secondary_volume_copy(backup, members[n], True, {}) for n in (1, 2)}
-    broker = BrokerVolumeCopy(replace(backup), members[0], "snapshot", None, False, pvc=None, settings=None)
+    settings = types.SimpleNamespace(name="broker")
+    broker = BrokerVolumeCopy(
+        replace(backup), members[0], "snapshot", None, False, pvc=None, settings=settings
+    )
     all_started = threading.Barrier(4, timeout=30)
 
     def verify(volume: VolumeCopy, *_context: object) -> None:

@@ -44,6 +44,11 @@ class FakeJobRunner:
         self.args += task.args
         return JobResult(0, self.output, 0.0)
 
+    def run_both_or_raise(self, first: DataMoverTask, second: DataMoverTask, _format_progress) -> JobResult:
+        self.args += (*first.args, *second.args)
+        logs = {"restic": self.output, "rclone": "[\n]"}
+        return JobResult(0, logs[second.program], 0.0, first_step_log=logs[first.program])
+
     def log(self, _line: str) -> None:
         pass
 
@@ -66,7 +71,7 @@ def test_invalid_restic_snapshot_id_is_never_passed_to_forget_dump_or_restore(sn
         {"message_type": "summary", "total_files_processed": 0, "snapshot_id": snapshot_id}
     )
     with pytest.raises(Refused):
-        restic.store_copy(t.cast(JobRunner, summary_runner), REF, CopySource("claim", (), "host"))
+        restic.store_copy(t.cast(JobRunner, summary_runner), REF, CopySource("claim", "host"))
 
 
 @pytest.mark.parametrize("snapshot_id", [FULL_ID, SHORT_ID], ids=["full", "short"])
@@ -74,6 +79,6 @@ def test_full_or_short_restic_snapshot_id_is_passed_to_the_restore_job(snapshot_
     summary_runner = FakeJobRunner(
         {"message_type": "summary", "total_files_processed": 0, "snapshot_id": snapshot_id}
     )
-    location = restic.store_copy(t.cast(JobRunner, summary_runner), REF, CopySource("claim", (), "host"))
+    location, _files = restic.store_copy(t.cast(JobRunner, summary_runner), REF, CopySource("claim", "host"))
     restic.restore_into_pvc(t.cast(JobRunner, summary_runner), REF, location, "fill", "claim", None)
     assert f"{snapshot_id}:/data" in summary_runner.args

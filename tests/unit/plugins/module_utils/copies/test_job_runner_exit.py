@@ -38,6 +38,8 @@ class FakeKube:
         return {**obj, "metadata": {**obj["metadata"], "uid": "job"}}
 
     def get(self, kind: str, name: str, namespace: str = "") -> Object:
+        if kind == "Secret":
+            return {}
         assert kind == "Job"
         return {"metadata": {"name": name, "uid": "job"}, "status": {}}
 
@@ -143,6 +145,49 @@ def test_killed_movers_exit_code_is_returned_when_deleting_its_pod_is_forbidden(
     api = FakeKube(137, sidecar=True)
     api.can_delete_pods = False
     assert run_job(api).exit_code == 137
+
+
+class TwoStepKube(FakeKube):
+    """A Job whose pod runs restic in an init container. Each state is the exit codes of restic and rclone."""
+
+    def list_objects(self, *args: t.Any) -> ObjectList:
+        restic, rclone = codes = self.exit_codes[0]
+        states = [{"running": {}} if code is None else {"terminated": {"exitCode": code}} for code in codes]
+        pods = FakeKube(rclone, sidecar=False).list_objects(*args)
+        status = pods.items[0]["status"]
+        status["initContainerStatuses"] = [{"name": "restic", "state": states[0]}]
+        if restic != 0:
+            status["containerStatuses"][0]["state"] = {"waiting": {"reason": "PodInitializing"}}
+            status["phase"] = "Failed" if restic else "Pending"
+        return pods
+
+    def read_pod_log(self, namespace: str, pod: str, container: str, lines: int = 0) -> str:
+        return f"log of {container}"
+
+    def wait_for_change(self, *_args: t.Any) -> None:
+        del self.exit_codes[0]
+
+
+def run_two_steps(*states: tuple[int | None, int | None]) -> tuple[JobResult, list[str]]:
+    lines: list[str] = []
+    runner = JobRunner(t.cast(t.Any, TwoStepKube(*states, sidecar=False)), MOVER, lines.append, Waiter(5.0))
+    return runner.run_both_or_raise(jobs.build_restore_task("h", "3dd8abc9", "c"), TASK, str), lines
+
+
+def test_job_with_two_steps_reports_the_progress_and_log_of_both_also_after_a_killed_pod() -> None:
+    result, lines = run_two_steps((None, None), (0, None), (0, 137), (None, None), (0, 0))
+    assert (result.first_step_log, result.log) == ("log of restic", "log of rclone")
+    assert lines == [f"Job h: log of {program}" for program in ("restic", "rclone", "restic")]
+
+
+@pytest.mark.parametrize(
+    ("codes", "reason", "program"),
+    [((12, None), "repository_password", "restic"), ((0, 3), "mover_failed", "rclone")],
+)
+def test_failure_of_a_job_with_two_steps_is_that_of_the_failed_program(codes, reason, program) -> None:
+    with pytest.raises(Refused) as caught:
+        run_two_steps(codes)
+    assert caught.value.reason == reason and f"log of {program}" in str(caught.value)
 
 
 def test_existing_mover_job_matches_the_desired_job_despite_a_sidecar_but_not_with_other_arguments() -> None:

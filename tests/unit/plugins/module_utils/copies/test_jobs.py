@@ -93,6 +93,36 @@ def test_mover_job_and_its_pod_have_only_the_backups_labels(task: DataMoverTask)
     assert json.loads(json.dumps(job)) == job
 
 
+@pytest.mark.parametrize("names", [("hashing", "storing"), ("filling", "hashing")], ids=" then ".join)
+def test_pod_with_two_steps_has_each_steps_own_container_and_the_volumes_and_identity_of_restic(
+    names,
+) -> None:
+    mover = replace(PVC_MOVER, service_account="cloud", ca_certificate="PEM")
+    first, second = (TASKS[name]._replace(pvc="claim") for name in names)
+    both = jobs.build_job(mover, second._replace(first_step=first))
+    pod = both["spec"]["template"]
+    assert pod["spec"].pop("initContainers") == [build_container(mover, first)]
+    assert pod["spec"].pop("containers") == [build_container(mover, second)]
+
+    restic = jobs.build_job(mover, first if first.program == "restic" else second)["spec"]["template"]
+    del restic["spec"]["containers"]
+    assert pod == restic
+    rules = both["spec"]["podFailurePolicy"]["rules"][1:]
+    assert [rule["onExitCodes"]["containerName"] for rule in rules] == [first.program, second.program]
+
+
+def test_job_with_two_steps_does_not_adopt_a_job_that_has_only_one_or_restores_another_snapshot() -> None:
+    filling, hashing = TASKS["filling"], jobs.build_file_hashing_task("f", "proof")
+    both = hashing._replace(first_step=filling)
+    other = hashing._replace(first_step=jobs.build_restore_task("f", "00000000", "proof"))
+    desired = jobs.build_job(MOVER, both)
+    adopted = [
+        jobs.is_equivalent_job(jobs.build_job(MOVER, task), desired)
+        for task in (both, other, filling, hashing)
+    ]
+    assert adopted == [True, False, False, False]
+
+
 def test_mover_job_has_the_configured_resources() -> None:
     assert build_container(MOVER, TASKS["storing"])["resources"] == {"limits": {"memory": "1Gi"}}
 

@@ -23,6 +23,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies i
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.verification import (
     build_verification_pod,
+    move_to_background,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import (
     DISABLED_DNS_SETTINGS,
@@ -67,6 +68,16 @@ def test_verification_pod_has_no_label_that_services_or_the_statefulset_select()
     selector = CONTRACT_SET["spec"]["selector"]["matchLabels"]
     assert not selector.items() & labels.items() and LABELS.items() <= labels.items()
     assert "ownerReferences" not in build_pod(CUSTOMIZED_SET)["metadata"]
+
+
+def test_verification_pod_in_the_background_keeps_its_limits_and_memory_but_requests_almost_no_cpu() -> None:
+    pod = build_pod(CUSTOMIZED_SET)
+    move_to_background(pod, {})
+    assert pod["spec"]["affinity"] == build_pod(CUSTOMIZED_SET)["spec"]["affinity"]
+    member = CUSTOMIZED_SET["spec"]["template"]["spec"]["containers"][0]["resources"]
+    assert member["requests"]["cpu"] == "500m"
+    expected = {**member, "requests": {**member["requests"], "cpu": "1m"}}
+    assert pod["spec"]["containers"][0]["resources"] == expected
 
 
 def test_verification_pod_cannot_resolve_member_hostnames() -> None:
