@@ -357,8 +357,9 @@ class JobRunner:
         step = next((step for step in task.steps if get_exit_code(pod, step.program) != 0), task)
         if step is not task and step.program == "restic" and pod and len(pod["spec"]["containers"]) > 1:
             raise _SidecarInjected
-        if "running" in get_container_status(pod, step.program).get("state", {}) and phase == "Pending":
-            phase = "Running"  # a pod is Pending while its init container runs
+        container_state = get_container_status(pod, step.program).get("state", {})
+        if phase == "Pending" and container_state.keys() & {"running", "terminated"}:
+            phase = "Running"  # a pod is still Pending while its init container runs
         log_tail = (
             self._read_pod_log(pod_name, step.program, LOG_TAIL_LINES)
             if phase in ("Running", "Failed")

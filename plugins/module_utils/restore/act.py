@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import threading
 import time
 import typing as t
@@ -15,7 +16,7 @@ from ..cluster import names
 from ..cluster.managed_broker import find_managed_broker
 from ..cluster.scheduling import has_node_in_service
 from ..definition.address_repair import AddressRepair
-from ..errors import Conflict, Forbidden, PcError, raise_first
+from ..errors import Conflict, Forbidden, InvalidObject, PcError, raise_first
 from ..k8s.api_server_peers import ApiServerSource
 from ..k8s.client import Kube
 from ..k8s.openshift import fit_statefulset_to_namespace
@@ -46,6 +47,8 @@ from .model import (
 )
 from .observe import RestoreObserver, read_template_after_update
 from .volume_restorer import VolumeRestorer
+
+RETRY_BINDING_ANNOTATION = f"{names.KEY_PREFIX}retry-binding"
 
 
 @dataclass
@@ -89,6 +92,7 @@ class RestoreExecutor:
             model.DeletePvc: self._delete_pvc,
             model.ReserveVolumeForPvc: self._reserve_volume_for_pvc,
             model.CreateMemberPvc: self._create_member_pvc,
+            model.RetryPvcBinding: self._retry_pvc_binding,
             model.UpdateOriginalVolumeLabels: self._update_labels_on_original_volume,
             model.RecreateMissingObject: self._recreate_object_from_backup,
             model.UnblockClients: self._unblock_clients,
@@ -255,6 +259,15 @@ class RestoreExecutor:
 
     def _create_member_pvc(self, state: RestoreState, action: model.CreateMemberPvc) -> None:
         self.kube.create(objects.build_pvc_for_volume(_get_journal(state), action.ordinal, action.volume))
+
+    def _retry_pvc_binding(self, state: RestoreState, action: model.RetryPvcBinding) -> None:
+        """Add an annotation and remove it again, because only a real change wakes the controller."""
+        for value in ("true", None):
+            patch = {"metadata": {"uid": action.uid, "annotations": {RETRY_BINDING_ANNOTATION: value}}}
+            with contextlib.suppress(Forbidden, InvalidObject):  # the binding then only takes longer
+                self.kube.merge_patch(
+                    "PersistentVolumeClaim", _get_journal(state).namespace, action.pvc, patch
+                )
 
     def _delete_pvc(self, _state: RestoreState, action: model.DeletePvc) -> None:
         pvc_writes.delete_pvc(self.kube, self.observer.raw_objects.pvcs[action.pvc])

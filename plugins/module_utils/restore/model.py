@@ -43,6 +43,7 @@ class RestoreProgressTracker:
     stall: model.StallTracker = field(default_factory=model.StallTracker)
     verified_seconds: float = 0.0  # how long the restored members have passed every check without a break
     scaled_to_zero: bool = False  # this run has scaled the StatefulSet to zero
+    retried_pvc_uids: frozenset[str] = frozenset()  # this run has asked Kubernetes to bind them again
 
 
 @dataclass(frozen=True)
@@ -205,7 +206,7 @@ def decide_how_to_bind_volume(
     The first action reserves the volume by setting its claimRef, and the second creates the PVC. Return None
     once the PVC is bound to the volume.
     """
-    pvc = state.pvcs.get(pvc_name)
+    pvc, volume = state.pvcs.get(pvc_name), state.volumes.get(volume_name)
     if pvc is not None:
         if pvc.volume != volume_name:
             binding = f"PersistentVolume {pvc.volume}" if pvc.volume else "no volume"
@@ -215,11 +216,13 @@ def decide_how_to_bind_volume(
             )
             return Hold.from_reasons(Reason("claim_unexpected", message, ordinal))
         if pvc.phase != "Bound":
+            is_half_bound = volume is not None and (volume.phase, volume.pvc_uid) == ("Bound", pvc.uid)
+            if is_half_bound and pvc.uid not in state.history.retried_pvc_uids:
+                return RetryPvcBinding(pvc_name, pvc.uid)
             message = f"PVC {pvc_name} is not bound to PersistentVolume {volume_name} yet."
             return wait_with_timeout(state, options, Reason("claim_pending", message, ordinal))
         return None
 
-    volume = state.volumes.get(volume_name)
     if volume is None or volume.terminating:
         message = (
             f"Cannot create PVC {pvc_name}: its PersistentVolume {volume_name} no longer exists or is being"
@@ -246,6 +249,9 @@ def update_progress_tracker(
     scaled_to_zero = previous.scaled_to_zero
     if did_write and isinstance(action, ScaleStatefulSet):
         scaled_to_zero = action.replicas == 0
+    retried_pvc_uids = previous.retried_pvc_uids
+    if did_write and isinstance(action, RetryPvcBinding):
+        retried_pvc_uids |= {action.uid}
 
     stall = model.update_stall_tracker(
         previous.stall,
@@ -253,7 +259,7 @@ def update_progress_tracker(
         min(elapsed_seconds, MAX_STALL_SECONDS_PER_POLL),
         did_write,
     )
-    return RestoreProgressTracker(state.at, stall, verified_seconds, scaled_to_zero)
+    return RestoreProgressTracker(state.at, stall, verified_seconds, scaled_to_zero, retried_pvc_uids)
 
 
 def _list_progress_indicators(state: RestoreState) -> t.Iterator[model.ProgressFact]:
@@ -392,6 +398,17 @@ class CreateMemberPvc(t.NamedTuple):
     volume: str
 
 
+class RetryPvcBinding(t.NamedTuple):
+    """Have Kubernetes finish the binding of a PVC whose volume is already Bound.
+
+    Two workers of the PersistentVolume controller race to set the volume's phase. If the PVC's worker loses,
+    it tries again only after 15 seconds, or when the PVC changes.
+    """
+
+    pvc: str
+    uid: str
+
+
 class UpdateOriginalVolumeLabels(t.NamedTuple):
     """Mark an original volume as retained, or remove that mark if ``is_retained`` is False."""
 
@@ -468,6 +485,7 @@ WriteAction: t.TypeAlias = (
     | DeletePvc
     | ReserveVolumeForPvc
     | CreateMemberPvc
+    | RetryPvcBinding
     | UpdateOriginalVolumeLabels
     | RecreateMissingObject
     | DeleteTemporaryObject

@@ -52,6 +52,7 @@ class SimulatedPvc:
     uid: str
     volume: str
     terminating: bool = False
+    is_binding_stuck: bool = False  # the controller has bound only the volume
 
 
 @dataclass
@@ -113,7 +114,7 @@ class World:
                 name,
                 int(name[-1]),
                 pvc.uid,
-                self.get_phase(name),
+                "Pending" if pvc.is_binding_stuck else self.get_phase(name),
                 "1Gi",
                 "1Gi",
                 pvc.volume,
@@ -334,6 +335,11 @@ class World:
         assert pvc_name not in self.pvcs
         assert self.now >= self.volumes[action.volume].released_until, "the PVC would be bound 15 s late"
         self.pvcs[pvc_name] = SimulatedPvc(self.generate_uid(), action.volume)
+        self.pvcs[pvc_name].is_binding_stuck = action.ordinal == 1
+
+    def do_retrypvcbinding(self, action: model.RetryPvcBinding) -> None:
+        assert self.pvcs[action.pvc].uid == action.uid
+        self.pvcs[action.pvc].is_binding_stuck = False
 
     def do_updateoriginalvolumelabels(self, action: model.UpdateOriginalVolumeLabels) -> None:
         self.volumes[action.volume].is_marked_retained = action.is_retained
