@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import secrets
 import statistics
 import subprocess
 import time
@@ -25,6 +26,7 @@ from tools.bench.report import (
 COPIED_ORDINAL = 2  # the member that a backup copies, as long as it leads no raft group
 DATA_MIB = 1024
 VOLUME_SIZE = "3Gi"
+BACKUP_ARGUMENTS = ("backup", "--exclude", "lost+found")
 RESTIC_IMAGE = "restic/restic:0.18.1"
 # The Job and the manual pod need the same limits, because restic uses every core that it may use. These are
 # the resources that the Job inherits from the members.
@@ -182,19 +184,11 @@ def measure_job_restore_speed(cluster: Cluster, round_number: int) -> float:
 
 def measure_manual_backup_speed(cluster: Cluster, round_number: int) -> float:
     """Return the MiB per second of a manual restic pod that backs up a PVC made from the plain snapshot."""
+    name, repository = f"hand-{round_number}", f"/repository/hand{round_number}"
     source = {"apiGroup": "snapshot.storage.k8s.io", "kind": "VolumeSnapshot", "name": f"bare-{round_number}"}
-    backup_runs.create_pvc(cluster, f"hand-{round_number}", VOLUME_SIZE, dataSource=source)
-    time_restic_pod(cluster, f"hand-init-{round_number}", round_number, "", "init")
-    return DATA_MIB / time_restic_pod(
-        cluster,
-        f"hand-{round_number}",
-        round_number,
-        f"hand-{round_number}",
-        "backup",
-        "--exclude",
-        "/data/lost+found",
-        "/data",
-    )
+    backup_runs.create_pvc(cluster, name, VOLUME_SIZE, dataSource=source)
+    time_restic_pod(cluster, repository, {}, "init")
+    return DATA_MIB / time_restic_pod(cluster, repository, {"data": name}, *BACKUP_ARGUMENTS, "/data")
 
 
 def measure_manual_restore_speed(cluster: Cluster, round_number: int) -> float:
@@ -204,30 +198,22 @@ def measure_manual_restore_speed(cluster: Cluster, round_number: int) -> float:
     """
     time_kubectl_snapshot(cluster, round_number)
     measure_manual_backup_speed(cluster, round_number)
-    backup_runs.create_pvc(cluster, f"back-{round_number}", VOLUME_SIZE)
-    return DATA_MIB / time_restic_pod(
-        cluster,
-        f"back-{round_number}",
-        round_number,
-        f"back-{round_number}",
-        "restore",
-        "latest:/data",
-        "--target",
-        "/data",
-    )
+    name, repository = f"back-{round_number}", f"/repository/hand{round_number}"
+    backup_runs.create_pvc(cluster, name, VOLUME_SIZE)
+    arguments = ("restore", "latest:/data", "--target", "/data")
+    return DATA_MIB / time_restic_pod(cluster, repository, {"data": name}, *arguments)
 
 
-def time_restic_pod(cluster: Cluster, name: str, round_number: int, data_pvc: str, *arguments: str) -> float:
+def time_restic_pod(cluster: Cluster, repository: str, pvcs: t.Mapping[str, str], *arguments: str) -> float:
     """Run restic in a pod, and return the seconds until the pod has succeeded.
 
-    :param data_pvc: the PVC to back up or restore to; empty for none.
+    :param repository: a URL, or a folder in ``/repository``, where the PVC of that name is then mounted.
+    :param pvcs: the PVCs to back up or restore to, by the name of their folder.
     """
-    pvcs = {"repository": "repository", **({"data": data_pvc} if data_pvc else {})}
-    env = {
-        "RESTIC_REPOSITORY": f"/repository/hand{round_number}",
-        "HOME": "/tmp",
-        "RESTIC_CACHE_DIR": "/tmp/cache",
-    }
+    name = f"by-hand-{secrets.token_hex(3)}"
+    if repository.startswith("/"):
+        pvcs = {"repository": "repository", **pvcs}
+    env = {"RESTIC_REPOSITORY": repository, "HOME": "/tmp", "RESTIC_CACHE_DIR": "/tmp/cache"}
     container = {
         "name": "restic",
         "image": RESTIC_IMAGE,

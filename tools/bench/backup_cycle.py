@@ -1,0 +1,156 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Benchmark whole runs of ``backup`` and ``restore`` on a real server, against release 0.5.0.
+
+The environment selects the server (``SERVER``), and the write-ahead files of an aged server (``GIB``).
+"""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import os
+import pathlib
+import statistics
+import tempfile
+import time
+import typing as t
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import sizing
+
+from tests.integration.broker.support import assert_messages_kept, create_key_file, publish_messages
+from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
+from tests.integration.support.playbooks import backup_runs, playbook_runs, releases
+from tests.integration.support.services.s3 import S3
+from tests.real.support.broker import POD, ManagedBroker
+from tests.real.support.members import RealCluster
+from tests.real.support.sensor_log import SensorFigures
+from tools.bench import clients
+from tools.bench.aged_operations import AgedCluster
+from tools.bench.aged_usage import GIB, PODS, Sampler
+from tools.bench.backup import BACKUP_ARGUMENTS, time_restic_pod
+from tools.bench.deploy import delete_namespace
+from tools.bench.report import check_at_most, check_strictly, report_ratio, report_result
+
+BASELINE = f"release {releases.VERSION_BY_COMMIT[releases.SIXTH]}"
+MAX_RESTIC_RATIOS = {"restic backup of a new cluster": 0.4, "its restore, until MQTT works": 0.5}
+MAX_AGED_RATIO, MAX_DELAY_SECONDS = 0.5, 10
+# The baseline's four test servers request a member's CPU each, and would not fit on one node with two cores.
+CPU_REQUEST_DIVISOR = 5
+
+
+@contextlib.contextmanager
+def _install_both_releases() -> t.Iterator[tuple[dict[str, str], dict[str, str]]]:
+    """Yield the environments of this checkout and of the baseline. Both start Ansible in the same way."""
+    with tempfile.TemporaryDirectory() as folder:
+        current = {"ANSIBLE_COLLECTIONS_PATH": os.environ["ANSIBLE_COLLECTIONS_PATH"]}
+        yield current, releases.install_release(releases.SIXTH, pathlib.Path(folder))
+
+
+def _deploy_servers(namespace: str, env: dict[str, str]) -> RealCluster:
+    """Return a new cluster whose broker has some messages."""
+    cluster = RealCluster.for_server(clients.import_server(), namespace)
+    cluster.env = env
+    variables = {}
+    for server in (sizing.MEMBER, sizing.BROKER):
+        variables[server.resources_variable] = resources = copy.deepcopy(server.resources)
+        millicores = int(resources["requests"]["cpu"].removesuffix("m"))
+        resources["requests"]["cpu"] = f"{millicores // CPU_REQUEST_DIVISOR}m"
+    for playbook in ("deploy", "broker"):
+        cluster.play_successfully(playbook, quick=False, **variables)
+    publish_messages(cluster, ManagedBroker(cluster))
+    return cluster
+
+
+def _time_verified_backup(cluster: Cluster, **variables: t.Any) -> tuple[float, Object]:
+    """Return the seconds and the result of a complete backup whose copies were all opened."""
+    start = time.monotonic()
+    run = cluster.play_successfully("backup", quick=False, **variables)
+    seconds, backup = time.monotonic() - start, run.last_result("pc_backup")
+    assert backup["complete"] and backup["level"] == 2, run.output
+    return seconds, backup
+
+
+def measure_restic_cycle(namespace: str, rounds: int) -> t.Iterator[bool]:
+    """Let each release in turn deploy a cluster, back it up to S3, lose its namespace, and restore it."""
+    with contextlib.ExitStack() as stack:
+        environments = stack.enter_context(_install_both_releases())
+        key_file = create_key_file(pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory())))
+        kubectl("create", "namespace", namespace)
+        s3 = S3(Cluster(namespace), "5Gi")
+        times = [
+            [
+                _time_restic_cycle(f"{namespace}-{number}-{side}", env, s3, key_file)
+                for side, env in enumerate(environments)
+            ]
+            for number in range(rounds)
+        ]
+    ours, baseline = ([statistics.median(each) for each in zip(*side)] for side in zip(*times))
+    for index, (name, limit) in enumerate(MAX_RESTIC_RATIOS.items()):
+        yield report_ratio(name, ours[index], baseline[index], BASELINE, limit)
+    print(f"restic by hand in one pod: backup {ours[2]:.1f} s, restore {ours[3]:.1f} s", flush=True)
+
+
+def _time_restic_cycle(namespace: str, env: dict[str, str], s3: S3, key_file: Object) -> list[float]:
+    """Return the seconds of the backup and the restore, and then those of restic by hand."""
+    repository = f"{s3.backup_variables['pc_backup_repository']}-{namespace}"
+    variables = {"pc_backup_repository": repository, **key_file}
+    delete_namespace(namespace)
+    try:
+        cluster = _deploy_servers(namespace, env)
+        s3.apply_credentials(cluster=cluster)
+        time_restic_pod(cluster, repository, {}, "init")
+        backup_seconds, backup = _time_verified_backup(cluster, pc_backup_method="restic", **variables)
+        by_hand = _time_restic_by_hand(cluster, f"{repository}-by-hand")
+
+        delete_namespace(namespace)
+        kubectl("create", "namespace", namespace)
+        s3.apply_credentials(cluster=cluster)
+        start = time.monotonic()
+        confirmed = {"pc_backup_id": backup["id"], "pc_confirm_backup": backup["id"], "pc_confirm": NAME}
+        cluster.play_successfully("restore", quick=False, **confirmed, **variables)
+        assert_messages_kept(ManagedBroker(cluster))
+        seconds = [backup_seconds, time.monotonic() - start, *by_hand]
+    finally:
+        delete_namespace(namespace)
+    print(f"{namespace}: {', '.join(f'{each:.1f} s' for each in seconds)}", flush=True)
+    return seconds
+
+
+def _time_restic_by_hand(cluster: Cluster, repository: str) -> tuple[float, float]:
+    """Return the seconds to back up the volumes of a member and the broker in use, and to restore them."""
+    time_restic_pod(cluster, repository, {}, "init")
+    pvcs = {"member": f"data-{NAME}-1", "broker": f"data-{POD}"}
+    backup_seconds = time_restic_pod(cluster, repository, pvcs, *BACKUP_ARGUMENTS, "/member", "/broker")
+    backup_runs.create_pvc(cluster, "by-hand", sizing.MEMBER.volume_size)
+    arguments = ("restore", "latest", "--target", "/data")
+    return backup_seconds, time_restic_pod(cluster, repository, {"data": "by-hand"}, *arguments)
+
+
+def measure_aged_backup(namespace: str, rounds: int) -> t.Iterator[bool]:
+    """Age one cluster, and let both releases take its snapshot backup in turn while sensors publish."""
+    playbook_runs.TIMEOUT_SECONDS = 3600
+    with _install_both_releases() as environments:
+        cluster = _deploy_servers(namespace, environments[1])
+        aged = AgedCluster(cluster, Sampler(cluster), int(float(os.environ.get("GIB", "1")) * GIB))
+        aged.age(*PODS)
+        results = [[_back_up_under_load(aged, env) for env in environments] for _round in range(rounds)]
+    ours, baseline = zip(*results)
+    seconds = [statistics.median(each for each, _figures in side) for side in (ours, baseline)]
+    yield report_ratio("snapshot backup of an aged cluster", seconds[0], seconds[1], BASELINE, MAX_AGED_RATIO)
+    delays = [max(figures.longest_delay_seconds for _seconds, figures in side) for side in (ours, baseline)]
+    yield report_result(
+        f"longest delay of a delivery: {delays[0]:.1f} s (limit {MAX_DELAY_SECONDS} s; {BASELINE}:"
+        f" {delays[1]:.1f} s)",
+        check_at_most(delays[0], MAX_DELAY_SECONDS),
+        check_strictly(not any(figures.missing + figures.wrong_topic for _seconds, figures in ours)),
+    )
+
+
+def _back_up_under_load(aged: AgedCluster, env: dict[str, str]) -> tuple[float, SensorFigures]:
+    aged.cluster.env = env
+    with aged.start_sensors() as sensors:
+        seconds, backup = _time_verified_backup(aged.cluster, pc_keep_last=1)
+        figures = sensors.measure()
+    print(f"backup of {backup['bytes'] / GIB:.1f} GiB in {seconds:.0f} s: {figures}", flush=True)
+    return seconds, figures
