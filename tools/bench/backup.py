@@ -14,8 +14,9 @@ import typing as t
 from testbed import topology
 from tests.integration.support.background import PeakMemory
 from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Object, kubectl
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks import backup_runs
-from tools.bench.deploy import deploy_test_cluster
+from tools.bench.deploy import deploy_test_cluster, time_call
 from tools.bench.report import (
     check_at_least,
     check_at_most,
@@ -205,10 +206,18 @@ def measure_manual_restore_speed(cluster: Cluster, round_number: int) -> float:
 
 
 def time_restic_pod(cluster: Cluster, repository: str, pvcs: t.Mapping[str, str], *arguments: str) -> float:
-    """Run restic in a pod, and return the seconds until the pod has succeeded.
+    """Return the seconds that ``run_restic_pod`` takes."""
+    return time_call(run_restic_pod, cluster, repository, pvcs, *arguments)
+
+
+def run_restic_pod(
+    cluster: Cluster, repository: str, pvcs: t.Mapping[str, str], *arguments: str, script: str = ""
+) -> str:
+    """Run restic in a pod, wait until the pod has succeeded, and return its name.
 
     :param repository: a URL, or a folder in ``/repository``, where the PVC of that name is then mounted.
     :param pvcs: the PVCs to back up or restore to, by the name of their folder.
+    :param script: a shell script that gets the arguments instead of restic.
     """
     name = f"by-hand-{secrets.token_hex(3)}"
     if repository.startswith("/"):
@@ -218,6 +227,7 @@ def time_restic_pod(cluster: Cluster, repository: str, pvcs: t.Mapping[str, str]
         "name": "restic",
         "image": RESTIC_IMAGE,
         "imagePullPolicy": "IfNotPresent",
+        "command": ["/bin/sh", "-c", script, "sh"] if script else [],
         "args": list(arguments),
         "resources": RESTIC_RESOURCES,
         "env": [{"name": k, "value": v} for k, v in env.items()],
@@ -238,15 +248,11 @@ def time_restic_pod(cluster: Cluster, repository: str, pvcs: t.Mapping[str, str]
         ],
     }
     pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "spec": spec}
-    start = time.monotonic()
     kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(pod))
-    kubectl(
-        "wait",
-        "pod",
-        name,
-        "-n",
-        cluster.namespace,
-        "--for=jsonpath={.status.phase}=Succeeded",
-        "--timeout=110s",
+    phase = wait_until(
+        lambda: cluster.get("pod", name)["status"]["phase"],
+        lambda phase: phase in ("Succeeded", "Failed"),
+        600,
     )
-    return time.monotonic() - start
+    assert phase == "Succeeded", kubectl("logs", name, "-n", cluster.namespace)
+    return name

@@ -8,15 +8,12 @@ The environment selects the server (``SERVER``), and the write-ahead files of an
 from __future__ import annotations
 
 import contextlib
-import copy
 import os
 import pathlib
 import statistics
 import tempfile
 import time
 import typing as t
-
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import sizing
 
 from tests.integration.broker.support import assert_messages_kept, create_key_file, publish_messages
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
@@ -35,8 +32,12 @@ from tools.bench.report import check_at_most, check_strictly, report_ratio, repo
 BASELINE = f"release {releases.VERSION_BY_COMMIT[releases.SIXTH]}"
 MAX_RESTIC_RATIOS = {"restic backup of a new cluster": 0.4, "its restore, until MQTT works": 0.5}
 MAX_AGED_RATIO, MAX_DELAY_SECONDS = 0.5, 10
-# The baseline's four test servers request a member's CPU each, and would not fit on one node with two cores.
-CPU_REQUEST_DIVISOR = 5
+# The defaults with a fifth of their CPU requests. The baseline's four test servers each request a member's
+# CPU, and would otherwise not fit on one node with two cores.
+RESOURCES: Object = {
+    "pc_resources": {"requests": {"cpu": "100m", "memory": "1Gi"}, "limits": {"cpu": "1", "memory": "3Gi"}},
+    "pc_broker_resources": {"requests": {"cpu": "20m", "memory": "1Gi"}, "limits": {"memory": "3Gi"}},
+}
 
 
 @contextlib.contextmanager
@@ -51,13 +52,8 @@ def _deploy_servers(namespace: str, env: dict[str, str]) -> RealCluster:
     """Return a new cluster whose broker has some messages."""
     cluster = RealCluster.for_server(clients.import_server(), namespace)
     cluster.env = env
-    variables = {}
-    for server in (sizing.MEMBER, sizing.BROKER):
-        variables[server.resources_variable] = resources = copy.deepcopy(server.resources)
-        millicores = int(resources["requests"]["cpu"].removesuffix("m"))
-        resources["requests"]["cpu"] = f"{millicores // CPU_REQUEST_DIVISOR}m"
     for playbook in ("deploy", "broker"):
-        cluster.play_successfully(playbook, quick=False, **variables)
+        cluster.play_successfully(playbook, quick=False, **RESOURCES)
     publish_messages(cluster, ManagedBroker(cluster))
     return cluster
 
@@ -122,7 +118,7 @@ def _time_restic_by_hand(cluster: Cluster, repository: str) -> tuple[float, floa
     time_restic_pod(cluster, repository, {}, "init")
     pvcs = {"member": f"data-{NAME}-1", "broker": f"data-{POD}"}
     backup_seconds = time_restic_pod(cluster, repository, pvcs, *BACKUP_ARGUMENTS, "/member", "/broker")
-    backup_runs.create_pvc(cluster, "by-hand", sizing.MEMBER.volume_size)
+    backup_runs.create_pvc(cluster, "by-hand", "20Gi")
     arguments = ("restore", "latest", "--target", "/data")
     return backup_seconds, time_restic_pod(cluster, repository, {"data": "by-hand"}, *arguments)
 
