@@ -330,7 +330,7 @@ job_templates:
             question_name: Members (pc_replicas)
             question_description: Empty keeps the current number; a new cluster gets 3.
             max: 7
-          - {<<: *text, variable: pc_storage_class, question_name: StorageClass (pc_storage_class), question_description: The default is ssd.}
+          - {<<: *text, variable: pc_storage_class, question_name: StorageClass (pc_storage_class), question_description: Empty selects it for you.}
           - <<: *flag
             variable: pc_storage_class_managed
             question_name: Create the StorageClass (pc_storage_class_managed)

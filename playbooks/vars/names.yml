@@ -437,7 +437,7 @@ statefulset_name: "{{ pc_name | default('') | robustmq.placement_center.given('p
 statefulset_image: "{{ pc_image | default('') | robustmq.placement_center.given(omit) }}"
 statefulset_profile: "{{ pc_profile | default('') | robustmq.placement_center.given('auto') }}"
 statefulset_replicas: "{{ pc_replicas | default('') | robustmq.placement_center.given(omit) }}"
-statefulset_storage_class: "{{ pc_storage_class | default('') | robustmq.placement_center.given('ssd') }}"
+statefulset_storage_class: "{{ pc_storage_class | default('') | robustmq.placement_center.given }}"
 statefulset_storage_size: "{{ pc_storage_size | default('') | robustmq.placement_center.given(omit) }}"
 statefulset_probes: "{{ pc_probes | default('') | robustmq.placement_center.structured(omit) }}"
 statefulset_resources: "{{ pc_resources | default('') | robustmq.placement_center.structured(omit) }}"
@@ -502,7 +502,7 @@ status_must_pass: "{{ pc_must_pass | default('') | robustmq.placement_center.giv
 status_what_if: "{{ pc_what_if | default('') | robustmq.placement_center.structured([]) }}"
 status_metrics_dest: "{{ pc_shared_metrics_dest }}"
 
-storage_class: "{{ pc_storage_class | default('') | robustmq.placement_center.given('ssd') }}"
+storage_class: "{{ pc_storage_class | default('') | robustmq.placement_center.given }}"
 storage_provisioner: "{{ pc_storage_provisioner | default('') | robustmq.placement_center.given }}"
 storage_parameters: "{{ pc_storage_parameters | default('') | robustmq.placement_center.structured(omit) }}"
 storage_require_driver: "{{ pc_storage_require_driver | default('') | robustmq.placement_center.given(true) }}"

@@ -17,7 +17,7 @@ options:
     type: dict
     suboptions:
       name:
-        description: Name of the StorageClass.
+        description: Name of the StorageClass. If empty, see O(statefulset.storage_class).
         type: str
         default: ssd
       provisioner:
@@ -108,7 +108,11 @@ options:
             this case you must set the option, unless the default image wrote the data.
         type: str
       storage_class:
-        description: Name of the StorageClass for the members' PVCs.
+        description:
+          - Name of the StorageClass for the members' PVCs.
+          - If this option and O(storage.name) are empty, and O(storage) has no other setting, existing PVCs
+            keep their class. A new cluster gets V(ssd). If O(storage) is set and no EBS driver is installed,
+            it gets the default StorageClass instead, and its volumes get the reclaim policy C(Retain).
         type: str
         default: ssd
       storage_size:

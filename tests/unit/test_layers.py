@@ -86,6 +86,8 @@ IO_FILES = {
     "broker.summary",
     "cluster.broker_outage",
     "nodes.placeholders",
+    "nodes.capacity_check",
+    "volumes.reclaim_policy",
     "broker.storage.volume",
     "backup.capture",
     "backup.cold",

@@ -95,12 +95,16 @@ variables:
       roles: [statefulset, storage]
       type: str
       default: ssd
-      description: The StorageClass of the PVCs.
+      if_unset: ""
+      description: >-
+        The StorageClass of the PVCs. Empty keeps the class of existing PVCs. A new cluster then gets ssd, or the default StorageClass
+        if ssd would be created and no EBS driver is installed.
       differences:
         - roles: [storage]
           option: class
           description: Name of the StorageClass.
       page_description: The StorageClass of the members' PVCs. ``deploy`` creates it unless ``pc_storage_class_managed`` is false.
+      page_default: the current class. A new cluster gets ``ssd``, or without an EBS driver the default StorageClass (:doc:`deploy`)
     pc_storage_size:
       roles: [expand, recover, statefulset]
       option: size

@@ -17,12 +17,14 @@ from ..definition.changes import ObjectChange
 from ..definition.redacted_diff import build_diff
 from ..definition.writes import apply_changes
 from ..errors import raise_first, report_changed_on_error
+from ..nodes import capacity_check
 from ..nodes.placeholders import check_requests_fit_on_a_node
 from ..operation.run_context import RunContext
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..trial.image_check import list_running_images
 from ..trial.run import ImageTrial
 from ..volumes.broker_pvc_act import describe_missing_guard, read_view
+from ..volumes.reclaim_policy import is_retain_requested
 from . import findings, plan
 from .config import list_undeclared_settings
 from .listeners import exposure
@@ -88,6 +90,7 @@ def deploy_broker(
     trial_lines: list[str] = []
     if needs_start and not is_restore:
         members, trial_lines = try_image(run, members, current, desired, retention.seconds)
+    retains_new_volume = volume.is_empty and is_retain_requested(members.statefulset)
     lines = [
         *trial_lines,
         *fit.describe(),
@@ -100,6 +103,7 @@ def deploy_broker(
         *retention.describe(),
         *describe_missing_guard(ctx, members.statefulset),
         *(f"{each.action} {each.desired['kind']} {each.desired['metadata']['name']}" for each in differing),
+        *(["give the broker's volume the reclaim policy Retain"] if retains_new_volume else ()),
         *pod_plan.lines,
         *(_describe_pod_change(current, needs_start) if current else ()),
     ]
@@ -129,7 +133,7 @@ def deploy_broker(
             retention.carry_out(members)
             lines += growth.finish(run)
 
-    warnings = exposure.check_plaintext(settings) + _check_sizes(ctx, members, desired, size)
+    warnings = exposure.check_plaintext(settings) + _check_sizes(ctx, members, desired, size, needs_start)
     if ctx.check_mode:
         warnings += exposure.check_new_node_ports(changes[0].current, changes[0].desired)
     ctx.warnings.extend(sizing.format_warnings(warnings))
@@ -172,11 +176,15 @@ def try_image(
     return members._replace(statefulset=statefulset), lines
 
 
-def _check_sizes(ctx: ModuleContext, members: Members, broker: Broker, size: str) -> list[Reason]:
+def _check_sizes(
+    ctx: ModuleContext, members: Members, broker: Broker, size: str, needs_start: bool
+) -> list[Reason]:
+    added_env = sizing.list_missing_allocator_env(broker.container) if needs_start else []  # by the start
+    container = {**broker.container, "env": [*broker.container.get("env", ()), *added_env]}
     pvc, profile = read_view(ctx, broker.name), members.spec.profile
     size = size or (pvc.requested_size if pvc else get_known_size(broker.statefulset))
     return [
-        *sizing.check_memory(sizing.BROKER, profile, broker.container),
+        *sizing.check_memory(sizing.BROKER, profile, container),
         *sizing.check_volume(sizing.BROKER, profile, size),
     ]
 
@@ -212,6 +220,10 @@ def _check_settings(
     desired, config = Broker(changes[-1].dry_run_result, None), _get_config(changes)
     if current is None or current.container.get("resources") != desired.container["resources"]:
         raise_first(check_requests_fit_on_a_node(ctx.kube, desired.container, sizing.BROKER))
+    if current is None:
+        capacity_check.warn_now(
+            ctx, capacity_check.check_new_pods(ctx, sizing.BROKER, desired.statefulset, 1)
+        )
     files = ServerFiles.from_tls_secret(config, find_tls_secret(ctx, desired, changes))
     precautions = plan_precautions(ctx, current, desired, files, needs_start)
     if ctx.params["action"] == "deploy":

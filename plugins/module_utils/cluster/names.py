@@ -44,6 +44,8 @@ COLD_REPLICAS_ANNOTATION = f"{KEY_PREFIX}cold-replicas"
 # On the PodDisruptionBudget: what it allowed before an operation blocked evictions.
 EVICTIONS_BLOCKED_ANNOTATION = f"{KEY_PREFIX}closed"
 PVC_RECORD_ANNOTATION = f"{KEY_PREFIX}claims"  # the PVC and the volume that each member uses
+# On the members' volumeClaimTemplate: the playbooks give the cluster's volumes the reclaim policy Retain.
+RETAIN_ANNOTATION = f"{KEY_PREFIX}retain-volumes"
 PROFILE_ANNOTATION = f"{KEY_PREFIX}profile"  # the server generation that the StatefulSet runs
 # On the PVCs of a destroyed cluster: the settings that the cluster must keep when it is deployed again.
 SETTINGS_ANNOTATION = f"{KEY_PREFIX}settings"

@@ -24,11 +24,12 @@ MAX_CLUSTER_NAME_LENGTH = 52
 
 DEFAULT_REPLICAS = 3  # for a new cluster
 DEFAULT_IMAGE = "robustmq/placement-center:0.3.0"  # for a new cluster
+DEFAULT_STORAGE_CLASS = "ssd"
 DEFAULT_STORAGE_SIZE = MEMBER.volume_size  # for a new cluster
 PUBLISHED_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
 
 STORAGE_SPEC: dict[str, t.Any] = {
-    "name": {"type": "str", "default": "ssd"},
+    "name": {"type": "str", "default": DEFAULT_STORAGE_CLASS},
     "provisioner": {"type": "str", "default": ""},
     "parameters": {"type": "dict"},
     "expandable": {"type": "bool", "default": True},
@@ -49,7 +50,7 @@ CONFIG_SPEC: dict[str, t.Any] = {
 }
 STATEFULSET_SPEC: dict[str, t.Any] = {
     "image": {"type": "str"},
-    "storage_class": {"type": "str", "default": "ssd"},
+    "storage_class": {"type": "str", "default": DEFAULT_STORAGE_CLASS},
     "storage_size": {"type": "str"},
     "probes": {"type": "raw"},
     "resources": {"type": "dict"},

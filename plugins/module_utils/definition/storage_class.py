@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 
 from ..aliases import Object, Options
@@ -13,6 +14,16 @@ from . import ebs_parameters
 from .ebs_parameters import ALL_EBS_PROVISIONERS, AUTO_MODE_DRIVER, EBS_DRIVER, IN_TREE_PROVISIONER
 
 DEFAULT_CLASS_ANNOTATION = "storageclass.kubernetes.io/is-default-class"
+BETA_DEFAULT_CLASS_ANNOTATION = (
+    "storageclass.beta.kubernetes.io/is-default-class"  # Kubernetes still reads it
+)
+# Kubernetes does not record that a StorageClass is a shared file system, so these words must show it.
+SHARED_FILE_SYSTEM_PATTERN = re.compile(
+    r"\b(nfs\w*|smb|cifs|efs|fsx|filestore|nas|nasplugin|cephfs|glusterfs|lustre|beegfs|juicefs|seaweedfs"
+    r"|manila|quobyte|gcsfuse|s3|azure-file|(file|blob)\.csi\.azure)\b",
+    re.IGNORECASE,
+)
+PROTOCOL_PARAMETERS = ("fstype", "csi.storage.k8s.io/fstype", "protocol", "backendtype")  # in lower case
 
 
 def parse_parameters(provisioner: str, configured: Options | None) -> dict[str, str]:
@@ -133,7 +144,21 @@ def format_available_classes_hint(classes: t.Sequence[Object] | None) -> str:
 
 
 def is_default_class(storage_class: Object) -> bool:
-    return (storage_class["metadata"].get("annotations") or {}).get(DEFAULT_CLASS_ANNOTATION) == "true"
+    """Return whether the StorageClass is marked as the Kubernetes cluster's default."""
+    annotations = storage_class["metadata"].get("annotations") or {}
+    return "true" in map(annotations.get, (DEFAULT_CLASS_ANNOTATION, BETA_DEFAULT_CLASS_ANNOTATION))
+
+
+def is_shared_file_system(storage_class: Object) -> bool:
+    """Return whether the name, the provisioner or the settings are those of NFS or a similar system."""
+    parameters = storage_class.get("parameters") or {}
+    texts = (
+        storage_class["metadata"]["name"],
+        storage_class["provisioner"],
+        *(storage_class.get("mountOptions") or ()),
+        *(value for key, value in parameters.items() if key.lower() in PROTOCOL_PARAMETERS),
+    )
+    return any(map(SHARED_FILE_SYSTEM_PATTERN.search, texts))
 
 
 def check_storage_class(
@@ -141,11 +166,13 @@ def check_storage_class(
     current: Object | None,
     drivers: t.Collection[str] | None,
     classes: t.Sequence[Object] | None = None,
+    obstacle: str = "",
 ) -> t.Iterator[Refused]:
     """Yield the reasons why this StorageClass cannot be created or used.
 
     :param drivers: the installed CSI drivers; None if the StorageClass does not need one.
     :param classes: the cluster's StorageClasses; None if they are unknown.
+    :param obstacle: why the default StorageClass cannot replace this one; empty if that was not considered.
     """
     name = desired["metadata"]["name"]
     driver = get_csi_driver(desired["provisioner"])
@@ -154,7 +181,7 @@ def check_storage_class(
     if drivers is not None and driver not in drivers and not provisioner_differs:
         yield Refused(
             "driver_missing",
-            f"StorageClass {name} needs CSI driver {driver}, which is not installed.",
+            f"StorageClass {name} needs CSI driver {driver}, which is not installed. {obstacle}".rstrip(),
             _format_missing_driver_hint(driver, drivers, classes),
         )
 
@@ -184,6 +211,7 @@ def _format_missing_driver_hint(
         storage_class
         for storage_class in classes
         if get_csi_driver(storage_class["provisioner"]) not in missing
+        and not is_shared_file_system(storage_class)
     ]
     hint = (
         f"{format_available_classes_hint(usable)} Alternatively, install the missing CSI driver, or choose"

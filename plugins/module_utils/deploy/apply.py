@@ -275,6 +275,10 @@ def _build_desired_statefulset(
         desired["spec"]["updateStrategy"] = current["spec"]["updateStrategy"]
     if current is not None and facts.is_scaled_in:  # restore_replica_count() scales it back up later
         desired["spec"]["replicas"] = current["spec"]["replicas"]
+    if current is None and facts.class_choice.name:  # an existing template keeps its annotations
+        desired["spec"]["volumeClaimTemplates"][0]["metadata"]["annotations"] = {
+            names.RETAIN_ANNOTATION: "true"
+        }
     desired = object_defaults.apply_metadata_to_statefulset(
         desired, object_defaults.parse_object_default_options(params), current
     )

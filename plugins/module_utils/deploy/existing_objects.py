@@ -102,7 +102,7 @@ def _check_pvc_template_unchanged(
         return
 
     current_spec = templates[0]["spec"]
-    current_class = _get_storage_class_name(current_spec, pvcs)
+    current_class = get_storage_class_name(current_spec, pvcs)
     if current_class != desired_spec["storageClassName"]:
         text = (
             f"Cannot change the StorageClass of the PVCs from {current_class} to"
@@ -133,7 +133,7 @@ def _check_pvc_template_unchanged(
     )
 
 
-def _get_storage_class_name(template_spec: Object, pvcs: t.Iterable[Object]) -> str | None:
+def get_storage_class_name(template_spec: Object, pvcs: t.Iterable[Object]) -> str | None:
     """Return the StorageClass of a StatefulSet's PVCs; None if it cannot be determined.
 
     If the template names no class, Kubernetes has assigned the default class, so it is read from the PVCs.

@@ -10,7 +10,6 @@ from dataclasses import dataclass, field
 from fractions import Fraction
 
 from ..aliases import Object, Options
-from ..cluster import sizing
 from ..cluster.members import check_unfinished_operations
 from ..cluster.names import (
     DECLARED_FIELDS_ANNOTATION,
@@ -52,6 +51,15 @@ NO_ACTIVE_CONFIGS = ActiveConfigs()
 
 
 @dataclass(frozen=True)
+class ClassChoice:
+    """The StorageClass that a deployment has chosen, because the user named none."""
+
+    name: str | None = None  # an existing StorageClass; None to keep the one in the options
+    note: str = ""  # for the summary, if the class is the Kubernetes cluster's default
+    obstacle: str = ""  # why that default cannot be used
+
+
+@dataclass(frozen=True)
 class DeployFacts:
     """The cluster state that is read before planning. Unless noted, None means that the object is absent."""
 
@@ -85,6 +93,12 @@ class DeployFacts:
     admin_secret: AdminSecret | None = None  # None if the server has no administrator account
     active_configs: ActiveConfigs = NO_ACTIVE_CONFIGS  # of the StatefulSet and its pods, or the orphaned pods
     addresses: AddressPlan = field(default_factory=AddressPlan)
+    class_choice: ClassChoice = ClassChoice()
+
+    @property
+    def is_first_start(self) -> bool:
+        """Whether the pod template is written directly, because no cluster runs yet."""
+        return not self.orphaned_pods and (self.statefulset is None or self.is_first_start_unfinished)
 
     def list_member_pvcs(self, cluster: ClusterSpec) -> list[Object]:
         """Return the member PVCs that exist."""
@@ -138,7 +152,11 @@ def check_preconditions(
     if "StorageClass" in by_kind:
         drivers = facts.csi_drivers if require_driver else None
         refusals += storage_class.check_storage_class(
-            by_kind["StorageClass"], facts.storage_class, drivers, facts.storage_classes
+            by_kind["StorageClass"],
+            facts.storage_class,
+            drivers,
+            facts.storage_classes,
+            facts.class_choice.obstacle,
         )
     if "StatefulSet" in by_kind:
         refusals += _check_cluster_domain(cluster, facts)
@@ -352,7 +370,7 @@ def _check_statefulset_preconditions(
         yield from locations.check_folders_are_free(
             facts.volumes, cluster.namespace, new_pvcs, pvc_spec["storageClassName"]
         )
-    if (statefulset is None or facts.is_first_start_unfinished) and not facts.orphaned_pods:
+    if facts.is_first_start:
         yield from _check_data_compatibility(cluster, spec["template"], facts)
     if statefulset is None:
         yield from _check_no_statefulset_recreation_pending(cluster, facts)
@@ -360,10 +378,7 @@ def _check_statefulset_preconditions(
         if not facts.orphaned_pods:  # the quota already counts orphaned pods
             yield from _check_resource_quotas(cluster, desired, facts)
         resources = spec["template"]["spec"]["containers"][0]["resources"]
-        count = cluster.replicas if resources == sizing.MEMBER.resources else 1
-        yield from check_resource_requests_fit_on_a_node(
-            resources.get("requests", {}), facts.nodes or (), count
-        )
+        yield from check_resource_requests_fit_on_a_node(resources.get("requests", {}), facts.nodes or ())
         return
 
     replicas = get_bootstrap_replica_count(statefulset) or statefulset["spec"].get("replicas")

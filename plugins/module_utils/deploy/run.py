@@ -12,6 +12,7 @@ from ..aliases import Object
 from ..cluster import names, object_defaults, shard_loss, sizing
 from ..cluster.image_facts import ImageFacts
 from ..cluster.managed_broker import find_managed_broker, request_restart
+from ..cluster.model import Reason
 from ..cluster.observe import COMPARE_IF_LOG_PURGED
 from ..cluster.views import is_blocking_evictions
 from ..context import ModuleContext
@@ -40,6 +41,7 @@ from ..k8s.client import require_statefulset
 from ..k8s.lookups import drop_node_size_error_if_autoscaled
 from ..k8s.openshift import wait_for_uid_range
 from ..k8s.tested_versions import warn_if_kubernetes_too_old
+from ..nodes import capacity_check
 from ..nodes.observe import check_network_policy_enforcement
 from ..operation import resize_rules
 from ..operation.message_watch import warn_before_stopping
@@ -47,10 +49,19 @@ from ..operation.run_context import RunContext, lift_block_of_killed_run
 from ..server.profiles import find_server_container
 from ..server.shards import has_message_storage
 from ..trial.records import save_records
-from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act
+from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act, reclaim_policy
 from ..volumes.pvc_record import PvcRecordUpdateResult
 from ..volumes.pvc_writes import record_guard_choice
-from . import apply, config_plan, convergence, existing_objects, member_services_run, plan, prune
+from . import (
+    apply,
+    class_choice,
+    config_plan,
+    convergence,
+    existing_objects,
+    member_services_run,
+    plan,
+    prune,
+)
 from .startup import bootstrap, bootstrap_run, member_startup
 
 MEMBER_RETURN_SECONDS = 90.0  # for a member that a killed run left stopped to start and catch up
@@ -68,12 +79,6 @@ class DeployPlan:
     leftover_fields: list[str] = field(default_factory=list)  # in the pod template, from an earlier release
     disabled_objects: list[Object] = field(default_factory=list)  # to delete, as the options turn them off
     warnings: list[str] = field(default_factory=list)
-
-    @property
-    def is_first_start(self) -> bool:
-        """Whether the pod template is written directly, because no cluster runs yet."""
-        facts = self.facts
-        return not facts.orphaned_pods and (facts.statefulset is None or facts.is_first_start_unfinished)
 
     @property
     def statefulset_change(self) -> ObjectChange:
@@ -99,7 +104,7 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
     deploy_plan = _build_plan(ctx)
     if not ctx.check_mode:
         _apply_plan(ctx, deploy_plan)
-    elif ctx.params["statefulset"] and deploy_plan.is_first_start:
+    elif ctx.params["statefulset"] and deploy_plan.facts.is_first_start:
         _test_first_image(ctx, deploy_plan, deploy_plan.statefulset_change)
     elif deploy_plan.deferred_template_change and has_message_storage(deploy_plan.cluster.profile):
         warn_before_stopping(ctx, ctx.create_observer().observe())  # a real run warns when it stages
@@ -113,6 +118,8 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
     if ctx.check_mode and (change := deploy_plan.deferred_template_change) and change.current:
         objects = [each.desired for each in deploy_plan.changes]
         result["summary"] += f" {_describe_update(ctx, change.current, change.dry_run_result, objects)}"
+    if note := deploy_plan.facts.class_choice.note:
+        result["summary"] += f" {note}"
     result["warnings"] += _lift_eviction_block(ctx, deploy_plan)
     if result["broker_lacks_probes"]:
         result["warnings"].append(
@@ -185,10 +192,13 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
     params, sts_options = ctx.params, ctx.params["statefulset"]
     cluster = member_startup.resolve_cluster_spec(ctx)
     is_image_specified = settings.apply_default_image(sts_options)
+    must_choose_class = class_choice.fill_in_class_names(params)
     render.validate_options(cluster, params, is_image_specified)
     # A deployment defines the object defaults itself and does not inherit them from the StatefulSet.
     ctx.object_defaults.inherit_from_statefulset(None)
     facts = replace(apply.read_deploy_facts(ctx.kube, cluster, params), is_image_specified=is_image_specified)
+    if must_choose_class:
+        facts = _choose_storage_class(ctx, cluster, facts)
     if sts_options and facts.statefulset is None:
         facts = replace(facts, namespace=wait_for_uid_range(ctx.kube, facts.namespace))
     existing_objects.set_default_openshift_user(
@@ -240,6 +250,18 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
     return deploy_plan
 
 
+def _choose_storage_class(
+    ctx: ModuleContext, cluster: settings.ClusterSpec, facts: plan.DeployFacts
+) -> plan.DeployFacts:
+    """Return the facts with the choice. If that is an existing StorageClass, also put it into the options."""
+    choice = class_choice.choose_class(cluster, facts, creates_class=bool(ctx.params["storage"]))
+    if choice.name is None:
+        return replace(facts, class_choice=choice)
+    ctx.params["storage"], ctx.params["statefulset"]["storage_class"] = None, choice.name
+    chosen = ctx.kube.get("StorageClass", choice.name) if choice.name else None
+    return replace(facts, class_choice=choice, storage_class=chosen)
+
+
 def _list_size_warnings(deploy_plan: DeployPlan) -> list[str]:
     change = deploy_plan.statefulset_change
     return sizing.format_warnings(sizing.check_members(deploy_plan.cluster.profile, change.dry_run_result))
@@ -289,7 +311,7 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
         bootstrap_run.make_config_map_mutable(
             ctx.kube, cluster, name, files, bootstrap.get_replicas_to_resume_with(facts.statefulset)
         )
-    if sts_changes and deploy_plan.is_first_start:  # for a running cluster, staging the template does this
+    if sts_changes and facts.is_first_start:  # for a running cluster, staging the template does this
         _test_image_and_write_statefulset(ctx, deploy_plan, sts_changes[0])
     else:
         apply_changes(ctx.kube, sts_changes, deploy_plan.force_conflicts)
@@ -387,6 +409,10 @@ def _finish_deployment_and_build_result(
     is_bootstrapping = (
         facts.needs_bootstrap and bool(sts_options) and not _should_continue_bootstrap(ctx, deploy_plan)
     )
+    retention = reclaim_policy.Retention()
+    if sts_options or params["record_claims"]:
+        members = facts.statefulset or ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
+        retention = reclaim_policy.retain_volumes(ctx.kube, members, ctx.check_mode)
     pvc_record_result, annotated_pvcs, unannotated_pvcs = (
         _record_pvcs_in_annotations(ctx, deploy_plan, is_bootstrapping)
         if params["record_claims"]
@@ -421,6 +447,7 @@ def _finish_deployment_and_build_result(
             revive_actions
             or address_actions
             or pruned
+            or retention.volumes
             or pvc_record_result.changed
             or annotated_pvcs
             or (is_bootstrapping and ctx.check_mode)
@@ -449,6 +476,7 @@ def _finish_deployment_and_build_result(
             *address_actions,
             *revive_actions,
             *pruned,
+            *({"action": "update", "kind": "PersistentVolume", "name": each} for each in retention.volumes),
             *pvc_record.build_result_entries_for_updated_record(ctx.name, pvc_record_result),
             *data_annotations.build_result_entries_for_annotated_pvcs(annotated_pvcs),
         ],
@@ -468,12 +496,13 @@ def _finish_deployment_and_build_result(
             *render.list_option_warnings(cluster, params),
             *facts.addresses.warnings,
             *deploy_plan.warnings,
+            *sizing.format_warnings(retention.warnings),
             *storage_class.list_parameter_warnings(facts.storage_class if params["storage"] else None),
             *convergence.format_leftover_warnings(ctx.name, deploy_plan.leftover_fields, bool(staged_change)),
             *apply.list_default_credentials_warnings(cluster, params, facts),
             *pvc_record.format_unrecorded_pvc_warnings(pvc_record_result),
             *plan.list_unused_pvc_warnings(cluster, facts),
-            *(f"{reason.code}: {reason.message}" for reason in enforcement_warnings),
+            *sizing.format_warnings(enforcement_warnings),
         ],
     }
 
@@ -579,6 +608,16 @@ def _prune_unused_config_copies(
     return [{"action": "delete", "kind": obj["kind"], "name": obj["metadata"]["name"]} for obj in unused]
 
 
+def _check_free_capacity(
+    ctx: ModuleContext, cluster: settings.ClusterSpec, facts: plan.DeployFacts, objects: list[Object]
+) -> list[Reason]:
+    """Return a warning if the members of a new cluster would stay Pending."""
+    if not ctx.params["statefulset"] or not facts.is_first_start:
+        return []
+    desired = next(obj for obj in objects if obj["kind"] == "StatefulSet")
+    return capacity_check.check_new_pods(ctx, sizing.MEMBER, desired, cluster.replicas, facts.nodes or ())
+
+
 def _check_preconditions_and_dry_run(
     ctx: ModuleContext, cluster: settings.ClusterSpec, facts: plan.DeployFacts
 ) -> DeployPlan:
@@ -603,7 +642,12 @@ def _check_preconditions_and_dry_run(
         *plan.check_preconditions(cluster, facts, objects, require_driver),
         *config_plan.check_raft_group_counts_unchanged(cluster, params, facts),
     ]
+    shortage = _check_free_capacity(ctx, cluster, facts, objects)
+    for refusal in refusals:
+        if refusal.reason == "node_too_small" and shortage:
+            refusal.hint = shortage[0].hint
     raise_first(drop_node_size_error_if_autoscaled(ctx.kube, refusals))
+    capacity_check.warn_now(ctx, shortage)
     if statefulset is None or not plan.must_keep_existing_pod_template(cluster, facts):
         changes = apply.dry_run_objects(ctx.kube, cluster, objects, facts, params["force"])
         if facts.namespace is not None:

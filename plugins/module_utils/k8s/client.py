@@ -12,6 +12,7 @@ import email.utils
 import re
 import time
 import typing as t
+from urllib.parse import urlencode
 
 from ..aliases import Object
 from ..errors import (
@@ -242,6 +243,16 @@ class Kube:
         """
         offset_seconds = self._clock_offset_seconds or 0.0
         return time.time() + (offset_seconds if abs(offset_seconds) > CLOCK_SKEW_TOLERANCE_SECONDS else 0.0)
+
+    def list_pods_on_node(self, node: str) -> list[Object]:
+        """Return the pods of all namespaces that use a node's capacity.
+
+        :raises Forbidden: ``list`` on ``pods`` is not allowed at the cluster scope.
+        """
+        selector = f"spec.nodeName={node},status.phase!=Succeeded,status.phase!=Failed"
+        query = urlencode({"fieldSelector": selector, "resourceVersion": "0"})  # the cache has a node index
+        listing = self._request_json("GET", f"/api/v1/pods?{query}", f"list the pods of node {node}")
+        return list((listing or {}).get("items") or ())
 
     def read_kubelet_stats(self, node: str) -> dict[str, t.Any]:
         """Return a kubelet's usage statistics for its pods and their volumes.

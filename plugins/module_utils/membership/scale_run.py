@@ -10,7 +10,7 @@ import typing as t
 from ..aliases import Object
 from ..broker.findings import add_warning_if_outdated
 from ..broker.messages.shared_subscriptions import repair_after_membership_change
-from ..cluster import content, names, shard_loss
+from ..cluster import content, names, shard_loss, sizing
 from ..cluster.model import Member, Reason
 from ..cluster.names import ReplacementRecord
 from ..cluster.observe import CONTAINER_NOT_STARTED
@@ -42,6 +42,7 @@ from ..server import log_hold
 from ..server.calls import KeyValueClient
 from ..server.profiles import SNAPSHOT_EMPTY
 from ..upgrade.stage import apply_config_maps
+from ..volumes.data_annotations_act import try_retain_volumes
 from ..volumes.member_count import ManualScaling
 from . import joins, peers, scale
 from .gather_run import run_after_moving_leaders_if_needed
@@ -94,6 +95,8 @@ class ScaleOperation(StepwiseOperation):
         result = self.run(state, f"{self.ctx.name} has {self.scale_options.replicas} members.")
         if self.ctx.check_mode and (forecast := scale.describe_copy_duration(state, self.scale_options)):
             result["summary"] = f"{end_sentence(result['summary'])} {forecast}"
+        if self.completed_writes:
+            self.ctx.warnings.extend(sizing.format_warnings(try_retain_volumes(self.ctx.create_observer())))
 
         patched_objects = [write.target for write in self.completed_writes if isinstance(write, Patch)]
         retained_volumes = [obj["metadata"]["name"] for obj in patched_objects if obj["kind"] == PV_KIND]

@@ -86,26 +86,21 @@ def plan_move(successor: Successor) -> Placeholder:
 def check_resource_requests_fit_on_a_node(
     requests: t.Mapping[str, t.Any],
     all_nodes: t.Iterable[Object],
-    pod_count: int = 1,
     server: sizing.Server = sizing.MEMBER,
 ) -> t.Iterator[Refused]:
-    """Yield an error for each resource request that the nodes could not satisfy, even if they were empty."""
+    """Yield an error for each resource request that no node could satisfy, even if it were empty."""
     nodes = [node for node in all_nodes if not node["spec"].get("unschedulable")]
     if not nodes:
         return
     for resource, value in requests.items():
-        sizes, needed = (
-            [node["status"]["allocatable"].get(resource, "0") for node in nodes],
-            parse_quantity(value),
+        largest = max(
+            (node["status"]["allocatable"].get(resource, "0") for node in nodes), key=parse_quantity
         )
-        fitting = sum(parse_quantity(size) // needed for size in sizes) if needed else pod_count
-        if fitting < pod_count:
+        if parse_quantity(largest) < parse_quantity(value):
             text = (
                 f"{server.subject.capitalize()} requests {value} of {resource}, but the largest of the"
-                f" {len(nodes)} schedulable nodes has only {max(sizes, key=parse_quantity)} allocatable."
+                f" {len(nodes)} schedulable nodes has only {largest} allocatable."
             )
-            if fitting:
-                text += f" Only {fitting} of the {pod_count} members would fit."
             hint = f"Lower the requests in ``{server.resources_variable}``, or add a larger node."
             yield Refused("node_too_small", text, hint)
 

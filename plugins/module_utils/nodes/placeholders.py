@@ -37,7 +37,7 @@ def check_requests_fit_on_a_node(kube: Kube, container: Object, server: sizing.S
     requests = container.get("resources", {}).get("requests", {})
 
     def check(nodes: list[Object]) -> list[Refused]:
-        return list(fit.check_resource_requests_fit_on_a_node(requests, nodes, 1, server))
+        return list(fit.check_resource_requests_fit_on_a_node(requests, nodes, server))
 
     def has_large_node(nodes: list[Object]) -> bool:
         return not all(node["spec"].get("unschedulable") for node in nodes) and not check(nodes)

@@ -13,6 +13,7 @@ from ..cluster.raft import HealthLimits
 from ..errors import Refused, call_or_return_failure
 from . import data_annotations
 from .pvc_writes import PVC_KIND, guard_new_pvcs, write_data_annotations
+from .reclaim_policy import retain_volumes
 
 
 def annotate_member_pvcs(observer: Observer, dry_run: bool) -> tuple[list[str], list[str]]:
@@ -50,7 +51,7 @@ def annotate_member_pvcs(observer: Observer, dry_run: bool) -> tuple[list[str], 
 
 
 def try_finish_new_pvcs(observer: Observer) -> list[Reason]:
-    """Guard the PVCs that an operation has created, and record the server image and member count on them.
+    """Guard an operation's new PVCs, retain their volumes, and record the server image and member count.
 
     Return any error in a list instead of raising it, because the error must not fail an operation that has
     succeeded. If the cluster is not healthy right now, the next deployment annotates the PVCs.
@@ -59,4 +60,13 @@ def try_finish_new_pvcs(observer: Observer) -> list[Reason]:
         call_or_return_failure(Reason, guard_new_pvcs, observer.kube, observer.namespace, observer.name),
         call_or_return_failure(Reason, annotate_member_pvcs, observer, False),
     )
-    return [result for result in results if isinstance(result, Reason)]
+    return [*try_retain_volumes(observer), *(result for result in results if isinstance(result, Reason))]
+
+
+def try_retain_volumes(observer: Observer) -> list[Reason]:
+    """Retain the cluster's volumes if that is requested. Return the warnings, and any error as a warning."""
+    kube = observer.kube
+    result = call_or_return_failure(
+        Reason, lambda: retain_volumes(kube, kube.get("StatefulSet", observer.name, observer.namespace))
+    )
+    return [result] if isinstance(result, Reason) else list(result.warnings)

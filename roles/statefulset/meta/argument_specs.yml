@@ -34,7 +34,9 @@ argument_specs:
         description: Number of members. It must be odd. The default is the current number, or 3 for a new cluster.
         type: int
       statefulset_storage_class:
-        description: The StorageClass of the PVCs.
+        description: >-
+          The StorageClass of the PVCs. Empty keeps the class of existing PVCs. A new cluster then gets ssd, or the default StorageClass
+          if ssd would be created and no EBS driver is installed.
         type: str
         default: ssd
       statefulset_storage_size:

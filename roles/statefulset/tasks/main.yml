@@ -10,7 +10,9 @@
       - "{{ statefulset_applied | default({}) }}"
       - "{{ statefulset_staged | default({}) }}"
       - "{{ upgrade_steps | default({}) if statefulset_moved else {} }}"
-      - "{{ statefulset_recorded | default({}) if statefulset_recorded | default({}) is failed else {} }}"
+      - >-
+        {{ statefulset_recorded | default({}) if statefulset_recorded | default({}) is failed
+           else statefulset_recorded | default({}) | dict2items | selectattr('key', 'equalto', 'warnings') | items2dict }}
       - "{{ statefulset_broker | default({}) }}"
       - "{{ statefulset_health | default({}) }}"
     statefulset_back: "{{ upgrade_rolled_back | default({}) if statefulset_moved else {} }}"

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import re
 import time
 import typing as t
 
@@ -236,3 +237,10 @@ def test_deploy_reports_the_scheduler_message_when_a_pod_does_not_fit_on_the_nod
     pending = [p for p in cluster.get("pods")["items"] if p["status"]["phase"] == "Pending"]
     assert len(pending) == 1 and time.monotonic() - started < 300
     assert failure["waited_seconds"] < 60
+
+    advice = re.search(r"warning: node_too_small.*? -e '(.*?)'", run.output)
+    assert advice and advice.start() < run.output.index("Pending"), run.output
+    corrected = cluster.play_successfully("deploy", **json.loads(advice[1]))
+    assert "node_too_small" not in corrected.output
+    requested = [pod["spec"]["containers"][0]["resources"] for pod in cluster.get("pods")["items"]]
+    assert requested == [requested[0]] * 3 and requested[0]["requests"]["memory"] != memory

@@ -38,6 +38,7 @@ from ...server.pod_scripts import LOST_WRITES, MESSAGE_RETENTION, VOLUME_GUARD
 from ...server.protocol import GrpcCall
 from ...trial.image_check import explain_unusable_image, find_working_image
 from ...volumes import broker_pvc_act
+from ...volumes.reclaim_policy import retain_volumes
 from ...wait import Waiter
 from ..members import Members, read_members
 from ..messages import placement, retention, shared_subscriptions
@@ -164,6 +165,7 @@ def finish_start(run: RunContext, members: Members, name: str) -> None:
     shared_subscriptions.repair(run, members)
     annotations = {broker_names.SUBSCRIBED_ANNOTATION: broker.process_id, RESTART_ANNOTATION: None}
     broker_pvc_act.add_guard(run.ctx, members.statefulset)
+    run.ctx.warnings.extend(sizing.format_warnings(retain_volumes(run.kube, members.statefulset).warnings))
     size = build_size_record(broker_pvc_act.read_view(run.ctx, name))
     patch_statefulset(run.kube, broker, {**annotations, **size, broker_names.REBIND_ANNOTATION: None}, {})
 

@@ -124,10 +124,12 @@ def test_memory_limit_below_the_servers_idle_memory_use_is_rejected_only_for_rob
     assert caught.value.reason == "size_invalid"
 
 
-@pytest.mark.parametrize(("sizes", "fits"), [(["8Gi"], True), (["2Gi"], False), (["2Gi"] * 3, True)])
-def test_node_too_small_is_reported_if_the_nodes_cannot_fit_the_memory_requests_of_all_members(sizes, fits):
+@pytest.mark.parametrize(
+    ("sizes", "fits"), [(["1Gi"], True), (["900Mi"] * 3, False), (["900Mi", "2Gi"], True)]
+)
+def test_node_too_small_is_an_error_if_a_member_is_larger_than_every_node(sizes, fits):
     nodes = [{"spec": {}, "status": {"allocatable": {"memory": size, "cpu": "2"}}} for size in sizes]
-    errors = check_resource_requests_fit_on_a_node(MEMBER.resources["requests"], nodes, 3)
+    errors = check_resource_requests_fit_on_a_node(MEMBER.resources["requests"], nodes)
     assert [error.reason for error in errors] == ([] if fits else ["node_too_small"])
 
 
