@@ -19,7 +19,7 @@ from tools.environment import ROOT, list_checkout_files
 TOOLING = ("Makefile", "pyproject.toml", "requirements/*")
 PRODUCT = ("plugins/*", "playbooks/*", "roles/*.yml", "meta/*", "galaxy.yml")
 SHIPPED = (*PRODUCT, "roles/*", "docs/*", "changelogs/*", "LICENSE*", "*.md", "*.rst")
-CLUSTER = (*PRODUCT, "testbed/*", "docs/permissions/*")
+CLUSTER = (*PRODUCT, "testbed/*", "docs/permissions/*", "docs/laptop*.yml")
 PLAYBOOK_RUNS = (
     *CLUSTER,
     "tests/integration/support/playbooks/*/*",

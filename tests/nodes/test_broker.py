@@ -13,7 +13,7 @@ from testbed.settings import PAUSE_IMAGE
 from tests.integration.log_hold.support import expect_no_loss_under_load
 from tests.integration.support.cluster import Cluster, kubectl
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.playbooks.tutorial_runs import TutorialRun, build_mosquitto_environment
+from tests.integration.support.playbooks.tutorial_runs import TutorialRun
 from tests.integration.support.services.slow_storage import slow_storage_class
 from tests.real.support.broker import Broker, ManagedBroker
 from tests.real.support.members import RealCluster
@@ -134,6 +134,4 @@ def test_drain_on_slow_storage_needs_no_write_pause_when_members_delay_raft_log_
 
 
 def test_tutorial_commands_succeed_with_enforced_network_policies(undeployed_cluster, tmp_path):
-    run = TutorialRun(undeployed_cluster, tmp_path, undeployed_cluster.server.image)
-    run.env |= build_mosquitto_environment()
-    run.follow(with_clients=True)
+    TutorialRun(undeployed_cluster, tmp_path, undeployed_cluster.server.image).follow(node="node-1")

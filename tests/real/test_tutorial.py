@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pathlib
 
-from tests.integration.support.playbooks.tutorial_runs import TutorialRun, build_mosquitto_environment
+from tests.integration.support.playbooks.tutorial_runs import TutorialRun
 from tests.real.support.members import RealCluster
 
 
@@ -14,6 +14,4 @@ def test_every_tutorial_command_succeeds_on_a_real_server(
     fresh_cluster: RealCluster, tmp_path: pathlib.Path
 ) -> None:
     fresh_cluster.server.skip_unless_profile("v0_4", "the tutorial is written for RobustMQ 0.4")
-    run = TutorialRun(fresh_cluster, tmp_path, fresh_cluster.server.image)
-    run.env |= build_mosquitto_environment()
-    run.follow(with_clients=True)
+    TutorialRun(fresh_cluster, tmp_path, fresh_cluster.server.image).follow()

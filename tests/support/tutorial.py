@@ -11,9 +11,8 @@ import typing as t
 from tests.support.documented import RST
 
 PAGE = RST / "tutorial.rst"
-BROKER_NAME_PREFIX = "tutorial-broker-"  # of the :name: of each block that needs a running broker
 _CODE_BLOCK = re.compile(
-    r"^(?P<indent> *)\.\. code-block:: (?P<language>\S+)\n(?:(?P=indent) +:name: (?P<name>\S+)\n)?\n"
+    r"^(?P<indent> *)\.\. code-block:: (?P<language>\S+)\n\n"
     r"(?P<body>(?:(?P=indent) +\S.*\n|\n)+)",
     re.MULTILINE,
 )
@@ -25,39 +24,29 @@ _COMMAND_IN_PROSE = re.compile(
 )
 
 
-class File(t.NamedTuple):
-    """A file that the reader saves."""
-
-    name: str
-    content: str
-
-
 class Commands(t.NamedTuple):
     """A ``console`` block, with the lines of the output sample that follows it."""
 
     script: str
-    needs_broker: bool = False
     expected_lines: tuple[str, ...] = ()
 
 
-def parse_steps(page: str) -> list[File | Commands]:
-    """Return the files and commands of the page, in order.
+def parse_steps(page: str) -> list[Commands]:
+    """Return the commands of the page, in order.
 
     :raises ValueError: the page has a command or a code block that is not in one of these forms.
     """
     if stray := _COMMAND_IN_PROSE.search(_CODE_BLOCK.sub("", page)):
         raise ValueError(f"No test would run this. Put it in a console block: {stray[0]}")
 
-    steps: list[File | Commands] = []
+    steps: list[Commands] = []
     for block in _CODE_BLOCK.finditer(page):
         language, body = block["language"], textwrap.dedent(block["body"]).strip("\n") + "\n"
         lines, previous = body.splitlines(), steps[-1] if steps else None
         if language == "console" and all(line.startswith(("$ ", "> ")) for line in lines):
             script = "\n".join(line[2:] for line in lines)
-            steps.append(Commands(script, (block["name"] or "").startswith(BROKER_NAME_PREFIX)))
-        elif language == "yaml" and (file_name := re.fullmatch(r"# (\S+\.yml)", lines[0])):
-            steps.append(File(file_name[1], body))
-        elif language == "text" and isinstance(previous, Commands):
+            steps.append(Commands(script))
+        elif language == "text" and previous:
             steps[-1] = previous._replace(expected_lines=(*previous.expected_lines, *filter(None, lines)))
         else:
             raise ValueError(f"No test would run or check this {language} block:\n{body}")

@@ -13,7 +13,7 @@ from tests.support.tutorial import PAGE, Commands, find_missing_lines, parse_ste
 
 def test_every_prompt_in_the_tutorial_is_in_a_parsed_script() -> None:
     page = PAGE.read_text()
-    scripts = [step.script for step in parse_steps(page) if isinstance(step, Commands)]
+    scripts = [step.script for step in parse_steps(page)]
     assert "\n".join(scripts).splitlines() == re.findall(r"^ *[$>] (.*)", page, re.MULTILINE)
 
 

@@ -36,7 +36,6 @@ ORDERED_COMMANDS: list[tuple[str, str]] = [
     ("deploy -e pc_adopt=true", ""),
     # This cluster's profile has no brokers. The tests in the folder broker run these commands on v0_4.
     ("broker", "other_profile"),
-    ("broker -e @cluster.yml", "other_profile"),
     ("broker -e pc_node_off=node-2", "set_missing"),
     ("broker -e pc_broker_message_retention=36h", "other_profile"),
     *(
@@ -142,6 +141,7 @@ ORDERED_COMMANDS: list[tuple[str, str]] = [
 # These commands are run too, although the manual does not show them.
 UNDOCUMENTED_COMMANDS = {
     "backup --check",
+    "destroy -e @cluster.yml -e pc_confirm=placement-center -e pc_destroy_claims=true",
     "drill -e pc_drill_namespace=robustmq-drill",
     "evidence -e pc_evidence_dest=/var/tmp/evidence",
     "history -e pc_history_format=json",
@@ -171,7 +171,8 @@ MONITORING_COMMANDS = [
 @pytest.mark.core
 def test_every_playbook_command_in_the_documentation_is_on_the_list_of_commands_that_tests_run() -> None:
     # A command in a sample summary is output, not an instruction of the page.
-    texts = [re.sub(r"(?m)^ +Summary of .*\n(?: +.*\n)+", "", page.read_text()) for page in PAGES]
+    pages = [page for page in PAGES if page.stem != "tutorial"]  # test_tutorial.py runs that page
+    texts = [re.sub(r"(?m)^ +Summary of .*\n(?: +.*\n)+", "", page.read_text()) for page in pages]
     documented = {" ".join(command[1:]) for text in texts for command in find_playbook_commands(text)}
     lines = [*(line for line, _code in ORDERED_COMMANDS), *MONITORING_COMMANDS]
     assert set(lines) >= UNDOCUMENTED_COMMANDS

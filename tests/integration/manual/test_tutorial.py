@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The tutorial on the reference member, which has no MQTT broker. ``tests/real`` runs all steps."""
+"""Every command of the tutorial, on the reference member. ``tests/real`` runs them on a real server."""
 
 from __future__ import annotations
 
@@ -13,5 +13,5 @@ from tests.integration.support.playbooks.tutorial_runs import TutorialRun
 
 
 @pytest.mark.long
-def test_tutorial_steps_that_need_no_broker_succeed(cluster: Cluster, tmp_path: pathlib.Path) -> None:
-    TutorialRun(cluster, tmp_path).follow(with_clients=False)
+def test_every_tutorial_command_succeeds(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+    TutorialRun(cluster, tmp_path).follow()

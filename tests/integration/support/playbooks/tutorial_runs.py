@@ -5,64 +5,62 @@
 from __future__ import annotations
 
 import contextlib
-import json
 import os
 import pathlib
 import re
 import subprocess
 
 from testbed import packages
-from tests.integration.support.cluster import Cluster, kubectl
+from tests.integration.support.access.laptop_proxy import laptop_proxy
+from tests.integration.support.cluster import Cluster
 from tests.integration.support.eventually import wait_until
-from tests.support.tutorial import PAGE, Commands, File, find_missing_lines, parse_steps
+from tests.integration.support.services.local_path import LOCAL_PATH_CLASS
+from tests.support.documented import ROOT
+from tests.support.tutorial import PAGE, Commands, find_missing_lines, parse_steps
 
 PUBLISHED_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
-STORAGE_CLASS_PLACEHOLDER = "my-storage-class"
+VARIABLES_FILE = "docs/laptop.yml"
+EXAMPLE_BACKUP_ID = "20261125-080910-405c"
 NAMESPACE_PATTERN = re.compile(r'(-n |namespace:? "?| for )robustmq\b')
 PORT_FORWARD_PATTERN = re.compile(r"(kubectl port-forward .*) (\d+)")
+# The page explains that one warning, which is true of the single-node test cluster.
+WARNING_PATTERN = re.compile(r"^ *\[?warning\]?:(?! +policies_unenforced).*", re.IGNORECASE | re.MULTILINE)
 TIMEOUT_SECONDS = 900
 
 
 class TutorialRun:
-    """One pass through the tutorial, with the test's namespace, StorageClass, image and local ports."""
+    """One pass through the tutorial on a simulated laptop, with the test's namespace, image and ports."""
 
     def __init__(self, cluster: Cluster, folder: pathlib.Path, image: str = PUBLISHED_IMAGE) -> None:
         self.cluster, self.folder = cluster, folder
-        self.storage_class = cluster.namespace
         self.env = {**os.environ, "ANSIBLE_NOCOLOR": "1", "XDG_STATE_HOME": str(folder / ".state")}
-        self._replacements = {PUBLISHED_IMAGE: image, STORAGE_CLASS_PLACEHOLDER: self.storage_class}
+        self._replacements = {PUBLISHED_IMAGE: image}
 
-    def follow(self, with_clients: bool) -> None:
+    def follow(self, node: str = "") -> None:
         """Run every step in order, and assert that the last step leaves nothing behind.
 
-        :param with_clients: also run the steps that need Mosquitto's clients.
+        :param node: the node for all pods, if the cluster has several.
         """
+        self._copy_shipped_files(node)
         with contextlib.ExitStack() as cleanup:
-            self._create_storage_class(cleanup)
+            laptop = cleanup.enter_context(laptop_proxy(self.cluster.namespace, self.folder))
+            self.env |= laptop.env | build_mosquitto_environment()
             for step in parse_steps(PAGE.read_text()):
-                if isinstance(step, File):
-                    (self.folder / step.name).write_text(self._adapt(step.content))
-                    continue
-                if step.needs_broker and not with_clients:
-                    continue
                 if port_forward := PORT_FORWARD_PATTERN.fullmatch(step.script):
                     self._start_port_forward(port_forward[1], port_forward[2], cleanup)
                 else:
                     self._run(step)
             wait_until(self._list_leftovers, lambda names: not names, seconds=120, pause=1)
 
-    def _create_storage_class(self, cleanup: contextlib.ExitStack) -> None:
-        """Create the reader's StorageClass. With ``Retain``, only the page's cleanup deletes the volumes."""
-        storage_class = {
-            "apiVersion": "storage.k8s.io/v1",
-            "kind": "StorageClass",
-            "metadata": {"name": self.storage_class},
-            "provisioner": "ebs.csi.aws.com",
-            "reclaimPolicy": "Retain",
-            "volumeBindingMode": "WaitForFirstConsumer",
+    def _copy_shipped_files(self, node: str) -> None:
+        (self.folder / "docs").mkdir()
+        # The test cluster has no default StorageClass that Kubernetes would fill in.
+        additions = {
+            VARIABLES_FILE: f"pc_node_selector: {{kubernetes.io/hostname: {node}}}\n" if node else "",
+            "docs/laptop-backups.yml": f"  storageClassName: {LOCAL_PATH_CLASS}\n",
         }
-        kubectl("create", "-f", "-", text=json.dumps(storage_class))
-        cleanup.callback(kubectl, "delete", "storageclass", self.storage_class)
+        for name, addition in additions.items():
+            (self.folder / name).write_text(self._adapt((ROOT / name).read_text()) + addition)
 
     def _adapt(self, text: str) -> str:
         for old, new in self._replacements.items():
@@ -88,11 +86,16 @@ class TutorialRun:
         assert process.returncode == 0, f"{script}\n{process.stdout}"
         missing = find_missing_lines(map(self._adapt, step.expected_lines), process.stdout)
         assert not missing, f"the page shows {missing}, but the output is:\n{process.stdout}"
+        assert not WARNING_PATTERN.findall(process.stdout)
+        if offered := re.search(r"pc_confirm_backup=(\d\S+)", process.stdout):
+            self._replacements[EXAMPLE_BACKUP_ID] = offered[1]
 
     def _start_port_forward(self, command: str, port: str, cleanup: contextlib.ExitStack) -> None:
         """Run the command of the reader's second terminal on a free local port, which later steps use."""
         process = cleanup.enter_context(
-            subprocess.Popen([*self._adapt(command).split(), f":{port}"], stdout=subprocess.PIPE, text=True)
+            subprocess.Popen(
+                [*self._adapt(command).split(), f":{port}"], env=self.env, stdout=subprocess.PIPE, text=True
+            )
         )
         cleanup.callback(process.terminate)
         assert process.stdout
@@ -101,21 +104,14 @@ class TutorialRun:
         self._replacements[f"-p {port} "] = f"-p {address[1]} "
 
     def _list_leftovers(self) -> list[str]:
-        """Return the names of the tutorial's namespaces, volumes and snapshots that still exist."""
+        """Return the names of the tutorial's namespace and volumes that still exist."""
         volumes = [
             volume
             for volume in self.cluster.get("pv")["items"]
-            if volume["spec"].get("storageClassName") == self.storage_class
-        ]
-        snapshots = [
-            content
-            for content in self.cluster.get("volumesnapshotcontent")["items"]
-            if content["spec"]["volumeSnapshotRef"]["namespace"] == self.cluster.namespace
+            if volume["spec"].get("claimRef", {}).get("namespace") == self.cluster.namespace
         ]
         namespace = self.cluster.find("namespace", self.cluster.namespace)
-        return [
-            f"{obj['kind']}/{obj['metadata']['name']}" for obj in (*volumes, *snapshots, namespace) if obj
-        ]
+        return [f"{obj['kind']}/{obj['metadata']['name']}" for obj in (*volumes, namespace) if obj]
 
 
 def build_mosquitto_environment() -> dict[str, str]:
