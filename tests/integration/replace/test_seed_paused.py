@@ -32,12 +32,16 @@ COPY_OPTIONS: Object = {"fill": "seed", "stable_seconds": 1, "step_timeout": 120
 WRITE_INTERVAL_SECONDS = 0.1
 
 
-def deploy_without_snapshots(cluster: Cluster) -> Cluster:
+def deploy_without_snapshots(cluster: Cluster, **variables: t.Any) -> Cluster:
     """Deploy three members whose raft snapshots contain no records. The first member is the leader."""
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     run = cluster.play(
-        "deploy", pc_profile=cluster.profile, pc_image=image, pc_storage_size="128Mi", **NO_SNAPSHOTS
+        "deploy",
+        pc_profile=cluster.profile,
+        pc_image=image,
+        pc_storage_size="128Mi",
+        **NO_SNAPSHOTS | variables,
     )
     assert run.exit_code == 0, run.output
     return cluster
@@ -59,7 +63,7 @@ def test_replace_member_copies_the_files_of_a_stopped_member_only_with_a_write_p
 ) -> None:
     """The source has a higher ordinal than the replaced member, so the controller does not create its pod."""
     account = operator("observe", "replace_member")
-    members = deploy_without_snapshots(cluster)
+    members = deploy_without_snapshots(cluster, pc_log_hold=False)  # with the hold, no member must stop
     members.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
     options = {"pc_seed_from": 3, "pc_discard": f"{NAME}-2"}
     pod_uids = [read_pod_uid(members, ordinal) for ordinal in members.ordinals]
