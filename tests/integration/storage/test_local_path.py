@@ -8,9 +8,11 @@ import shutil
 import pytest
 
 from tests.integration.broker.support import assert_messages_kept, deploy_with_messages, restore, run_status
+from tests.integration.log_hold.support import write_under_load
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.faults import drop_port_packets
 from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.backup_kills import kill_backup_at, when_job_runs
 from tests.integration.support.playbooks.backup_runs import (
@@ -26,6 +28,7 @@ from tests.integration.support.playbooks.restore_runs import (
     run_restore,
     start_restore,
 )
+from tests.integration.support.services import s3
 from tests.integration.support.services.local_path import (
     BY_NAME_CLASS,
     LOCAL_PATH_CLASS,
@@ -181,7 +184,7 @@ def test_status_fails_for_a_server_whose_folder_has_been_deleted(members):
 
 def test_cold_backup_that_is_killed_or_runs_out_of_log_leaves_no_member_stopped(members):
     with small_disks(members) as disks:
-        members.play_successfully("deploy", **use_class(disks.storage_class))
+        broker = deploy_with_messages(members, **use_class(disks.storage_class))
         slow_backup = start_repository(members) | SLOW_MOVER
         with Writer(members, RAFT_WRITE_PAUSE_SECONDS) as writer:
             wait_until_log_is_held(members)
@@ -190,6 +193,48 @@ def test_cold_backup_that_is_killed_or_runs_out_of_log_leaves_no_member_stopped(
             assert create_backup(members, **slow_backup)["complete"]
 
             disks.set_free_percent(5)
-            failure = expect_backup_failure(members, **slow_backup, pc_min_free_percent=0)
+            with write_under_load(members):  # on a busy machine, one writer is too slow to need the hold
+                failure = expect_backup_failure(members, **slow_backup)
             assert failure["reason"] == "log_window" and mentions(failure["msg"], "10%"), failure
         assert writer.find_lost_writes() == [] and run_status(members)["healthy"]
+        assert_messages_kept(broker)
+
+
+def test_hold_that_ends_during_a_long_copy_aborts_it_and_the_offered_repair_works(members):
+    with small_disks(members) as disks:
+        broker = deploy_with_messages(members, **use_class(disks.storage_class))
+        repository = start_repository(members)
+        with Writer(members, RAFT_WRITE_PAUSE_SECONDS) as writer:
+            wait_until_log_is_held(members)
+            run = members.start_playbook("backup", **repository)
+            run.wait_for_output("for a cold copy")
+            with drop_port_packets(members, s3.NAME, s3.PORT):
+                too_many = len(writer.acknowledged) + 2000
+                run.wait_until(lambda: len(writer.acknowledged) > too_many, "a long absence", 300)
+                disks.set_free_percent(5)
+                assert run.wait_for_exit(400) != 0, run.output
+            assert mentions(run.output, "log_window", "Aborted", "10%", "replace_member"), run.output
+            assert members.get("statefulset", NAME)["spec"]["replicas"] == 3
+
+        disks.set_free_percent(100)
+        replace_healthy_member(members, 3)
+        assert writer.find_lost_writes() == [] and run_status(members)["healthy"]
+        assert_messages_kept(broker)
+
+
+def test_no_copy_is_unpacked_on_a_disk_that_it_would_fill(members):
+    with small_disks(members) as disks:
+        broker = deploy_with_messages(members, **use_class(disks.storage_class))
+        repository = start_repository(members)
+        folder = list_folders(members)[members.get("pvc", f"data-{POD}")["spec"]["volumeName"]]
+        (folder / "bulk").write_bytes(bytes(200 << 20))
+        backup_id = create_backup(members, **repository)["id"]
+
+        disks.set_free_percent(15)
+        failure = expect_backup_failure(members, **repository)
+        assert failure["reason"] == "messages_not_covered" and "MiB are free" in failure["msg"], failure
+        assert members.play("drill", pc_backup_id=backup_id).failure()["reason"] == "volume_full"
+        assert run_restore(members, backup_id).failure()["reason"] == "volume_full"
+        assert not list_backup_leftovers(members) and not read_journal(members)
+        assert run_status(members)["healthy"]
+        assert_messages_kept(broker)
