@@ -24,6 +24,7 @@ from tools.bench import (
     health,
     kubeconfig_reader,
     latest_backup,
+    local_path,
     status,
     upgrade,
     users,
@@ -54,6 +55,8 @@ BENCHMARKS: dict[str, t.Callable[[str, int], t.Iterable[bool]]] = {
     "clients-delay": lambda _namespace, rounds: clients.measure_delay(rounds),
     "clients-reported": lambda _namespace, rounds: clients.measure_reported_gap(rounds),
     "clients-loss": lambda _namespace, _rounds: clients.measure_loss(),
+    "local-path": local_path.measure_series,
+    "clients-compaction": local_path.measure_compaction,
 }
 
 
