@@ -76,7 +76,7 @@ def measure_restic_cycle(namespace: str, rounds: int) -> t.Iterator[bool]:
         s3 = S3(Cluster(namespace), "5Gi")
         times = [
             [
-                _time_restic_cycle(f"{namespace}-{number}-{side}", env, s3, key_file)
+                _time_restic_cycle(f"{namespace}-{number}-{side}", env, s3, key_file, times_restic=not side)
                 for side, env in enumerate(environments)
             ]
             for number in range(rounds)
@@ -87,8 +87,10 @@ def measure_restic_cycle(namespace: str, rounds: int) -> t.Iterator[bool]:
     print(f"restic by hand in one pod: backup {ours[2]:.1f} s, restore {ours[3]:.1f} s", flush=True)
 
 
-def _time_restic_cycle(namespace: str, env: dict[str, str], s3: S3, key_file: Object) -> list[float]:
-    """Return the seconds of the backup and the restore, and then those of restic by hand."""
+def _time_restic_cycle(
+    namespace: str, env: dict[str, str], s3: S3, key_file: Object, times_restic: bool
+) -> list[float]:
+    """Return the seconds of the backup and the restore, and if requested, those of restic by hand."""
     repository = f"{s3.backup_variables['pc_backup_repository']}-{namespace}"
     variables = {"pc_backup_repository": repository, **key_file}
     delete_namespace(namespace)
@@ -97,7 +99,7 @@ def _time_restic_cycle(namespace: str, env: dict[str, str], s3: S3, key_file: Ob
         s3.apply_credentials(cluster=cluster)
         time_restic_pod(cluster, repository, {}, "init")
         backup_seconds, backup = _time_verified_backup(cluster, pc_backup_method="restic", **variables)
-        by_hand = _time_restic_by_hand(cluster, f"{repository}-by-hand")
+        by_hand = _time_restic_by_hand(cluster, f"{repository}-by-hand") if times_restic else ()
 
         delete_namespace(namespace)
         kubectl("create", "namespace", namespace)
@@ -124,13 +126,12 @@ def _time_restic_by_hand(cluster: Cluster, repository: str) -> tuple[float, floa
 
 
 def measure_aged_backup(namespace: str, rounds: int) -> t.Iterator[bool]:
-    """Age one cluster, and let both releases take its snapshot backup in turn while sensors publish."""
+    """Let each release in turn deploy a cluster, and back it up when it has aged, while sensors publish."""
     playbook_runs.TIMEOUT_SECONDS = 3600
     with _install_both_releases() as environments:
-        cluster = _deploy_servers(namespace, environments[1])
-        aged = AgedCluster(cluster, Sampler(cluster), int(float(os.environ.get("GIB", "1")) * GIB))
-        aged.age(*PODS)
-        results = [[_back_up_under_load(aged, env) for env in environments] for _round in range(rounds)]
+        results = [
+            [_back_up_aged_cluster(namespace, env) for env in environments] for _round in range(rounds)
+        ]
     ours, baseline = zip(*results)
     seconds = [statistics.median(each for each, _figures in side) for side in (ours, baseline)]
     yield report_ratio("snapshot backup of an aged cluster", seconds[0], seconds[1], BASELINE, MAX_AGED_RATIO)
@@ -143,10 +144,17 @@ def measure_aged_backup(namespace: str, rounds: int) -> t.Iterator[bool]:
     )
 
 
-def _back_up_under_load(aged: AgedCluster, env: dict[str, str]) -> tuple[float, SensorFigures]:
-    aged.cluster.env = env
+def _back_up_aged_cluster(namespace: str, env: dict[str, str]) -> tuple[float, SensorFigures]:
+    """Return a backup's seconds and what the sensors saw.
+
+    Each backup gets a new cluster, because the baseline refuses one whose sessions are expiring.
+    """
+    delete_namespace(namespace)
+    cluster = _deploy_servers(namespace, env)
+    aged = AgedCluster(cluster, Sampler(cluster), int(float(os.environ.get("GIB", "1")) * GIB))
+    aged.age(*PODS)
     with aged.start_sensors() as sensors:
-        seconds, backup = _time_verified_backup(aged.cluster, pc_keep_last=1)
+        seconds, backup = _time_verified_backup(cluster)
         figures = sensors.measure()
     print(f"backup of {backup['bytes'] / GIB:.1f} GiB in {seconds:.0f} s: {figures}", flush=True)
     return seconds, figures
