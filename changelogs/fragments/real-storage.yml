@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 bugfixes:
+  - The forecast of a restart no longer takes the usage of a node's whole disk for a ``local-path`` volume's write-ahead files.
   - >-
     A second restore of a backup no longer writes into the running members' folders if the provisioner names folders after PVCs, as
     minikube's does. No playbook writes to or deletes a volume whose folder another volume has (``folder_shared``).

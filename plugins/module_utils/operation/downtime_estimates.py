@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from ..cluster.content import DOWNTIME_SAFETY_FACTOR
 from ..cluster.model import Pod, VolumeUsage
 from ..cluster.sizing import MAX_WRITE_AHEAD_BYTES
+from ..k8s.quantities import parse_quantity
 from ..untrusted import is_dict_with_value_types
 
 # The pod setup time (from scheduling until volumes and network are ready) on the cluster where the profiles'
@@ -33,6 +34,7 @@ INITIAL_ESTIMATE_SAFETY_FACTOR = 3.0
 MAX_INITIAL_MARGIN_MS = 10_000
 REPLAY_BYTES_PER_SECOND = 60 << 20  # measured: how fast a starting server reads its write-ahead files
 FILE_SYSTEM_OVERHEAD_FRACTION = 0.02  # an empty xfs volume reports this much as used
+MAX_FILE_SYSTEM_FACTOR = 1.1  # some drivers round a volume up, and report the requested size
 WRITE_PAUSE_MEMBER_COUNT = 3  # in a larger cluster, stopping two members does not pause writes
 # If two members restart together, writes continue for this fraction of the expected downtime: until the
 # second member has stopped, and again from the return of one member until the return of the other.
@@ -51,6 +53,11 @@ class DowntimeLimits(t.NamedTuple):
 
 
 NO_DOWNTIME_LIMIT = DowntimeLimits()
+
+
+def is_usage_of_volume_alone(usage: VolumeUsage, pvc_capacity: str) -> bool:
+    """Return False if the file system is larger than the PVC, as for a folder on a node's disk."""
+    return not pvc_capacity or usage.capacity_bytes <= MAX_FILE_SYSTEM_FACTOR * parse_quantity(pvc_capacity)
 
 
 def estimate_replay_ms(volumes: t.Iterable[VolumeUsage]) -> int:

@@ -69,14 +69,14 @@ def read_replay_ms(kube: Kube, namespace: str, observation: Observation, profile
     """Return how long a starting member reads its write-ahead files; 0 if no kubelet reports their size."""
     if not has_message_storage(profile):
         return 0
-    pvcs = {member.pvc.name for member in observation.members if member.pvc}
+    pvcs = {member.pvc.name: member.pvc for member in observation.members if member.pvc}
     # A request to a dead node would only time out.
     nodes = {member.pod.node for member in observation.members if member.pod and member.pod.ready}
     return downtime_estimates.estimate_replay_ms(
         usage
         for summary in read_node_statistics(kube, nodes)
         for name, usage in views.parse_volume_stats(summary, namespace).items()
-        if name in pvcs
+        if name in pvcs and downtime_estimates.is_usage_of_volume_alone(usage, pvcs[name].capacity)
     )
 
 

@@ -7,6 +7,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.sizing import GIB
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.downtime_estimates import (
     estimate_replay_ms,
+    is_usage_of_volume_alone,
 )
 
 
@@ -26,3 +27,15 @@ def test_estimated_log_replay_time_grows_with_the_fullest_volume_and_ignores_the
 
 def test_estimated_log_replay_time_stops_growing_once_data_exceeds_the_maximum_write_ahead_log_size():
     assert estimate_seconds(15, capacity_gib=100) == estimate_seconds(90, capacity_gib=100)
+
+
+@pytest.mark.parametrize(
+    ("file_system_gib", "pvc_capacity", "expected"),
+    [(19.5, "20Gi", True), (21, "20Gi", True), (252, "20Gi", False), (252, "", True)],
+)
+def test_usage_of_a_disk_that_is_larger_than_the_pvc_is_not_taken_for_write_ahead_files(
+    file_system_gib, pvc_capacity, expected
+):
+    assert (
+        is_usage_of_volume_alone(VolumeUsage(int(file_system_gib * GIB), GIB, 0, 0), pvc_capacity) == expected
+    )
