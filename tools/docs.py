@@ -18,7 +18,7 @@ from pathlib import Path
 
 import yaml
 
-from tools import reason_page, reference
+from tools import reference
 from tools.environment import COLLECTION, ROOT, ensure_collections_folder
 from tools.progress import ToolError, log_progress, run_quietly
 
@@ -40,7 +40,7 @@ SOURCES = (
     "tools/reference.py",
     "tools/role_options.py",
     "tools/options",
-    "tools/reason_page.py",
+    "tools/reasons",
     "tools/docsite",
     "requirements",
 )
@@ -63,7 +63,6 @@ SOURCE_SUFFIXES = {".rst", ".md", ".yml", ".py", ".cfg", ".txt", ".svg"}
 def main() -> None:
     """Update the generated pages, then build the site unless it is up to date or ``--tables`` is given."""
     reference.write_generated_files()
-    reason_page.update_page()
     if "--tables" in sys.argv[1:]:
         return
     digest = hash_sources()

@@ -32,7 +32,7 @@ PATTERNS_BY_PART = {
     "unit": ("*",),
     "sanity": (*SHIPPED, "tests/*", "tools/sanity.py"),
     "package": (*SHIPPED, "tools/package.py"),
-    "docs": (*SHIPPED, "tools/docs.py", "tools/docsite/*", "tools/options/*"),
+    "docs": (*SHIPPED, "tools/docs.py", "tools/docsite/*", "tools/options/*", "tools/reasons/*"),
     "testbed-lint": ("testbed/*", "tools/testbed_checks.py"),
     "testbed-checks": ("testbed/*", "tools/testbed_checks.py"),
     "matrix": (

@@ -28,7 +28,7 @@ KEY_PREFIX = "placement-center.robustmq.io/"
 # The three ways in which the source spells a label, an annotation or a finalizer.
 KEY = re.compile(rf"(?:{re.escape(KEY_PREFIX)}|\{{(?:\w+\.)?(?:KEY_)?PREFIX\}}/?)([a-z][a-z-]*)")
 KEY_LIST = re.compile(r"PREFIX \+ \w+ for \w+ in \(([^)]*)\)")
-REASON_TABLES = ("reasons.py", "_hints.py")  # these files list the codes but never report them
+REASON_TABLES = ("reasons.py", "reason_hints.py", "_hints.py")  # they list the codes but never report them
 
 # Section -> public name -> its constraints (``type``, ``choices``, ``required``), where the name has any.
 Names = dict[str, dict[str, Any]]

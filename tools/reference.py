@@ -19,6 +19,7 @@ from tools import pod_scripts
 from tools.environment import COLLECTION, ROOT
 from tools.options.files import render_option_files
 from tools.options.table import OptionTable
+from tools.reasons.files import render_reason_files
 from tools.role_options import (
     ROLES,
     load_yaml,
@@ -184,6 +185,7 @@ def render_generated_files() -> dict[Path, str]:
         PAGES / "playbooks.rst": render_playbooks_page(),
         PAGES / "variables.rst": render_variables_page(),
         PAGES / "options.rst": render_options_page(),
+        **render_reason_files(),
         pod_scripts.MODULE: pod_scripts.render_module(),
         VERSION_MODULE: render_version_module(),
     }

@@ -237,7 +237,7 @@ def test_only_hints_of_allowlisted_reason_codes_suggest_a_command_that_deletes_o
 
 def test_messages_outside_the_hint_table_name_a_deleting_or_reverting_command_only_in_allowlisted_files():
     paths = [each.path.partition("/")[2] for each in ALL_TEXTS if has_risky_command(each.text)]
-    assert [path for path in paths if path != "reasons.py"] == [
+    assert [path for path in paths if path != "reason_hints.py"] == [
         "definition/leftover_volumes.py",  # start without the earlier volumes
         "deploy/startup/bootstrap_run.py",  # the first start never finished
         "destroy/destroy.py",  # a warning, which offers no command

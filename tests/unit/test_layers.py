@@ -19,6 +19,7 @@ PACKAGE = "ansible_collections.robustmq.placement_center.plugins.module_utils"
 
 # Lowest layer first. A file imports only from its own package and from lower layers.
 LAYERS = [
+    "reason_hints",
     "reasons version",
     "errors aliases redact untrusted",
     "compat wait local_files progress timing",

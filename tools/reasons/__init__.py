@@ -1,0 +1,4 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The meaning and the hint of each reason code, and the files that are generated from them."""

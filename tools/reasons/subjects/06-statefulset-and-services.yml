@@ -1,0 +1,84 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+title: StatefulSet and Services
+codes:
+  set_missing:
+    meaning: |
+      The StatefulSet does not exist or is being deleted. If its pods are still running, the message names them.
+
+      *To confirm:* Run ``kubectl get statefulset``.
+    hint: >-
+      Check ``pc_name`` and ``pc_namespace``. If both are correct, run the ``deploy`` playbook to create the StatefulSet.
+  no_members:
+    meaning: |
+      The StatefulSet is scaled to zero, and the cluster is not hibernating.
+    hint: >-
+      Run the ``deploy`` playbook to scale the StatefulSet back to its previous number of members.
+  set_not_observed:
+    meaning: |
+      The StatefulSet controller has not yet processed the latest change to the StatefulSet.
+
+      *To confirm:* Compare the StatefulSet's ``metadata.generation`` with its ``status.observedGeneration``.
+    hint: >-
+      Wait for the StatefulSet controller. If this persists, check that kube-controller-manager is running.
+  revisions_differ:
+    meaning: |
+      Not all members run the StatefulSet's newest pod template. This is a warning in ``status``, but operations such as ``backup`` and ``expand`` do
+      not start. There are three cases:
+
+      - The members run different revisions, because a rolling update is unfinished.
+      - No member runs the newest template, because the StatefulSet's ``partition`` or its ``OnDelete`` strategy blocks the rollout. The next update
+        rolls that template out to all members, regardless of who wrote it.
+      - The image of a pod was changed directly, with ``kubectl set image pod``. When the pod is recreated, it gets the template's image, which may be
+        older than the version that wrote its data. In this case, upgrade to the image that the pod runs.
+
+      *To confirm:* Run ``kubectl get pods -L controller-revision-hash``.
+    hint: >-
+      If the rolling update is still running, wait for it. Otherwise finish it with the ``robustmq.placement_center.upgrade`` playbook, or undo it with the
+      ``robustmq.placement_center.rollback`` playbook.
+  named_missing:
+    meaning: |
+      A ConfigMap, Secret or ServiceAccount that a pod needs does not exist, so the pod cannot start. Members that are already running are not affected
+      until they restart.
+
+      *To confirm:* Run ``kubectl get`` with the kind and name from the message.
+    hint: >-
+      Recreate the missing ConfigMap or Secret. The ``deploy`` playbook recreates the members' ConfigMap. It also recreates the members' copy of the
+      administrator's Secret, but only if the values in the original Secret have not changed.
+  service_name_taken:
+    meaning: |
+      An unrelated Service has the name of one of the :doc:`member Services <member_services>`.
+    hint: >-
+      Rename or delete the existing Service that has the name of a member's Service. To deploy without a Service for each member instead, set
+      ``pc_member_services`` to false.
+  service_missing:
+    meaning: |
+      One of the cluster's Services does not exist. Existing connections keep working, so the members can look healthy. After a member restarts, it can
+      no longer be found by its DNS name. The same applies if a member's DNS name does not resolve to its :doc:`own Service <member_services>`.
+
+      *To confirm:* Run ``kubectl get services``.
+    hint: >-
+      Run the ``deploy`` playbook to recreate the Service.
+  not_in_service:
+    meaning: |
+      A Service does not route to the right pods. There are three cases:
+
+      - A member is Ready, but is not among the Service's endpoints.
+      - The client Service or the headless Service routes to no member, for example after its selector was changed. Existing connections keep working,
+        but new connections fail.
+      - The client Service also routes to pods that are not members, such as pods from a copied manifest with the same labels. This case is only a
+        warning.
+
+      *To confirm:* Run ``kubectl get endpointslices``.
+    hint: >-
+      A pod is briefly missing from the Service's endpoints after it starts. If this persists, compare the Service's selector with the pod's labels.
+  policies_unenforced:
+    meaning: |
+      Warning. The collection found no network plugin that is known to enforce NetworkPolicies. It looks for such plugins by the names of their
+      DaemonSets (see :doc:`network`). Without such a plugin, any pod can write to the members, and a restore cannot block clients.
+
+      *To confirm:* Try to connect to a member's port 1228 from a pod that is not an allowed client.
+    hint: >-
+      Use a network plugin that enforces NetworkPolicies. The collection recognizes such plugins only by name, so no action is needed if you know that yours
+      enforces them.
