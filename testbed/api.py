@@ -11,7 +11,7 @@ import ssl
 import typing as t
 
 from testbed import paths
-from testbed.progress import CommandError
+from testbed.progress import CommandError, scale_timeout
 from testbed.settings import API_PORT, BRIDGE_ADDRESS
 
 _TIMEOUT_SECONDS = 5
@@ -45,7 +45,7 @@ class ApiClient:
         :raises OSError: the API server is unreachable or the connection fails.
         """
         connection = http.client.HTTPSConnection(
-            BRIDGE_ADDRESS, API_PORT, timeout=_TIMEOUT_SECONDS, context=self._tls
+            BRIDGE_ADDRESS, API_PORT, timeout=scale_timeout(_TIMEOUT_SECONDS), context=self._tls
         )
         try:
             headers = {"Content-Type": "application/apply-patch+yaml"} if body else {}

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from testbed import paths
 from testbed.processes import Daemon
+from testbed.progress import scale_timeout
 from testbed.settings import BRIDGE_ADDRESS, DNS_CACHE_SECONDS, DNS_DOMAIN, DNS_SERVICE_IP
 
 CACHE_TIMES_FILE = paths.CONFIG_DIR / "dns-cache.json"
@@ -71,7 +72,7 @@ def build_dns_query(name: str) -> bytes:
 def query(name: str) -> bytes | None:
     """Ask the DNS Service, through kube-proxy, for an address. Return None if there is no response."""
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as client:
-        client.settimeout(0.5)
+        client.settimeout(scale_timeout(0.5))
         try:
             client.sendto(build_dns_query(name), (DNS_SERVICE_IP, 53))
             return client.recv(512)
