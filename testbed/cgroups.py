@@ -4,10 +4,11 @@
 """Manage the testbed's cgroups. Every process in them belongs to the testbed, regardless of its name."""
 
 import contextlib
-from collections.abc import Iterator
+import os
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from testbed.progress import wait_for
+from testbed.progress import CommandError, wait_for
 from testbed.settings import CGROUP
 
 _CGROUP_ROOT = Path("/sys/fs/cgroup")
@@ -15,13 +16,62 @@ _CGROUP_ROOT = Path("/sys/fs/cgroup")
 # CPU as all pods together. At the default weight, members would miss raft deadlines and the kubelet would
 # lag.
 _CPU_WEIGHTS = {"cpu.shares": "8192", "cpu.weight": "800"}
+# The kubelet exits without these controllers. It also requires hugetlb if the kernel has it.
+_REQUIRED_CONTROLLERS = frozenset({"cpu", "cpuset", "memory", "pids"})
+
+
+def _is_version_2() -> bool:
+    return (_CGROUP_ROOT / "cgroup.controllers").exists()
 
 
 def _list_hierarchies() -> list[Path]:
     """Return the mounted hierarchies: one for cgroup v2, or one per controller plus `unified` for v1."""
-    if (_CGROUP_ROOT / "cgroup.controllers").exists():
+    if _is_version_2():
         return [_CGROUP_ROOT]
     return sorted(path for path in _CGROUP_ROOT.iterdir() if path.is_dir() and not path.is_symlink())
+
+
+def _read_available_controllers() -> set[str]:
+    if _is_version_2():
+        return set((_CGROUP_ROOT / "cgroup.controllers").read_text().split())
+    return {name for path in _CGROUP_ROOT.glob("*") for name in path.name.split(",")}
+
+
+def list_missing_controllers() -> list[str]:
+    """Return the controllers that the kubelet requires and this machine does not offer."""
+    return sorted(_REQUIRED_CONTROLLERS - _read_available_controllers())
+
+
+def is_writable() -> bool:
+    """Return whether this process can create cgroups. In most containers they are read-only."""
+    return all(os.access(hierarchy, os.W_OK) for hierarchy in _list_hierarchies())
+
+
+def read_root_controllers() -> set[str]:
+    """Return the controllers that the root cgroup passes on to its children; empty with cgroup v1."""
+    return set((_CGROUP_ROOT / "cgroup.subtree_control").read_text().split()) if _is_version_2() else set()
+
+
+def enable_root_controllers() -> None:
+    """Make the root cgroup pass on the kubelet's controllers. systemd enables only those that it uses."""
+    if not _is_version_2():
+        return
+    needed = (_REQUIRED_CONTROLLERS | {"hugetlb"}) & _read_available_controllers()
+    for name in sorted(needed - read_root_controllers()):
+        try:
+            (_CGROUP_ROOT / "cgroup.subtree_control").write_text(f"+{name}")
+        except OSError as error:
+            raise CommandError(
+                f"Cannot enable the controller {name} in {_CGROUP_ROOT}: {error.strerror}."
+                " Run the command in a virtual machine, not in a container."
+            ) from error
+
+
+def disable_root_controllers(names: Iterable[str]) -> None:
+    """Disable controllers in the root cgroup. The kernel keeps those that another cgroup passes on."""
+    for name in names:
+        with contextlib.suppress(OSError):
+            (_CGROUP_ROOT / "cgroup.subtree_control").write_text(f"-{name}")
 
 
 def _list_cgroup_dirs(cgroup: str = CGROUP) -> list[Path]:

@@ -10,7 +10,7 @@ import shutil
 import socket
 from pathlib import Path
 
-from testbed import cgroups, network, packages, paths
+from testbed import cgroups, kernel, network, packages, paths
 from testbed.processes import kill_all, run_command
 from testbed.progress import CommandError
 
@@ -33,7 +33,10 @@ def _unescape_mount_point(point: str) -> str:
 
 
 def tear_down() -> None:
-    """Remove the testbed's processes, mounts, loop devices, network, cgroups and files."""
+    """Remove the testbed's processes, mounts, loop devices, network, cgroups and files.
+
+    Restore the kernel settings from before the cluster was created.
+    """
     packages.install_missing("iproute2", "mount", "nftables")
     kill_all()
     _unfreeze_volumes()
@@ -41,6 +44,7 @@ def tear_down() -> None:
     _detach_loop_devices()
     network.remove()
     cgroups.remove()
+    kernel.restore_settings()
     _remove_files_outside_state_dir()
     if paths.STATE_DIR.exists():
         shutil.rmtree(paths.STATE_DIR)

@@ -23,6 +23,7 @@ from testbed import (
     control_plane,
     dns,
     images,
+    kernel,
     kubernetes,
     network,
     node,
@@ -215,6 +216,9 @@ def _create_cluster(binaries: Binaries, nodes: Sequence[Node]) -> None:
     for name in ("kube", "kubectl"):
         (paths.BIN_DIR / name).symlink_to(binaries[name])
     node.redirect_pod_logs(HOST_NODE, kube)
+    kernel.load_conntrack_module()
+    kernel.record_settings()
+    cgroups.enable_root_controllers()
     cgroups.create()
     multi_node = len(nodes) > 1
     if multi_node:

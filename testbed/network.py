@@ -4,6 +4,7 @@
 """The pod network: one host bridge that connects either the pods or, in a multi-node cluster, the nodes."""
 
 import json
+import shutil
 import socket
 from collections.abc import Sequence
 from pathlib import Path
@@ -13,8 +14,12 @@ from testbed.progress import CommandError
 from testbed.settings import BRIDGE_ADDRESS, BRIDGE_NAME, FIRST_POD_ADDRESS, SERVICE_SUBNET
 from testbed.topology import HOST_NODE, Node
 
+# Only traffic that stays on the bridge is accepted. The comment marks the rule as the testbed's.
+_FORWARD_RULE = f"FORWARD -i {BRIDGE_NAME} -o {BRIDGE_NAME} -m comment --comment {BRIDGE_NAME} -j ACCEPT"
 
-def _has_link(link: str) -> bool:
+
+def has_link(link: str) -> bool:
+    """Return whether the host has a network interface with this name."""
     return any(name == link for _index, name in socket.if_nameindex())
 
 
@@ -23,7 +28,7 @@ def create(nodes: Sequence[Node]) -> None:
 
     Traffic from the host to a Service goes through the first node's kube-proxy.
     """
-    if not _has_link(BRIDGE_NAME):
+    if not has_link(BRIDGE_NAME):
         # A bridge without a fixed MAC address uses a port's address, and changes it when that port is
         # removed.
         run_command(
@@ -41,6 +46,19 @@ def create(nodes: Sequence[Node]) -> None:
     # interfaces keep their behaviour, because the kernel sends redirects if either setting is on.
     for interface in ("all", BRIDGE_NAME):
         Path(f"/proc/sys/net/ipv4/conf/{interface}/send_redirects").write_text("0")
+    rules = _list_forward_rules()
+    if "-P FORWARD DROP" in rules and f"-A {_FORWARD_RULE}" not in rules:  # Docker sets this policy
+        run_command(["iptables", "--wait", "--insert", *_FORWARD_RULE.split()])
+
+
+def _list_forward_rules() -> list[str]:
+    """Return the policy and rules of iptables' FORWARD chain; empty if iptables does not work here."""
+    if shutil.which("iptables") is None:
+        return []
+    try:
+        return run_command(["iptables", "--wait", "--list-rules", "FORWARD"]).splitlines()
+    except CommandError:
+        return []
 
 
 def _format_mac_address(node: Node) -> str:
@@ -107,12 +125,14 @@ def detach_from_bridge(node: Node) -> None:
 
 
 def remove() -> None:
-    """Remove the bridge, the veth links still attached to it, and the testbed's kube-proxy tables."""
-    if _has_link(BRIDGE_NAME):
+    """Remove the bridge, the veth links still attached to it, and the testbed's firewall rules."""
+    if has_link(BRIDGE_NAME):
         for link in json.loads(run_command(["ip", "-json", "link", "show", "master", BRIDGE_NAME])):
             _remove_link(link["ifname"])
         _remove_link(BRIDGE_NAME)
     _remove_kube_proxy_tables()
+    if f"-A {_FORWARD_RULE}" in _list_forward_rules():
+        run_command(["iptables", "--wait", "--delete", *_FORWARD_RULE.split()])
     for result in Path("/var/lib/cni/results").glob(f"{BRIDGE_NAME}-*"):
         result.unlink()
 
@@ -122,7 +142,7 @@ def _remove_link(name: str) -> None:
     try:
         run_command(["ip", "link", "delete", name])
     except CommandError:
-        if _has_link(name):
+        if has_link(name):
             raise
 
 

@@ -18,6 +18,7 @@ RUN_DIR = STATE_DIR / "run"
 PID_FILES_DIR = RUN_DIR / "processes"
 NODES_DIR = STATE_DIR / "nodes"
 FINGERPRINT_FILE = STATE_DIR / "cluster.json"
+KERNEL_SETTINGS_FILE = STATE_DIR / "kernel-settings.json"
 # Kubelets before 1.30 cannot be configured to write elsewhere.
 FIXED_POD_LOGS = Path("/var/log/pods")
 
