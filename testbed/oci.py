@@ -9,6 +9,7 @@ import tarfile
 import typing as t
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from functools import lru_cache
 from hashlib import sha256
 
 _MANIFEST_MEDIA_TYPE = "application/vnd.oci.image.manifest.v1+json"
@@ -83,6 +84,7 @@ def pack_layer(
     return buffer.getvalue()
 
 
+@lru_cache(maxsize=16)  # most images share one large layer
 def _compute_digest(content: bytes) -> str:
     return f"sha256:{sha256(content).hexdigest()}"
 
