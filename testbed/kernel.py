@@ -3,13 +3,13 @@
 
 """Record the kernel settings that the cluster changes, and restore them when the cluster is removed."""
 
-import contextlib
 import json
 import shutil
 from pathlib import Path
 
 from testbed import cgroups, paths
 from testbed.processes import run_command
+from testbed.progress import log_progress
 
 _SYSCTL_DIR = Path("/proc/sys")
 _BOOT_ID = "kernel/random/boot_id"
@@ -35,7 +35,7 @@ _SYSCTL_PATTERNS = (
 
 
 def load_conntrack_module() -> None:
-    """Load connection tracking, unless the kernel has it already. Without it, kube-proxy exits at its start."""
+    """Load connection tracking, unless the kernel has it already. kube-proxy sets its timeouts."""
     if not (_SYSCTL_DIR / "net/netfilter/nf_conntrack_max").exists() and shutil.which("modprobe"):
         run_command(["modprobe", "nf_conntrack"])
 
@@ -60,7 +60,10 @@ def restore_settings() -> None:
     if record["boot_id"] != (_SYSCTL_DIR / _BOOT_ID).read_text():
         return
     for name, value in record["sysctls"].items():
-        with contextlib.suppress(FileNotFoundError):  # the network interface no longer exists
-            if (_SYSCTL_DIR / name).read_text() != value:
-                (_SYSCTL_DIR / name).write_text(value)
+        path = _SYSCTL_DIR / name
+        try:
+            if path.exists() and path.read_text() != value:  # a network interface may be gone
+                path.write_text(value)
+        except OSError as error:
+            log_progress(f"cannot restore {path} to {value.strip()}: {error.strerror}")
     cgroups.disable_root_controllers(cgroups.read_root_controllers() - set(record["controllers"]))
