@@ -18,11 +18,9 @@ help:  ## Show this list
 	@$(PYTHON) -m tools.make_help $(firstword $(MAKEFILE_LIST))
 
 demo:  ## Deploy, upgrade under a writer, back up, lose everything, restore and compare; runs the reference member
-	@$(TESTBED) build
-	@$(INSIDE) python -m tools.demo
+	@$(PYTHON) -m tools.demo_start
 
 test:  ## Run the gate (the checks that every change must pass); logs are in tests/output
-	@$(TESTBED) check
 	@$(PYTHON) -m tools.gate
 
 test-changed:  ## Run the cluster tests of what has changed SINCE=COMMIT; LIST=1 only prints the commands

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from hashlib import sha256
 from pathlib import Path
 
-from testbed import machine, paths
+from testbed import compilers, paths
 from testbed.building import run_build
 from testbed.progress import log_progress
 from testbed.settings import KUBERNETES_VERSION, RCLONE_VERSION
@@ -132,7 +132,6 @@ DEFAULT_ARTIFACTS = (
     _define_csi_sidecar("csi-snapshotter", "external-snapshotter/v8"),
     _define_csi_sidecar("snapshot-controller", "external-snapshotter/v8"),
     _define_crds("snapshot-crds", "csi", _CRDS_SCRIPT),
-    RCLONE,
     Artifact("pause", "builds/pause", "."),
 )
 # Only a multi-node cluster needs these binaries.
@@ -185,7 +184,8 @@ def compute_content_key(folder: Path, files: Iterable[Path], *extra_inputs: str)
 def compute_cache_path(artifact: Artifact) -> Path:
     """Return the artifact's path in the cache, even if the artifact is not built yet."""
     files = list_source_files(artifact.source_dir, artifact.key_files)
-    build_inputs = (machine.read_compiler_version(artifact.compiler), *artifact.command, artifact.package)
+    version_line = compilers.ensure_compiler(artifact.compiler).version_line
+    build_inputs = (version_line, *artifact.command, artifact.package)
     key = compute_content_key(artifact.source_dir, files, *build_inputs)
     return paths.CACHE_DIR / f"{artifact.name}-{key}" / artifact.name
 
@@ -225,7 +225,8 @@ def _build_into_cache(batch: Sequence[Artifact], binaries: Mapping[Artifact, Pat
     with tempfile.TemporaryDirectory(prefix=f".partial-{first.name}-", dir=paths.CACHE_DIR) as output_dir:
         command = [word.replace("@OUT@", output_dir) for word in first.command]
         command += [artifact.package for artifact in batch if artifact.package]
-        seconds = run_build(names, command, first.source_dir, BUILD_ENV)
+        environment = compilers.build_environment(first.compiler) | BUILD_ENV
+        seconds = run_build(names, command, first.source_dir, environment)
         for artifact in batch:
             binary = binaries[artifact]
             staging_dir = Path(output_dir, binary.parent.name)

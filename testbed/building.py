@@ -3,7 +3,6 @@
 
 """Run one build command and report its progress at regular intervals."""
 
-import os
 import subprocess
 import threading
 import time
@@ -46,7 +45,7 @@ def run_build(title: str, command: Sequence[str], folder: Path, env: Mapping[str
     with subprocess.Popen(
         command,
         cwd=folder,
-        env={**os.environ, **env},
+        env=env,
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,

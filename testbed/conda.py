@@ -4,6 +4,7 @@
 """Download and cache prebuilt conda-forge binaries, as pinned in conda-packages.txt."""
 
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -49,6 +50,11 @@ class Package(t.NamedTuple):
         return f"{self.name}-{self.version}-{self.build}"
 
     @property
+    def subdir(self) -> str:
+        """Return the channel's folder that contains the package."""
+        return "noarch" if self.name.startswith("rust-std-") else "linux-64"
+
+    @property
     def minor_version(self) -> str:
         """Return the version without its patch number, for example 1.29."""
         return self.version.rpartition(".")[0]
@@ -89,8 +95,16 @@ def install_program(name: str) -> Path:
     return _ensure_downloaded(name, [pin for pin in _read_pins() if pin.name == name], [name]) / name
 
 
+def install_compiler(name: str) -> Path:
+    """Install all files of the packages NAME and NAME-*, and return the folder that contains their bin."""
+    return _ensure_downloaded(name, [pin for pin in _read_pins() if pin.name.partition("-")[0] == name], [])
+
+
 def _ensure_downloaded(name: str, packages: Sequence[Package], programs: Sequence[str]) -> Path:
-    """Return the cache folder that contains the programs. An interrupted download leaves no such folder."""
+    """Return the cache folder that contains the programs. An interrupted download leaves no such folder.
+
+    :param programs: if empty, the folder gets all files of the packages.
+    """
     key = sha256(repr((packages, programs)).encode()).hexdigest()[:16]
     folder = paths.CACHE_DIR / _CHANNEL / f"{name}-{key}"
     if folder.exists():
@@ -105,19 +119,23 @@ def _ensure_downloaded(name: str, packages: Sequence[Package], programs: Sequenc
             list(pool.map(lambda package: _download_and_unpack(package, Path(temporary)), packages))
         for program in programs:
             next(Path(temporary).glob(f"*/bin/{program}")).rename(staged / program)
+        for package in () if programs else packages:
+            unpacked = Path(temporary, package.name)
+            shutil.copytree(unpacked, staged, symlinks=True, copy_function=os.replace, dirs_exist_ok=True)
         if not folder.exists():  # another checkout may have finished first
             staged.rename(folder)
     return folder
 
 
 def _download_and_unpack(package: Package, folder: Path) -> None:
-    """Unpack a package without its dependencies: these Go programs need only the machine's C library.
+    """Unpack a package without its dependencies: these programs need only Debian's base libraries.
 
     :raises DownloadFailed: the file did not arrive completely.
     :raises CommandError: the file does not have its pinned checksum, or cannot be unpacked.
     """
     archive = folder / package.file_name
-    if error := _run_conda_client("download", os.environ.get(_MIRROR_VARIABLE) or _CHANNEL, archive):
+    channel = os.environ.get(_MIRROR_VARIABLE) or _CHANNEL
+    if error := _run_conda_client("download", channel, archive, package.subdir):
         raise DownloadFailed(
             f"Cannot download {archive.name}: {error}. Check the network and run the command again, or set"
             f" {_MIRROR_VARIABLE} to the URL of a mirror of {_CHANNEL}."
@@ -128,7 +146,7 @@ def _download_and_unpack(package: Package, folder: Path) -> None:
         raise CommandError(
             f"The downloaded {archive.name} has the SHA-256 {checksum}, but conda-packages.txt pins"
             f" {package.sha256}. The file was discarded. Check your proxy or mirror and run the command"
-            " again, or set PC_TESTBED_COMPILE=1 to compile the default cluster from source."
+            " again. With PC_TESTBED_COMPILE=1 and your own Go and Rust, `up` needs no conda package."
         )
     if error := _run_conda_client("unpack", archive, folder / package.name):
         raise CommandError(

@@ -40,15 +40,33 @@ def parse_package_list(text: str) -> dict[str, str]:
     return {row[0]: row[1] for row in rows if row}
 
 
+def list_missing(*packages: str) -> list[str]:
+    """Return those of the packages, or of all in debian-packages.txt, whose commands are missing."""
+    commands = parse_package_list((paths.TESTBED_DIR / "debian-packages.txt").read_text())
+    return [package for package in packages or commands if shutil.which(commands[package]) is None]
+
+
+def find_debian_mirror() -> str:
+    """Return the URL from which this machine gets Debian 12."""
+    run_command(["apt-get", "update", "-qq"])
+    targets = ["indextargets", "--format", "$(REPO_URI)", "Label: Debian", "Codename: bookworm"]
+    if urls := run_command(["apt-get", *targets]).split():
+        return urls[0]
+    raise CommandError("apt has no source for Debian 12 (bookworm). Run the command on Debian 12.")
+
+
+def can_install() -> bool:
+    """Return whether this machine has Debian's package manager."""
+    return shutil.which("apt-get") is not None
+
+
 def install_missing(*packages: str) -> None:
     """Install those packages of debian-packages.txt whose commands are missing.
 
     :param packages: the packages to check; without any, all are checked.
     """
-    commands = parse_package_list((paths.TESTBED_DIR / "debian-packages.txt").read_text())
     with lock_cache(_APT_LOCK):  # a command can exist before another process has finished installing it
-        missing = [package for package in packages or commands if shutil.which(commands[package]) is None]
-        if missing:
+        if missing := list_missing(*packages):
             _run_apt_install(missing)
 
 
@@ -60,7 +78,7 @@ def install(packages: Sequence[str]) -> None:
 
 def _run_apt_install(packages: Sequence[str]) -> None:
     names = " ".join(packages)
-    if os.geteuid() != 0 or shutil.which("apt-get") is None:
+    if os.geteuid() != 0 or not can_install():
         raise CommandError(
             f"Cannot install packages without root and apt-get. Install these yourself: {names}"
         )
@@ -86,7 +104,7 @@ def ensure_unpacked(package: str) -> Path:
     with lock_cache(_APT_LOCK):
         if root.exists():  # another process unpacked the package in the meantime
             return root
-        if shutil.which("apt-get") is None:
+        if not can_install():
             raise CommandError(f"Cannot download the Debian package {package}: apt-get is not available.")
         log_progress(f"unpacking the Debian package {package}")
         root.parent.mkdir(exist_ok=True)

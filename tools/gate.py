@@ -14,7 +14,9 @@ from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from tools import stages, test_all
+from testbed import machine
+from testbed.progress import CommandError
+from tools import exclusive, stages, test_all
 from tools.environment import ROOT
 from tools.progress import format_duration
 from tools.stages import OUTPUT, PASSED, Result, Stage
@@ -37,6 +39,8 @@ VARIABLES = {"THOROUGH": ""}
 def main() -> int:
     """Run the gate; return its exit code."""
     started = time.monotonic()
+    machine.check_requirements()
+    exclusive.reserve_machine("make test")
     _clear_output()
     was_running = stages.is_cluster_running()
     results = run_phases(PHASES)
@@ -93,4 +97,7 @@ def _collect_evidence() -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    try:
+        sys.exit(main())
+    except CommandError as problem:
+        sys.exit(f"make test: {problem}")

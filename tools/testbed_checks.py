@@ -8,12 +8,11 @@ Checks that have passed are not repeated until a source file or a toolchain chan
 """
 
 import os
-import shutil
 import subprocess
 import sys
 from pathlib import Path
 
-from testbed import packages, paths
+from testbed import compilers, packages, paths
 from testbed.artifacts import BUILD_ENV, GO_FLAGS, compute_content_key
 from testbed.progress import CommandError
 from tools.environment import ROOT, list_checkout_files
@@ -44,9 +43,7 @@ CHECKS: dict[str, list[Check]] = {
 
 def main(kind: str) -> None:
     """Run the checks of one kind, and stop at the first one that fails."""
-    missing = [tool for tool in ("go", "gofmt", "cargo") if shutil.which(tool) is None]
-    if missing:
-        raise ToolError(f"Cannot find {', '.join(missing)}. Install Go and Rust.")
+    environment = compilers.build_environment("go", "cargo") | BUILD_ENV
     digest = hash_inputs(CHECKS[kind])
     digest_file = paths.CACHE_DIR / f"testbed-{kind}.passed"
     if not os.environ.get("THOROUGH") and digest_file.exists() and digest_file.read_text() == digest:
@@ -60,7 +57,7 @@ def main(kind: str) -> None:
         process = subprocess.run(
             command,
             cwd=folder,
-            env=os.environ | BUILD_ENV,
+            env=environment,
             stdout=subprocess.PIPE if is_gofmt else None,
             text=True,
             check=False,
@@ -74,10 +71,7 @@ def main(kind: str) -> None:
 def hash_inputs(checks: list[Check]) -> str:
     """Return a digest of the checks, the toolchains' versions and every file that they read."""
     facts = [repr(command) for _name, command, _folder in checks]
-    for command in (["go", "version"], ["cargo", "--version"]):
-        facts.append(
-            subprocess.run(command, cwd=MEMBER_FOLDER, capture_output=True, text=True, check=True).stdout
-        )
+    facts += [compilers.ensure_compiler(tool).version_line for tool in ("go", "cargo")]
     folders = tuple(f"testbed/{folder}/" for folder in (*GO_FOLDERS, "member"))
     return compute_content_key(
         ROOT, [ROOT / name for name in list_checkout_files() if name.startswith(folders)], *facts

@@ -6,13 +6,14 @@
 import hashlib
 import http.server
 import io
+import subprocess
 import tarfile
 import threading
 from pathlib import Path
 
 import pytest
 
-from testbed import artifacts, conda, kubernetes, paths, programs, settings
+from testbed import artifacts, compilers, conda, kubernetes, paths, programs, settings
 from testbed.progress import CommandError
 
 
@@ -32,7 +33,8 @@ def test_the_downloaded_restic_has_the_version_of_its_image():
 
 class Mirror(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
-        self.send_response(self.server.status if self.path == "/c/linux-64/tool-1.0-h0.tar.bz2" else 404)
+        is_known = self.path in (f"/c/linux-64/{name}-1.0-h0.tar.bz2" for name in ("tool", "go"))
+        self.send_response(self.server.status if is_known else 404)
         self.send_header("Content-Length", str(len(self.server.package)))
         self.end_headers()
         self.wfile.write(self.server.damage(self.server.package))
@@ -77,6 +79,43 @@ def test_missing_truncated_or_corrupt_conda_download_fails_with_a_hint_and_leave
     with pytest.raises(CommandError, match=remedy) as error:
         conda.install_program("tool")
     assert error.type is error_type and not list(tmp_path.glob("*/*"))
+
+
+@pytest.fixture
+def go_mirror(mirror, tmp_path, monkeypatch):
+    """Serve a package ``go`` whose program needs another file, and put Debian 12's Go on the PATH."""
+    package = io.BytesIO()
+    with tarfile.open(fileobj=package, mode="w:bz2") as archive:
+        for name, content in {
+            "bin/go": b'#!/bin/sh\ncat "$GOROOT/VERSION"',
+            "go/VERSION": b"go1.26.3",
+        }.items():
+            header = tarfile.TarInfo(name)
+            header.size, header.mode = len(content), 0o755
+            archive.addfile(header, io.BytesIO(content))
+    mirror.package = package.getvalue()
+    pin = conda.Package("go", "1.0", "h0.tar.bz2", hashlib.sha256(mirror.package).hexdigest())
+    monkeypatch.setattr(conda, "_read_pins", lambda: [pin])
+    monkeypatch.setattr(compilers, "ensure_compiler", compilers.ensure_compiler.__wrapped__)
+    (tmp_path / "go").write_text("#!/bin/sh\necho go version go1.19.8 linux/amd64")
+    (tmp_path / "go").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    return mirror
+
+
+def test_builds_use_the_pinned_compiler_only_while_the_machines_own_is_too_old(go_mirror, tmp_path):
+    def run_go():
+        return subprocess.check_output(["go", "version"], env=compilers.build_environment("go"), text=True)
+
+    assert run_go() == compilers.ensure_compiler("go").version_line == "go1.26.3"
+    (tmp_path / "go").write_text("#!/bin/sh\necho go1.27.0")
+    assert run_go() == compilers.ensure_compiler("go").version_line == "go1.27.0\n"
+
+
+def test_a_compiler_that_cannot_be_downloaded_gets_a_command_that_installs_it(go_mirror):
+    go_mirror.status = 404
+    with pytest.raises(CommandError, match=r"(?s)go 1\.26.*PC_TESTBED_CONDA_MIRROR.*\n  curl "):
+        compilers.ensure_compiler("go")
 
 
 def test_testbed_compiles_the_default_kubernetes_version_if_its_download_fails_but_no_other_version(

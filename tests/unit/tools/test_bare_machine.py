@@ -9,13 +9,12 @@ packages' commands.
 import os
 import shutil
 import subprocess
-import types
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 
-from testbed import cleanup, cluster, machine, packages, paths, programs
+from testbed import cleanup, cluster, compilers, packages, paths, programs
 from testbed.progress import CommandError
 from tools import apt, environment, testbed_checks
 
@@ -55,13 +54,14 @@ def bin_folder(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(folder))
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(paths, "CACHE_DIR", tmp_path / "cache")
+    monkeypatch.setattr(compilers, "ensure_compiler", compilers.ensure_compiler.__wrapped__)
     return folder
 
 
 def test_testbed_checks_install_the_missing_programs_that_the_go_and_rust_tests_call(bin_folder):
     write_script(bin_folder / "gofmt")
-    write_script(bin_folder / "go", '[ "$1" != test ] || { mkfs.xfs && mkfs.ext4 && losetup; }')
-    write_script(bin_folder / "cargo", '[ "$1" != test ] || env kill')
+    write_script(bin_folder / "go", 'echo 1.26; [ "$1" != test ] || { mkfs.xfs && mkfs.ext4 && losetup; }')
+    write_script(bin_folder / "cargo", 'echo 1.95; [ "$1" != test ] || env kill')
     testbed_checks.main("test")
     assert (paths.CACHE_DIR / "testbed-test.passed").exists()
 
@@ -118,23 +118,3 @@ def test_installing_debian_packages_without_root_fails_and_names_the_missing_pac
     with pytest.raises(CommandError, match="xfsprogs"):
         packages.install_missing()
     assert not (bin_folder / "apt.log").exists()
-
-
-def test_one_error_at_the_start_lists_everything_that_the_machine_is_missing(bin_folder, monkeypatch):
-    monkeypatch.setattr(machine, "read_compiler_version", machine.read_compiler_version.__wrapped__)
-    monkeypatch.setattr(os, "geteuid", lambda: 1000)
-    monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=10**9))
-    write_script(bin_folder / "go", "echo go version go1.19.8 linux/amd64")
-    with pytest.raises(CommandError) as error:
-        machine.check_requirements()
-    remedies = (
-        "as root",
-        "go1.19.8",
-        "go.dev",
-        "rustup.rs",
-        "XDG_CACHE_HOME",
-        "PC_TESTBED_STATE",
-        "make unit",
-    )
-    assert [remedy for remedy in remedies if remedy not in str(error.value)] == []
-    assert not paths.CACHE_DIR.exists()
