@@ -12,7 +12,7 @@ SCENARIOS ?= $(if $(CORE),default)
 ONLY_CORE := $(if $(CORE),-m core)
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-changed test-all lint unit sanity package release docs reference matrix testbed-lint testbed-checks up down integration molecule nodes total-loss kubernetes bench bench-drain bench-unattended bench-outages bench-aged bench-next chaos real env pins clean
+.PHONY: help demo test test-changed test-all lint unit sanity package release docs reference matrix testbed-lint testbed-checks up down integration molecule nodes total-loss kubernetes vm bench bench-drain bench-unattended bench-outages bench-aged bench-next chaos real env pins clean
 
 help:  ## Show this list
 	@$(PYTHON) -m tools.make_help $(firstword $(MAKEFILE_LIST))
@@ -80,6 +80,9 @@ total-loss:  ## Back up, destroy the test cluster, start a new one and follow th
 
 kubernetes:  ## Test the main operations on older Kubernetes versions
 	@$(INSIDE) python -m tools.kubernetes_versions
+
+vm:  ## Test the testbed on stock Debian 12 in a virtual machine; STEPS="NAME ..." selects steps, KEEP=1 keeps the guest
+	@$(PYTHON) -m tools.vm $(STEPS)
 
 bench: up  ## Measure the time and memory that the collection's operations need; PARTS="NAME ..." selects benchmarks
 	@$(INSIDE) python -m tools.bench $(PARTS)

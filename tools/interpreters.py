@@ -62,6 +62,12 @@ def find_oldest() -> Interpreter | None:
     return next(filter(None, pythons), None)
 
 
+def find_debian_12() -> Interpreter | None:
+    """Return Debian 12's own Python, or None if it is missing or does not work."""
+    path = str(SYSTEM_BIN / "python3.11")
+    return Interpreter(path, version) if (version := _read_version(path)) else None
+
+
 def _list_working_interpreters(minor: int) -> Iterator[Interpreter]:
     for path in _list_candidate_paths(minor):
         version = _read_version(path)
