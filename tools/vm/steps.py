@@ -6,7 +6,7 @@
 import json
 import re
 import shlex
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 
 from testbed.settings import BRIDGE_NAME
 from tools.progress import ToolError
@@ -91,9 +91,9 @@ def start_cluster() -> None:
     _expect_success(f"test $(sudo iptables -S FORWARD | grep -c {BRIDGE_NAME}) = 1")
 
 
-def _run_playbook(name: str) -> None:
-    variables = shlex.quote(json.dumps(_VARIABLES))
-    _expect_success(f"{_INSIDE} ansible-playbook robustmq.placement_center.{name} -e {variables}")
+def _run_playbook(name: str, variables: Mapping[str, object]) -> None:
+    extra = shlex.quote(json.dumps(variables))
+    _expect_success(f"{_INSIDE} ansible-playbook robustmq.placement_center.{name} -e {extra}")
 
 
 def check_service() -> None:
@@ -119,8 +119,8 @@ STEPS: dict[str, Callable[[], None]] = {
     "machine": check_machine,
     "bad-input": check_bad_input,
     "up": start_cluster,
-    "deploy": lambda: _run_playbook("deploy"),
-    "status": lambda: _run_playbook("status"),
+    "deploy": lambda: _run_playbook("deploy", _VARIABLES),
+    "status": lambda: _run_playbook("status", {}),
     "service": check_service,
     "down": remove_cluster,
 }
