@@ -23,9 +23,9 @@ from tools.stages import FAILED, OUTPUT, PASSED, Result, Stage
 
 RESULTS = OUTPUT / "all"
 BEYOND_THE_GATE = (
-    "the other cluster tests, four nodes, each role alone, ansible-test sanity, the archive, the manual, the"
-    " testbed's own tests, more examples in property tests, other versions of ansible-core and Kubernetes,"
-    " random faults, and real servers"
+    "the other cluster tests, four nodes, each role alone, the archive, the manual, the testbed's own tests,"
+    " more examples in property tests, other versions of ansible-core and Kubernetes, random faults, and"
+    " real servers"
 )
 PARTS_THAT_COMPLETE_EVERY_PLAYBOOK = ("integration", "nodes")
 
