@@ -12,7 +12,7 @@ SCENARIOS ?= $(if $(CORE),default)
 ONLY_CORE := $(if $(CORE),-m core)
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-changed test-all lint unit sanity package release docs reference matrix testbed-lint testbed-checks up down integration molecule nodes total-loss kubernetes vm bench bench-drain bench-unattended bench-outages bench-aged bench-next chaos real env pins clean
+.PHONY: help demo test test-changed test-all lint unit sanity package release docs reference matrix testbed-lint testbed-checks build up down integration molecule nodes total-loss kubernetes vm bench bench-drain bench-unattended bench-outages bench-aged bench-next chaos real env pins clean
 
 help:  ## Show this list
 	@$(PYTHON) -m tools.make_help $(firstword $(MAKEFILE_LIST))
@@ -58,6 +58,10 @@ testbed-lint:  ## Run the format checks and linters of the CSI driver (Go) and t
 
 testbed-checks:  ## Run the tests of the CSI driver and the reference member
 	@$(PYTHON) -m tools.testbed_checks test
+
+build:  ## Build what the cluster tests need, at a low priority, without starting the cluster
+	@nice $(TESTBED) build
+	@nice $(OLDEST) true
 
 up:  ## Start the test cluster, or repair it
 	@$(TESTBED) up

@@ -26,7 +26,11 @@ Lane = tuple[Stage, ...]
 # The lanes of a phase run at the same time. A phase starts only if the one before has passed.
 PHASES: tuple[tuple[Lane, ...], ...] = (
     ((Stage("env"),),),  # alone, because it may install Python
-    ((Stage("unit"),), (Stage("lint"), Stage("testbed-lint"), Stage("sanity"))),
+    (
+        (Stage("unit"),),
+        (Stage("lint"), Stage("sanity")),
+        (Stage("build"), Stage("testbed-lint")),  # in one lane, because they share compiled packages
+    ),
     ((Stage("up"),),),
     (
         (Stage("integration", "integration GATE=1"),),

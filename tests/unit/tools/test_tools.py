@@ -37,7 +37,8 @@ def test_every_step_of_make_test_is_a_target() -> None:
     """A stage that fails in `make test` can be run on its own."""
     in_gate = {stage.command[1] for lanes in gate.PHASES for lane in lanes for stage in lane}
     in_all = {part.command[1] for part in test_all.list_parts()}
-    assert in_gate - {"env", "up"} < in_all <= {name for name, _text in make_help.parse_targets(MAKEFILE)}
+    targets = {name for name, _text in make_help.parse_targets(MAKEFILE)}
+    assert in_gate - {"env", "build", "up"} < in_all <= targets
 
 
 def test_pre_commit_hooks_use_the_linters_of_make_lint() -> None:
