@@ -26,6 +26,7 @@ from ..k8s.http.pod_request import PodRequest, PortForwardUnavailable
 from ..reasons import get_rule
 from ..server.profiles import Profile
 from ..untrusted import is_dict_with_value_types
+from ..wait import describe_wait
 from . import manifests
 from .manifests import BackupRef
 from .restic_manifests import generate_read_only_job_prefix
@@ -182,6 +183,7 @@ def _download(runner: JobRunner, pod_name: str, key: str, password: str) -> byte
             response = kube.pod_router.get_forwarder().send(request)
         except (PortForwardUnavailable, Unreachable) as error:  # rclone may still be starting
             cause = str(error)
+            describe_wait(f"Pod {pod_name} does not serve the backup's Secrets yet.", runner.mover.namespace)
         else:
             return response.body if response.status == 200 and len(response.body) <= MAX_VALUE_BYTES else b""
     raise SecretsUnavailable(f"no port-forward reaches pod {pod_name}: {cause}")
