@@ -113,7 +113,7 @@ def test_unusable_default_class_is_not_chosen_and_the_cause_is_named(classes, wo
         ("k8s.io/minikube-hostpath", {}, False),
     ],
 )
-def test_shared_file_systems_are_told_from_block_volumes(provisioner, fields, is_shared):
+def test_only_classes_of_shared_file_systems_count_as_shared(provisioner, fields, is_shared):
     assert storage_class.is_shared_file_system(build_class("a", provisioner, **fields)) is is_shared
 
 
