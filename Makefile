@@ -21,43 +21,43 @@ demo:  ## Deploy, upgrade under a writer, back up, lose everything, restore and 
 	@$(PYTHON) -m tools.demo_start
 
 test:  ## Run the gate (the checks that every change must pass); logs are in tests/output
-	@$(PYTHON) -m tools.gate
+	@$(PYTHON) -m tools.suites.gate
 
 test-changed:  ## Run the cluster tests of what has changed SINCE=COMMIT; LIST=1 only prints the commands
-	@$(PYTHON) -m tools.test_changed $(if $(LIST),--list) -- "$(SINCE)"
+	@$(PYTHON) -m tools.suites.test_changed $(if $(LIST),--list) -- "$(SINCE)"
 
 test-all:  ## Run every check (takes hours); repeat to resume, with KEEP=1 after an edit; PARTS="NAME ..." selects parts
-	@$(PYTHON) -m tools.test_all $(PARTS)
+	@$(PYTHON) -m tools.suites.test_all $(PARTS)
 
 lint:  ## Run ruff, mypy, ShellCheck, yamllint, ansible-lint, reuse and antsibull-changelog
-	@$(INSIDE) python -m tools.lint
+	@$(INSIDE) python -m tools.checks.lint
 
 unit:  ## Run the unit tests of the collection, the testbed and the tools; needs no root, Go or Rust
 	@$(INSIDE) pytest -n auto --dist loadfile -q tests/unit tests/field tests/compatibility
 
 sanity:  ## Run ansible-test sanity on the files that the collection ships
-	@$(INSIDE) python -m tools.sanity
+	@$(INSIDE) python -m tools.checks.sanity
 
 package:  ## Build the archive, check it with galaxy-importer, and test an installation in an empty folder
-	@$(INSIDE) python -m tools.package
+	@$(INSIDE) python -m tools.release.package
 
 release:  ## Build a reproducible archive of the current commit, with its checksum and SBOM, in build/release
 	@$(INSIDE) python -m tools.release
 
 docs:  ## Check the documentation and build its site in build/docs/html
-	@$(INSIDE) python -m tools.docs
+	@$(INSIDE) python -m tools.manual.docs
 
 reference:  ## Regenerate the reference tables from the code, without building the site
-	@$(INSIDE) python -m tools.docs --tables
+	@$(INSIDE) python -m tools.manual.docs --tables
 
 matrix: up  ## Test the archive with every supported ansible-core and old and new dependencies; GATE=1 runs the gate's tests on the oldest
-	@$(INSIDE) python -m tools.matrix $(if $(GATE),--gate)
+	@$(INSIDE) python -m tools.checks.matrix $(if $(GATE),--gate)
 
 testbed-lint:  ## Run the format checks and linters of the CSI driver (Go) and the reference member (Rust)
-	@$(PYTHON) -m tools.testbed_checks lint
+	@$(PYTHON) -m tools.checks.testbed_checks lint
 
 testbed-checks:  ## Run the tests of the CSI driver and the reference member
-	@$(PYTHON) -m tools.testbed_checks test
+	@$(PYTHON) -m tools.checks.testbed_checks test
 
 build:  ## Build what the cluster tests need, at a low priority, without starting the cluster
 	@nice $(TESTBED) build
@@ -83,40 +83,40 @@ total-loss:  ## Back up, destroy the test cluster, start a new one and follow th
 	@$(INSIDE) pytest -v -rP tests/total_loss
 
 kubernetes:  ## Test the main operations on older Kubernetes versions
-	@$(INSIDE) python -m tools.kubernetes_versions
+	@$(INSIDE) python -m tools.checks.kubernetes_versions
 
 vm:  ## Test the testbed on stock Debian 12 in a virtual machine; STEPS="NAME ..." selects steps, KEEP=1 keeps the guest
 	@$(PYTHON) -m tools.vm $(STEPS)
 
 bench: up  ## Measure the time and memory that the collection's operations need; PARTS="NAME ..." selects benchmarks
-	@$(INSIDE) python -m tools.bench $(PARTS)
+	@$(INSIDE) python -m tests.bench $(PARTS)
 
 bench-drain:  ## Compare the drain playbook with kubectl drain on four nodes; MOVE_SECONDS=N sets the storage's speed
 	@$(TESTBED) up --nodes 4
-	@$(INSIDE) python -m tools.bench.drain
+	@$(INSIDE) python -m tests.bench.drain
 
 bench-unattended:  ## Measure what MQTT clients see of evictions and crashes, on four nodes; takes SERVER=PATH and OPTIONS="..."
 	@$(TESTBED) up --nodes 4
-	@$(INSIDE) python -m tools.bench.unattended $(OPTIONS)
+	@$(INSIDE) python -m tests.bench.unattended $(OPTIONS)
 
 bench-outages:  ## Measure what MQTT clients see while a member is down, on four nodes; takes SERVER=PATH and OPTIONS="..."
 	@$(TESTBED) up --nodes 4
-	@$(INSIDE) python -m tools.bench.outages $(OPTIONS)
+	@$(INSIDE) python -m tests.bench.outages $(OPTIONS)
 
 bench-aged:  ## Age a real cluster on four nodes, run operations on it, and plot its memory and volume use; takes SERVER=PATH and OPTIONS="..."
 	@$(TESTBED) up --nodes 4
-	@$(INSIDE) python -m tools.bench.aged $(OPTIONS)
+	@$(INSIDE) python -m tests.bench.aged $(OPTIONS)
 
 bench-next:  ## Measure an upgrade to an unknown release on four nodes; takes SERVER=PATH, NEXT=PATH and OPTIONS="..."
 	@$(TESTBED) up --nodes 4
-	@$(INSIDE) python -m tools.bench.next_release $(OPTIONS)
+	@$(INSIDE) python -m tests.bench.next_release $(OPTIONS)
 
 chaos: up  ## Test with damaged input, then inject random faults and check for lost writes, lost messages and false alarms
 	@INPUTS=100000 $(INSIDE) pytest -n 2 -q -k corrupted_documents tests/unit/plugins/module_utils/test_untrusted.py
-	@$(INSIDE) python -m tools.bench.chaos
+	@$(INSIDE) python -m tests.bench.chaos
 
 real:  ## Test a real RobustMQ server: SERVER=PATH [NEXT=PATH] are binaries or image archives; CORE=1 runs only the core tests
-	@SERVER="$(SERVER)" NEXT="$(NEXT)" $(INSIDE) python -m tools.real $(if $(CORE),--core)
+	@SERVER="$(SERVER)" NEXT="$(NEXT)" $(INSIDE) python -m tests.scripts.real $(if $(CORE),--core)
 
 env:  ## Print the environment variables for a shell: eval "$$(make -s env)"
 	@$(PYTHON) -m tools.environment exports

@@ -7,8 +7,9 @@ import sys
 
 from testbed import machine, packages, programs
 from testbed.progress import CommandError
-from tools import environment, exclusive
-from tools.progress import ToolError
+from tools import environment
+from tools.support import exclusive
+from tools.support.progress import ToolError
 
 
 def main() -> int:
@@ -17,7 +18,9 @@ def main() -> int:
     exclusive.reserve_machine("make demo")
     packages.install_missing()
     programs.ensure_all_binaries(with_rclone=False)
-    return environment.exec_in_environment(["python", "-m", "tools.demo"], environment.ensure_environment())
+    return environment.exec_in_environment(
+        ["python", "-m", "tests.scripts.demo"], environment.ensure_environment()
+    )
 
 
 if __name__ == "__main__":

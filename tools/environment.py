@@ -21,9 +21,9 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from testbed import paths
-from tools import apt, interpreters
-from tools.interpreters import Interpreter
-from tools.progress import ToolError, log_progress, run_quietly
+from tools.support import apt, interpreters
+from tools.support.interpreters import Interpreter
+from tools.support.progress import ToolError, log_progress, run_quietly
 
 ROOT = Path(__file__).resolve().parent.parent
 COLLECTION = "robustmq.placement_center"

@@ -13,9 +13,10 @@ import tempfile
 from collections.abc import Callable
 from pathlib import Path
 
-from tools import interpreters, matrix
+from tools.checks import matrix
 from tools.environment import REQUIREMENTS
-from tools.progress import ToolError, log_progress, run_quietly
+from tools.support import interpreters
+from tools.support.progress import ToolError, log_progress, run_quietly
 
 UV_REQUIREMENT = "uv==0.13.15"
 HEADER = """\

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The manual's table of contents. tools/docs.py builds the site's menu from it.
+# The manual's table of contents. tools/manual/docs.py builds the site's menu from it.
 sections:
   - title: "Get started"
     toctree:

@@ -13,7 +13,7 @@ import sys
 import traceback
 import typing as t
 
-from tools.bench import (
+from tests.bench import (
     alerts,
     all_volumes,
     backup,

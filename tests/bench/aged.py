@@ -15,15 +15,15 @@ import sys
 import time
 import typing as t
 
+from tests.bench import aged_load, clients, deploy
+from tests.bench.aged_operations import OPERATIONS, AgedCluster, report_losses
+from tests.bench.aged_plot import draw_plot
+from tests.bench.aged_usage import GIB, MIB, PODS, Sampler
+from tests.bench.process_cost import Cost, measure_command
+from tests.bench.report import check_at_most, check_strictly, report_result
 from tests.integration.support.members import unplanned
 from tests.integration.support.playbooks import playbook_runs
 from tests.real.support.members import RealCluster
-from tools.bench import aged_load, clients, deploy
-from tools.bench.aged_operations import OPERATIONS, AgedCluster, report_losses
-from tools.bench.aged_plot import draw_plot
-from tools.bench.aged_usage import GIB, MIB, PODS, Sampler
-from tools.bench.process_cost import Cost, measure_command
-from tools.bench.report import check_at_most, check_strictly, report_result
 from tools.environment import COLLECTION, ROOT
 
 PARTS = ("status", "plant-upgrade", "aging", "plant", *OPERATIONS)
@@ -145,7 +145,7 @@ def deploy_cluster(stack: contextlib.ExitStack, gib: float) -> AgedCluster:
 
 def main(arguments: t.Sequence[str]) -> int:
     """Return 1 if a target is missed."""
-    parser = argparse.ArgumentParser(prog="python -m tools.bench.aged", description=__doc__)
+    parser = argparse.ArgumentParser(prog="python -m tests.bench.aged", description=__doc__)
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS, help="what to run, in order")
     parser.add_argument("--gib", type=float, default=6, help="the write-ahead files of an aged server")
     parser.add_argument("--minutes", type=float, default=5, help="duration of the part plant")

@@ -8,6 +8,9 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
+from tests.bench import aged_load
+from tests.bench.aged_usage import MEMBERS, PODS, Sampler
+from tests.bench.report import check_at_most, check_strictly, report_result
 from tests.integration.broker.support import assert_messages_kept, publish_messages
 from tests.integration.support.cluster import NAME, PlaybookResult, kubectl
 from tests.integration.support.members import unplanned
@@ -16,9 +19,6 @@ from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.members import RealCluster
 from tests.real.support.sensor_log import SensorFigures
 from tests.real.support.sensors import Sensors
-from tools.bench import aged_load
-from tools.bench.aged_usage import MEMBERS, PODS, Sampler
-from tools.bench.report import check_at_most, check_strictly, report_result
 
 SENSOR_COUNT = 40
 NODES_IN_ONE_ZONE = ("node-1", "node-4")

@@ -6,7 +6,7 @@ import itertools
 import math
 import typing as t
 
-from tools.bench.aged_usage import GIB, PODS, Sample
+from tests.bench.aged_usage import GIB, PODS, Sample
 
 LEFT, WIDTH, HEIGHT, PANEL_HEIGHT = 40, 700, 130, 180
 # REUSE-IgnoreStart

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Ages one member, as a plain process, until RocksDB deletes its write-ahead files.
 
-Usage: python -m tools.bench.aged_process BROKER_SERVER
+Usage: python -m tests.bench.aged_process BROKER_SERVER
 
 The server inherits the environment, so the allocator's settings can be compared. It needs 12 GiB of disk.
 """
@@ -13,11 +13,11 @@ import subprocess
 import sys
 import tempfile
 
+from tests.bench import aged_load
+from tests.bench.aged_usage import GIB, MIB, Usage, measure_process
+from tests.bench.report import check_at_most, report_result
 from tests.real.reproduce_empty_snapshot import ISOLATED_VARIABLE, LOGGER_CONFIG, wait_for_startup
 from tests.real.support.single_member import HOST, MAX_WRITE_AHEAD_BYTES, build_config
-from tools.bench import aged_load
-from tools.bench.aged_usage import GIB, MIB, Usage, measure_process
-from tools.bench.report import check_at_most, report_result
 
 
 def measure(process: pathlib.Path, data: pathlib.Path) -> bool:

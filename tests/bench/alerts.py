@@ -13,13 +13,13 @@ import tempfile
 import time
 import typing as t
 
+from tests.bench.report import check_at_most, report_result
 from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
 from tests.integration.support.playbooks.monitoring_runs import set_up_monitoring
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, list_unready_members
 from tests.integration.support.services.monitoring import SCRAPE_SECONDS, Monitoring
-from tools.bench.report import check_at_most, report_result
 
 NAMESPACE = "bench-alerts"
 ALERT = "MemberDown"

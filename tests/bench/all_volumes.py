@@ -9,11 +9,11 @@ import tempfile
 import time
 import typing as t
 
+from tests.bench.deploy import REFERENCE_V0_4_IMAGE, delete_namespace, deploy_test_cluster
+from tests.bench.report import report_ratio
 from tests.integration.support.cluster import Cluster
 from tests.integration.support.playbooks import backup_runs, releases
 from tests.integration.support.playbooks.restore_runs import run_restore
-from tools.bench.deploy import REFERENCE_V0_4_IMAGE, delete_namespace, deploy_test_cluster
-from tools.bench.report import report_ratio
 
 EARLIER_NAMESPACE = "bench-one-volume"
 MAX_TIME_RATIOS = {"backup": 1.8, "restore": 1.2}

@@ -12,17 +12,17 @@ import time
 import typing as t
 
 from testbed import topology
-from tests.integration.support.background import PeakMemory
-from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Object, kubectl
-from tests.integration.support.eventually import wait_until
-from tests.integration.support.playbooks import backup_runs
-from tools.bench.deploy import deploy_test_cluster, time_call
-from tools.bench.report import (
+from tests.bench.deploy import deploy_test_cluster, time_call
+from tests.bench.report import (
     check_at_least,
     check_at_most,
     report_ratio,
     report_result,
 )
+from tests.integration.support.background import PeakMemory
+from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, Object, kubectl
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.playbooks import backup_runs
 
 COPIED_ORDINAL = 2  # the member that a backup copies, as long as it leads no raft group
 DATA_MIB = 1024

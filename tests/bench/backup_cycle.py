@@ -15,6 +15,12 @@ import tempfile
 import time
 import typing as t
 
+from tests.bench import clients
+from tests.bench.aged_operations import AgedCluster
+from tests.bench.aged_usage import GIB, PODS, Sampler
+from tests.bench.backup import BACKUP_ARGUMENTS, time_restic_pod
+from tests.bench.deploy import delete_namespace
+from tests.bench.report import check_at_most, check_strictly, report_ratio, report_result
 from tests.integration.broker.support import assert_messages_kept, create_key_file, publish_messages
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.playbooks import backup_runs, playbook_runs, releases
@@ -22,12 +28,6 @@ from tests.integration.support.services.s3 import S3
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.members import RealCluster
 from tests.real.support.sensor_log import SensorFigures
-from tools.bench import clients
-from tools.bench.aged_operations import AgedCluster
-from tools.bench.aged_usage import GIB, PODS, Sampler
-from tools.bench.backup import BACKUP_ARGUMENTS, time_restic_pod
-from tools.bench.deploy import delete_namespace
-from tools.bench.report import check_at_most, check_strictly, report_ratio, report_result
 
 BASELINE = f"release {releases.VERSION_BY_COMMIT[releases.SIXTH]}"
 MAX_RESTIC_RATIOS = {"restic backup of a new cluster": 0.4, "its restore, until MQTT works": 0.5}

@@ -15,6 +15,9 @@ import random
 import sys
 import time
 
+from tests.bench import clients, deploy, long_run
+from tests.bench.long_run_events import ONE_NODE_EVENTS
+from tests.bench.unattended import build_sensors
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks.upgrade_runs import (
@@ -26,9 +29,6 @@ from tests.integration.support.playbooks.upgrade_runs import (
 )
 from tests.real.support.members import RealCluster
 from tests.real.support.servers import REFERENCE_SERVER
-from tools.bench import clients, deploy, long_run
-from tools.bench.long_run_events import ONE_NODE_EVENTS
-from tools.bench.unattended import build_sensors
 
 ROUNDS = int(os.environ.get("ROUNDS", "15"))
 KILLS = int(os.environ.get("KILLS", "30"))

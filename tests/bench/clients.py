@@ -21,6 +21,15 @@ import typing as t
 
 from testbed.progress import CommandError
 from testbed.switches import dns_cache
+from tests.bench import deploy
+from tests.bench.device_report import report_devices
+from tests.bench.report import (
+    Outcome,
+    check_at_most,
+    check_strictly,
+    report_ratio,
+    report_result,
+)
 from tests.integration.support.cluster import NAME, Object
 from tests.integration.support.members.client_writer import WRITES_PER_SECOND
 from tests.real.support.broker import Broker, ManagedBroker
@@ -29,16 +38,7 @@ from tests.real.support.outage_watch import OutageWatch
 from tests.real.support.sensor_log import SensorFigures
 from tests.real.support.sensors import Sensors
 from tests.real.support.servers import Server
-from tools import real
-from tools.bench import deploy
-from tools.bench.device_report import report_devices
-from tools.bench.report import (
-    Outcome,
-    check_at_most,
-    check_strictly,
-    report_ratio,
-    report_result,
-)
+from tests.scripts import real
 from tools.environment import ROOT
 
 Change = t.Literal["image", "configuration"]

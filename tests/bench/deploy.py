@@ -15,10 +15,10 @@ import time
 import typing as t
 
 from testbed.progress import CommandError
+from tests.bench import baseline
+from tests.bench.report import report_ratio
 from tests.integration.support.cluster import QUICK_VARIABLES, Cluster
-from tools import real
-from tools.bench import baseline
-from tools.bench.report import report_ratio
+from tests.scripts import real
 
 KUBECTL_NAMESPACE = "bench-kubectl"
 PROBES = {"preset": "basic", "readiness": {"initialDelaySeconds": 5, "periodSeconds": 2}}

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Reports what a benchmark has cost the devices that come and go."""
 
+from tests.bench.report import check_strictly, report_result
 from tests.real.support.devices import Devices
 from tests.real.support.losses import Evidence
-from tools.bench.report import check_strictly, report_result
 
 
 def report_devices(devices: Devices, evidence: Evidence) -> bool:

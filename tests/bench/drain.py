@@ -17,13 +17,13 @@ import sys
 import time
 import typing as t
 
+from tests.bench.report import report_ratio
+from tests.bench.upgrade import PodWatcher
 from tests.integration.support.cluster import COLLECTION, GENERATIONS, NAME, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
 from tests.integration.support.services.slow_storage import apply_storage_class
-from tools.bench.report import report_ratio
-from tools.bench.upgrade import PodWatcher
 
 NAMESPACE = STORAGE_CLASS = "bench-drain"
 FOLLOWER = 3

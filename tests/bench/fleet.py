@@ -15,15 +15,15 @@ import statistics
 import tempfile
 import typing as t
 
-from tests.integration.support.background import Background, PeakMemory
-from tests.integration.support.playbooks.fleet_runs import TINY_CLUSTER_VARIABLES, Fleet
-from tools.bench.process_cost import Cost, measure_command
-from tools.bench.report import (
+from tests.bench.process_cost import Cost, measure_command
+from tests.bench.report import (
     check_at_most,
     check_strictly,
     report_ratio,
     report_result,
 )
+from tests.integration.support.background import Background, PeakMemory
+from tests.integration.support.playbooks.fleet_runs import TINY_CLUSTER_VARIABLES, Fleet
 
 CLUSTER_COUNT = 25  # their pods leave no capacity for other tests on the node
 MAX_TIME_RATIO = 12

@@ -11,12 +11,12 @@ import re
 import signal
 import subprocess
 
+from tests.bench.aged_load import BLOCK, BLOCKS_PER_WRITE
 from tests.integration.support.background import Background
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.services.local_path import get_volume_folder
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.raw_mqtt import RawClient
-from tools.bench.aged_load import BLOCK, BLOCKS_PER_WRITE
 
 # The server compacts at eight new data files, and every start writes one. The flush writes the last.
 RESTART_COUNT = 7

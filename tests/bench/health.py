@@ -11,16 +11,16 @@ import statistics
 import tempfile
 import typing as t
 
-from tests.integration.support.cluster import GENERATIONS, Cluster
-from tests.integration.support.eventually import wait_until
-from tests.integration.support.members.client_writer import Writer
-from tools.bench import baseline, large_cluster, record_comparison
-from tools.bench.deploy import delete_namespace, deploy_with_playbook, run_command
-from tools.bench.report import (
+from tests.bench import baseline, large_cluster, record_comparison
+from tests.bench.deploy import delete_namespace, deploy_with_playbook, run_command
+from tests.bench.report import (
     check_at_least,
     report_ratio,
     report_result,
 )
+from tests.integration.support.cluster import GENERATIONS, Cluster
+from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.client_writer import Writer
 
 SEVEN_NAMESPACE = "bench-seven"
 HEALTH_MODULE = "robustmq.placement_center.pc_health"

@@ -11,8 +11,8 @@ import statistics
 import sys
 import typing as t
 
-from tools.bench.process_cost import Cost, measure_command
-from tools.bench.report import check_at_least, report_result
+from tests.bench.process_cost import Cost, measure_command
+from tests.bench.report import check_at_least, report_result
 
 MIN_CPU_RATIO = 1.5  # with a smaller gain, a reader of our own would not be worth keeping
 # Every module imports these, whichever reader it uses.

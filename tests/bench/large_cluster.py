@@ -8,9 +8,9 @@ import statistics
 import tempfile
 import typing as t
 
+from tests.bench.process_cost import Cost, measure_command
+from tests.bench.report import check_at_most, report_result
 from tests.integration.support.access.large_cluster_proxy import ClusterSize, large_cluster_proxy
-from tools.bench.process_cost import Cost, measure_command
-from tools.bench.report import check_at_most, report_result
 
 SMALL_NODE_COUNT, LARGE_NODE_COUNT, OBJECT_FACTOR = 4, 5000, 10
 MAX_TIME_RATIO = 2.0

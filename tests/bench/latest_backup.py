@@ -7,12 +7,12 @@ import statistics
 import time
 import typing as t
 
+from tests.bench.backup import run_restic_pod
+from tests.bench.deploy import deploy_test_cluster
+from tests.bench.report import report_ratio
 from tests.integration.support.cluster import Cluster, kubectl
 from tests.integration.support.playbooks import backup_runs
 from tests.integration.support.playbooks.restore_runs import run_restore
-from tools.bench.backup import run_restic_pod
-from tools.bench.deploy import deploy_test_cluster
-from tools.bench.report import report_ratio
 
 BACKUP_COUNT, MAX_TIME_RATIO = 30, 1.5
 BACKUP_FOR_EACH_ARGUMENT = 'for tags; do restic backup --quiet --tag "$tags" /bin/sh || exit; done'

@@ -13,6 +13,10 @@ import os
 import time
 import typing as t
 
+from tests.bench.clients import import_server
+from tests.bench.device_report import report_devices
+from tests.bench.forced_compaction import RESTART_COUNT, ForcedCompaction
+from tests.bench.report import check_at_most, check_strictly, report_result
 from tests.integration.broker.support import restore, wait_for_payloads
 from tests.integration.storage.support import start_repository, use_class
 from tests.integration.support.cluster import Object, PlaybookResult
@@ -23,10 +27,6 @@ from tests.real.support.outage_watch import OutageWatch
 from tests.real.support.sensor_log import SensorFigures
 from tests.real.support.sensors import Sensors
 from tests.real.support.servers import REFERENCE_SERVER
-from tools.bench.clients import import_server
-from tools.bench.device_report import report_devices
-from tools.bench.forced_compaction import RESTART_COUNT, ForcedCompaction
-from tools.bench.report import check_at_most, check_strictly, report_result
 from tools.environment import ROOT
 
 MAX_GAP_SECONDS = 2

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure the log hold on three real servers that run as plain processes, each time against no hold.
 
-Usage: SERVER=PATH python -m tools.bench.log_hold cost|long-log|power-loss|outage [SIGNAL MEMBER SECONDS]
+Usage: SERVER=PATH python -m tests.bench.log_hold cost|long-log|power-loss|outage [SIGNAL MEMBER SECONDS]
 """
 
 import os

@@ -17,6 +17,9 @@ import time
 import traceback
 import typing as t
 
+from tests.bench.long_run_cluster import RecordedCluster
+from tests.bench.long_run_events import EVENTS, Events
+from tests.bench.long_run_tally import Finding, choose_events
 from tests.integration.support.cluster import NAME
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import unplanned
@@ -26,9 +29,6 @@ from tests.real.support.losses import Account, Evidence, Loss, Period, account_f
 from tests.real.support.members import RealCluster
 from tests.real.support.outage_watch import OutageWatch, has_leaders, read_all_metrics
 from tests.real.support.sensors import Sensors
-from tools.bench.long_run_cluster import RecordedCluster
-from tools.bench.long_run_events import EVENTS, Events
-from tools.bench.long_run_tally import Finding, choose_events
 from tools.environment import ROOT
 
 RECOVERY_SECONDS = 600  # after a dead node, clients need twice their keep-alive to reconnect

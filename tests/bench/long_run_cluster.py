@@ -10,9 +10,9 @@ import time
 import typing as t
 from dataclasses import dataclass, field
 
+from tests.bench.long_run_tally import Tally
 from tests.integration.support.cluster import NAME, PlaybookResult
 from tests.real.support.members import RealCluster
-from tools.bench.long_run_tally import Tally
 
 
 @dataclass

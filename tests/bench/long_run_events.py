@@ -10,14 +10,14 @@ import time
 import typing as t
 from dataclasses import dataclass, field
 
+from tests.bench import unattended_events
+from tests.bench.long_run_cluster import RecordedCluster
 from tests.integration.support.cluster import NAME, PlaybookResult, kubectl
 from tests.integration.support.members import unplanned
 from tests.integration.support.members.messages import Messages
 from tests.real.support.broker import POD
 from tests.real.support.devices import Devices
 from tests.real.support.losses import Evidence, Period
-from tools.bench import unattended_events
-from tools.bench.long_run_cluster import RecordedCluster
 
 KEPT_BACKUPS = 2
 ABSENCE_SECONDS = 70  # longer than a visitor's session, and than an election

@@ -15,18 +15,18 @@ import sys
 import time
 import typing as t
 
+from tests.bench import unattended
+from tests.bench.aged_operations import report_losses
+from tests.bench.device_report import report_devices
+from tests.bench.report import check_at_most, report_result
+from tests.bench.unattended_events import EVENTS, POWER_CUTS
 from tests.integration.broker.support import expect_sessions_to_survive
 from tests.integration.trial import support
 from tests.real.support.broker import ManagedBroker
 from tests.real.support.members import RealCluster
 from tests.real.support.outage_watch import OutageWatch
 from tests.real.support.sensors import Sensors
-from tools import real_images
-from tools.bench import unattended
-from tools.bench.aged_operations import report_losses
-from tools.bench.device_report import report_devices
-from tools.bench.report import check_at_most, report_result
-from tools.bench.unattended_events import EVENTS, POWER_CUTS
+from tools.servers import real_images
 
 MAX_TRIAL_SECONDS = 90
 NAMES: dict[str, t.Callable[[RealCluster], str]] = {
@@ -65,7 +65,7 @@ def measure_upgrade(cluster: RealCluster, sensors: Sensors, image: str) -> t.Ite
 
 def main(arguments: t.Sequence[str]) -> int:
     """Return 1 if a target is missed."""
-    parser = argparse.ArgumentParser(prog="python -m tools.bench.next_release", description=__doc__)
+    parser = argparse.ArgumentParser(prog="python -m tests.bench.next_release", description=__doc__)
     parser.add_argument("--names", nargs="*", choices=NAMES, default=NAMES, help="names of NEXT, in order")
     parser.add_argument("--events", nargs="*", choices=EVENTS, default=("drain", "broker-killed"))
     parser.add_argument("--refuse", nargs="+", type=pathlib.Path, default=(), help="incompatible servers")

@@ -19,6 +19,11 @@ import typing as t
 
 from testbed import topology
 from testbed.switches import dns_cache
+from tests.bench import clients, deploy, outage_events
+from tests.bench.device_report import report_devices
+from tests.bench.message_rate import measure_rate
+from tests.bench.outage_events import MAX_GAP_SECONDS_BY_EVENT
+from tests.bench.report import check_at_most, check_strictly, report_result
 from tests.integration.support.cluster import NAME, Object, kubectl
 from tests.integration.support.members.messages import Messages
 from tests.real.support.broker import ManagedBroker
@@ -27,11 +32,6 @@ from tests.real.support.outage_watch import OutageWatch
 from tests.real.support.sensor_log import SensorFigures
 from tests.real.support.sensors import Sensors
 from tests.real.support.servers import REFERENCE_SERVER
-from tools.bench import clients, deploy, outage_events
-from tools.bench.device_report import report_devices
-from tools.bench.message_rate import measure_rate
-from tools.bench.outage_events import MAX_GAP_SECONDS_BY_EVENT
-from tools.bench.report import check_at_most, check_strictly, report_result
 from tools.environment import ROOT
 
 LAYOUTS: dict[str, Object] = {"broker": {}, "members": {"pc_messages_on_broker": False}}
@@ -162,7 +162,7 @@ class LayoutBenchmark:
 def parse_options(arguments: t.Sequence[str]) -> argparse.Namespace:
     """Return the options. Exit if one is invalid."""
     parser = argparse.ArgumentParser(
-        prog="python -m tools.bench.outages",
+        prog="python -m tests.bench.outages",
         description=__doc__,
         formatter_class=argparse.ArgumentDefaultsHelpFormatter,
     )

@@ -8,12 +8,12 @@ The members are reference members. tests/real/test_comparing.py times the compar
 import statistics
 from concurrent.futures import ThreadPoolExecutor
 
+from tests.bench.report import report_ratio
 from tests.integration.support.cluster import Cluster
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.raw_grpc import MemberConnection
 from tests.integration.support.playbooks.call_health import probe_health
 from tests.integration.support.playbooks.health_cases import read_member_ip
-from tools.bench.report import report_ratio
 
 FEW_RECORDS, MANY_RECORDS = 2_500, 25_000
 WRITER_COUNT, ROUNDS = 32, 7

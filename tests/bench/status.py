@@ -10,10 +10,10 @@ import statistics
 import tempfile
 import typing as t
 
+from tests.bench.deploy import DEPLOY_PLAYBOOK, PROBES, REFERENCE_V0_4_IMAGE, RESOURCES, run_command
+from tests.bench.process_cost import measure_command
+from tests.bench.report import report_ratio
 from tests.integration.support.cluster import COLLECTION
-from tools.bench.deploy import DEPLOY_PLAYBOOK, PROBES, REFERENCE_V0_4_IMAGE, RESOURCES, run_command
-from tools.bench.process_cost import measure_command
-from tools.bench.report import report_ratio
 
 MAX_STATUS_RATIO, MAX_UNCHANGED_DEPLOY_RATIO = 4.0, 6.5
 BASELINE_PLAY = {

@@ -23,6 +23,12 @@ import typing as t
 
 from testbed import topology
 from testbed.switches import dns_cache
+from tests.bench import clients, deploy, long_run, long_run_events
+from tests.bench.device_report import report_devices
+from tests.bench.outages import DELIVERY_TIMEOUT_SECONDS
+from tests.bench.report import check_at_most, check_strictly, report_result
+from tests.bench.script_cost import measure_cost
+from tests.bench.unattended_events import DETACH_SECONDS, EVENTS, MOMENTS, POD_LABEL, POWER_CUTS, SHORT_EVENTS
 from tests.integration.support.cluster import NAME, Object, kubectl
 from tests.integration.support.playbooks import releases
 from tests.integration.support.services.slow_storage import slow_storage_class
@@ -31,12 +37,6 @@ from tests.real.support.members import RealCluster
 from tests.real.support.outage_watch import OutageWatch
 from tests.real.support.sensors import Sensors
 from tests.real.support.servers import REFERENCE_SERVER
-from tools.bench import clients, deploy, long_run, long_run_events
-from tools.bench.device_report import report_devices
-from tools.bench.outages import DELIVERY_TIMEOUT_SECONDS
-from tools.bench.report import check_at_most, check_strictly, report_result
-from tools.bench.script_cost import measure_cost
-from tools.bench.unattended_events import DETACH_SECONDS, EVENTS, MOMENTS, POD_LABEL, POWER_CUTS, SHORT_EVENTS
 from tools.environment import ROOT
 
 PARTS = ("cost", *EVENTS, "random")
@@ -146,7 +146,7 @@ def run_long(options: argparse.Namespace) -> bool:
 
 def main(arguments: t.Sequence[str]) -> int:
     """Return 1 if a target is missed."""
-    parser = argparse.ArgumentParser(prog="python -m tools.bench.unattended", description=__doc__)
+    parser = argparse.ArgumentParser(prog="python -m tests.bench.unattended", description=__doc__)
     parser.add_argument("--parts", nargs="+", choices=(*PARTS, "long"), default=PARTS, help="what to measure")
     layout = parser.add_mutually_exclusive_group()
     layout.add_argument("--switched", action="store_true", help="deploy with 0.3.0, and then opt in")

@@ -11,6 +11,7 @@ import time
 import typing as t
 
 from testbed import cluster as testbed
+from tests.bench.report import check_at_most, check_strictly, report_result
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import unplanned
@@ -18,7 +19,6 @@ from tests.nodes.support import NODE_COUNT, stop_node
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.members import RealCluster
 from tests.real.support.power_loss import measure_power_loss
-from tools.bench.report import check_at_most, check_strictly, report_result
 
 POD_LABEL = "benchmark"  # a drain evicts only the pods whose label has the namespace's name
 ENTRY_NODE = "node-1"  # the sensors connect to its node port

@@ -14,11 +14,11 @@ import threading
 import time
 import typing as t
 
+from tests.bench.deploy import deploy_test_cluster, run_command
+from tests.bench.report import check_at_most, check_strictly, report_result
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.faults import set_fault
-from tools.bench.deploy import deploy_test_cluster, run_command
-from tools.bench.report import check_at_most, check_strictly, report_result
 
 MAX_TIME_RATIO = 1.3
 MAX_REQUESTS_PER_MEMBER = 60

@@ -8,9 +8,9 @@ import statistics
 import time
 import typing as t
 
+from tests.bench.deploy import REFERENCE_V0_4_IMAGE, deploy_test_cluster
+from tests.bench.report import report_ratio
 from tests.integration.support.cluster import Cluster
-from tools.bench.deploy import REFERENCE_V0_4_IMAGE, deploy_test_cluster
-from tools.bench.report import report_ratio
 
 MAX_TIME_RATIO = 10
 

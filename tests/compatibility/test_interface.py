@@ -12,7 +12,7 @@ import yaml
 
 from tests.integration.support.playbooks.releases import VERSION_BY_COMMIT
 from tools.environment import ROOT
-from tools.interface import RELEASES, read_interface
+from tools.release.interface import RELEASES, read_interface
 
 SNAPSHOTS = {path.parent.name: json.loads(path.read_text()) for path in RELEASES.glob("*/interface.json")}
 RIGHTS = yaml.safe_load((pathlib.Path(__file__).parent / "new_rights.yml").read_text())

@@ -20,7 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import JournalSigner
 
 from tests.support.messages import mentions
-from tools.interface import RELEASES
+from tools.release.interface import RELEASES
 
 FIRST, SECOND = "a44cf7e2", "eb03803c"
 FILES = {

@@ -11,7 +11,7 @@ from ansible.module_utils.compat.version import LooseVersion
 
 from tests.integration.support.playbooks.releases import NEXT_VERSION, VERSION_BY_COMMIT
 from tools.environment import ROOT
-from tools.interface import RELEASES, read_constants, read_plugins
+from tools.release.interface import RELEASES, read_constants, read_plugins
 
 FIRST_VERSION = "0.1.0"
 INTERFACES = [

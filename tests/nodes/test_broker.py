@@ -20,7 +20,7 @@ from tests.real.support.members import RealCluster
 from tests.real.support.message_check import compare
 from tests.real.support.messages import Sample
 from tests.real.support.sensors import STORAGE_TIMEOUT_SECONDS, Sensors
-from tools import real
+from tests.scripts import real
 
 from .support import (
     BUSY_CLIENT_PAUSE_SECONDS,

@@ -26,8 +26,8 @@ from tests.integration.support.playbooks.runbook import Runbook
 from tests.real.support.broker import POD
 from tests.real.support.members import RealCluster
 from tests.real.support.servers import REFERENCE_SERVER
+from tests.scripts import real
 from tests.support.messages import mentions
-from tools import real
 
 from .support import (
     LOCAL_STORAGE,

@@ -28,7 +28,7 @@ from tests.integration.support.services.s3 import S3
 from tests.real.support.broker import ManagedBroker
 from tests.real.support.members import RealCluster
 from tests.real.support.servers import REFERENCE_SERVER
-from tools import real
+from tests.scripts import real
 
 
 def open_cluster(namespace):

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Comparing many records gives the right result. The times are reported; tools/bench has their limits."""
+"""Comparing many records gives the right result. The times are reported; tests/bench has their limits."""
 
 from __future__ import annotations
 

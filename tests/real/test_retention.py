@@ -16,8 +16,8 @@ from tests.integration.support.members.member_processes import find_server_pid_i
 from tests.integration.support.members.messages import Messages
 from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.mqtt import Connection
-from tools import apt
 from tools.environment import REQUIREMENTS
+from tools.support import apt
 
 LIBRARY_IN_POD = "/robustmq/data/libfaketime.so"
 SCAN_SECONDS = 600  # the server deletes old messages at its start, and then this often

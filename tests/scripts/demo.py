@@ -20,8 +20,8 @@ from tests.integration.support.cluster import COLLECTION, NAME, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.raw_grpc import list_values
-from tools.progress import ToolError, format_duration
-from tools.stages import announce, is_cluster_running
+from tools.support.progress import ToolError, format_duration
+from tools.support.stages import announce, is_cluster_running
 
 INTRODUCTION = """\
 This demo runs the collection's playbooks on a real Kubernetes cluster on this machine.

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from tests.integration.support.cluster import Cluster, kubectl
 
-OUTPUT = Path(__file__).resolve().parent.parent / "tests" / "output"
+OUTPUT = Path(__file__).resolve().parent.parent / "output"
 
 
 def main() -> int:

@@ -17,9 +17,9 @@ from pathlib import Path
 from testbed import cluster
 from testbed.progress import CommandError
 from tests.real.support.servers import Server, build_server_environment
-from tools import real_images
 from tools.environment import ROOT
-from tools.real_images import ServerFile
+from tools.servers import real_images
+from tools.servers.real_images import ServerFile
 
 TIMEOUT_EXIT_CODE = 124  # pytest never uses this exit code
 TEST_FOLDERS = (
@@ -110,7 +110,7 @@ def run_tests(
 
 
 def _build_parser() -> argparse.ArgumentParser:
-    parser = argparse.ArgumentParser(prog="python3 -m tools.real", description=__doc__)
+    parser = argparse.ArgumentParser(prog="python3 -m tests.scripts.real", description=__doc__)
     parser.add_argument(
         "--running", action="store_true", help="use the running cluster, even if another checkout created it"
     )

@@ -3,7 +3,7 @@
 
 """Run the core tests on the real servers in the user's cache. A build server calls this after `make test`.
 
-python3 -m tools.real_core SECONDS      SECONDS: how long the build has run so far
+python3 -m tests.scripts.real_core SECONDS      SECONDS: how long the build has run so far
 
 The servers are not part of the project. A server that is missing, or that there is no time to start, is
 reported and is not a failure.
@@ -15,9 +15,9 @@ from pathlib import Path
 
 from testbed import cleanup, cluster, paths
 from testbed.progress import CommandError
-from tools import real
-from tools.progress import format_duration
-from tools.stages import is_cluster_running
+from tests.scripts import real
+from tools.support.progress import format_duration
+from tools.support.stages import is_cluster_running
 
 SERVERS_FOLDER = paths.CACHE_DIR / "servers"
 # Each server, and the optional release that the tests upgrade it to.

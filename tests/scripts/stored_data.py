@@ -3,9 +3,9 @@
 
 """Run the playbooks of a release on the test cluster, and save what they store as test fixtures.
 
-``python -m tools.stored_data COMMIT STEP...`` runs steps in the namespace ``stored-COMMIT``, which stays
-between calls. The last step, ``remove``, deletes that namespace. With ``--profile v0_4``, the steps use a
-namespace of their own, and their files go into the subfolder ``v0_4``.
+``python -m tests.scripts.stored_data COMMIT STEP...`` runs steps in the namespace ``stored-COMMIT``, which
+stays between calls. The last step, ``remove``, deletes that namespace. With ``--profile v0_4``, the steps use
+a namespace of their own, and their files go into the subfolder ``v0_4``.
 """
 
 import argparse
@@ -25,7 +25,7 @@ from tests.integration.support.members.messages import Messages
 from tests.integration.support.playbooks import backup_runs
 from tests.integration.support.playbooks.releases import install_release
 from tests.real.support.broker import POD, ManagedBroker
-from tools.interface import KEY_PREFIX, RELEASES
+from tools.release.interface import KEY_PREFIX, RELEASES
 
 KINDS = (
     *("statefulset", "configmap", "pvc", "pdb", "pv", "volumesnapshotcontent"),

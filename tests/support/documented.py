@@ -16,7 +16,7 @@ PAGES = [
     *ROOT.glob("*.md"),
     *ROOT.glob("docs/*.md"),
     *ROOT.glob("roles/*/README.md"),
-    ROOT / "tools/docsite/index.rst",
+    ROOT / "tools/manual/docsite/index.rst",
 ]
 
 

@@ -4,7 +4,7 @@
 
 import pytest
 
-from tools.resume import Record
+from tools.suites.resume import Record
 
 
 class Resume:

@@ -20,7 +20,7 @@ from tests.integration.support.services.s3 import ACCESS_KEY, S3, SECRET_KEY
 from tests.real.support.broker import ManagedBroker
 from tests.real.support.members import RealCluster
 from tests.real.support.servers import REFERENCE_SERVER
-from tools import real
+from tests.scripts import real
 
 CLASS_NAME = "standard"
 

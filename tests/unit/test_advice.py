@@ -25,9 +25,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands
 
 from testbed import packages
-from tools import reference
+from tools.manual import reference
+from tools.options.role_options import (
+    ROLES,
+    list_module_calls,
+    load_yaml,
+    read_module_options,
+    read_role_options,
+)
 from tools.options.table import OptionTable
-from tools.role_options import ROLES, list_module_calls, load_yaml, read_module_options, read_role_options
 
 from .message_texts import PLACEHOLDER, MessageText, list_message_texts
 

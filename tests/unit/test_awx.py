@@ -12,7 +12,7 @@ import pytest
 import yaml
 from dateutil.rrule import rrulestr
 
-from tools.role_options import ROLES, find_pass_through_options, read_role_options
+from tools.options.role_options import ROLES, find_pass_through_options, read_role_options
 
 from .awx import BASE, FakeAwx, Object
 from .awx_assets import (

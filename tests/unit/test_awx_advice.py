@@ -11,9 +11,9 @@ import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling.options import CHOICES
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands, unused_variables
 
-from tools import reference
+from tools.manual import reference
+from tools.options.role_options import ROLES, find_pass_through_options, load_yaml
 from tools.options.table import OptionTable
-from tools.role_options import ROLES, find_pass_through_options, load_yaml
 
 from .awx import BASE, Object
 from .awx_assets import (

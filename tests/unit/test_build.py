@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tools import package
+from tools.release import package
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -41,7 +41,7 @@ def test_a_signing_key_in_the_clone_is_not_shipped_or_committed(tmp_path):
     [
         "testbed/api.py",
         "tests/output/lint.log",
-        "tools/package.py",
+        "tools/release/package.py",
         "build/package/importer.log",
         "Makefile",
         ".gitignore",

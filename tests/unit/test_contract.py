@@ -35,8 +35,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.perm
 )
 
 from tests.support.permissions import EVIDENCE_PERMISSIONS, HISTORY_PERMISSIONS
-from tools.interface import merge_options
-from tools.package import YAML_EXAMPLE_PATTERN
+from tools.release.interface import merge_options
+from tools.release.package import YAML_EXAMPLE_PATTERN
 
 ROOT = pathlib.Path(__file__).parents[2]
 LOCAL_ACTIONS = {"pc_summary", "pc_variables"}  # action plugins that contact no cluster

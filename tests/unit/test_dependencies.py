@@ -8,7 +8,7 @@ import pathlib
 import re
 import sys
 
-from tools import matrix
+from tools.checks import matrix
 
 from .test_layers import imports
 

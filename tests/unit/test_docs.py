@@ -20,8 +20,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as checking
 
 from tests.support.documented import PAGES, ROOT, RST, find_playbook_commands
-from tools import docs, interface, reference
-from tools.role_options import read_argument_spec, read_module_options
+from tools.manual import docs, reference
+from tools.options.role_options import read_argument_spec, read_module_options
+from tools.release import interface
 
 from .plugins.module_utils.cluster.test_evaluation import LIMITS, load_recorded_observation
 

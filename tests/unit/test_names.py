@@ -28,8 +28,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling
     find_time_unit,
 )
 
+from tools.options.role_options import ROLES, read_role_defaults, read_role_options
 from tools.options.table import OptionTable
-from tools.role_options import ROLES, read_role_defaults, read_role_options
 
 ROOT = pathlib.Path(__file__).parents[2]
 FIRST = yaml.safe_load((ROOT / "playbooks/tasks/first.yml").read_text())

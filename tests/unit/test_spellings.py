@@ -20,7 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.spelling
 from tests.support.messages import mentions
 from tests.unit.module_arguments import patch_module_args
 from tools.environment import ROOT
-from tools.role_options import ROLES, read_role_options
+from tools.options.role_options import ROLES, read_role_options
 
 MODULES = sorted(
     {path.stem for path in ROOT.glob("plugins/modules/pc_*.py")} - {"pc_summary", "pc_variables"}

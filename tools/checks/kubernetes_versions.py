@@ -16,8 +16,8 @@ from xml.etree import ElementTree
 from testbed import conda, programs
 from testbed.progress import CommandError
 from tools.environment import ROOT
-from tools.progress import log_progress
-from tools.stages import PASSED, Result, format_table
+from tools.support.progress import log_progress
+from tools.support.stages import PASSED, Result, format_table
 
 OPERATIONS_TEST = "test_deploy_upgrade_backup_restore_replace_member_and_resize_work_on_each_older_kubernetes"
 CONTROL_PLANE_UPGRADE = "1.33-1.34"
@@ -69,7 +69,7 @@ def _run_test(name: str) -> Result:
 def main(arguments: Sequence[str]) -> int:
     """Return 0 if every step of every run has passed."""
     available_runs = [*conda.list_kubernetes_versions(), CONTROL_PLANE_UPGRADE]
-    parser = argparse.ArgumentParser(prog="python -m tools.kubernetes_versions", description=__doc__)
+    parser = argparse.ArgumentParser(prog="python -m tools.checks.kubernetes_versions", description=__doc__)
     parser.add_argument("runs", nargs="*", metavar="VERSION", help=f"default: {' '.join(DEFAULT_RUNS)}")
     runs = parser.parse_args(arguments).runs or DEFAULT_RUNS
     if unknown := [name for name in runs if name not in available_runs]:

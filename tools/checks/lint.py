@@ -9,7 +9,7 @@ import sys
 import time
 
 from tools.environment import COLLECTION, ROOT, ensure_collections_folder
-from tools.progress import log_progress
+from tools.support.progress import log_progress
 
 # Plugins import each other by their collection's name, so mypy runs in the collections folder.
 LINTERS: list[tuple[str, list[str], str]] = [
@@ -26,12 +26,12 @@ LINTERS: list[tuple[str, list[str], str]] = [
         ],
         str(ensure_collections_folder()),
     ),
-    ("mypy, tools and testbed", ["mypy", "tools", "testbed"], str(ROOT)),
+    ("mypy, tools and testbed", ["mypy", "tools", "testbed", "tests/bench", "tests/scripts"], str(ROOT)),
     ("shellcheck", [sys.executable, "-m", "tools.pod_scripts"], str(ROOT)),
     ("yamllint", ["yamllint", "--strict", "."], str(ROOT)),
     (
         "ansible-lint",
-        [sys.executable, "-m", "tools.ansible_lint", "--offline", "--profile", "production", "-q"],
+        [sys.executable, "-m", "tools.checks.ansible_lint", "--offline", "--profile", "production", "-q"],
         str(ROOT),
     ),
     ("reuse", ["reuse", "lint", "--quiet"], str(ROOT)),

@@ -5,7 +5,7 @@
 
 Each row of the matrix has its own environment in the cache folder. kubernetes.core is extracted from a
 release of the Python package ansible, because installing that package would add a hundred collections.
-`python -m tools.matrix 2.20` runs only that row, and `--gate` runs the gate's tests on the oldest row.
+`python -m tools.checks.matrix 2.20` runs only that row, and `--gate` runs the gate's tests on the oldest row.
 """
 
 import json
@@ -23,9 +23,11 @@ from pathlib import Path
 from typing import NamedTuple
 
 from testbed import paths
-from tools import environment, interpreters, package
+from tools import environment
 from tools.environment import REQUIREMENTS, ROOT
-from tools.progress import ToolError, log_progress, run_quietly
+from tools.release import package
+from tools.support import interpreters
+from tools.support.progress import ToolError, log_progress, run_quietly
 
 CACHE_FOLDER = paths.CACHE_DIR / "matrix"
 # Pins the releases of the package ansible that contain the oldest and newest supported kubernetes.core.

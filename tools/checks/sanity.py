@@ -4,7 +4,7 @@
 """Run `ansible-test sanity` on a copy of the shipped files. With THOROUGH set, include the tests.
 
 ansible-test must run in a folder ansible_collections/NAMESPACE/NAME and does not accept symbolic links, so
-the files are copied. Arguments are passed through: `python -m tools.sanity --test pylint`.
+the files are copied. Arguments are passed through: `python -m tools.checks.sanity --test pylint`.
 """
 
 import hashlib
@@ -21,7 +21,7 @@ from testbed import paths
 from tools.environment import ROOT, list_checkout_files
 
 # These folders are not shipped, are not Ansible code, and have their own checks.
-EXCLUDED_FOLDERS = ("testbed/", "tools/", "molecule/", "requirements/")
+EXCLUDED_FOLDERS = ("testbed/", "tools/", "molecule/", "requirements/", "tests/bench/", "tests/scripts/")
 SANITY_HOME = paths.CACHE_DIR / "sanity"
 
 # ansible-test would download get-pip.py. This replacement uses Python's built-in ensurepip.

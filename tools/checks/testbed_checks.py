@@ -16,7 +16,7 @@ from testbed import compilers, packages, paths
 from testbed.artifacts import BUILD_ENV, GO_FLAGS, compute_content_key
 from testbed.progress import CommandError
 from tools.environment import ROOT, list_checkout_files
-from tools.progress import ToolError, log_progress
+from tools.support.progress import ToolError, log_progress
 
 CSI_FOLDER = ROOT / "testbed" / "csi"
 MEMBER_FOLDER = ROOT / "testbed" / "member"

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Build the documentation site: `python -m tools.docs`.
+"""Build the documentation site: `python -m tools.manual.docs`.
 
-First the pages that are generated from the code are updated (`tools.reference`). Then antsibull-docs checks
+First `tools.manual.reference` updates the pages that are generated from the code. Then antsibull-docs checks
 the documentation and writes a page for each module and role, and Sphinx builds the site. Any warning fails
 the build. The build is skipped if no source has changed.
 """
@@ -18,11 +18,11 @@ from pathlib import Path
 
 import yaml
 
-from tools import reference
 from tools.environment import COLLECTION, ROOT, ensure_collections_folder
-from tools.progress import ToolError, log_progress, run_quietly
+from tools.manual import reference
+from tools.support.progress import ToolError, log_progress, run_quietly
 
-CONFIG_FOLDER = ROOT / "tools" / "docsite"
+CONFIG_FOLDER = ROOT / "tools" / "manual" / "docsite"
 BUILD = ROOT / "build" / "docs"
 PAGES = BUILD / "rst"  # what Sphinx reads
 SITE = BUILD / "html"
@@ -36,12 +36,11 @@ SOURCES = (
     "plugins",
     "roles",
     "playbooks",
-    "tools/docs.py",
-    "tools/reference.py",
-    "tools/role_options.py",
+    "tools/manual/docs.py",
+    "tools/manual/reference.py",
     "tools/options",
     "tools/reasons",
-    "tools/docsite",
+    "tools/manual/docsite",
     "requirements",
 )
 # Link targets in Ansible's documentation: label -> page.

@@ -18,9 +18,7 @@ from typing import Any, NamedTuple
 from tools import pod_scripts
 from tools.environment import COLLECTION, ROOT
 from tools.options.files import render_option_files
-from tools.options.table import OptionTable
-from tools.reasons.files import render_reason_files
-from tools.role_options import (
+from tools.options.role_options import (
     ROLES,
     load_yaml,
     read_argument_spec,
@@ -28,7 +26,9 @@ from tools.role_options import (
     read_role_defaults,
     read_role_options,
 )
-from tools.version import VERSION_MODULE, render_version_module
+from tools.options.table import OptionTable
+from tools.reasons.files import render_reason_files
+from tools.release.version import VERSION_MODULE, render_version_module
 
 PAGES = ROOT / "docs/docsite/rst"
 PLAYBOOKS = sorted(path.stem for path in (ROOT / "playbooks").glob("*.yml"))

@@ -7,9 +7,9 @@ from __future__ import annotations
 import json
 
 from tools.environment import COLLECTION
+from tools.options.role_options import read_module_options
 from tools.options.table import Entry, OptionTable
 from tools.options.yaml_text import format_yaml
-from tools.role_options import read_module_options
 
 MARKER = "# make reference writes the rest of this file from tools/options/table.yml.\n"
 # The fleet playbook reads these options of the status role separately.

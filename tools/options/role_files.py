@@ -8,9 +8,9 @@ import re
 from collections.abc import Mapping
 from pathlib import Path
 
+from tools.options.role_options import read_module_options
 from tools.options.table import SPECIFICATION_KEYS, TABLE_FILE, Entry, OptionTable
 from tools.options.yaml_text import format_yaml
-from tools.role_options import read_module_options
 
 NOTICE = "---\n# make reference writes this file from tools/options/table.yml.\n"
 # A module's arguments: those written by hand, the marker that names the module, and the generated ones.

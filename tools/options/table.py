@@ -10,7 +10,7 @@ from typing import Any
 
 import yaml
 
-from tools.progress import ToolError
+from tools.support.progress import ToolError
 
 TABLE_FILE = Path(__file__).with_name("table.yml")
 SPECIFICATION_KEYS = ("description", "type", "elements", "required", "default", "version_added")

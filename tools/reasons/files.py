@@ -24,7 +24,7 @@ from typing import Any
 import yaml
 
 from tools.environment import ROOT
-from tools.progress import ToolError
+from tools.support.progress import ToolError
 
 FOLDER = Path(__file__).parent
 PAGE = ROOT / "docs/docsite/rst/reason_codes.rst"

@@ -21,9 +21,9 @@ from pathlib import Path
 
 import yaml
 
-from tools import bill, package, version
 from tools.environment import ROOT
-from tools.progress import ToolError, log_progress
+from tools.release import bill, package, version
+from tools.support.progress import ToolError, log_progress
 
 BUILD = ROOT / "build" / "release"
 MANIFESTS = ("MANIFEST.json", "FILES.json")  # ansible-galaxy puts these first

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""List the public names of the collection. ``python -m tools.interface COMMIT`` saves those of a release.
+"""List the public names of the collection.
+
+``python -m tools.release.interface COMMIT`` saves the public names of a release.
 
 The files are parsed and never imported, so the same code reads an old commit and the working tree.
 """

@@ -20,9 +20,11 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 
 from testbed import paths
-from tools import bill, environment, interpreters
+from tools import environment
 from tools.environment import COLLECTION, REQUIREMENTS, ROOT
-from tools.progress import ToolError, log_progress
+from tools.release import bill
+from tools.support import interpreters
+from tools.support.progress import ToolError, log_progress
 
 BUILD = ROOT / "build" / "package"
 # The allowed top-level entries of the archive. Add a new one here, or to build_ignore in galaxy.yml.

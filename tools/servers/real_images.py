@@ -23,7 +23,7 @@ from pathlib import Path
 
 from testbed import images, oci, paths
 from testbed.progress import CommandError, log_progress
-from tools import image_archive
+from tools.servers import image_archive
 
 LAYOUT_VERSION = "2"  # increase this whenever the same binary would be packed differently
 MAX_CACHE_FOLDERS = 8  # an unpacked binary and an image for each of two servers, twice over

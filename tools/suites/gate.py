@@ -16,10 +16,11 @@ from pathlib import Path
 
 from testbed import machine
 from testbed.progress import CommandError
-from tools import exclusive, stages, test_all
 from tools.environment import ROOT
-from tools.progress import format_duration
-from tools.stages import OUTPUT, PASSED, Result, Stage
+from tools.suites import test_all
+from tools.support import exclusive, stages
+from tools.support.progress import format_duration
+from tools.support.stages import OUTPUT, PASSED, Result, Stage
 
 Lane = tuple[Stage, ...]
 
@@ -96,7 +97,7 @@ def _clear_output() -> None:
 
 def _collect_evidence() -> None:
     stages.announce("collecting evidence")
-    command = [sys.executable, "-m", "tools.environment", "run", "python", "-m", "tools.evidence"]
+    command = [sys.executable, "-m", "tools.environment", "run", "python", "-m", "tests.scripts.evidence"]
     subprocess.run(command, cwd=ROOT, check=False)
 
 

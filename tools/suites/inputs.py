@@ -30,14 +30,20 @@ PLAYBOOK_RUNS = (
 PATTERNS_BY_PART = {
     "lint": ("*",),
     "unit": ("*",),
-    "sanity": (*SHIPPED, "tests/*", "tools/sanity.py"),
-    "package": (*SHIPPED, "tools/package.py"),
-    "docs": (*SHIPPED, "tools/docs.py", "tools/docsite/*", "tools/options/*", "tools/reasons/*"),
-    "testbed-lint": ("testbed/*", "tools/testbed_checks.py"),
-    "testbed-checks": ("testbed/*", "tools/testbed_checks.py"),
+    "sanity": (*SHIPPED, "tests/*", "tools/checks/sanity.py"),
+    "package": (*SHIPPED, "tools/release/package.py"),
+    "docs": (
+        *SHIPPED,
+        "tools/manual/docs.py",
+        "tools/manual/docsite/*",
+        "tools/options/*",
+        "tools/reasons/*",
+    ),
+    "testbed-lint": ("testbed/*", "tools/checks/testbed_checks.py"),
+    "testbed-checks": ("testbed/*", "tools/checks/testbed_checks.py"),
     "matrix": (
         *PLAYBOOK_RUNS,
-        "tools/matrix.py",
+        "tools/checks/matrix.py",
         "tests/unit/plugins/*",
         "tests/unit/test_contract.py",
         "tests/integration/conftest.py",
@@ -45,11 +51,11 @@ PATTERNS_BY_PART = {
     ),
     "integration": (*PLAYBOOK_RUNS, "docs/awx/*", "tests/compatibility/releases/*"),
     "molecule": (*CLUSTER, "molecule/*", ".config/molecule/*"),
-    "chaos": (*PLAYBOOK_RUNS, "tools/bench/chaos.py", "tests/unit/plugins/module_utils/test_untrusted.py"),
+    "chaos": (*PLAYBOOK_RUNS, "tests/bench/chaos.py", "tests/unit/plugins/module_utils/test_untrusted.py"),
     "nodes": PLAYBOOK_RUNS,
     "total-loss": (*PLAYBOOK_RUNS, "tests/total_loss/*", "docs/docsite/rst/disaster.rst"),
-    "kubernetes": (*PLAYBOOK_RUNS, "tools/kubernetes_versions.py", "tests/versions/*"),
-    "real": (*PLAYBOOK_RUNS, "tools/real.py"),
+    "kubernetes": (*PLAYBOOK_RUNS, "tools/checks/kubernetes_versions.py", "tests/versions/*"),
+    "real": (*PLAYBOOK_RUNS, "tests/scripts/real.py"),
 }
 # The parts that resume test by test, and their test files. The other parts start again from their beginning.
 TEST_FILES_BY_PART = {

@@ -11,7 +11,7 @@ import os
 from dataclasses import dataclass
 from pathlib import Path
 
-from tools.inputs import Digests
+from tools.suites.inputs import Digests
 
 VARIABLE = "TEST_RECORD"
 

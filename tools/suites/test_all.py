@@ -15,11 +15,12 @@ import sys
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-from tools import inputs, stages
 from tools.environment import ROOT
-from tools.inputs import TEST_FILES_BY_PART, Digests
-from tools.resume import Record, write_atomically
-from tools.stages import FAILED, OUTPUT, PASSED, Result, Stage
+from tools.suites import inputs
+from tools.suites.inputs import TEST_FILES_BY_PART, Digests
+from tools.suites.resume import Record, write_atomically
+from tools.support import stages
+from tools.support.stages import FAILED, OUTPUT, PASSED, Result, Stage
 
 RESULTS = OUTPUT / "all"
 BEYOND_THE_GATE = (

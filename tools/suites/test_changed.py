@@ -11,9 +11,10 @@ from collections.abc import Iterable, Iterator
 from fnmatch import fnmatch
 from pathlib import PurePosixPath
 
-from tools import inputs, stages, test_all
 from tools.environment import ROOT, list_checkout_files
-from tools.stages import Stage
+from tools.suites import inputs, test_all
+from tools.support import stages
+from tools.support.stages import Stage
 
 CORE = "core"  # stands for the tests with that mark: one for each mechanism
 NODES = "tests/nodes"

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from testbed import packages
 from testbed.progress import CommandError
-from tools.progress import ToolError
+from tools.support.progress import ToolError
 
 
 def install_packages(names_file: Path) -> None:

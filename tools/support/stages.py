@@ -15,7 +15,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 from tools.environment import ROOT, get_inherited_variables
-from tools.progress import format_duration
+from tools.support.progress import format_duration
 
 OUTPUT = ROOT / "tests" / "output"
 PASSED, FAILED, NOT_RUN = "passed", "FAILED", "NOT RUN"

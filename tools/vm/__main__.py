@@ -10,8 +10,8 @@ import sys
 
 from testbed import machine, packages
 from testbed.progress import CommandError
-from tools.progress import ToolError
-from tools.stages import announce
+from tools.support.progress import ToolError
+from tools.support.stages import announce
 from tools.vm import guest
 from tools.vm.steps import STEPS
 

@@ -12,7 +12,7 @@ import time
 
 from testbed import paths
 from testbed.progress import TIMEOUT_SCALE_VARIABLE
-from tools.progress import ToolError, log_progress
+from tools.support.progress import ToolError, log_progress
 from tools.vm import image
 from tools.vm.image import FOLDER, USER
 

@@ -11,8 +11,9 @@ from pathlib import Path
 
 from testbed import compilers, packages, paths, programs
 from testbed.processes import run_command
-from tools import environment, interpreters
-from tools.progress import log_progress, run_quietly
+from tools import environment
+from tools.support import interpreters
+from tools.support.progress import log_progress, run_quietly
 
 FOLDER = paths.CACHE_DIR / "vm"
 USER = "newcomer"

@@ -9,7 +9,7 @@ import shlex
 from collections.abc import Callable, Mapping
 
 from testbed.settings import BRIDGE_NAME
-from tools.progress import ToolError
+from tools.support.progress import ToolError
 from tools.vm import guest
 
 _INSIDE = "$SUDO python3 -m tools.environment run"

@@ -12,7 +12,7 @@ from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.members.messages import RETAINED_TOPIC, Messages
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete, run_until_killed
 from tests.real.support.members import STEP_TIMEOUTS, RealCluster
-from tools.stages import NOT_APPLICABLE
+from tools.support.stages import NOT_APPLICABLE
 
 from .support import (
     KILLED_RUN_OPTIONS,

@@ -25,8 +25,8 @@ from tests.integration.support.playbooks import (
 from tests.integration.support.playbooks.expand_runs import run_expand
 from tests.real.support.broker import ManagedBroker
 from tests.real.support.mqtt import Credentials
-from tools.interface import RELEASES
-from tools.stored_data import BROKER_SETTINGS, V0_4_DEPLOY
+from tests.scripts.stored_data import BROKER_SETTINGS, V0_4_DEPLOY
+from tools.release.interface import RELEASES
 
 pytestmark = pytest.mark.long
 

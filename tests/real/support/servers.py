@@ -11,7 +11,7 @@ from dataclasses import asdict, dataclass
 
 import pytest
 
-from tools.stages import NOT_APPLICABLE
+from tools.support.stages import NOT_APPLICABLE
 
 SERVER_VARIABLE = "PC_REAL"
 

@@ -16,7 +16,9 @@ import pytest
 
 from testbed import cleanup, cluster, compilers, packages, paths, programs
 from testbed.progress import CommandError
-from tools import apt, environment, testbed_checks
+from tools import environment
+from tools.checks import testbed_checks
+from tools.support import apt
 
 COMMANDS = packages.parse_package_list((paths.TESTBED_DIR / "debian-packages.txt").read_text())
 # Like the real apt-get, the script fails while another one is running.

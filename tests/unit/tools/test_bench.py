@@ -10,10 +10,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from tools.bench import __main__ as bench
-from tools.bench import deploy, record_comparison, status, upgrade
-from tools.bench.process_cost import Cost
-from tools.bench.report import Outcome, check_at_least, check_at_most, report_result
+from tests.bench import __main__ as bench
+from tests.bench import deploy, record_comparison, status, upgrade
+from tests.bench.process_cost import Cost
+from tests.bench.report import Outcome, check_at_least, check_at_most, report_result
 
 MET, AT_TARGET, MISSED = Outcome.MET, Outcome.AT_TARGET, Outcome.MISSED
 

@@ -9,8 +9,8 @@ import pytest
 
 from testbed import topology
 from testbed.progress import CommandError
+from tests.bench import outage_events, outages
 from tests.real.support.sensor_log import SensorLog
-from tools.bench import outage_events, outages
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ import json
 import subprocess
 from pathlib import Path
 
-from tools import bill
+from tools.release import bill
 
 
 def test_checksum_matches_the_archive_and_sbom_lists_all_dependencies(tmp_path: Path) -> None:

@@ -6,8 +6,8 @@ import subprocess
 
 import pytest
 
-from tools import test_changed
 from tools.environment import ROOT
+from tools.suites import test_changed
 
 EXPAND = "plugins/module_utils/expand/plan.py"
 CORE = "integration CORE=1 TESTS=tests/integration"

@@ -10,7 +10,7 @@ from tools.environment import ROOT
 
 RESERVE = """
 import os, pathlib, sys
-from tools import exclusive
+from tools.support import exclusive
 exclusive.LOCK_FILE = pathlib.Path(sys.argv[1])
 exclusive.reserve_machine("make demo")
 os.execv(sys.executable, [sys.executable, "-c", sys.argv[2]])

@@ -7,8 +7,8 @@ import functools
 
 import pytest
 
-from tools import inputs, test_all
 from tools.environment import list_checkout_files
+from tools.suites import inputs, test_all
 
 PARTS = {part.name for part in test_all.list_parts()}
 GATHER, TUTORIAL = (

@@ -7,9 +7,9 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import tested_versions
 
 from testbed import settings
-from tools import kubernetes_versions
-from tools.kubernetes_versions import read_result
-from tools.stages import FAILED, NOT_RUN, PASSED
+from tools.checks import kubernetes_versions
+from tools.checks.kubernetes_versions import read_result
+from tools.support.stages import FAILED, NOT_RUN, PASSED
 
 STEPS = ("deploy", "backup")
 BOTH_PASSED = [("deploy", FAILED), ("deploy", PASSED), ("backup", FAILED), ("backup", PASSED)]

@@ -6,8 +6,8 @@ import itertools
 
 import pytest
 
+from tests.bench.long_run_tally import Tally, choose_events
 from tests.integration.support.cluster import Object, PlaybookResult
-from tools.bench.long_run_tally import Tally, choose_events
 
 NAMES = list("abcdefgh")
 

@@ -7,12 +7,11 @@ from __future__ import annotations
 import pytest
 import yaml
 
-from tools import role_options
 from tools.environment import ROOT
-from tools.options import role_files
+from tools.options import role_files, role_options
 from tools.options.files import render_option_files
 from tools.options.table import TABLE_FILE, OptionTable
-from tools.progress import ToolError
+from tools.support.progress import ToolError
 
 
 def write_table(folder, **variables):

@@ -15,7 +15,8 @@ import pytest
 from testbed import oci, paths
 from testbed.progress import CommandError
 from tests.real.support import table
-from tools import image_archive, real, real_core, real_images
+from tests.scripts import real, real_core
+from tools.servers import image_archive, real_images
 
 BROKER, CENTER = real_images.GENERATIONS
 BINARIES = [BROKER.binary, CENTER.binary]

@@ -8,8 +8,8 @@ import ast
 
 import pytest
 
-from tools.progress import ToolError
 from tools.reasons import files
+from tools.support.progress import ToolError
 
 HINT = "Run ``sed 's/\\r$//'`` on the \"key file\", " + "and wait. " * 30 + "Then retry."
 ENTRY = {"meaning": "What it means.\n\n*To confirm:* Look.\n", "hint": HINT, "details": "More.\n"}

@@ -12,9 +12,10 @@ from pathlib import Path
 
 import pytest
 
-from tools import package, release, version
 from tools.environment import ROOT
-from tools.progress import ToolError
+from tools.release import __main__ as release
+from tools.release import package, version
+from tools.support.progress import ToolError
 
 VERSION = version.read_version()
 FILES = (

@@ -9,10 +9,11 @@ import sys
 
 import pytest
 
-from tools import gate, inputs, stages, test_all
 from tools.environment import ROOT
-from tools.inputs import Digests
-from tools.stages import FAILED, NOT_RUN, PASSED, Stage
+from tools.suites import gate, inputs, test_all
+from tools.suites.inputs import Digests
+from tools.support import stages
+from tools.support.stages import FAILED, NOT_RUN, PASSED, Stage
 
 TEST_BODIES = {
     "good": "pass",

@@ -10,7 +10,9 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tools import gate, interpreters, matrix, test_all
+from tools.checks import matrix
+from tools.suites import gate, test_all
+from tools.support import interpreters
 
 ROOT = Path(__file__).resolve().parents[3]
 REQUIREMENTS = ROOT / "requirements"

@@ -11,7 +11,10 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tools import environment, gate, interpreters, lint, make_help, matrix, test_all
+from tools import environment, make_help
+from tools.checks import lint, matrix
+from tools.suites import gate, test_all
+from tools.support import interpreters
 
 ROOT = Path(__file__).resolve().parents[3]
 MAKEFILE = (ROOT / "Makefile").read_text()

@@ -1,15 +1,15 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The Sphinx configuration of the documentation site, which `tools/docs.py` builds."""
+"""The Sphinx configuration of the documentation site, which `tools/manual/docs.py` builds."""
 
 project = "robustmq.placement_center"
 author = "The robustmq.placement_center developers"
 project_copyright = f"2026 {author}"
 
 extensions = ["sphinx.ext.intersphinx", "sphinx_antsibull_ext"]
-# Module pages link to a few pages of Ansible's documentation. `tools/docs.py` writes the inventory of those
-# pages, so that the build needs no network.
+# Module pages link to a few pages of Ansible's documentation. `tools/manual/docs.py` writes the inventory of
+# those pages, so that the build needs no network.
 intersphinx_mapping = {"ansible": ("https://docs.ansible.com/ansible/latest/", "../ansible.inv")}
 highlight_language = "text"
 default_role = "any"

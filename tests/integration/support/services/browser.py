@@ -16,7 +16,7 @@ import time
 import typing as t
 
 from testbed import paths
-from tools import apt
+from tools.support import apt
 
 Object = dict[str, t.Any]
 PACKAGES = pathlib.Path(__file__).parents[4] / "requirements/browser-packages.txt"

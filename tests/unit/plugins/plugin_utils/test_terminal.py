@@ -9,7 +9,7 @@ import sys
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ansible_compat
 
 from tests.unit.plugins.failures import find_failures
-from tools import matrix
+from tools.checks import matrix
 
 RUN_AS_NEWER_VERSION = """
 import sys

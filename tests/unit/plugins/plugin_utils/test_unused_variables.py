@@ -17,10 +17,10 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils.started_
 )
 
 from tests.unit.plugins.test_playbook_environment import run_without_cluster
-from tools import reference
 from tools.environment import ROOT
+from tools.manual import reference
+from tools.options.role_options import ROLES, read_role_options
 from tools.options.table import OptionTable
-from tools.role_options import ROLES, read_role_options
 
 MAPPED = yaml.safe_load((ROOT / "playbooks/vars/names.yml").read_text())
 MEMBER_SETTINGS = (

@@ -11,7 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import u
 from tests.support.messages import mentions
 from tests.unit.plugins.variables.cases import COLLECTION, Case, Inline, Unsafe, build_play, run_cases
 from tools.environment import ROOT
-from tools.role_options import ROLES, load_yaml, read_role_options
+from tools.options.role_options import ROLES, load_yaml, read_role_options
 
 MISSING = "{{ vault_door }}"
 MAPPED = load_yaml("playbooks/vars/names.yml")

@@ -1,0 +1,4 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Generate the reference pages, and build the documentation site."""
