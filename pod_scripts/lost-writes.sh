@@ -8,6 +8,9 @@
 # Each start stores a new token in raft. The volume has all writes if the next start finds that token in the pod's
 # memory (only the container has restarted), or on the volume (the server has stopped, and the files were synced).
 # Otherwise the offsets are checked first. That includes a volume that was restored from a snapshot.
+#
+# A start that never opens the MQTT port leaves no token. Such a server may have missed the creation of the shard
+# for retained messages, which the check then prepares.
 
 source offset-check.sh
 
@@ -70,11 +73,12 @@ is_listening() {
 # After SIGUSR1, this also marks the stop of a server that is killed before it has exited: the server closes its
 # MQTT port and stops delivering as soon as it gets SIGTERM.
 keep_syncing() {
-  local turn=0 is_stopping='' is_closed
+  local turn=0 is_stopping='' has_listened='' is_closed
   trap is_stopping=1 USR1
   rm -f "$folder"/stamp?
   while :; do
     pause 1
+    [[ $has_listened ]] || { is_listening && echo "$token" >"$folder/token" && has_listened=1; }
     is_closed=
     [[ $is_stopping ]] && { is_listening || (($? != 1)) || is_closed=1; }
     sync_volume || continue
@@ -112,7 +116,7 @@ supervise() {
   # The port of a server that is still starting is closed too, but may open later.
   trap 'is_stopping=1; is_listening && kill -USR1 "$syncer"; kill -TERM "$server"' TERM
   while wait "$server"; status=$?; kill -0 "$server" 2>/dev/null; do :; done
-  [[ $is_stopping ]] && sync -f "$data" && echo "$token" >"$data/.clean-stop"
+  [[ $is_stopping ]] && sync -f "$data" && grep -qsxF "$token" "$folder/token" && echo "$token" >"$data/.clean-stop"
   exit "$status"
 }
 
@@ -120,7 +124,6 @@ if mkdir -p "$folder"; then
   wait_for_members find_leader metadata_0
   has_all_writes || check_offsets "$@"
   wait_for_members store_key placement-center-broker-start "$token"
-  echo "$token" >"$folder/token"
   supervise "$@"
 fi
 exec "$@" 3<&-

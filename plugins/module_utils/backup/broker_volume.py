@@ -54,13 +54,13 @@ class BrokerVolumeCopy(VolumeCopy):
     def read_end_offsets(self, shards: t.Iterable[Shard]) -> None:
         """Remember where some topics end, which a restore test expects the copy to reach."""
         own = sorted(each for each in shards if each.leader == BROKER_ID and not each.in_memory)
-        self.end_offsets = self._read_ends(own[:: len(own) // MAX_SAMPLED_SHARDS + 1])
+        self.end_offsets = self._read_ends(own[:: len(own) // MAX_SAMPLED_SHARDS + 1]) or {}
 
-    def _read_ends(self, shards: t.Sequence[Shard]) -> dict[Shard, int]:
-        """Return the end of each shard that has messages; nothing if the broker cannot be asked."""
+    def _read_ends(self, shards: t.Sequence[Shard]) -> dict[Shard, int] | None:
+        """Return the end of each shard that has messages; None if the broker cannot be asked."""
         observer, pod = self.run.raft_monitor.observer, self.member.pod
         if pod is None or not pod.ready:
-            return {}
+            return None
 
         def read_end(shard: Shard) -> int:
             stored = read_shard_offsets(observer.kube, observer.namespace, pod.name, observer.profile, shard)
@@ -68,7 +68,7 @@ class BrokerVolumeCopy(VolumeCopy):
 
         with contextlib.suppress(PcError, MalformedReply), ThreadPoolExecutor(SAMPLE_THREADS) as pool:
             return {shard: end for shard, end in zip(shards, pool.map(read_end, shards)) if end}
-        return {}
+        return None
 
     def capture(self, attempt: int) -> None:
         """Copy the volume. A live copy is left to ``verify``, which may have to repeat it."""
@@ -91,7 +91,8 @@ class BrokerVolumeCopy(VolumeCopy):
         else:
             verify(main_copy, statefulset)
         remaining = self._read_ends(list(self.end_offsets))  # a topic may have been deleted before the copy
-        self.end_offsets = {shard: end for shard, end in self.end_offsets.items() if shard in remaining}
+        if remaining is not None:
+            self.end_offsets = {shard: end for shard, end in self.end_offsets.items() if shard in remaining}
 
     def _find_pvc(self) -> Pvc:
         return self.pvc

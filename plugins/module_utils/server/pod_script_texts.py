@@ -481,11 +481,12 @@ printf -v port_code %04X "$mqtt_port"
 grep -qs ":$port_code 0*:0000 0A " /proc/net/tcp*
 }
 keep_syncing() {
-local turn=0 is_stopping='' is_closed
+local turn=0 is_stopping='' has_listened='' is_closed
 trap is_stopping=1 USR1
 rm -f "$folder"/stamp?
 while :; do
 pause 1
+[[ $has_listened ]] || { is_listening && echo "$token" >"$folder/token" && has_listened=1; }
 is_closed=
 [[ $is_stopping ]] && { is_listening || (($? != 1)) || is_closed=1; }
 sync_volume || continue
@@ -516,14 +517,13 @@ syncer=$!
 server=$!
 trap 'is_stopping=1; is_listening && kill -USR1 "$syncer"; kill -TERM "$server"' TERM
 while wait "$server"; status=$?; kill -0 "$server" 2>/dev/null; do :; done
-[[ $is_stopping ]] && sync -f "$data" && echo "$token" >"$data/.clean-stop"
+[[ $is_stopping ]] && sync -f "$data" && grep -qsxF "$token" "$folder/token" && echo "$token" >"$data/.clean-stop"
 exit "$status"
 }
 if mkdir -p "$folder"; then
 wait_for_members find_leader metadata_0
 has_all_writes || check_offsets "$@"
 wait_for_members store_key placement-center-broker-start "$token"
-echo "$token" >"$folder/token"
 supervise "$@"
 fi
 exec "$@" 3<&-

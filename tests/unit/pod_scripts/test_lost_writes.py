@@ -156,7 +156,9 @@ class World:
 
     def restart(self):
         with self.start():
-            return self.wait_for_start()
+            was_checked = self.wait_for_start()
+            self.wait_for_syncs(1)
+            return was_checked
 
     def replace_pod(self):
         for script in (pod_scripts.LOST_WRITES, pod_scripts.TOPIC_REPAIR):
@@ -259,6 +261,20 @@ def test_broker_start_checks_consumer_offsets_only_if_its_volume_may_have_lost_w
     assert not world.restart(), "the server has stopped cleanly"
     world.replace_pod()
     assert world.restart(), "the volume's record is from an earlier start, as in a restored snapshot"
+
+
+@pytest.mark.parametrize("signal_number", [signal.SIGKILL, signal.SIGTERM], ids=["crash", "eviction"])
+def test_shard_from_a_start_that_never_opened_the_mqtt_port_is_prepared_at_the_next_start(
+    world, signal_number
+):
+    world.mqtt.shutdown(socket.SHUT_RDWR)
+    with world.start() as process:
+        assert not world.wait_for_start(), "a new cluster has no shard to check"
+        world.wait_for_syncs(1)
+        world.ends = {"$retain-message": None}
+        process.send_signal(signal_number)
+        process.wait(60)
+    assert world.restart() and world.emptied == ["$retain-message"]
 
 
 def test_broker_script_syncs_a_write_ahead_log_file_to_disk_again_only_if_the_file_has_changed(world):
