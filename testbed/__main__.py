@@ -19,7 +19,6 @@ def _build_parser() -> argparse.ArgumentParser:
     cluster_type = up.add_mutually_exclusive_group()
     cluster_type.add_argument("--nodes", type=int, choices=range(1, len(ZONES) + 1))
     cluster_type.add_argument("--kubernetes", choices=versions, help="run this version")
-    up.add_argument("--no-rclone", action="store_true", help="do not build rclone and its image")
     upgrade = commands.add_parser("upgrade", help="upgrade the control plane in place; the pods keep running")
     upgrade.add_argument("version", choices=versions, help="the next minor version")
     stop = commands.add_parser(
@@ -44,7 +43,7 @@ def _run_command(options: argparse.Namespace) -> None:
     match options.command:
         case "up":
             machine.check_requirements()
-            cluster.ensure_running(options.nodes or 1, options.kubernetes, not options.no_rclone)
+            cluster.ensure_running(options.nodes or 1, options.kubernetes)
         case "check":
             machine.check_requirements()
         case "upgrade":

@@ -132,6 +132,7 @@ DEFAULT_ARTIFACTS = (
     _define_csi_sidecar("csi-snapshotter", "external-snapshotter/v8"),
     _define_csi_sidecar("snapshot-controller", "external-snapshotter/v8"),
     _define_crds("snapshot-crds", "csi", _CRDS_SCRIPT),
+    RCLONE,
     Artifact("pause", "builds/pause", "."),
 )
 # Only a multi-node cluster needs these binaries.

@@ -112,14 +112,13 @@ def _read_stored_fingerprint() -> str | None:
         return None
 
 
-def ensure_running(node_count: int = 1, version: str | None = None, with_rclone: bool = True) -> None:
+def ensure_running(node_count: int = 1, version: str | None = None) -> None:
     """Ensure that a healthy cluster with ``node_count`` nodes is running and matches this checkout.
 
     :param version: a minor version of Kubernetes; None selects the default.
-    :param with_rclone: False saves a build. A later call can add the image to the running cluster.
     """
     packages.install_missing()
-    binaries = programs.ensure_all_binaries(node_count, version, with_rclone)
+    binaries = programs.ensure_all_binaries(node_count, version)
     nodes = topology.build_nodes(node_count)
     desired_fingerprint = compute_fingerprint(binaries, node_count)
     with lock_testbed():

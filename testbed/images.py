@@ -130,18 +130,15 @@ def read_shell_files() -> dict[str, bytes]:
 
 
 def build_backup_tool_specs(binaries: Mapping[str, Path]) -> list[oci.ImageSpec]:
-    """Return the specs of the restic and rclone images, if built. As published, they include a shell."""
+    """Return the specs of the restic and rclone images. Like the published images, they include a shell."""
     shell = read_host_binaries("/bin/sh", "/bin/sync", "/bin/sleep")
     programs = {
-        f"docker.io/restic/restic:{RESTIC_VERSION}": ("usr/bin/restic", "restic"),
-        f"docker.io/rclone/rclone:{RCLONE_VERSION}": ("usr/local/bin/rclone", "rclone"),
+        f"docker.io/restic/restic:{RESTIC_VERSION}": ("usr/bin/restic", binaries["restic"]),
+        f"docker.io/rclone/rclone:{RCLONE_VERSION}": ("usr/local/bin/rclone", binaries["rclone"]),
     }
     return [
-        oci.ImageSpec(
-            name, oci.pack_layer({path: binaries[program].read_bytes(), **shell}, {}), (f"/{path}",)
-        )
-        for name, (path, program) in programs.items()
-        if program in binaries
+        oci.ImageSpec(name, oci.pack_layer({path: binary.read_bytes(), **shell}, {}), (f"/{path}",))
+        for name, (path, binary) in programs.items()
     ]
 
 

@@ -15,16 +15,13 @@ from testbed.settings import COMPILES_EVERYTHING, KUBERNETES_VERSION
 _KUBE_PROXY_VERSION_OVERRIDES = {"1.29": "1.31"}
 
 
-def ensure_all_binaries(
-    node_count: int = 1, version: str | None = None, with_rclone: bool = True
-) -> dict[str, Path]:
+def ensure_all_binaries(node_count: int = 1, version: str | None = None) -> dict[str, Path]:
     """Return the paths of a cluster's binaries by name.
 
     :param version: a minor version of Kubernetes from conda-forge. None selects the newest one there, or the
         compiled version if that is requested or the download fails.
     """
     needed = artifacts.DEFAULT_ARTIFACTS + (artifacts.MULTI_NODE_ARTIFACTS if node_count > 1 else ())
-    needed += (artifacts.RCLONE,) if with_rclone else ()
     with ThreadPoolExecutor() as pool:
         build = pool.submit(artifacts.ensure_built, needed)
         try:

@@ -205,7 +205,7 @@ def main() -> None:
         start_step("Use the Kubernetes cluster that is already running")
     else:
         start_step("Start a Kubernetes cluster on this machine")
-        if subprocess.run([sys.executable, "-m", "testbed", "up", "--no-rclone"], check=False).returncode:
+        if subprocess.run([sys.executable, "-m", "testbed", "up"], check=False).returncode:
             raise ToolError("Cannot start the Kubernetes cluster.")
 
     cluster = Cluster(f"demo-{secrets.token_hex(3)}")

@@ -16,7 +16,7 @@ def main() -> int:
     machine.check_requirements()
     exclusive.reserve_machine("make demo")
     packages.install_missing()
-    programs.ensure_all_binaries(with_rclone=False)
+    programs.ensure_all_binaries()
     return environment.exec_in_environment(["python", "-m", "tools.demo"], environment.ensure_environment())
 
 
