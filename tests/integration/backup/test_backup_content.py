@@ -7,20 +7,17 @@ Its copy fails the backup, which then stores every volume. An unverified backup 
 
 from __future__ import annotations
 
-import json
-import typing as t
-
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.verify import (
     CONTENT_NOT_RECORDED_MESSAGE,
 )
 
-from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
+from tests.integration.support.cluster import Cluster, Object, wait_healthy
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.faults import suspend_until_log_is_purged
 from tests.integration.support.members.raw_grpc import MemberConnection, get_key, list_values
 from tests.integration.support.playbooks.backup_runs import (
-    compute_signature,
+    change_manifest,
     create_backup,
     expect_backup_failure,
     read_verified_manifest,
@@ -67,16 +64,6 @@ def make_follower_miss_records(cluster: Cluster) -> tuple[int, int]:
     return incomplete, complete
 
 
-def replace_manifest_content(cluster: Cluster, backup: str, content: t.Any) -> None:
-    """Replace the record summary in a backup's manifest, and sign the manifest again."""
-    text = json.dumps(
-        {**read_verified_manifest(cluster, backup), "content": content}, sort_keys=True, separators=(",", ":")
-    )
-    data = {"manifest.json": text, "seal.json": json.dumps(compute_signature(cluster, text))}
-    name = f"{NAME}-b-{backup}"
-    kubectl("patch", "configmap", name, "-n", cluster.namespace, "-p", json.dumps({"data": data}))
-
-
 @pytest.mark.long
 def test_copy_of_a_member_with_missing_records_fails_both_backup_and_restore(cluster: Cluster) -> None:
     deploy_cluster(cluster, pc_env=EMPTY_SNAPSHOTS)
@@ -100,7 +87,7 @@ def test_copy_of_a_member_with_missing_records_fails_both_backup_and_restore(clu
     assert plan.output.count(CONTENT_NOT_RECORDED_MESSAGE) == 1, plan.output
 
     before = read_bound_pv_names(cluster)
-    replace_manifest_content(cluster, unverified_id, content)
+    change_manifest(cluster, unverified_id, content=content)
     failure = run_restore(cluster, unverified_id, pc_on_failure="rollback").failure()
     assert failure["reason"] == "content_lost" and mentions(failure["msg"], missing_count), failure
     assert read_journal(cluster)["ended"] == "rolled_back" and read_bound_pv_names(cluster) == before

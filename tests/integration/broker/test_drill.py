@@ -9,8 +9,12 @@ import pytest
 from tests.integration.membership.support import REAL_SERVER
 from tests.integration.support.cluster import Cluster, kubectl
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.members.messages import call_grpc
-from tests.integration.support.playbooks.backup_runs import create_backup
+from tests.integration.support.members.messages import Messages, call_grpc
+from tests.integration.support.playbooks.backup_runs import (
+    change_manifest,
+    create_backup,
+    read_verified_manifest,
+)
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.restore_runs import list_drill_leftovers
 from tests.integration.trial.support import format_faulty_image_name
@@ -58,3 +62,14 @@ def test_restore_test_reads_the_brokers_messages_starts_no_connector_and_tries_t
         lambda: not list_drill_leftovers(members) and not drill_cluster.get("pod")["items"], seconds=90
     )
     assert_messages_kept(broker)
+
+
+@pytest.mark.long
+def test_restore_test_fails_if_a_topic_of_the_copy_ends_before_its_offset_from_before_the_backup(members):
+    deploy_with_messages(members)
+    backup_id = create_backup(members)["id"]
+    (shard,) = [each.name for each in Messages(members).list_shards() if each.topic == "saved/3"]
+    offsets = read_verified_manifest(members, backup_id)["broker_offsets"]
+    change_manifest(members, backup_id, broker_offsets=offsets | {shard: offsets[shard] + 1})
+    failure = members.play("drill").failure()
+    assert failure["reason"] == "drill_failed" and "missing in saved/3." in failure["msg"]

@@ -91,6 +91,14 @@ def compute_signature(cluster: Cluster, text: str) -> Object:
     }
 
 
+def change_manifest(cluster: Cluster, backup_id: str, **values: t.Any) -> None:
+    """Replace keys of a backup's manifest, and sign the manifest again."""
+    manifest = read_verified_manifest(cluster, backup_id) | values
+    text = json.dumps(manifest, sort_keys=True, separators=(",", ":"))
+    patch = {"data": {"manifest.json": text, "seal.json": json.dumps(compute_signature(cluster, text))}}
+    kubectl("patch", "configmap", f"{NAME}-b-{backup_id}", "-n", cluster.namespace, "-p", json.dumps(patch))
+
+
 def list_backup_leftovers(cluster: Cluster) -> list[str]:
     """Return the temporary objects that backups have left behind. A finished run must leave none."""
     kinds = "job,pod,persistentvolumeclaim,volumesnapshot,configmap"
