@@ -12,10 +12,11 @@ import pytest
 from tests.integration.broker.support import wait_for_payloads
 from tests.integration.support.cluster import kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.members import faults, unplanned
 from tests.integration.support.members.member_processes import find_server_pid_in_pod
-from tests.integration.support.members.messages import Messages
+from tests.integration.support.members.messages import GRPC_PORT, Messages
 from tests.real.support.broker import POD, ManagedBroker
-from tests.real.support.mqtt import Connection
+from tests.real.support.mqtt import SUCCESS, Connection
 from tools import apt
 from tools.environment import REQUIREMENTS
 
@@ -104,3 +105,21 @@ def test_topics_on_members_do_not_keep_the_broker_from_deleting_old_messages(fre
             client.publish_until_accepted(topic, "old")
     restart_on_day(fresh_cluster, broker, 8)
     assert [topic for topic in topics if read_stored_payloads(broker, topic)] == []
+
+
+def test_retained_message_is_not_overwritten_although_the_first_start_missed_its_shard(fresh_cluster):
+    members = fresh_cluster
+    members.server.skip_unless_profile("v0_4", "this version's broker is a separate binary")
+    members.play_successfully("deploy")
+    with faults.reject_calls_to_later_pods(members, GRPC_PORT):
+        run = members.start_playbook("broker")
+        run.wait_until(lambda: unplanned.read_container(members, POD).get("restartCount"), "a failed start")
+    assert run.process.wait(600) == 0, run.output
+    broker = ManagedBroker(members)
+    with broker.connect() as client:
+        client.publish_until_accepted("state", "first")
+        client.publish("state", "on", retain=True)
+    unplanned.evict(members, POD)
+    with broker.connect() as client:
+        wait_until(lambda: client.publish("other", "off", retain=True) == SUCCESS)
+    assert_retained(broker)

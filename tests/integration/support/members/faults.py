@@ -205,6 +205,15 @@ def reject_outgoing_connections(
     return _filter_packets(cluster, [f"{NAME}-{ordinal}"], policy="accept", incoming="", outgoing=outgoing)
 
 
+def reject_calls_to_later_pods(cluster: Cluster, port: int) -> contextlib.AbstractContextManager[None]:
+    """Reject the members' connections to this port of any pod or Service that does not exist yet."""
+    known = [pod["status"]["podIP"] for pod in cluster.get("pods")["items"]]
+    known += {service["spec"]["clusterIP"] for service in cluster.get("services")["items"]} - {"None"}
+    outgoing = f'oifname != "lo" ip daddr != {{ {", ".join(known)} }} tcp dport {port} reject with tcp reset'
+    pods = [f"{NAME}-{ordinal}" for ordinal in cluster.ordinals]
+    return _filter_packets(cluster, pods, policy="accept", incoming="", outgoing=outgoing)
+
+
 def drop_port_packets(cluster: Cluster, pod: str, port: int) -> contextlib.AbstractContextManager[None]:
     """Drop the packets to one port of a pod, as a partition does. Open connections stay open."""
     return _filter_packets(cluster, [pod], policy="accept", incoming=f"tcp dport {port} drop", outgoing="")
