@@ -116,7 +116,8 @@ supervise() {
   # The port of a server that is still starting is closed too, but may open later.
   trap 'is_stopping=1; is_listening && kill -USR1 "$syncer"; kill -TERM "$server"' TERM
   while wait "$server"; status=$?; kill -0 "$server" 2>/dev/null; do :; done
-  [[ $is_stopping ]] && sync -f "$data" && grep -qsxF "$token" "$folder/token" && echo "$token" >"$data/.clean-stop"
+  [[ $is_stopping ]] && sync -f "$data" && grep -qsxF "$token" "$folder/token" &&
+    echo "$token" >"$data/.clean-stop"
   exit "$status"
 }
 

@@ -517,7 +517,8 @@ syncer=$!
 server=$!
 trap 'is_stopping=1; is_listening && kill -USR1 "$syncer"; kill -TERM "$server"' TERM
 while wait "$server"; status=$?; kill -0 "$server" 2>/dev/null; do :; done
-[[ $is_stopping ]] && sync -f "$data" && grep -qsxF "$token" "$folder/token" && echo "$token" >"$data/.clean-stop"
+[[ $is_stopping ]] && sync -f "$data" && grep -qsxF "$token" "$folder/token" &&
+echo "$token" >"$data/.clean-stop"
 exit "$status"
 }
 if mkdir -p "$folder"; then
