@@ -498,14 +498,14 @@ releases:
         playbook and role that reads it, before any change. It used to count as unset,
         so ``broker`` could report success without creating the declared users. Give
         an optional inner variable a ``default``.
-      - After a restore, a controller that is short of CPU no longer skips the check
-        of the consumer offsets.
       - AWX - an artifact's ``message`` no longer ends in the middle of a hint or
         command. It also names the changes of earlier tasks, such as the numbers of
         changed MQTT users.
       - AWX - the surveys offer every choice, such as ``move_topics``, and the variables
         that messages ask for, such as ``pc_status_probe``, ``pc_broker_storage_size``
         and ``pc_adopt``. Import ``assets.yml`` again.
+      - After a restore, a controller that is short of CPU no longer skips the check
+        of the consumer offsets.
       - An unchanged ``deploy`` no longer starts its stability wait because a request
         to the API server timed out while all pods were Ready. The health check is
         repeated instead.
@@ -633,3 +633,133 @@ releases:
     - unchanged-deploy.yml
     - variables.yml
     release_date: '2027-01-03'
+  0.6.0:
+    changes:
+      bugfixes:
+      - A playbook no longer stops a working member or broker whose new pod a ResourceQuota
+        would reject. It fails first with ``quota_exceeded``, which needs a new optional
+        permission.
+      - A replica of a message shard that cannot be read no longer counts as up to
+        date.
+      - An expired MQTT session that only some members still have no longer counts
+        as a difference between members. It made ``status``, ``backup``, ``upgrade``,
+        ``drill`` and ``restore`` fail after a member's restart.
+      - An image trial repeats a failed check on new pods, so that a slow node does
+        not cause a good image to be rejected.
+      - On Kubernetes 1.33, a resize with a higher memory limit that does not fit
+        on its node no longer fails with an API error. ``upgrade`` reports the pending
+        resize, and ``broker`` restarts the broker if another node has capacity.
+      - The forecast of a restart no longer takes the usage of a node's whole disk
+        for a ``local-path`` volume's write-ahead files.
+      - '``pc_node_off`` works after the pod of the broker or of a member was force-deleted.
+        Its plan says that only the kubelet''s silence shows that the node is off.'
+      - backup - a live copy of the broker's volume is repeated if the database changed
+        its files meanwhile, counts only if a test server opened it, and gives the
+        backup grade C. A backup that cannot copy a Ready broker fails, and satisfies
+        no age limit.
+      - backup - a restic backup of snapshots works with a ``pvc:`` repository in
+        one zone, and fails at once if no node can mount both volumes.
+      - backup - the warning about a new signing key also covers the older backups
+        that exist only in the repository.
+      - backup, restore, drill - on ``local-path``, they check that their copies fit
+        on the running servers' disk, if the account may read the kubelets' statistics.
+      - broker - no longer warns that a memory limit of 2Gi is too low when it starts
+        the broker.
+      - broker - the liveness probe restarts a frozen server under any file limit.
+        With a soft limit of 1,024 files and about 1,000 clients, it never did.
+      - broker - the volume is also synced while the accept queue of the MQTT port
+        is full. A running server is no longer marked as cleanly stopped if a connection
+        to that port fails.
+      - broker - topics on members no longer keep a new broker from deleting old messages.
+      - deploy - the members of a new cluster have 4,096 timer queues instead of 8,
+        so that a returning device with a last will rarely stops a raft group. For
+        an existing cluster, ``status`` shows the setting in the warning ``undersized``.
+      - restore - a dead node no longer blocks the restore of snapshots that are stored
+        on their volumes' nodes.
+      - restore - a second restore of a backup no longer writes into the running members'
+        folders if the provisioner names folders after PVCs. No playbook writes to
+        or deletes a volume whose folder another volume has (``folder_shared``).
+      - restore - keeps the current message retention if the backup's is shorter.
+      - restore - no longer takes a clone's backup for ``latest`` if the backups of
+        two Kubernetes clusters overlap in time. It fails with ``other_cluster`` and
+        lists them.
+      - restore - no longer waits up to 15 seconds for Kubernetes to bind the new
+        PVCs.
+      - restore, drill - both request the same volumes, in a size that the storage
+        accepts.
+      - upgrade - an update that adds a needed toleration is no longer rejected with
+        ``nowhere_to_go``. An update or rollback that removes such a toleration is
+        rejected.
+      minor_changes:
+      - The tutorial runs on one small node without snapshots, with the variables
+        in ``docs/laptop.yml``, and includes a restore.
+      - '``make demo`` and ``make test`` work on stock Debian 12, with systemd, cgroup
+        v2, ``sudo`` and Docker. They list all problems of the machine before they
+        build anything, and download Go and Rust if necessary. ``make down`` restores
+        the kernel settings.'
+      - backup - copies every volume before it fails for members that differ. ``restore``
+        uses such a backup only by its ID, and ``pc_ordinal`` selects whose records
+        it restores.
+      - backup - copies only one member and the broker, unless members may store topics
+        or snapshots are lost with their node.
+      - backup - the new variable ``pc_backup_include_secrets`` stores the broker's
+        certificate and the administrator credentials in the restic repository, and
+        ``restore`` brings them back. Without them, the plan of a restore names the
+        Secrets that will be new.
+      - backup - the pods that verify the copies request almost no CPU, and prefer
+        another node than the managed broker's.
+      - backup - uses restic and the source ``cold`` if ``pc_backup_repository`` is
+        set and the storage has no VolumeSnapshotClass. A cold backup uses the log
+        hold, so it works under load.
+      - backup, restore, drill - run faster. restic and rclone share one pod for each
+        volume, so ``seconds.restic`` and ``seconds.fill`` include the hashing of
+        the files. Four volumes are filled at a time instead of two, unless the namespace
+        has a ResourceQuota or the repository is a PVC. One Job reads all manifests
+        that ``latest`` needs.
+      - backup, status - warn with ``snapshots_on_nodes`` about snapshots that are
+        lost with their node. ``pc_delete_kept`` names the backups that depend on
+        a volume.
+      - broker - the pod repairs a topic that has had no shard for a minute. RobustMQ
+        often leaves a topic in that state if its first message is a last will, and
+        the topic then refuses every message. Until the repair, ``status`` warns with
+        ``topic_unusable``.
+      - deploy - fewer new topics land on a starting member instead of the broker,
+        and a playbook that restarts members names such topics.
+      - deploy - without an EBS driver and without storage variables, a new cluster
+        uses the default StorageClass, and its volumes get the reclaim policy ``Retain``.
+        A shared file system such as NFS is not chosen. If ``pc_storage_class`` is
+        unset, an existing cluster keeps its class.
+      - deploy, broker - a first run warns with ``node_too_small`` if the nodes have
+        too little free capacity, and prints requests that fit. That code is an error
+        only if a single pod is larger than every node.
+      - drill - checks that the broker's topics reach their offsets from before the
+        backup.
+      - replace_member, scale - with the log hold, they need neither snapshots nor
+        a write pause.
+      - restore - after a total loss, the first run shows the repository's backups
+        and the plan, and prints one command with every decision that is needed. In
+        another Kubernetes cluster, the plan names the connectors and the Service's
+        addresses that return. The summary and the result's ``not_restored`` list
+        what did not return.
+      - status - names up to three of the records in which members differ, and advises
+        a repair only if the evidence shows which member is wrong.
+      - status - warns with ``sync_stalled`` while the syncs of the broker's volume
+        fail or hang, and reports an unhealthy cluster if the broker's data folder
+        has been deleted. A member whose data folder has been deleted is not Ready.
+      release_summary: '``deploy`` works on a default StorageClass, and backups work
+        under load on storage without snapshots, such as ``local-path``. After the
+        loss
+
+        of the Kubernetes cluster, a restic repository alone can bring the service
+        back. Expired sessions no longer make a healthy cluster fail its checks.
+
+
+        **If your provisioner names folders after PVCs, as minikube''s does, upgrade
+        before you restore**: a repeated restore could erase the running
+
+        members'' data. To upgrade from 0.5.0 or earlier, follow ``docs/docsite/rst/collection_upgrade.rst``.
+
+        '
+    fragments:
+    - 0.6.0.yml
+    release_date: '2027-01-04'
