@@ -670,6 +670,8 @@ releases:
       - broker - the volume is also synced while the accept queue of the MQTT port
         is full. A running server is no longer marked as cleanly stopped if a connection
         to that port fails.
+      - broker - a first start that fails no longer leaves retained messages in a shard
+        that every later start resets, so that new ones overwrite those of other topics.
       - broker - topics on members no longer keep a new broker from deleting old messages.
       - deploy - the members of a new cluster have 4,096 timer queues instead of 8,
         so that a returning device with a last will rarely stops a raft group. For

@@ -1199,7 +1199,7 @@ HINT_BY_CODE = {
     "snapshots_on_nodes": (
         "Back up to a restic repository outside these nodes: run ``robustmq.placement_center.backup`` "
         "with ``-e pc_backup_method=restic -e pc_backup_repository=s3:https://HOST/BUCKET``. The "
-        "documentation page \"Backup repositories\" shows the Secret that it needs."
+        "documentation page \"Store backups in a restic repository\" shows the Secret that it needs."
     ),
     "volume_foreign": (
         "Find out why this cluster refers to a volume or snapshot that is not its own. Search for the "

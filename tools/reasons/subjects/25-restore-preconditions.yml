@@ -95,8 +95,8 @@ codes:
       The backup's VolumeSnapshots are on the same node's disk as their volumes. They undo a mistake, but are lost with that node.
     hint: >-
       Back up to a restic repository outside these nodes: run ``robustmq.placement_center.backup`` with
-      ``-e pc_backup_method=restic -e pc_backup_repository=s3:https://HOST/BUCKET``. The documentation page "Backup repositories" shows the Secret that it
-      needs.
+      ``-e pc_backup_method=restic -e pc_backup_repository=s3:https://HOST/BUCKET``. The documentation page "Store backups in a restic repository" shows
+      the Secret that it needs.
   volume_foreign:
     meaning: |
       The operation would change a PersistentVolume that belongs to an unrelated PVC, or a backup manifest names a snapshot that belongs to another
