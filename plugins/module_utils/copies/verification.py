@@ -25,6 +25,7 @@ from ..k8s.objects import DISABLED_DNS_SETTINGS, get_exit_code
 from ..k8s.pod_diagnosis import describe_abnormal_termination
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..nodes import spread
+from ..operation.helper_pods import poll_pods
 from ..operation.pending_pods import choose_pending_timeout, explain_pending_pod
 from ..operation.pod_specs import disable_mesh_injection
 from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
@@ -326,19 +327,19 @@ class VolumeCopyVerifier:
         policy = isolation.build_network_policy(namespace, name, read_api_server_peers(kube, namespace, name))
         kube.apply(policy, dry_run, force=True)
 
-    @wait_scope()
     def _wait_for_raft_status(self, pod_name: str) -> dict[str, RaftGroupView] | str:
         kube = self.observer.kube
         namespace = self.observer.namespace
         started_at = time.monotonic()
         last_error = "the pod has not started"
-        while True:
-            self.waiter.check()
-            describe_wait(f"The test server in pod {pod_name} has not answered yet: {last_error}")
-            pod = self.waiter.retry(lambda: kube.get("Pod", pod_name, namespace))
-            if pod is None:
+        attempts = self.waiter.poll(0)
+        for found in poll_pods(
+            kube, namespace, attempts, pod_name, watch_seconds=POLL_SECONDS, retry=self.waiter.retry
+        ):
+            if not found:
                 raise Refused("mover_killed", f"Pod {pod_name} was deleted by another user or controller.")
 
+            pod = found[0]
             view = views.parse_pod(pod, self.observer.profile.container_name)
             if view.container_running:
                 raft_status, failure = self.observer.read_raft_status(pod_name)
@@ -365,19 +366,16 @@ class VolumeCopyVerifier:
                 raise Refused("copy_does_not_open", text)
 
             stuck_reason = "" if view.container_running else explain_pending_pod(pod, container_name, [])
-            waited_seconds = time.monotonic() - started_at
-            if stuck_reason and waited_seconds > min(
-                choose_pending_timeout(stuck_reason), MAX_PENDING_SECONDS
-            ):
-                return self._explain_pod_not_started(pod, container_name)
-            if waited_seconds > self.waiter.timeout_seconds:
-                if not view.container_running:
-                    return self._explain_pod_not_started(pod, container_name)
-                text = end_sentence(
-                    f"The test server is running on the volume copy but does not respond: {last_error}"
-                )
-                raise Refused("copy_does_not_open", text + self._describe_blocked_proxy(pod_name))
-            kube.wait_for_change("Pod", namespace, pod["metadata"]["resourceVersion"], POLL_SECONDS, pod_name)
+            max_pending_seconds = min(choose_pending_timeout(stuck_reason), MAX_PENDING_SECONDS)
+            if stuck_reason and time.monotonic() - started_at > max_pending_seconds:
+                break
+            describe_wait(f"The test server in pod {pod_name} has not answered yet: {last_error}")
+
+        if not view.container_running:
+            events = list_object_events(kube, namespace, pod["metadata"]["uid"])
+            return explain_pending_pod(pod, container_name, events) or "The pod has not started."
+        text = f"The test server is running on the volume copy but does not respond: {last_error}"
+        raise Refused("copy_does_not_open", end_sentence(text) + self._describe_blocked_proxy(pod_name))
 
     def _describe_blocked_proxy(self, pod_name: str) -> str:
         """Return a sentence to append if a NetworkPolicy may hide the pod; otherwise an empty string."""
@@ -389,10 +387,6 @@ class VolumeCopyVerifier:
             f" NetworkPolicy {names.get_network_policy_name_for_copies(observer.name)} may block the API"
             f" server's pod proxy, and a port-forward could not be used instead: {problem}."
         )
-
-    def _explain_pod_not_started(self, pod: Object, container_name: str) -> str:
-        events = list_object_events(self.observer.kube, self.observer.namespace, pod["metadata"]["uid"])
-        return explain_pending_pod(pod, container_name, events) or "The pod has not started."
 
     def _wait_for_pod_deletion(self, pod_name: str) -> None:
         """Wait until the pod is gone, which frees its volume."""

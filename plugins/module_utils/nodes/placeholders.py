@@ -132,11 +132,11 @@ class FitCheck:
         """Return the scheduler's objection; empty if the placeholder got a node, which it then keeps."""
         ctx = self._ctx
         pod, started_at, cause = self._create_pod(placeholder), time.monotonic(), ""
-        selector = f"metadata.name={pod['metadata']['name']}"
-        for _attempt in Waiter(NODE_SCALE_UP_TIMEOUT_SECONDS, run.raise_if_run_must_stop).poll(POLL_SECONDS):
+        attempts = Waiter(NODE_SCALE_UP_TIMEOUT_SECONDS, run.raise_if_run_must_stop).poll(POLL_SECONDS)
+        for found in helper_pods.poll_pods(ctx.kube, ctx.namespace, attempts, pod["metadata"]["name"]):
             describe_wait(f"No node has capacity for the new pod {placeholder.pod_names[0]} yet. {cause}")
-            for pod in ctx.kube.list_objects("Pod", ctx.namespace, field_selector=selector).items:
-                view = add_autoscaler_status(ctx.kube, ctx.namespace, views.parse_pod(pod, CONTAINER))
+            pod = found[0] if found else pod
+            view = add_autoscaler_status(ctx.kube, ctx.namespace, views.parse_pod(pod, CONTAINER))
             if view.node or pod["status"].get("nominatedNodeName"):
                 return ""
             # The problem code is empty before the scheduler's first attempt, and while a node is being added.

@@ -10,11 +10,35 @@ import typing as t
 from ..aliases import Object
 from ..cluster.names import TRIAL_ROLE
 from ..errors import PcError
-from ..k8s.client import Kube
+from ..k8s.client import Kube, ObjectList
 from ..k8s.lookups import list_object_events
 from ..wait import describe_wait
 from .pending_pods import explain_pending_pod, has_ended, has_image_error
 from .pod_specs import build_helper_selector
+
+
+def poll_pods(
+    kube: Kube,
+    namespace: str,
+    attempts: t.Iterable[object],
+    name: str = "",
+    labels: str = "",
+    watch_seconds: float = 0,
+    retry: t.Callable[[t.Callable[[], ObjectList]], ObjectList] = lambda request: request(),
+) -> t.Iterator[list[Object]]:
+    """Yield the pods with this name or these labels once per attempt. A deleted pod is missing.
+
+    :param attempts: yields before each read, and ends at the timeout.
+    :param watch_seconds: how long to wait for a change of the pods between two reads.
+    :param retry: ``Waiter.retry``, if the wait must outlast an outage of the API server.
+    """
+    fields, listed = name and f"metadata.name={name}", None
+    for _attempt in attempts:
+        if listed and watch_seconds:
+            kube.wait_for_change("Pod", namespace, listed.resource_version, watch_seconds, name)
+        # Every documented Role can list pods, but not every Role can get them.
+        listed = retry(lambda: kube.list_objects("Pod", namespace, labels, fields))
+        yield listed.items
 
 
 def wait_for_pod(
@@ -23,14 +47,10 @@ def wait_for_pod(
     """Wait until a helper pod is done, and return the pod as it was last read.
 
     The wait also ends if the pod has terminated, was deleted or cannot get its image.
-
-    :param attempts: yields before each read, and ends at the timeout.
     """
     namespace, name = pod["metadata"]["namespace"], pod["metadata"]["name"]
-    for _attempt in attempts:
+    for found in poll_pods(kube, namespace, attempts, name):
         describe_wait(f"Helper pod {name} is still starting.")
-        # Every documented Role can list pods, but not every Role can get them.
-        found = kube.list_objects("Pod", namespace, field_selector=f"metadata.name={name}").items
         pod = found[0] if found else pod
         if not found or is_done(pod) or has_ended(pod) or has_image_error(pod):
             break

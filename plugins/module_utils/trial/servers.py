@@ -196,9 +196,10 @@ class Servers:
         raise CheckFailed(f"{failure} ({str(last_error).rstrip('.')})" if last_error else failure)
 
     def _wait_for_new_container(self, node_id: int, previous_id: str | None) -> None:
-        for _attempt in self.waiter.poll(POLL_SECONDS):
+        attempts = self.waiter.poll(POLL_SECONDS)
+        for listed in helper_pods.poll_pods(self.kube, self.namespace, attempts, retry=self.waiter.retry):
             describe_wait(f"Pod {self.get_pod_name(node_id)} is still starting.", self.namespace)
-            self._refresh()
+            self._update_pods(listed)
             if self.get_status(node_id).get("containerID") not in (None, previous_id):
                 return
             if has_image_error(self.pods[node_id]):
@@ -208,8 +209,10 @@ class Servers:
         raise TrialBlocked(f"Pod {self.get_pod_name(node_id)} did not start: {cause}")
 
     def _refresh(self) -> None:
-        """Read the pods, and raise if one of them has ended or keeps crashing."""
-        listed = self.waiter.retry(lambda: self.kube.list_objects("Pod", self.namespace).items)
+        self._update_pods(self.waiter.retry(lambda: self.kube.list_objects("Pod", self.namespace).items))
+
+    def _update_pods(self, listed: list[Object]) -> None:
+        """Store the pods' new state, and raise if one of them has ended or keeps crashing."""
         pods = {pod["metadata"]["uid"]: pod for pod in listed if "deletionTimestamp" not in pod["metadata"]}
         for node_id, known in self.pods.items():
             pod = pods.get(known["metadata"]["uid"])

@@ -8,6 +8,7 @@ raft election.
 
 from __future__ import annotations
 
+import time
 import typing as t
 
 from ..aliases import Log, Object
@@ -16,7 +17,7 @@ from ..errors import Forbidden, InvalidObject, PcError, Refused, Unreachable, en
 from ..k8s.client import Kube
 from ..operation import helper_pods
 from ..server.profiles import Profile, find_server_container
-from ..wait import Clock, describe_wait, wait_scope
+from ..wait import describe_wait, poll_until_timeout
 from . import images
 from .images import PULL_POD_LABEL, ImagePullStatus
 
@@ -64,7 +65,7 @@ def pre_pull_image(
     try:
         for node, pod in desired_pods.items():
             pod_by_node[node] = _create_image_puller_pod(kube, pod, node)
-        return _wait_for_image_pulls(kube, meta["namespace"], meta["name"], image, pod_by_node, timeout, log)
+        return _wait_for_image_pulls(kube, meta["namespace"], selector, image, pod_by_node, timeout, log)
     finally:
         helper_pods.delete_pods(kube, meta["namespace"], selector)
 
@@ -90,26 +91,20 @@ def pre_pull_rollback_image(
         log(f"warning: {exc.reason}: {exc}")
 
 
-@wait_scope()
 def _wait_for_image_pulls(
     kube: Kube,
     namespace: str,
-    name: str,
+    selector: str,
     image: str,
     pod_by_node: dict[str, Object],
     timeout: float,
     log: Log,
 ) -> dict[str, float]:
-    resource_version = ""
-    clock = Clock(pause=lambda seconds: kube.wait_for_change("Pod", namespace, resource_version, seconds))
-    started_at = clock.now()
-
+    started_at, attempts = time.monotonic(), poll_until_timeout(timeout, 0)
     seconds_by_node: dict[str, float] = {}
-    while True:
-        pod_list = kube.list_objects("Pod", namespace, f"{PULL_POD_LABEL}={name}")
-        resource_version = pod_list.resource_version
-        pod_by_uid = {pod["metadata"]["uid"]: pod for pod in pod_list.items}
-        elapsed = clock.now() - started_at
+    for pods in helper_pods.poll_pods(kube, namespace, attempts, labels=selector, watch_seconds=1.0):
+        pod_by_uid = {pod["metadata"]["uid"]: pod for pod in pods}
+        elapsed = time.monotonic() - started_at
         pending = []
         for node, pod in pod_by_node.items():
             if node in seconds_by_node:
@@ -124,18 +119,15 @@ def _wait_for_image_pulls(
 
         if not pending:
             return seconds_by_node
-        if elapsed >= timeout:
-            message = (
-                f"Timed out after {round(timeout)} s while pulling image {image} on"
-                f" {end_sentence('; '.join(pending))}"
-            )
-            hint = (
-                "Check the node's events, or increase ``pc_image_timeout`` (module option"
-                " ``image_timeout``). Nothing was changed."
-            )
-            raise Refused("image_not_brought", message, hint)
-        describe_wait(f"Image {image} is still being pulled on {end_sentence('; '.join(pending))}")
-        clock.pause(max(0.05, min(1.0, timeout - elapsed)))
+        pending_text = end_sentence("; ".join(pending))
+        describe_wait(f"Image {image} is still being pulled on {pending_text}")
+
+    message = f"Timed out after {round(timeout)} s while pulling image {image} on {pending_text}"
+    hint = (
+        "Check the node's events, or increase ``pc_image_timeout`` (module option"
+        " ``image_timeout``). Nothing was changed."
+    )
+    raise Refused("image_not_brought", message, hint)
 
 
 def _raise_if_pull_failed(node: str, image: str, status: ImagePullStatus) -> None:

@@ -48,7 +48,12 @@ class FakeKube:
     def exists(self, *_args: str) -> bool:
         return True
 
-    def list_objects(self, kind: str, _namespace: str = "", label_selector: str = "") -> ObjectList:
+    def list_objects(
+        self, kind: str, _namespace: str = "", label_selector: str = "", field_selector: str = ""
+    ) -> ObjectList:
+        if kind == "Pod":
+            assert field_selector == "metadata.name=open"
+            return ObjectList(self.created[-1:], "1")
         return ObjectList([] if kind == "Node" else [{"endpoints": [{"addresses": ["10.0.0.1"]}]}], "1")
 
     def has_api_group(self, _group: str) -> bool:
