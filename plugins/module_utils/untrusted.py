@@ -3,7 +3,7 @@
 """Parses untrusted text: a member's response, a log, or a value in a ConfigMap or annotation. Pure.
 
 Such text can contain anything. Call ``parse_json``, check the result with ``is_dict_with_value_types`` before
-using its keys, and catch ``ValueError``.
+using its keys, and catch ``ValueError``. ``read_json_record`` does all of that for a stored record.
 """
 
 from __future__ import annotations
@@ -12,6 +12,8 @@ import json
 import typing as t
 
 from .aliases import Object
+
+T = t.TypeVar("T")
 
 MAX_NESTING_DEPTH = 100  # a Kubernetes object has about 20 levels
 MAX_JSON_NUMBER_DIGITS = 40  # enough for any 128-bit integer
@@ -69,6 +71,24 @@ def parse_json_object(text: object) -> Object:
     return value
 
 
+def read_json_record(text: object, shape: t.Mapping[str, type] | None = None) -> Object | None:
+    """Return a stored JSON object; None if the text is missing or damaged, or lacks a field of ``shape``."""
+    try:
+        record = parse_json(text)
+    except ValueError:
+        return None
+    return record if is_dict_with_value_types(record, shape or {}) else None
+
+
+def read_json_list(text: object, item_type: type[T]) -> list[T]:
+    """Return the items of this type in a stored JSON list; empty if the text is missing or damaged."""
+    try:
+        items = parse_json(text)
+    except ValueError:
+        return []
+    return [item for item in items if isinstance(item, item_type)] if isinstance(items, list) else []
+
+
 def parse_non_negative_int(text: object) -> int | None:
     """Return the text as an integer, or None unless it consists of at most 18 ASCII digits."""
     digits = str(text)
@@ -77,14 +97,21 @@ def parse_non_negative_int(text: object) -> int | None:
 
 
 def is_dict_with_value_types(obj: object, shape: t.Mapping[str, type]) -> t.TypeGuard[Object]:
-    """Return whether ``obj`` is a dict that has every key of ``shape``, with a value of that type."""
-    if not isinstance(obj, dict):
-        return False
-    for key, expected_type in shape.items():
-        value = obj.get(key)
-        if not isinstance(value, expected_type) or (isinstance(value, bool) and expected_type is not bool):
-            return False
-    return True
+    """Return whether ``obj`` is a dict that has every key of ``shape``, with a value of that type.
+
+    A type such as ``list[dict[str, int]]`` also applies to the items, whose integers must fit into 64 bits.
+    """
+    return isinstance(obj, dict) and all(_has_type(obj.get(key), hint) for key, hint in shape.items())
+
+
+def _has_type(value: t.Any, hint: t.Any) -> bool:
+    container_type = t.get_origin(hint)
+    if container_type is None:
+        return isinstance(value, hint) and (hint is bool or not isinstance(value, bool))
+    return isinstance(value, container_type) and all(
+        _has_type(item, t.get_args(hint)[-1]) and not (isinstance(item, int) and item.bit_length() > 64)
+        for item in (value.values() if container_type is dict else value)
+    )
 
 
 def _parse_bounded_int(digits: str) -> int:

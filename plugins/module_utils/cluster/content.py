@@ -27,7 +27,7 @@ from ..server.profiles import (
     RaftSnapshotBehavior,
 )
 from ..server.records import SESSIONS
-from ..untrusted import parse_json_object
+from ..untrusted import read_json_record
 from .member_addresses import DNS_CACHE_SECONDS, MemberAddresses
 from .model import Health, Member, Observation, Reason
 from .names import KEY_PREFIX
@@ -384,12 +384,8 @@ def _parse_snapshot_installs_annotation(observation: Observation) -> dict[str, l
 
     Return the affected raft groups by the UID of the member's PVC. Invalid entries are ignored.
     """
-    try:
-        recorded = parse_json_object(
-            observation.sts.annotations.get(SNAPSHOT_INSTALLS_ANNOTATION) if observation.sts else None
-        )
-    except ValueError:
-        return {}
+    annotations = observation.sts.annotations if observation.sts else {}
+    recorded = read_json_record(annotations.get(SNAPSHOT_INSTALLS_ANNOTATION)) or {}
     return {
         uid: [name for name in groups if isinstance(name, str) and _GROUP_NAME_PATTERN.fullmatch(name)]
         for uid, groups in recorded.items()

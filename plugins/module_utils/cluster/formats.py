@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ..aliases import Object
 from ..errors import Refused
-from ..untrusted import parse_json_object
+from ..untrusted import read_json_record
 
 FORMAT_VERSION = 1  # a record without the key has this version too
 VERSION_KEY = "version"
@@ -19,10 +19,7 @@ def add_version(fields: Object) -> Object:
 
 def raise_if_newer(text: object, location: str) -> None:
     """Raise Refused if a later release wrote this record. The record's reader reports any other defect."""
-    try:
-        version = parse_json_object(text).get(VERSION_KEY)
-    except ValueError:
-        return
+    version = (read_json_record(text) or {}).get(VERSION_KEY)
     if isinstance(version, int) and version > FORMAT_VERSION:
         raise Refused(
             "format_newer",

@@ -17,7 +17,7 @@ from ..redact import sanitize_line
 from ..server import versions
 from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOG_HOLD, LOST_WRITES, TOPIC_REPAIR
 from ..server.profiles import Profile
-from ..untrusted import is_dict_with_value_types, parse_json
+from ..untrusted import read_json_record
 from .names import TRIAL_ANNOTATION_PREFIX
 
 UPGRADE, ROLLBACK = "upgrade", "rollback"  # the checks of a trial with two images
@@ -53,13 +53,8 @@ class TrialRecord(t.NamedTuple):
 
 
 def _parse_record(key: str, text: str) -> TrialRecord | None:
-    try:
-        fields = parse_json(text)
-    except ValueError:
-        return None
-    if not is_dict_with_value_types(
-        fields, {"old_image": str, "image": str, "inputs": str, "failures": dict}
-    ):
+    fields = read_json_record(text, {"old_image": str, "image": str, "inputs": str, "failures": dict})
+    if fields is None:
         return None
     record = TrialRecord(*(fields[name] for name in TrialRecord._fields))
     return record if record.key == key else None

@@ -4,13 +4,12 @@
 
 from __future__ import annotations
 
-import contextlib
 import re
 import typing as t
 
 from ..aliases import Object
 from ..errors import Refused
-from ..untrusted import parse_json_object
+from ..untrusted import read_json_record
 from .model import Member, Observation, Pod, Reason, StatefulSetView
 from .names import BOOTSTRAP_ANNOTATION, FENCED_ANNOTATION, HIBERNATION_ANNOTATION, SCALING_ANNOTATION
 from .views import parse_timestamp
@@ -176,11 +175,8 @@ def check_unfinished_operations(annotations: t.Mapping[str, str]) -> t.Iterator[
 
 def read_fenced_ordinal(annotations: t.Mapping[str, str]) -> int | None:
     """Return the ordinal of the fenced member; None if there is none, or if the annotation is damaged."""
-    with contextlib.suppress(ValueError):
-        ordinal = parse_json_object(annotations.get(FENCED_ANNOTATION, "")).get("ordinal")
-        if isinstance(ordinal, int) and not isinstance(ordinal, bool):
-            return ordinal
-    return None
+    record = read_json_record(annotations.get(FENCED_ANNOTATION), {"ordinal": int})
+    return record["ordinal"] if record else None
 
 
 def find_restart_obstacle(member: Member, observation: Observation) -> str:

@@ -17,7 +17,7 @@ from ..aliases import Object
 from ..errors import Refused, raise_first
 from ..server import profiles, versions
 from ..server.profiles import PROFILES, Profile, find_server_container
-from ..untrusted import is_dict_with_value_types, parse_json_object, parse_non_negative_int
+from ..untrusted import parse_non_negative_int, read_json_record
 from . import formats
 
 KEY_PREFIX = "placement-center.robustmq.io/"
@@ -165,21 +165,16 @@ def get_backup_id_of_unfinished_restore(config_map: Object | None) -> str:
     """
     if not config_map:
         return ""
-    try:
-        journal = parse_json_object((config_map.get("data") or {}).get(JOURNAL_KEY))
-    except ValueError:
-        return UNREADABLE_RESTORE
-    if not is_dict_with_value_types(journal, {"ended": str, "backup": str}):
+    journal = read_json_record((config_map.get("data") or {}).get(JOURNAL_KEY), {"ended": str, "backup": str})
+    if journal is None:
         return UNREADABLE_RESTORE
     return "" if journal["ended"] else str(journal["backup"])
 
 
 def has_restore_stopped_members(config_map: Object) -> bool:
     """Return False if the restore in this journal has only filled new volumes so far."""
-    try:
-        return parse_json_object((config_map.get("data") or {}).get(JOURNAL_KEY)).get("stopped") is not False
-    except ValueError:
-        return True
+    journal = read_json_record((config_map.get("data") or {}).get(JOURNAL_KEY)) or {}
+    return journal.get("stopped") is not False
 
 
 DEFAULT_PVC_TEMPLATE = "data"
@@ -469,8 +464,8 @@ def parse_replacement_annotation(annotations: t.Mapping[str, str]) -> Replacemen
     text = annotations.get(REPLACING_ANNOTATION)
     if text is None:
         return None
+    data = read_json_record(text) or {}
     try:
-        data = parse_json_object(text)
         volumes = tuple(map(str, data["volumes"]))
         record = ReplacementRecord(
             int(data["ordinal"]),
@@ -565,11 +560,9 @@ def set_first_ordinal_on_profile(profile: Profile, statefulset: Object) -> Profi
         and PROFILE_ANNOTATION not in annotations
         and not _is_raft_id_derived_from_ordinal(profile, statefulset)
     ):
-        try:
-            first_ordinal = parse_non_negative_int(
-                parse_json_object(annotations.get(HIBERNATION_ANNOTATION, "")).get("first")
-            )
-        except ValueError:
+        if (hibernation := read_json_record(annotations.get(HIBERNATION_ANNOTATION))) is not None:
+            first_ordinal = parse_non_negative_int(hibernation.get("first"))
+        else:
             first_ordinal = (statefulset["spec"].get("ordinals") or {}).get("start", 0)
     return profile if first_ordinal is None else replace(profile, first_ordinal=first_ordinal)
 

@@ -15,7 +15,7 @@ import typing as t
 from dataclasses import replace
 
 from ..errors import Forbidden, end_sentence
-from ..untrusted import parse_json_object
+from ..untrusted import read_json_record
 from . import names
 from .broker_names import BROKER_ID
 from .model import Pvc, Reason, VolumeUsage
@@ -383,11 +383,9 @@ def parse_pvc_bindings_annotation(annotations: t.Mapping[str, str]) -> dict[str,
 
     Return the entries by PVC name, or None if the annotation is invalid.
     """
-    text = annotations.get(PVC_RECORD_ANNOTATION)
-    if text is None:
-        return {}
+    entries = read_json_record(annotations.get(PVC_RECORD_ANNOTATION, "{}"))
     try:
-        return dict(map(_parse_pvc_binding, parse_json_object(text).items()))
+        return None if entries is None else dict(map(_parse_pvc_binding, entries.items()))
     except (ValueError, TypeError):
         return None
 

@@ -23,7 +23,7 @@ from ..cluster.names import DECLARED_FIELDS_ANNOTATION, LEFTOVER_FIELDS_ANNOTATI
 from ..cluster.object_defaults import MEMBER_CONTAINER
 from ..k8s.http.rest import FIELD_MANAGER
 from ..server.profiles import find_server_container
-from ..untrusted import parse_json
+from ..untrusted import read_json_list
 from .template_fields import (
     ITEM_KEYS,
     METADATA_SECTIONS,
@@ -44,11 +44,7 @@ KUBECTL_ANNOTATION_PREFIX = "kubectl.kubernetes.io/"
 def read_field_names(statefulset: Object | None, annotation: str) -> set[str]:
     """Return the field names in one of the two annotations; empty if it is missing or damaged."""
     annotations = (statefulset or {}).get("metadata", {}).get("annotations") or {}
-    try:
-        names = parse_json(annotations.get(annotation, "[]"))
-    except ValueError:
-        return set()
-    return {name for name in names if isinstance(name, str)} if isinstance(names, list) else set()
+    return set(read_json_list(annotations.get(annotation), str))
 
 
 def format_field_names(names: t.Iterable[str]) -> str | None:

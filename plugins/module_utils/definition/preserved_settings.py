@@ -19,7 +19,7 @@ from ..server.defaults import (
     Settings,
 )
 from ..server.profiles import Profile, find_server_container
-from ..untrusted import is_dict_with_value_types, parse_json_object
+from ..untrusted import is_dict_with_value_types, read_json_record
 
 ConfigFiles = t.Mapping[str, str]  # the data of a ConfigMap
 
@@ -93,12 +93,7 @@ def read_settings_from_pvcs(profile: Profile, pvcs: t.Sequence[Object], image: s
     """
     default_settings = defaults.build_new_cluster_settings(profile)
     for pvc in pvcs:
-        try:
-            recorded = parse_json_object(
-                (pvc["metadata"].get("annotations") or {}).get(SETTINGS_ANNOTATION, "")
-            )
-        except ValueError:
-            continue
+        recorded = read_json_record((pvc["metadata"].get("annotations") or {}).get(SETTINGS_ANNOTATION)) or {}
         if (
             TOPIC_REPLICAS_KEY in recorded
             and recorded.keys() <= default_settings.keys()

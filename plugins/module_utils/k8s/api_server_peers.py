@@ -11,7 +11,7 @@ import typing as t
 
 from ..aliases import Object
 from ..errors import BadInput
-from ..untrusted import parse_json
+from ..untrusted import read_json_list
 
 # Where the API server's traffic comes from: a CIDR, or a complete NetworkPolicy peer.
 ApiServerSource: t.TypeAlias = str | Object
@@ -164,11 +164,7 @@ def read_recorded_cidrs(policy: Object) -> list[str]:
 
 
 def _read_configured_peers(policy: Object) -> list[Object]:
-    try:
-        sources = parse_json(_get_annotations(policy).get(CONFIGURED_SOURCES_ANNOTATION, "[]"))
-    except ValueError:
-        return []
-    return [source for source in sources if isinstance(source, dict)] if isinstance(sources, list) else []
+    return read_json_list(_get_annotations(policy).get(CONFIGURED_SOURCES_ANNOTATION), dict)
 
 
 def _get_annotations(policy: Object) -> Object:

@@ -18,7 +18,7 @@ from ..errors import BadInput, PcError, end_sentence, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.http.rest import FIELD_MANAGER
 from ..redact import Redactor
-from ..untrusted import parse_json_object
+from ..untrusted import read_json_record
 from . import receipt as operation_receipt
 from .receipt import Receipt
 
@@ -88,13 +88,8 @@ def list_stored_receipts(kube: Kube, namespace: str, name: str) -> list[Object]:
     Receipts that cannot be parsed are skipped.
     """
     config_map = kube.get("ConfigMap", f"{name}-receipts", namespace) or {}
-    receipts = []
-    for _key, text in sorted((config_map.get("data") or {}).items(), reverse=True):
-        try:
-            receipts.append(parse_json_object(text))
-        except ValueError:
-            continue  # the receipt was edited and is no longer a JSON object
-    return receipts
+    texts = [text for _key, text in sorted((config_map.get("data") or {}).items(), reverse=True)]
+    return [receipt for receipt in map(read_json_record, texts) if receipt is not None]
 
 
 def write_receipt_file(receipt: Receipt, dest: str | None, api_server_url: str) -> str:

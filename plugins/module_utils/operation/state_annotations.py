@@ -9,7 +9,7 @@ import typing as t
 
 from ..cluster import formats
 from ..errors import Refused
-from ..untrusted import parse_json_object
+from ..untrusted import is_dict_with_value_types, read_json_record
 
 NO_ORDINAL = -1  # the value of an ordinal field that refers to no member
 MAX_PLAUSIBLE_MEMBERS = 1000  # a larger ordinal or member count means that the record is damaged
@@ -72,18 +72,11 @@ def read_record_from_annotation(
     if key not in annotations:
         return None
 
-    try:
-        values = parse_json_object(annotations[key])
-    except ValueError:
-        values = {}
-
     formats.raise_if_newer(annotations[key], f"annotation {key}")
+    values = read_json_record(annotations[key]) or {}
     values.setdefault("absent", NO_ORDINAL)  # releases up to 0.2.0 do not write this field
     field_types = t.get_type_hints(record_type)
-    has_valid_types = all(
-        _matches_type_hint(values.get(name), expected_type) for name, expected_type in field_types.items()
-    )
-    if not has_valid_types or not all(
+    if not is_dict_with_value_types(values, field_types) or not all(
         NO_ORDINAL <= value <= MAX_PLAUSIBLE_MEMBERS for value in values.values() if isinstance(value, int)
     ):
         raise Refused(
@@ -92,16 +85,3 @@ def read_record_from_annotation(
             " JSON format that this collection writes.",
         )
     return record_type(*(values[name] for name in field_types))
-
-
-def _matches_type_hint(value: t.Any, expected_type: t.Any) -> bool:
-    """Return whether a JSON value, including any items in it, matches a type annotation."""
-    container_type = t.get_origin(expected_type)
-    if not isinstance(value, container_type or expected_type) or isinstance(value, bool):
-        return False
-    if container_type is None:
-        return not isinstance(value, int) or value.bit_length() <= 64
-    return all(
-        _matches_type_hint(item, t.get_args(expected_type)[-1])
-        for item in (value.values() if container_type is dict else value)
-    )

@@ -12,7 +12,7 @@ from ..cluster import names
 from ..cluster.model import Health, Observation
 from ..cluster.views import parse_timestamp
 from ..operation import lease_rules
-from ..untrusted import is_dict_with_value_types, parse_json_object
+from ..untrusted import is_dict_with_value_types, read_json_record
 
 RECORDED_OPERATIONS = ("backup", "drill")  # these write no receipt; see operation/last_runs.py
 FAILED_STATES = ("failed", "held")
@@ -127,10 +127,7 @@ def _list_runs_on_lease(lease: Object, now: float) -> t.Iterator[Object]:
     """Yield the results that a Lease records, and the run that was killed while it held the Lease."""
     annotations = lease["metadata"].get("annotations") or {}
     for operation in RECORDED_OPERATIONS:
-        try:
-            record = parse_json_object(annotations.get(names.LAST_RUN_ANNOTATION_PREFIX + operation))
-        except ValueError:
-            continue
+        record = read_json_record(annotations.get(names.LAST_RUN_ANNOTATION_PREFIX + operation)) or {}
         if _is_unix_time(record.get("ended")) and isinstance(reason := record.get("reason"), str):
             state = "failed" if reason else "done"
             yield _build_run(operation, state, reason, record["ended"], record.get("credentials_expire"))

@@ -15,7 +15,7 @@ from ..cluster.model import Health, Observation, Reason
 from ..cluster.raft import get_leader_status_by_group
 from ..cluster.report import format_duration_in_one_unit
 from ..cluster.views import parse_timestamp
-from ..untrusted import parse_json_object
+from ..untrusted import read_json_record
 
 HOUR, DAY = 3600, 86400
 SUBJECTS = {"backup": "backup", "drill": "restore test"}  # by playbook
@@ -104,10 +104,7 @@ def _get_restore_test_time(backup: StoredBackup, keys: SigningKeys | None) -> in
     if keys:
         tested_at = manifests.read_restore_test_time(backup.restore_test_record, backup.id, keys)
     else:
-        try:
-            tested_at = str(parse_json_object(backup.restore_test_record).get("at"))
-        except ValueError:
-            return 0
+        tested_at = str((read_json_record(backup.restore_test_record) or {}).get("at", ""))
     return int(parse_timestamp(tested_at) or 0)
 
 

@@ -28,7 +28,7 @@ from ..k8s.objects import get_desired_ordinals
 from ..operation.state_annotations import MAX_PLAUSIBLE_MEMBERS
 from ..server import versions
 from ..server.profiles import Profile, find_server_container
-from ..untrusted import is_dict_with_value_types, parse_json_object
+from ..untrusted import read_json_record
 
 DATA_ANNOTATION_KEY = f"{KEY_PREFIX}data"
 _IMAGE_NAME_PATTERN = re.compile(r"[0-9A-Za-z][0-9A-Za-z._:/@-]{0,300}")
@@ -46,14 +46,11 @@ def read_data_annotation(pvc: Object) -> DataAnnotation | None:
 
     Return None if the annotation is absent or invalid.
     """
-    try:
-        values = parse_json_object((pvc["metadata"].get("annotations") or {}).get(DATA_ANNOTATION_KEY, ""))
-    except ValueError:
+    text = (pvc["metadata"].get("annotations") or {}).get(DATA_ANNOTATION_KEY)
+    values = read_json_record(text, {"image": str, "members": int})
+    if values is None or not _IMAGE_NAME_PATTERN.fullmatch(values["image"]) or values["members"] < 0:
         return None
-    is_valid = is_dict_with_value_types(
-        values, {"image": str, "members": int}
-    ) and _IMAGE_NAME_PATTERN.fullmatch(values["image"])
-    return DataAnnotation(values["image"], values["members"]) if is_valid and values["members"] >= 0 else None
+    return DataAnnotation(values["image"], values["members"])
 
 
 def infer_member_count(cluster_name: str, statefulset: Object | None, pvcs: t.Iterable[Object]) -> int | None:

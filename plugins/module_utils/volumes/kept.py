@@ -9,7 +9,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import broker_names, names
-from ..untrusted import parse_json_object
+from ..untrusted import read_json_record
 from . import used_together
 from .model import parse_persistent_volume
 
@@ -78,7 +78,5 @@ def build_replacement_annotation(replaced_at: str, namespace: str, pvc_name: str
 
 
 def _read_replacement_time(annotations: t.Mapping[str, str]) -> str:
-    try:
-        return str(parse_json_object(annotations.get(names.RETAINED_ANNOTATION)).get("since"))
-    except ValueError:
-        return ""
+    record = read_json_record(annotations.get(names.RETAINED_ANNOTATION))
+    return "" if record is None else str(record.get("since"))

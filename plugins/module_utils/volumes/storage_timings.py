@@ -15,7 +15,7 @@ import typing as t
 from ..cluster.names import KEY_PREFIX
 from ..errors import PcError, retry_on_conflict
 from ..k8s.client import Kube, require_statefulset
-from ..untrusted import parse_json_object
+from ..untrusted import read_json_record
 
 MAX_AGE_SECONDS = 30 * 86400  # data grows, and storage backends change
 MAX_CLOCK_SKEW_SECONDS = 300
@@ -35,10 +35,7 @@ def read_storage_timings(
     :param storage: identifies what was measured, for example by the name of the StorageClass.
     :param now: the current Unix time.
     """
-    try:
-        stored = parse_json_object(annotations.get(get_timings_annotation(measurement)))
-    except ValueError:
-        return {}
+    stored = read_json_record(annotations.get(get_timings_annotation(measurement))) or {}
     is_current = stored.get("storage") == storage and _is_number_between(
         stored.get("measured_at"), now - MAX_AGE_SECONDS, now + MAX_CLOCK_SKEW_SECONDS
     )
