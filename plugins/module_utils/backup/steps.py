@@ -30,7 +30,6 @@ from ..operation.steps import PVC_KIND
 from ..server.calls import KeyValueClient
 from ..server.content import RecordLists, build_record_digest, count_records
 from ..server.metrics import RaftGroupView
-from ..server.profiles import find_server_container
 from ..server.shards import has_message_storage
 from ..version import COLLECTION_VERSION
 from ..volumes import model
@@ -389,9 +388,7 @@ def _describe_cluster(backup_run: BackupRun, statefulset: Object, copy_context: 
     namespace_uid = _read_namespace_uid(kube, namespace)
     pod = kube.get("Pod", f"{name}-{copy_context.member.ordinal}", namespace)
     container_name = (
-        find_server_container(pod["spec"], backup_run.raft_monitor.observer.profile.container_name)["name"]
-        if pod
-        else ""
+        backup_run.raft_monitor.observer.profile.find_container(pod["spec"])["name"] if pod else ""
     )
 
     observation, _health = copy_context.state_before

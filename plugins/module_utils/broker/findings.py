@@ -19,7 +19,7 @@ from ..server import access_rules, engine_role, pod_scripts
 from ..server.mqtt_calls import MqttClient
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOST_WRITES, START_KEY, TOPIC_REPAIR
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
 from ..server.shards import Shard, format_topics, has_message_storage
 from .config import list_missing_defaults
@@ -65,7 +65,7 @@ def check_broker_count(mqtt: MqttClient) -> list[Reason]:
 
 def check_managed_broker(broker: Broker, members: Object, profile: Profile) -> list[Reason]:
     """Return a warning if the ``broker`` playbook has something to do. ``members`` is their StatefulSet."""
-    image = find_server_container(members["spec"]["template"]["spec"], profile.container_name)["image"]
+    image = profile.find_template_container(members)["image"]
     replicas = members["spec"]["replicas"]
     problems = {
         "is not ready, so MQTT clients cannot connect": not broker.is_ready,

@@ -16,7 +16,6 @@ from ..definition.settings import ClusterSpec
 from ..errors import Refused
 from ..k8s.client import require_statefulset
 from ..server.mqtt_calls import MqttClient
-from ..server.profiles import find_server_container
 from ..server.shards import has_message_storage
 from ..timing import STUCK_TIMEOUT_SECONDS
 from ..wait import describe_wait_by_reasons, poll_until_timeout
@@ -43,9 +42,7 @@ class Members(t.NamedTuple):
     @property
     def container(self) -> Object:
         """The server's container in the pod template."""
-        return find_server_container(
-            self.statefulset["spec"]["template"]["spec"], self.spec.profile.container_name
-        )
+        return self.spec.profile.find_template_container(self.statefulset)
 
 
 def build_members(observer: Observer, observation: Observation, statefulset: Object) -> Members:

@@ -19,7 +19,6 @@ from ..definition.settings import ClusterSpec
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT
 from ..operation.pod_specs import extract_inherited_fields
 from ..server.listeners import parse_pod_ports
-from ..server.profiles import find_server_container
 from .config import ENGINE_PORT, MQTT_PORTS, SECRET_KEY_BY_PATH
 from .listeners import exposure, ingress_rules
 
@@ -145,7 +144,7 @@ class BrokerObjects:
 
     def _build_container(self) -> Object:
         profile, name = self.cluster.profile, self.settings.name
-        member = find_server_container(self.members["spec"]["template"]["spec"], profile.container_name)
+        member = profile.find_template_container(self.members)
         # The members keep sending updates to a node's first address, so the broker registers a DNS name.
         host = f"{name}-$({profile.node_id_env_var}).{name}-headless.{self.cluster.namespace}.svc"
         pod_index = {"fieldRef": {"fieldPath": "metadata.labels['apps.kubernetes.io/pod-index']"}}

@@ -9,7 +9,7 @@ import typing as t
 from ..aliases import Object
 from ..errors import BadInput, Refused
 from ..k8s.objects import get_owner_uids
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 from ..server.versions import parse_image_tag
 from . import report, views
 from .names import FINISHED_ANNOTATION, STAGED_ANNOTATION, get_annotation
@@ -182,7 +182,7 @@ def _build_revision_row(
     name = revision["metadata"]["name"]
     created_at = str(revision["metadata"].get("creationTimestamp", ""))
     template = get_revision_template(revision)
-    image = _get_member_container(template, profile)["image"]
+    image = profile.find_container(template["spec"])["image"]
     is_current = _get_status_field(statefulset, "currentRevision") == name
     is_target = _get_status_field(statefulset, "updateRevision") == name
     return {
@@ -258,13 +258,9 @@ def _format_field_value(path: str, value: t.Any) -> str:
     return str(value)
 
 
-def _get_member_container(template: Object, profile: Profile) -> Object:
-    return find_server_container(template["spec"], profile.container_name)
-
-
 def _find_config_map_name(template: Object, profile: Profile) -> str:
     """Return the name of the ConfigMap mounted at the server's config directory, or an empty string."""
-    mounts = _get_member_container(template, profile).get("volumeMounts", [])
+    mounts = profile.find_container(template["spec"]).get("volumeMounts", [])
     volume_names = {mount["name"] for mount in mounts if mount.get("mountPath") == profile.config_dir}
     for volume in template["spec"].get("volumes", []):
         if volume["name"] in volume_names and "configMap" in volume:

@@ -16,7 +16,7 @@ from dataclasses import replace
 from ..aliases import Object
 from ..errors import Refused, raise_first
 from ..server import profiles, versions
-from ..server.profiles import PROFILES, Profile, find_server_container
+from ..server.profiles import PROFILES, Profile
 from ..untrusted import parse_non_negative_int, read_json_record
 from . import formats
 
@@ -181,6 +181,10 @@ DEFAULT_PVC_TEMPLATE = "data"
 MEMBER_CONTAINER = PROFILES["contract"].container_name  # the same in every profile
 
 
+def _find_member_container(statefulset: Object) -> Object:
+    return PROFILES[DEFAULT_PROFILE].find_template_container(statefulset)
+
+
 def find_data_pvc_template(statefulset: Object) -> str:
     """Return the name of the volumeClaimTemplate that stores the server's data.
 
@@ -196,7 +200,7 @@ def find_data_pvc_template(statefulset: Object) -> str:
     if len(template_names) < 2:
         return next(iter(template_names), DEFAULT_PVC_TEMPLATE)
 
-    container = find_server_container(statefulset["spec"]["template"]["spec"], MEMBER_CONTAINER)
+    container = _find_member_container(statefulset)
     mounts = container.get("volumeMounts") or ()
     mount_paths = {mount["name"]: mount.get("mountPath", "") for mount in mounts}
     data_dirs = {profile.data_dir for profile in PROFILES.values()}
@@ -524,9 +528,7 @@ def choose_profile(statefulset: Object | None, requested: str) -> Profile:
             formats.raise_if_newer(text, f"annotation {key} of StatefulSet {statefulset['metadata']['name']}")
     name = next(iter(detect_statefulset_profiles(statefulset).values()), requested)
     if name == AUTO_PROFILE:
-        image = find_server_container(statefulset["spec"]["template"]["spec"], MEMBER_CONTAINER).get(
-            "image", ""
-        )
+        image = _find_member_container(statefulset).get("image", "")
         name = get_profile_for_image(image).name if versions.is_official_image(image) else DEFAULT_PROFILE
     return set_first_ordinal_on_profile(PROFILES[name], statefulset)
 
@@ -568,9 +570,7 @@ def set_first_ordinal_on_profile(profile: Profile, statefulset: Object) -> Profi
 
 
 def _is_raft_id_derived_from_ordinal(profile: Profile, statefulset: Object) -> bool:
-    for variable in (
-        find_server_container(statefulset["spec"]["template"]["spec"], MEMBER_CONTAINER).get("env") or ()
-    ):
+    for variable in _find_member_container(statefulset).get("env") or ():
         field_path = ((variable.get("valueFrom") or {}).get("fieldRef") or {}).get("fieldPath", "")
         if variable["name"] == profile.node_id_env_var and POD_INDEX_LABEL in field_path:
             return True
@@ -610,9 +610,7 @@ def detect_statefulset_profiles(statefulset: Object) -> dict[str, str]:
     declared = {}
     if annotated := get_annotation(statefulset, "profile"):
         declared[f"its annotation {PROFILE_ANNOTATION}"] = annotated
-    container = find_server_container(
-        statefulset["spec"]["template"]["spec"], PROFILES[DEFAULT_PROFILE].container_name
-    )
+    container = _find_member_container(statefulset)
     if detected := profiles.detect_profile_from_container(container):
         declared["its container command"] = detected.name
     return declared

@@ -15,7 +15,7 @@ import typing as t
 from ..aliases import Object
 from ..errors import BadInput
 from ..k8s.quantities import format_quantity, parse_quantity
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 from ..server.shards import has_message_storage
 from .model import Reason
 
@@ -80,7 +80,7 @@ def choose_member_resources(profile: Profile, pod_spec: Object | None) -> Object
 
     :param pod_spec: the spec of the existing members; None for a new cluster.
     """
-    current = find_server_container(pod_spec, profile.container_name).get("resources") if pod_spec else None
+    current = profile.find_container(pod_spec).get("resources") if pod_spec else None
     is_earlier = not has_message_storage(profile) or _has_earlier_memory(MEMBER, current or {})
     return MEMBER.earlier_resources if is_earlier else MEMBER.resources
 
@@ -92,11 +92,7 @@ def choose_member_allocator_env(profile: Profile, pod_spec: Object | None) -> di
     """
     if not has_message_storage(profile):
         return {}
-    return (
-        _get_allocator_env(find_server_container(pod_spec, profile.container_name))
-        if pod_spec
-        else ALLOCATOR_ENV
-    )
+    return _get_allocator_env(profile.find_container(pod_spec)) if pod_spec else ALLOCATOR_ENV
 
 
 def list_missing_allocator_env(container: Object) -> list[Object]:
@@ -182,7 +178,7 @@ def check_volume(server: Server, profile: Profile, size: str) -> list[Reason]:
 def check_members(profile: Profile, statefulset: Object, used_bytes: int = 0) -> list[Reason]:
     """Return the warnings about the memory limit and the volume size in the members' StatefulSet."""
     spec = statefulset["spec"]
-    container = find_server_container(spec["template"]["spec"], profile.container_name)
+    container = profile.find_container(spec["template"]["spec"])
     sizes = [
         each["spec"]["resources"]["requests"]["storage"] for each in spec.get("volumeClaimTemplates") or ()
     ]

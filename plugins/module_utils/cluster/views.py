@@ -111,7 +111,7 @@ def find_owned_pods(pods: list[Object], statefulset: Object | None) -> dict[int,
 def parse_statefulset(statefulset: Object, profile: Profile) -> StatefulSetView:
     """Return the view of a StatefulSet API object. Missing status counters count as zero."""
     spec, status = statefulset["spec"], statefulset.get("status", {})
-    server = find_server_container(spec["template"]["spec"], profile.container_name)
+    server = profile.find_container(spec["template"]["spec"])
     return StatefulSetView(
         name=statefulset["metadata"]["name"],
         uid=statefulset["metadata"]["uid"],

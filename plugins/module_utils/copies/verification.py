@@ -346,9 +346,7 @@ class VolumeCopyVerifier:
                 if raft_status:
                     return raft_status
                 last_error = failure.detail or failure.reason
-            container_name = views.find_server_container(pod["spec"], self.observer.profile.container_name)[
-                "name"
-            ]
+            container_name = self.observer.profile.find_container(pod["spec"])["name"]
             # A killed pod is not evidence of a bad copy.
             if kill_reason := describe_abnormal_termination(pod, container_name):
                 return end_sentence(f"Kubernetes killed pod {pod_name}: {kill_reason}")

@@ -16,7 +16,7 @@ from ..aliases import Object
 from ..cluster.member_addresses import SWITCHING_ANNOTATION, format_service_name
 from ..cluster.names import POD_INDEX_LABEL, POD_NAME_LABEL, build_selector_labels
 from ..errors import Refused
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 from . import network
 from .settings import ClusterSpec
 
@@ -154,7 +154,7 @@ def build_endpoints(cluster: ClusterSpec, services: t.Mapping[int, Object], is_s
 
 def find_stop_delay_handler(profile: Profile, pod: Object | None) -> Object | None:
     """Return the preStop handler of a pod or pod template if it is the default delay; otherwise None."""
-    container = find_server_container(pod["spec"], profile.container_name) if pod else {}
+    container = profile.find_container(pod["spec"]) if pod else {}
     handler: Object | None = (container.get("lifecycle") or {}).get("preStop")
     return handler if handler in (SLEEP_HANDLER, SLEEP_COMMAND_HANDLER) else None
 

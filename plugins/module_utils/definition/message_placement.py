@@ -11,7 +11,7 @@ from ..context import ModuleContext
 from ..server import defaults, engine_role
 from ..server.calls import KeyValueClient
 from ..server.pod_scripts import ENGINE_ROLE, get_scripts
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 from .changes import ObjectChange
 from .preserved_settings import parse_config
 from .settings import ClusterSpec
@@ -19,9 +19,7 @@ from .settings import ClusterSpec
 
 def has_script(profile: Profile, members: Object) -> bool:
     """Return whether the members' StatefulSet runs the script that keeps new topics off them."""
-    return ENGINE_ROLE in get_scripts(
-        find_server_container(members["spec"]["template"]["spec"], profile.container_name)
-    )
+    return ENGINE_ROLE in get_scripts(profile.find_template_container(members))
 
 
 def is_wanted(profile: Profile, members: Object, broker_config: str) -> bool:

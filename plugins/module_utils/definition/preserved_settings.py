@@ -18,7 +18,7 @@ from ..server.defaults import (
     TOPIC_REPLICAS_KEY,
     Settings,
 )
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 from ..untrusted import is_dict_with_value_types, read_json_record
 
 ConfigFiles = t.Mapping[str, str]  # the data of a ConfigMap
@@ -48,7 +48,7 @@ def build_member_config(
 
     :param config_map: that ConfigMap; None if it is missing.
     """
-    server = find_server_container(pod_spec, profile.container_name)
+    server = profile.find_container(pod_spec)
     env = {env_var["name"]: env_var["value"] for env_var in server.get("env") or () if "value" in env_var}
     obj = config_map or {}
     return MemberConfig(name, obj.get("data") or {}, server["image"], env, not obj.get("immutable"))

@@ -8,7 +8,7 @@ from .. import errors
 from ..aliases import Object, Options
 from ..server import pod_scripts, versions
 from ..server.pod_scripts import MEMBER_ALIVE, MEMBER_READY
-from ..server.profiles import Profile, Version, find_server_container
+from ..server.profiles import Profile, Version
 from .config import FIRST_GENERATION, LATEST_GENERATION
 
 # preset -> probe -> initial delay, period, timeout (seconds), successes, failures
@@ -71,7 +71,7 @@ def fill_in_preset(profile: Profile, probes_option: str | Options | None, pod_sp
     if pod_spec is None:  # overrides without a preset were not written for the scripts
         has_scripts = profile.has_probe_scripts and not options
         return {"preset": SCRIPT_PRESET if has_scripts else profile.default_probe_preset, **options}
-    server = find_server_container(pod_spec, profile.container_name)
+    server = profile.find_container(pod_spec)
     if has_script_probes(server):
         return {"preset": SCRIPT_PRESET, **options}
     if "terminationGracePeriodSeconds" in server.get("livenessProbe", {}):  # see HANG_PROBE_TIMING

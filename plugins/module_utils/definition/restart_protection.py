@@ -12,7 +12,7 @@ from ..context import ModuleContext
 from ..server import engine_role
 from ..server.defaults import Settings
 from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOG_HOLD, get_scripts
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 from .probes import build_port_startup_probe, has_earlier_default, has_script_probes
 
 
@@ -27,7 +27,7 @@ def check_protection(
 
     A cluster whose user has chosen other probes gets none.
     """
-    server = find_server_container(members["spec"]["template"]["spec"], profile.container_name)
+    server = profile.find_template_container(members)
     facts = ImageFacts.from_statefulset(profile, members).assume_passed(server["image"])
     has_probes, needs_restart = has_script_probes(server), _lacks_probes(facts, server, broker)
     if not profile.has_probe_scripts or not (
@@ -69,7 +69,7 @@ def check_protection(
 
 def is_broker_restart_needed(ctx: ModuleContext, facts: ImageFacts, template: Object) -> bool:
     """Return whether members with this pod template have opted in, while the managed broker has yet to."""
-    server = find_server_container(template["spec"], facts.profile.container_name)
+    server = facts.profile.find_container(template["spec"])
     if not has_script_probes(server):
         return False
     return _lacks_probes(facts, server, find_managed_broker(ctx.kube, ctx.namespace, ctx.name))

@@ -10,7 +10,7 @@ from ..context import ModuleContext
 from ..server import engine_role, log_hold, pod_scripts
 from ..server.defaults import Settings
 from ..server.pod_scripts import ENGINE_ROLE, LOG_HOLD, MEMBER_ALIVE, MEMBER_READY, get_scripts
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 from ..trial.image_check import explain_unusable_image, find_working_image
 from . import preserved_settings, probes
 
@@ -43,7 +43,7 @@ def choose_scripts(
 
     :param current_spec: the pod spec that the members run; None for a new cluster.
     """
-    current = get_scripts(find_server_container(current_spec, profile.container_name)) if current_spec else {}
+    current = get_scripts(profile.find_container(current_spec)) if current_spec else {}
     facts = ImageFacts(profile).assume_passed(options["image"])
     obstacles = {name: facts.explain_unusable_script(options["image"], name) for name in _WARNINGS}
     obstacles[ENGINE_ROLE] = obstacles[ENGINE_ROLE] or engine_role.explain_unsuitable_settings(settings)
@@ -63,8 +63,8 @@ def add_to_pod_spec(profile: Profile, spec: Object, names: list[str], current_sp
     The members keep the texts that they have until their image or list of scripts changes, so that a new
     release of this collection restarts no member.
     """
-    server = find_server_container(spec, profile.container_name)
-    current = find_server_container(current_spec, profile.container_name) if current_spec else {}
+    server = profile.find_container(spec)
+    current = profile.find_container(current_spec) if current_spec else {}
     probes.keep_script_texts(server, current)
     scripts = get_scripts(current)
     if list(scripts) != names or current.get("image") != server["image"]:
@@ -83,8 +83,8 @@ def remove_if_unusable(
     :param current: the template that the members run; None for a new cluster.
     """
     profile = facts.profile
-    server = find_server_container(statefulset["spec"]["template"]["spec"], profile.container_name)
-    old = find_server_container(current["spec"], profile.container_name) if current else {}
+    server = profile.find_template_container(statefulset)
+    old = profile.find_container(current["spec"]) if current else {}
     scripts, image = get_scripts(server), server["image"]
     running = pod_scripts.list_names(old) if old.get("image") == image else []
     obstacles = {
@@ -113,9 +113,7 @@ def remove_if_config_is_unsuitable(
     cause = engine_role.explain_unsuitable_settings(
         preserved_settings.get_effective_settings(profile, config)
     )
-    if cause and pod_scripts.remove_script(
-        find_server_container(template["spec"], profile.container_name), ENGINE_ROLE
-    ):
+    if cause and pod_scripts.remove_script(profile.find_container(template["spec"]), ENGINE_ROLE):
         return [_WARNINGS[ENGINE_ROLE].format(cause=cause)]
     return []
 

@@ -42,7 +42,6 @@ from ..nodes import spread
 from ..nodes.fit import check_resource_requests_fit_on_a_node
 from ..reasons import get_hint
 from ..server import versions
-from ..server.profiles import find_server_container
 from ..volumes import data_annotations
 from ..volumes.data_annotations import DataAnnotation
 from . import existing_objects
@@ -398,9 +397,7 @@ def _check_data_compatibility(
 
     Data is ignored if it comes from a first deployment that never finished starting.
     """
-    desired = DataAnnotation(
-        find_server_container(template["spec"], cluster.profile.container_name)["image"], cluster.replicas
-    )
+    desired = DataAnnotation(cluster.profile.find_container(template["spec"])["image"], cluster.replicas)
     annotations = filter(None, map(data_annotations.read_data_annotation, facts.list_reusable_pvcs(cluster)))
     accepted_profiles = ("", cluster.profile.name, versions.detect_profile_from_image(desired.image))
     other_image = next(

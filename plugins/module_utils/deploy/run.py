@@ -46,7 +46,6 @@ from ..nodes.observe import check_network_policy_enforcement
 from ..operation import resize_rules
 from ..operation.message_watch import warn_before_stopping
 from ..operation.run_context import RunContext, lift_block_of_killed_run
-from ..server.profiles import find_server_container
 from ..server.shards import has_message_storage
 from ..trial.records import save_records
 from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act, reclaim_policy
@@ -148,9 +147,7 @@ def _describe_update(ctx: ModuleContext, current: Object, planned: Object, objec
         return (
             "The members would be resized in place where Kubernetes can, and otherwise restart one at a time."
         )
-    old_image, image = (
-        find_server_container(each["spec"], ctx.profile.container_name)["image"] for each in (old, new)
-    )
+    old_image, image = (ctx.profile.find_container(each["spec"])["image"] for each in (old, new))
     facts = ImageFacts.from_statefulset(ctx.profile, current)
     is_tested = facts.assume_passed(image, {old_image} - {image}) == facts
     trial = "" if is_tested else f"Image {image} would first be tested in a trial. "

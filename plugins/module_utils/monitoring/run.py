@@ -22,7 +22,7 @@ from ..k8s.objects import strip_server_fields
 from ..local_files import write_atomically
 from ..operation.lease_rules import format_kubernetes_microtime
 from ..schedule.render import PUSHGATEWAY_PORT
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 from ..server.shards import has_message_storage
 from ..status.protection_reader import read_last_successes
 from . import render
@@ -129,7 +129,7 @@ def _is_owned(ctx: ModuleContext, key: ObjectKey, obj: Object) -> bool:
 
 def _build_target(ctx: ModuleContext, statefulset: Object, profile: Profile) -> Target:
     spec = statefulset["spec"]
-    ports = find_server_container(spec["template"]["spec"], profile.container_name).get("ports") or ()
+    ports = profile.find_container(spec["template"]["spec"]).get("ports") or ()
     port_names = [port.get("name") for port in ports if port["containerPort"] == profile.http_port]
     templates = tuple(template["metadata"]["name"] for template in spec.get("volumeClaimTemplates") or ())
     return Target(

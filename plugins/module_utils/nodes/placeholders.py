@@ -150,9 +150,7 @@ class FitCheck:
         """Create a helper pod, but with the new pod's scheduling settings in place of the inherited ones."""
         ctx = self._ctx
         members = require_statefulset(ctx.kube, ctx.namespace, ctx.name)  # owns the placeholder
-        image = views.find_server_container(members["spec"]["template"]["spec"], ctx.profile.container_name)[
-            "image"
-        ]
+        image = ctx.profile.find_template_container(members)["image"]
         container = pod_specs.build_idle_container(members, CONTAINER, image)
         deadline_seconds = int(NODE_SCALE_UP_TIMEOUT_SECONDS)
         spec = pod_specs.build_short_lived_pod_spec(members, ctx.profile, container, "", deadline_seconds)

@@ -12,7 +12,7 @@ from ..cluster.names import POD_INDEX_LABEL, POD_NAME_LABEL, ROLE_LABEL, SEED_LA
 from ..cluster.object_defaults import HELPER_POD_REQUESTS
 from ..cluster.scheduling import REQUIRED_AFFINITY_FIELD
 from ..k8s.selectors import matches_selector
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 
 REVISION_LABEL = "controller-revision-hash"
 ALL_NODES_TOPOLOGY_KEY = "kubernetes.io/os"  # has the same value on every node that can run a member
@@ -136,7 +136,7 @@ def build_short_lived_pod_spec(
     :param container_fields: the container's name and image, and any other fields, such as another command.
     """
     template = statefulset["spec"]["template"]["spec"]
-    server_container = find_server_container(template, profile.container_name)
+    server_container = profile.find_container(template)
     version_command_fields = {
         "imagePullPolicy": server_container.get("imagePullPolicy", "IfNotPresent"),
         "command": [profile.binary_path, "--version"],

@@ -19,7 +19,6 @@ from ..cluster.names import (
     get_annotation,
     set_first_ordinal_on_profile,
 )
-from ..cluster.views import find_server_container
 from ..errors import Refused, end_sentence
 from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
 from ..k8s.storage.volume_commands import format_delete_pv_command
@@ -207,7 +206,7 @@ def _check_statefulset_can_be_restored(
             hint,
         )
 
-    image = find_server_container(spec["template"]["spec"], options.profile.container_name)["image"]
+    image = options.profile.find_container(spec["template"]["spec"])["image"]
     facts = ImageFacts.from_statefulset(options.profile, statefulset)
     yield from facts.check_image_can_read_data(cluster["image"], image)
 

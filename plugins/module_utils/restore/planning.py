@@ -27,7 +27,7 @@ from ..operation.steps import PVC_KIND
 from ..progress import Progress
 from ..reasons import get_hint
 from ..server.calls import KeyValueClient
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 from ..server.shard_calls import read_shards
 from ..server.shards import Shard
 from ..volumes.kept import list_latest_kept_volumes
@@ -170,7 +170,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
         template := read_template_after_update(ctx.kube, target.statefulset, profile, manifest)
     ):
         target = replace(target, statefulset=replace_pod_template(target.statefulset, template))
-        image = find_server_container(template["spec"], profile.container_name)["image"]
+        image = profile.find_container(template["spec"])["image"]
         update_lines += [
             (
                 "  The restore ends the StatefulSet's unfinished rolling update. All members"

@@ -13,7 +13,7 @@ from ..aliases import Object
 from ..cluster import history, names, views
 from ..cluster.image_facts import ImageFacts
 from ..k8s.objects import build_merge_patch
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 
 
 def is_updating(statefulset: Object) -> bool:
@@ -48,7 +48,7 @@ def choose_template(
     for revision in history.list_owned_revisions(list(revisions), statefulset):
         if revision["metadata"]["name"] == status.get("currentRevision"):
             template = history.get_revision_template(revision)
-            image = find_server_container(template["spec"], profile.container_name)["image"]
+            image = profile.find_container(template["spec"])["image"]
             facts = ImageFacts.from_statefulset(profile, statefulset)
             if not facts.check_image_can_read_data(backup_image, image):
                 return template

@@ -149,6 +149,14 @@ class Profile:
         """The key prefixes, one character each, whose records are compared between members."""
         return self.listable_key_prefixes + (INTERNAL_KEY_PREFIX if self.unlistable_internal_prefixes else "")
 
+    def find_container(self, pod_spec: dict[str, t.Any]) -> dict[str, t.Any]:
+        """Return the server container of a pod spec."""
+        return find_server_container(pod_spec, self.container_name)
+
+    def find_template_container(self, statefulset: dict[str, t.Any]) -> dict[str, t.Any]:
+        """Return the server container of a StatefulSet's pod template."""
+        return self.find_container(statefulset["spec"]["template"]["spec"])
+
     def member_id(self, ordinal: int) -> int:
         """Return the raft id of the member with this ordinal. Raft ids start at 1 in every generation."""
         return ordinal - self.first_ordinal + 1

@@ -13,7 +13,7 @@ from ..cluster.model import Observation, Reason
 from ..cluster.related_objects import read_node_statistics
 from ..context import ModuleContext
 from ..k8s.pod_diagnosis import OOM_KILLED
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 from ..volumes.broker_pvc_act import read_view
 
 
@@ -37,7 +37,7 @@ def check_capacity(
     ctx: ModuleContext, profile: Profile, observation: Observation, members: Object, broker: Broker | None
 ) -> Capacity:
     """Return the memory use and the warnings. ``members`` is their StatefulSet."""
-    container = find_server_container(members["spec"]["template"]["spec"], profile.container_name)
+    container = profile.find_template_container(members)
     pods = [(member.pod, container) for member in observation.members if member.pod]
     broker_pod = views.parse_pod(broker.pod, broker.container["name"]) if broker and broker.pod else None
     if broker and broker_pod:

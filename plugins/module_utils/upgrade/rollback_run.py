@@ -48,7 +48,7 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
         ),
     )
     pods = views.find_owned_pods(kube.list_objects("Pod", ctx.namespace).items, statefulset).values()
-    target_image = views.find_server_container(template["spec"], ctx.profile.container_name)["image"]
+    target_image = ctx.profile.find_container(template["spec"])["image"]
     storage_format_errors, warnings = storage_format.check_rollback(
         ctx.profile, statefulset, [views.parse_pod(pod, ctx.profile.container_name) for pod in pods], target
     )

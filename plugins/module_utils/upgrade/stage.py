@@ -106,7 +106,7 @@ def check_preconditions(
     :param pod_errors: from ``check_pods_can_start``.
     """
     template = staged.patched_statefulset["spec"]["template"]
-    container = views.find_server_container(template["spec"], facts.profile.container_name)
+    container = facts.profile.find_container(template["spec"])
     running_images = {member.pod.image for member in observation.members if member.pod}
     return [
         *facts.check_version_change(
@@ -235,7 +235,7 @@ def build_changed_config_maps(
     :raises Refused: the current configuration is missing, or the new image would ignore one of its settings.
     """
     overrides, log_level = options.config or {}, options.log_level
-    current_image = views.find_server_container(template["spec"], spec.profile.container_name)["image"]
+    current_image = spec.profile.find_container(template["spec"])["image"]
     image = options.image or current_image
     version = versions.parse_image_version(image)
     if not overrides and not log_level and not options.image:

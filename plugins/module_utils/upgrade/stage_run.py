@@ -213,9 +213,7 @@ def _build_plan(
     costs = read_restart_costs(
         ctx.kube, ctx.namespace, observation, ctx.profile, config_map_name, keeps_volumes
     )
-    container = views.find_server_container(
-        staged.patched_statefulset["spec"]["template"]["spec"], ctx.profile.container_name
-    )
+    container = ctx.profile.find_template_container(staged.patched_statefulset)
     if observation.sts and LOG_HOLD not in get_scripts(container):  # the plan must not count on the hold
         observation = replace(observation, sts=replace(observation.sts, has_log_hold=False))
     image, warning = container["image"], forecast_client_stall(ctx, observation)
@@ -243,9 +241,7 @@ def _pull_image_and_write_template(
     config_maps: list[Object],
     change: active_config.TemplateChange,
 ) -> None:
-    image = views.find_server_container(
-        staged.patched_statefulset["spec"]["template"]["spec"], ctx.profile.container_name
-    )["image"]
+    image = ctx.profile.find_template_container(staged.patched_statefulset)["image"]
     pods = [member.pod for member in observation.members if member.pod and member.pod.node]
     if request.bring_image:
         pre_pull_image(

@@ -16,7 +16,7 @@ from ..cluster.image_facts import ImageFacts
 from ..cluster.model import Pod
 from ..cluster.names import get_annotation
 from ..errors import Refused
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 
 
 def check_update_can_continue(profile: Profile, statefulset: Object, pods: t.Sequence[Pod]) -> list[Refused]:
@@ -25,7 +25,7 @@ def check_update_can_continue(profile: Profile, statefulset: Object, pods: t.Seq
     if update_revision == _find_revision_before_update(statefulset, pods):
         return []
     hint = "Undo the unfinished update with the ``rollback`` playbook."
-    image = _get_image(profile, statefulset["spec"]["template"])
+    image = profile.find_template_container(statefulset)["image"]
     facts = ImageFacts.from_statefulset(profile, statefulset)
     errors = facts.check_storage_format([pod.image for pod in pods], image)
     return [Refused(error.reason, str(error), hint) for error in errors]
@@ -38,7 +38,7 @@ def check_rollback(
 
     :param target: the ControllerRevision to return to.
     """
-    image = _get_image(profile, history.get_revision_template(target))
+    image = profile.find_container(history.get_revision_template(target)["spec"])["image"]
     facts = ImageFacts.from_statefulset(profile, statefulset)
     errors = facts.check_storage_format([pod.image for pod in pods], image)
     if errors and target["metadata"]["name"] == _find_revision_before_update(statefulset, pods):
@@ -65,7 +65,3 @@ def _find_revision_before_update(statefulset: Object, pods: t.Sequence[Pod]) -> 
     # Another tool's update. With the strategy OnDelete, currentRevision can stay old after it has finished.
     current = str(statefulset.get("status", {}).get("currentRevision", ""))
     return current if any(pod.revision == current or not pod.ready for pod in pods) else ""
-
-
-def _get_image(profile: Profile, template: Object) -> str:
-    return str(find_server_container(template["spec"], profile.container_name)["image"])

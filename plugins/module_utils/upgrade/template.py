@@ -71,7 +71,7 @@ def build_updated_template(
     :raises BadInput: an option is invalid.
     """
     updated: Object = copy.deepcopy(template)
-    container = views.find_server_container(updated["spec"], spec.profile.container_name)
+    container = spec.profile.find_container(updated["spec"])
     if options.image:
         adapt_readiness_probe_to_version(spec.profile, container, versions.parse_image_version(options.image))
         container["image"] = options.image
@@ -113,9 +113,7 @@ def _replace_probes(spec: ClusterSpec, current: Object, container: Object, reque
         for kind in PROBE_FIELDS:
             container.pop(kind, None)
         container |= build_probes(spec.profile, option, versions.parse_image_version(container["image"]))
-        keep_script_texts(
-            container, views.find_server_container(current["spec"], spec.profile.container_name)
-        )
+        keep_script_texts(container, spec.profile.find_container(current["spec"]))
 
 
 def _merge_env(container: Object, requested: Options) -> None:
@@ -150,7 +148,7 @@ def _has_legacy_probes(spec: ClusterSpec, template: Object, option: Options) -> 
     """
     if "startup" in option:
         return False
-    container = views.find_server_container(template["spec"], spec.profile.container_name)
+    container = spec.profile.find_container(template["spec"])
     version = versions.parse_image_version(container["image"])
     # An image update may have switched the readiness probe to the latest handler since.
     return any(

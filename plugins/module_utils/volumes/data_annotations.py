@@ -27,7 +27,7 @@ from ..errors import Refused
 from ..k8s.objects import get_desired_ordinals
 from ..operation.state_annotations import MAX_PLAUSIBLE_MEMBERS
 from ..server import versions
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 from ..untrusted import read_json_record
 
 DATA_ANNOTATION_KEY = f"{KEY_PREFIX}data"
@@ -253,7 +253,7 @@ def list_pvcs_needing_annotation(
     """
     spec = statefulset["spec"]
     statefulset_name = statefulset["metadata"]["name"]
-    container = find_server_container(spec["template"]["spec"], profile.container_name)
+    container = profile.find_container(spec["template"]["spec"])
     annotation = DataAnnotation(container["image"], spec["replicas"])
 
     template_name = find_data_pvc_template(statefulset)

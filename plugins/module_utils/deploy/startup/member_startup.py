@@ -34,7 +34,7 @@ from ...k8s.client import Kube
 from ...k8s.objects import get_true_condition_types
 from ...operation.run_context import run_with_lease
 from ...server import versions
-from ...server.profiles import PROFILES, Profile, find_server_container
+from ...server.profiles import PROFILES, Profile
 from ...volumes import data_annotations
 from ...wait import describe_wait, poll_until_timeout
 from ..plan import MAX_FIELDS_SHOWN, DeployFacts
@@ -101,9 +101,7 @@ def choose_desired_profile(statefulset: Object | None, requested_profile: str, i
         )
 
     current_profile = names.choose_profile(statefulset, AUTO_PROFILE)
-    current_image = find_server_container(
-        statefulset["spec"]["template"]["spec"], current_profile.container_name
-    )["image"]
+    current_image = current_profile.find_template_container(statefulset)["image"]
     image_profile = versions.detect_profile_from_image(image)
     is_another_server = image_profile not in (
         "",
@@ -276,7 +274,7 @@ def _check_orphaned_pod_count(cluster: ClusterSpec, facts: DeployFacts) -> None:
 
 def _build_orphaned_pods_error(cluster: ClusterSpec, facts: DeployFacts, fields: list[str]) -> Refused:
     image_by_pod = {
-        pod["metadata"]["name"]: find_server_container(pod["spec"], cluster.profile.container_name)["image"]
+        pod["metadata"]["name"]: cluster.profile.find_container(pod["spec"])["image"]
         for _ordinal, pod in sorted(facts.orphaned_pods.items())
     }
     listing = ", ".join(f"{name} ({image})" for name, image in image_by_pod.items())
