@@ -10,6 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from . import defaults, protocol
+from .mqtt_records import encode_string
 from .profiles import Profile
 from .protocol import GrpcCall, MalformedReply
 from .shards import ByteReader
@@ -42,9 +43,8 @@ class Registration(t.NamedTuple):
 
     def build_request(self, is_engine: bool) -> GrpcCall:
         """Return the request that registers this node again, with or without the role."""
-        roles = [role.encode() for role in self.roles if role != ROLE] + [ROLE.encode()] * is_engine
-        encoded = b"".join(len(role).to_bytes(8, "little") + role for role in roles)
-        record = len(roles).to_bytes(8, "little") + encoded + self.other_fields
+        roles = [role for role in self.roles if role != ROLE] + [ROLE] * is_engine
+        record = len(roles).to_bytes(8, "little") + b"".join(map(encode_string, roles)) + self.other_fields
         message = protocol.encode_message_field(1, record)
         return GrpcCall(
             "/meta.service.common.MetaServiceService/RegisterNode", protocol.encode_frame(message)

@@ -8,7 +8,7 @@ import hashlib
 import typing as t
 from dataclasses import dataclass, field
 
-from .protocol import GrpcCall, encode_frame, encode_message_field
+from .protocol import GrpcCall, MalformedReply, encode_frame, encode_message_field
 from .records import MQTT_SERVICE
 from .shards import ByteReader
 
@@ -123,15 +123,32 @@ def decode_subscription(record: bytes) -> Subscription:
 
 
 class Topic(t.NamedTuple):
-    """A stored topic. Its shards are named ``ID-PARTITION``."""
+    """A stored topic. Its name is untrusted, and its shards are named ``ID-PARTITION``."""
 
     id: str
     tenant: str
     name: str
     is_being_deleted: bool
+    created_at: int  # by its creator's clock
+    shard_names: frozenset[str]
 
 
-def decode_topic(record: bytes) -> Topic:
-    """Decode a topic."""
-    reader = ByteReader(record)
-    return Topic(reader.read_string(), reader.read_string(), reader.read_string(), bool(record[-9]))
+def decode_topic(record: bytes, reads_shards: bool = False) -> Topic:
+    """Decode a topic.
+
+    :param reads_shards: fill ``shard_names``, and raise MalformedReply unless the whole layout is known.
+    """
+    reader, shard_names = ByteReader(record), set()
+    topic_id, tenant, name = (reader.read_string() for _field in range(3))
+    if reads_shards:
+        reader.read_bytes(4 * 4)  # storage type, source, partitions, replicas
+        for _index in range(reader.read_integer(8)):
+            reader.read_bytes(4)  # the partition
+            shard_names.add(reader.read_string())
+        for _limit in range(2):
+            reader.read_bytes(8 * reader.read_integer(1))
+        reader.read_bytes(8 + 1 + 8)  # retention, deletion mark, creation time
+        if not reader.is_at_end():
+            raise MalformedReply("The member returned a topic in a format that this collection cannot read.")
+    created_at = int.from_bytes(record[-8:], "little")
+    return Topic(topic_id, tenant, name, bool(record[-9]), created_at, frozenset(shard_names))

@@ -48,7 +48,7 @@ def encode_frame(message: bytes) -> bytes:
 
 def encode_string_field(field: int, value: str) -> bytes:
     """Encode a protobuf string field."""
-    return _encode_length_delimited_field(field, value.encode())
+    return encode_message_field(field, value.encode())
 
 
 def encode_uint_field(field: int, value: int) -> bytes:
@@ -57,13 +57,13 @@ def encode_uint_field(field: int, value: int) -> bytes:
 
 
 def encode_message_field(field: int, message: bytes) -> bytes:
-    """Encode a protobuf field that contains a nested message."""
-    return _encode_length_delimited_field(field, message)
+    """Encode a protobuf field that contains a nested message, or any other bytes."""
+    return bytes([field << 3 | 2]) + _encode_varint(len(message)) + message
 
 
 def encode_packed_uints_field(field: int, values: t.Iterable[int]) -> bytes:
     """Encode a packed repeated protobuf field of unsigned integers."""
-    return _encode_length_delimited_field(field, b"".join(map(_encode_varint, values)))
+    return encode_message_field(field, b"".join(map(_encode_varint, values)))
 
 
 def parse_grpc_status(headers: t.Mapping[str, str], body: bytes) -> GrpcStatus:
@@ -77,6 +77,15 @@ def parse_grpc_status(headers: t.Mapping[str, str], body: bytes) -> GrpcStatus:
 
     message = format_safe_excerpt(unquote(metadata.get("grpc-message", "")))
     return GrpcStatus(parse_non_negative_int(metadata.get("grpc-status", "")), message)
+
+
+def raise_if_call_failed(status: int, headers: t.Mapping[str, str], body: bytes) -> None:
+    """Raise MalformedReply unless both the HTTP status and the gRPC status report success."""
+    if status != 200:
+        raise MalformedReply(f"The member answered with HTTP {status}: {format_body_excerpt(body)}.")
+    code, message = parse_grpc_status(headers, body)
+    if code != 0:
+        raise MalformedReply(f"The member answered with grpc-status {code}: {message}")
 
 
 def extract_first_message(body: bytes) -> bytes:
@@ -136,10 +145,6 @@ def _split_frames(body: bytes) -> t.Iterator[tuple[int, bytes]]:
         offset = end
 
 
-def _encode_length_delimited_field(field: int, data: bytes) -> bytes:
-    return bytes([field << 3 | 2]) + _encode_varint(len(data)) + data
-
-
 def _encode_varint(value: int) -> bytes:
     """Encode a protobuf varint: seven bits per byte, lowest first. The high bit marks that more follow."""
     encoded = bytearray()
@@ -189,13 +194,7 @@ def parse_kv_get_reply(status: int, headers: t.Mapping[str, str], body: bytes) -
 
     :raises MalformedReply: the call failed, or the reply is not valid.
     """
-    if status != 200:
-        raise MalformedReply(f"The member answered with HTTP {status}: {format_body_excerpt(body)}.")
-    grpc_status = parse_grpc_status(headers, body)
-    if grpc_status.code != 0:
-        raise MalformedReply(
-            f"The member answered with grpc-status {grpc_status.code}: {grpc_status.message}"
-        )
+    raise_if_call_failed(status, headers, body)
     message = extract_first_message(body)
     return decode_first_string_field(message) if message else ""
 

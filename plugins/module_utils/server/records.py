@@ -20,6 +20,7 @@ from functools import partial
 from . import protocol
 from .profiles import Profile
 from .protocol import MalformedReply
+from .shards import ByteReader
 
 COMMON_SERVICE = "/meta.service.common.MetaServiceService"
 MQTT_SERVICE = "/meta.service.mqtt.MqttService"
@@ -46,32 +47,22 @@ _TIMESTAMP_BYTES = 8  # bytes of a timestamp, and of every other 64-bit number
 _SHARED_SUBSCRIPTION_PREFIXES = (b"$share/", b"$queue/")
 
 
-class _RecordReader:
-    """A reader for the fields of a bincode record, from first to last."""
+class _RecordReader(ByteReader):
+    """A reader for the fields of a bincode record, which leaves strings undecoded."""
 
-    def __init__(self, record: bytes) -> None:
-        self._record = record
-        self._position = 0
-
-    def read_bytes(self, size: int) -> bytes:
-        start, self._position = self._position, self._position + size
-        if self._position > len(self._record):
-            raise MalformedReply(
-                "The member returned a broker record in a format that this collection cannot read."
-            )
-        return self._record[start : self._position]
+    TRUNCATED_TEXT = "The member returned a broker record in a format that this collection cannot read."
 
     def read_strings(self, count: int) -> list[bytes]:
         return [self.read_bytes(self.read_number()) for _index in range(count)]
 
     def read_number(self) -> int:
-        return int.from_bytes(self.read_bytes(_TIMESTAMP_BYTES), "little")
+        return self.read_integer(_TIMESTAMP_BYTES)
 
     def read_optional_number(self) -> int | None:
         return None if self.read_bytes(1) == b"\0" else self.read_number()
 
     def get_consumed_bytes(self) -> bytes:
-        return self._record[: self._position]
+        return self._data[: self.position]
 
 
 def _extract_first_string_fields(record: bytes, count: int) -> bytes:

@@ -128,14 +128,7 @@ def split_grpc_reply_into_messages(status: int, headers: t.Mapping[str, str], bo
 
     :raises MalformedReply: the call failed, or the reply is incomplete.
     """
-    if status != 200:
-        raise MalformedReply(f"The member answered with HTTP {status}: {protocol.format_body_excerpt(body)}.")
-    grpc_status = protocol.parse_grpc_status(headers, body)
-    if grpc_status.code != 0:
-        raise MalformedReply(
-            f"The member answered with grpc-status {grpc_status.code}: {grpc_status.message}"
-        )
-
+    protocol.raise_if_call_failed(status, headers, body)
     messages = []
     reader = ByteReader(body)
     while not reader.is_at_end():
@@ -182,41 +175,6 @@ def decode_shards(segment_messages: t.Iterable[bytes], shard_messages: t.Iterabl
     return sorted(shards)
 
 
-class StoredTopic(t.NamedTuple):
-    """A topic's untrusted name, the names of its shards, and its creation time by its creator's clock."""
-
-    name: str
-    shard_names: frozenset[str]
-    created_at: int
-
-
-def decode_stored_topic(record: bytes) -> StoredTopic:
-    """Decode a record of a ``ListTopic`` reply. A topic that is being deleted needs no shards, and has none.
-
-    :raises MalformedReply: the record has no known layout.
-    """
-    reader = ByteReader(record)
-    _id, _tenant, name = (reader.read_string() for _field in range(3))
-    reader.read_bytes(4 * 4)  # storage type, source, partitions, replicas
-    names = set()
-    for _index in range(reader.read_integer(8)):
-        reader.read_bytes(4)  # the partition
-        names.add(reader.read_string())
-    for _limit in range(2):
-        reader.read_bytes(8 * reader.read_integer(1))
-    reader.read_bytes(8)  # retention
-    is_being_deleted, created_at = reader.read_integer(1), reader.read_integer(8)
-    if not reader.is_at_end():
-        raise MalformedReply("The member returned a topic in a format that this collection cannot read.")
-    return StoredTopic(name, frozenset(() if is_being_deleted else names), created_at)
-
-
-def find_topics_without_shard(topics: t.Iterable[StoredTopic], shards: t.Iterable[Shard]) -> set[StoredTopic]:
-    """Return the topics of which a shard is missing, except those of the client probe."""
-    names = {shard.name for shard in shards}
-    return {topic for topic in topics if not topic.shard_names <= names and topic.name not in PROBE_TOPICS}
-
-
 def list_records(messages: t.Iterable[bytes]) -> t.Iterator[bytes]:
     """Yield the bincode records of a reply that is a list.
 
@@ -245,11 +203,6 @@ def decode_broker(record: bytes) -> RegisteredBroker | None:
     """
     reader = ByteReader(record)
     return RegisteredBroker(*_read_id_and_host(record, reader)) if "broker" in _read_roles(reader) else None
-
-
-def decode_node_id(record: bytes) -> int:
-    """Return the id in a record of a ``NodeList`` reply, or raise MalformedReply."""
-    return decode_node_id_and_host(record)[0]
 
 
 def decode_node_id_and_host(record: bytes) -> tuple[int, str]:
@@ -285,7 +238,7 @@ def decode_broker_hosts(messages: t.Iterable[bytes]) -> list[str]:
 def decode_broker_host(record: bytes) -> str | None:
     """Return the untrusted host in a record of a ``NodeList`` reply; None if the node is not a broker."""
     reader = ByteReader(record)
-    if "broker" not in [reader.read_string() for _index in range(reader.read_integer(8))]:
+    if "broker" not in _read_roles(reader):
         return None
     reader.read_string()  # the gRPC address, which the MQTT address follows
     return reader.read_string().rpartition(":")[0].strip("[]")
@@ -293,6 +246,8 @@ def decode_broker_host(record: bytes) -> str | None:
 
 class ByteReader:
     """Reads bytes from front to back, and raises MalformedReply instead of reading past the end."""
+
+    TRUNCATED_TEXT = "The member's reply cannot be decoded: it contains a truncated record."
 
     def __init__(self, data: bytes, position: int = 0) -> None:
         self._data = data
@@ -306,7 +261,7 @@ class ByteReader:
         """Read this many bytes."""
         end = self.position + size
         if end > len(self._data):
-            raise MalformedReply("The member's reply cannot be decoded: it contains a truncated record.")
+            raise MalformedReply(self.TRUNCATED_TEXT)
         chunk = self._data[self.position : end]
         self.position = end
         return chunk

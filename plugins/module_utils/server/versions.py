@@ -8,6 +8,7 @@ import re
 import typing as t
 
 from ..errors import Refused
+from .config_keys import format_version
 from .profiles import Profile, Version
 
 _VERSION_TAG_PATTERN = re.compile(r"v?(\d+)\.(\d+)\.(\d+)(?:[-+].*)?")
@@ -96,7 +97,7 @@ def check_version_change(
     if target < newest and not allow_downgrade:
         text = (
             f"Cannot change to version {parse_image_tag(target_image)}: it is older than"
-            f" {_format_version(newest)}, which a member runs."
+            f" {format_version(newest)}, which a member runs."
         )
         # The playbook name is not in backticks, because the command to paste must repeat the same playbook.
         hint = (
@@ -106,7 +107,7 @@ def check_version_change(
         refusals.append(Refused("downgrade", text, hint))
     if target[0] != oldest[0] or target[1] - oldest[1] > profile.max_minor_version_jump:
         text = (
-            f"Cannot change from version {_format_version(oldest)} to {parse_image_tag(target_image)}:"
+            f"Cannot change from version {format_version(oldest)} to {parse_image_tag(target_image)}:"
             " that skips releases. An upgrade can advance at most"
             f" {profile.max_minor_version_jump} minor release at a time."
         )
@@ -126,9 +127,9 @@ def check_storage_format(profile: Profile, data_images: t.Iterable[str], target_
         older, newer = sorted((current, target))
         if changes := [each for each in profile.storage_format_change_versions if older < each <= newer]:
             text = (
-                f"Cannot run version {_format_version(target)} on data of version {_format_version(current)}:"
+                f"Cannot run version {format_version(target)} on data of version {format_version(current)}:"
                 " the server would miss or misread records, because the location or format of its data"
-                f" changed in {', '.join(map(_format_version, changes))}."
+                f" changed in {', '.join(map(format_version, changes))}."
             )
             hint = (
                 "Keep the current version, or deploy a new cluster with the other version and move the"
@@ -136,7 +137,3 @@ def check_storage_format(profile: Profile, data_images: t.Iterable[str], target_
             )
             return [Refused("storage_format_moved", text, hint)]
     return []
-
-
-def _format_version(version: Version) -> str:
-    return ".".join(map(str, version))

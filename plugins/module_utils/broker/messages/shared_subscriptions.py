@@ -99,7 +99,7 @@ def _read_plans(mqtt: MqttClient) -> list[GroupPlan]:
         return []
     subscriptions = mqtt.list_subscriptions()  # first, because a group is older than its subscriptions
     groups = mqtt.read_list(build_group_request("List"), decode_group)
-    nodes = set(mqtt.read_list(shards.LIST_NODES, shards.decode_node_id))
+    nodes = {node_id for node_id, _host in mqtt.read_list(shards.LIST_NODES, shards.decode_node_id_and_host)}
     return plan_groups(groups, subscriptions, nodes, BROKER_ID)
 
 

@@ -12,14 +12,7 @@ from ...server import mqtt_records
 from ...server.mqtt_calls import MqttClient
 from ...server.mqtt_records import Topic
 from ...server.shard_calls import read_all_shards
-from ...server.shards import (
-    Shard,
-    StoredTopic,
-    build_unregister_node_request,
-    decode_stored_topic,
-    find_topics_without_shard,
-    format_topics,
-)
+from ...server.shards import PROBE_TOPICS, Shard, build_unregister_node_request, format_topics
 from ...wait import Waiter, describe_wait
 from ..members import Members
 
@@ -47,17 +40,21 @@ def list_unusable_topics(mqtt: MqttClient, shards: t.Iterable[Shard]) -> list[st
     :param shards: an earlier reading. The shards are read again only if that one lacks an older topic's.
     :raises Refused: a list cannot be read.
     """
-
-    def read_topics() -> list[StoredTopic]:
-        return mqtt.read_list(mqtt_records.build_request("ListTopic"), decode_stored_topic)
-
-    suspects, now = find_topics_without_shard(read_topics(), shards), mqtt.kube.now()
+    suspects, now = _find_topics_without_shard(_list_topics(mqtt, reads_shards=True), shards), mqtt.kube.now()
     suspects = {topic for topic in suspects if abs(now - topic.created_at) >= CREATION_SECONDS}
     if suspects:  # a new topic looks old if its creator's clock is wrong
         time.sleep(CONFIRMATION_SECONDS)
-        suspects = find_topics_without_shard(suspects, list_shards(mqtt))
-    # A topic may have been deleted meanwhile.
-    return sorted(topic.name for topic in suspects.intersection(read_topics())) if suspects else []
+        suspects = _find_topics_without_shard(suspects, list_shards(mqtt))
+    if suspects:  # a topic may have been deleted meanwhile
+        suspects &= set(_list_topics(mqtt, reads_shards=True))
+    return sorted(topic.name for topic in suspects)
+
+
+def _find_topics_without_shard(topics: t.Iterable[Topic], shards: t.Iterable[Shard]) -> set[Topic]:
+    """Return the topics of which a shard is missing, except the client probe's and those being deleted."""
+    names = {shard.name for shard in shards}
+    needed = (topic for topic in topics if not topic.is_being_deleted and topic.name not in PROBE_TOPICS)
+    return {topic for topic in needed if not topic.shard_names <= names}
 
 
 def list_topics_stored_only_on(members: Members, node_ids: t.AbstractSet[int]) -> list[Topic]:
@@ -66,7 +63,9 @@ def list_topics_stored_only_on(members: Members, node_ids: t.AbstractSet[int]) -
     for shard in list_shards(members.mqtt):
         nodes_by_topic_id.setdefault(_get_topic_id(shard), set()).update(shard.replicas)
     topic_ids = {topic_id for topic_id, nodes in nodes_by_topic_id.items() if nodes and nodes <= node_ids}
-    return [topic for topic in _list_topics(members) if topic.id in topic_ids and not topic.is_being_deleted]
+    return [
+        topic for topic in _list_topics(members.mqtt) if topic.id in topic_ids and not topic.is_being_deleted
+    ]
 
 
 def delete_topics(members: Members, topics: t.Iterable[Topic]) -> None:
@@ -87,7 +86,7 @@ def wait_for_deletions(members: Members, waiter: Waiter) -> None:
     finished: set[Topic] = set()
     for _attempt in waiter.poll(POLL_SECONDS):
         with_shards = set(map(_get_topic_id, list_shards(members.mqtt)))
-        pending = [topic for topic in _list_topics(members) if topic.is_being_deleted]
+        pending = [topic for topic in _list_topics(members.mqtt) if topic.is_being_deleted]
         if not pending:
             return
         # The server deletes a topic's record before its shards, but only if one member leads both raft
@@ -100,8 +99,9 @@ def wait_for_deletions(members: Members, waiter: Waiter) -> None:
     raise TimedOut(text, "Make sure that all members run, then run the playbook again.")
 
 
-def _list_topics(members: Members) -> list[Topic]:
-    return members.mqtt.read_list(mqtt_records.build_request("ListTopic"), mqtt_records.decode_topic)
+def _list_topics(mqtt: MqttClient, reads_shards: bool = False) -> list[Topic]:
+    request = mqtt_records.build_request("ListTopic")
+    return mqtt.read_list(request, lambda record: mqtt_records.decode_topic(record, reads_shards))
 
 
 def _get_topic_id(shard: Shard) -> str:

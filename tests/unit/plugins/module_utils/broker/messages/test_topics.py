@@ -11,11 +11,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.m
     placement_findings,
     topics,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.mqtt_records import (
+    decode_topic,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.protocol import MalformedReply
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import (
     PROBE_TOPICS,
     Shard,
-    decode_stored_topic,
 )
 
 from tests.integration.support.members.topic_records import build_topic
@@ -54,7 +56,7 @@ def test_topic_is_unusable_only_if_two_readings_show_an_older_topic_without_its_
 @pytest.mark.parametrize("record", [OLD[:-1], OLD + b"\0", b"\xff" * 90])
 def test_topic_record_of_an_unknown_format_is_rejected(record):
     with pytest.raises(MalformedReply):
-        decode_stored_topic(record)
+        decode_topic(record, reads_shards=True)
 
 
 @pytest.mark.parametrize(
