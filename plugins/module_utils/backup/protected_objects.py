@@ -11,6 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
+from ..k8s.objects import get_annotations
 from . import manifests
 from .manifests import BACKUP_LABEL, MANIFEST_ANNOTATION, SigningKeys, StoredBackup
 from .methods import METHODS
@@ -91,9 +92,7 @@ def _read_backup_method_name(backup: StoredBackup) -> str:
 
 
 def _has_manifest_annotation(obj: Object) -> bool:
-    return obj["kind"] == "VolumeSnapshotContent" and MANIFEST_ANNOTATION in (
-        obj["metadata"].get("annotations") or {}
-    )
+    return obj["kind"] == "VolumeSnapshotContent" and MANIFEST_ANNOTATION in get_annotations(obj)
 
 
 def _read_snapshot_name(obj: Object) -> str:

@@ -384,8 +384,7 @@ def _parse_snapshot_installs_annotation(observation: Observation) -> dict[str, l
 
     Return the affected raft groups by the UID of the member's PVC. Invalid entries are ignored.
     """
-    annotations = observation.sts.annotations if observation.sts else {}
-    recorded = read_json_record(annotations.get(SNAPSHOT_INSTALLS_ANNOTATION)) or {}
+    recorded = read_json_record(observation.annotations.get(SNAPSHOT_INSTALLS_ANNOTATION)) or {}
     return {
         uid: [name for name in groups if isinstance(name, str) and _GROUP_NAME_PATTERN.fullmatch(name)]
         for uid, groups in recorded.items()

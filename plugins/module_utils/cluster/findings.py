@@ -84,7 +84,7 @@ def find_health_warnings(observation: Observation) -> t.Iterator[Reason]:
         if member.pvc is not None:
             yield from pvc_findings.check_space_measurable(member.pvc)
 
-    annotations = observation.sts.annotations if observation.sts else {}
+    annotations = observation.annotations
     yield from pvc_findings.check_pvc_annotation_is_valid(annotations)
     for member in observation.members:
         if member.pvc is not None:

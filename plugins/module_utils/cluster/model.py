@@ -262,6 +262,11 @@ class Observation:
     blocked_proxy: Reason | None = None  # set if a NetworkPolicy probably keeps the members from answering
 
     @property
+    def annotations(self) -> t.Mapping[str, str]:
+        """The StatefulSet's annotations; empty if there is no StatefulSet."""
+        return self.sts.annotations if self.sts else {}
+
+    @property
     def evictions_blocked(self) -> bool:
         """Whether an operation has blocked evictions. That operation is still running or was killed."""
         return any(pdb.evictions_blocked for pdb in self.pdbs or ())

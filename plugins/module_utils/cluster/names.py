@@ -15,6 +15,7 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..errors import Refused, raise_first
+from ..k8s.objects import get_annotations
 from ..server import profiles, versions
 from ..server.profiles import PROFILES, Profile
 from ..untrusted import parse_non_negative_int, read_json_record
@@ -73,17 +74,12 @@ def build_selector_labels(name: str) -> dict[str, str]:
 
 def get_annotation(statefulset: Object, name: str) -> str:
     """Return the StatefulSet's annotation ``KEY_PREFIX + name``, or an empty string if it is not set."""
-    return str((statefulset["metadata"].get("annotations") or {}).get(KEY_PREFIX + name, ""))
+    return str(get_annotations(statefulset).get(KEY_PREFIX + name, ""))
 
 
 def get_bootstrap_replica_count(statefulset: Object) -> int:
     """Return how many members the first deployment will start, or 0 if no first deployment is in progress."""
-    return (
-        parse_non_negative_int(
-            (statefulset.get("metadata", {}).get("annotations") or {}).get(BOOTSTRAP_ANNOTATION, "")
-        )
-        or 0
-    )
+    return parse_non_negative_int(get_annotations(statefulset).get(BOOTSTRAP_ANNOTATION, "")) or 0
 
 
 def check_no_controller_owner(statefulset: Object) -> list[Refused]:
@@ -523,7 +519,7 @@ def choose_profile(statefulset: Object | None, requested: str) -> Profile:
     if not statefulset:
         return PROFILES[DEFAULT_PROFILE if requested == AUTO_PROFILE else requested]
     raise_first(list(check_server_profile_matches(statefulset, requested)))
-    for key, text in (statefulset["metadata"].get("annotations") or {}).items():
+    for key, text in get_annotations(statefulset).items():
         if key.startswith(KEY_PREFIX):
             formats.raise_if_newer(text, f"annotation {key} of StatefulSet {statefulset['metadata']['name']}")
     name = next(iter(detect_statefulset_profiles(statefulset).values()), requested)
@@ -555,7 +551,7 @@ def set_first_ordinal_on_profile(profile: Profile, statefulset: Object) -> Profi
     The StatefulSet's ``ordinals.start`` is only used if nothing else determines the raft ids. Hibernation and
     some recovery steps change that field temporarily, and the raft ids must not change with it.
     """
-    annotations = statefulset["metadata"].get("annotations") or {}
+    annotations = get_annotations(statefulset)
     first_ordinal = parse_non_negative_int(annotations.get(FIRST_ORDINAL_ANNOTATION, ""))
     if (
         first_ordinal is None

@@ -35,7 +35,7 @@ from ..errors import Refused, end_sentence
 from ..k8s.api_server_peers import ApiServerSource
 from ..k8s.http import rest
 from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
-from ..k8s.objects import get_desired_ordinals, strip_server_fields
+from ..k8s.objects import get_annotations, get_desired_ordinals, strip_server_fields
 from ..k8s.quantities import parse_quantity
 from ..k8s.storage import locations
 from ..nodes import spread
@@ -140,9 +140,7 @@ def check_preconditions(
         refusals += _check_namespace_not_terminating(facts)
 
     if facts.statefulset:
-        unfinished = check_unfinished_operations(
-            facts.statefulset.get("metadata", {}).get("annotations") or {}
-        )
+        unfinished = check_unfinished_operations(get_annotations(facts.statefulset))
         refusals += [reason.to_error() for reason in unfinished if reason.code != "bootstrap_unfinished"]
 
     by_kind = {obj["kind"]: obj for obj in desired_objects}
@@ -234,9 +232,7 @@ def is_first_start_unfinished(
         return True
     if statefulset is None or statefulset.get("status", {}).get("readyReplicas"):
         return False
-    has_pvc_record = cluster.replicas > 1 and PVC_RECORD_ANNOTATION in (
-        statefulset.get("metadata", {}).get("annotations") or {}
-    )
+    has_pvc_record = cluster.replicas > 1 and PVC_RECORD_ANNOTATION in get_annotations(statefulset)
     first_ordinal = (statefulset.get("spec", {}).get("ordinals") or {}).get("start", 0)
     later_pvc_names = (
         format_pvc_name(cluster.name, first_ordinal + index) for index in range(1, cluster.replicas)
@@ -527,7 +523,7 @@ def build_objects_for_adoption(objects: t.Sequence[Object], statefulset: Object)
                 for key in ("template", "updateStrategy")
                 if key in statefulset["spec"]
             }
-            annotations = dict(obj["metadata"].get("annotations") or {})
+            annotations = dict(get_annotations(obj))
             annotations.pop(DECLARED_FIELDS_ANNOTATION, None)  # the options' template is not written
             metadata = {**obj["metadata"], "annotations": annotations}
             obj = {**obj, "metadata": metadata, "spec": {**obj["spec"], **preserved}}

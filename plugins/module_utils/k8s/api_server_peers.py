@@ -12,6 +12,7 @@ import typing as t
 from ..aliases import Object
 from ..errors import BadInput
 from ..untrusted import read_json_list
+from .objects import get_annotations
 
 # Where the API server's traffic comes from: a CIDR, or a complete NetworkPolicy peer.
 ApiServerSource: t.TypeAlias = str | Object
@@ -113,7 +114,7 @@ def list_control_plane_cidrs(nodes: t.Iterable[Object], endpoint_cidrs: t.Collec
     for node in nodes:
         if not is_control_plane_node(node, endpoint_cidrs):
             continue
-        annotations, spec = node["metadata"].get("annotations") or {}, node.get("spec") or {}
+        annotations, spec = get_annotations(node), node.get("spec") or {}
         addresses += _list_internal_addresses(node)
         addresses += [annotations.get(name, "") for name in CALICO_TUNNEL_ANNOTATIONS]
         if FLANNEL_ANNOTATION in annotations:
@@ -159,16 +160,12 @@ def build_source_annotations(sources: t.Sequence[ApiServerSource], is_configured
 
 def read_recorded_cidrs(policy: Object) -> list[str]:
     """Return the CIDRs that the policy's annotation lists for the API server. Invalid entries are skipped."""
-    annotation = _get_annotations(policy).get(API_SERVERS_ANNOTATION, "")
+    annotation = get_annotations(policy).get(API_SERVERS_ANNOTATION, "")
     return [cidr for cidr in str(annotation).split(",") if _parse_network(cidr)]
 
 
 def _read_configured_peers(policy: Object) -> list[Object]:
-    return read_json_list(_get_annotations(policy).get(CONFIGURED_SOURCES_ANNOTATION), dict)
-
-
-def _get_annotations(policy: Object) -> Object:
-    return policy.get("metadata", {}).get("annotations") or {}
+    return read_json_list(get_annotations(policy).get(CONFIGURED_SOURCES_ANNOTATION), dict)
 
 
 def _list_ingress_peers(policy: Object) -> list[Object]:
@@ -203,7 +200,7 @@ def _has_discovered_addresses(policy: Object) -> bool:
     networks = [network for network in map(_parse_network, read_recorded_cidrs(policy)) if network]
     return (
         bool(networks)
-        and CONFIGURED_SOURCES_ANNOTATION not in _get_annotations(policy)
+        and CONFIGURED_SOURCES_ANNOTATION not in get_annotations(policy)
         and all(network.num_addresses == 1 for network in networks)
     )
 
@@ -251,7 +248,7 @@ def add_current_sources(policy: Object, current_sources: t.Sequence[ApiServerSou
         for rule in policy["spec"].get("ingress") or ()
     ]
     cidrs = sorted({*read_recorded_cidrs(policy), *filter(None, map(get_peer_cidr, new_peers))})
-    annotations = {**_get_annotations(policy), **build_source_annotations(cidrs, is_configured=False)}
+    annotations = {**get_annotations(policy), **build_source_annotations(cidrs, is_configured=False)}
     return {
         **policy,
         "metadata": {**policy["metadata"], "annotations": annotations},

@@ -62,6 +62,11 @@ DISABLED_DNS_SETTINGS = {
 CONTAINER_STATUS_UNKNOWN = "ContainerStatusUnknown"
 
 
+def get_annotations(obj: Object | None) -> dict[str, str]:
+    """Return the object's annotations; empty if it has none, and for None."""
+    return (obj or {}).get("metadata", {}).get("annotations") or {}
+
+
 def get_owner_uids(obj: Object) -> set[str]:
     """Return the UIDs in the object's ``ownerReferences``."""
     return {owner.get("uid", "") for owner in obj["metadata"].get("ownerReferences") or ()}

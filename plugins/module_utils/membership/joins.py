@@ -19,6 +19,7 @@ from ..cluster import content, members, names
 from ..cluster.model import Member, Reason
 from ..cluster.raft import get_leader_status_by_group
 from ..copies.commit_index import choose_voter_to_copy
+from ..k8s.objects import get_annotations
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..operation import raft_membership, state_annotations, steps
 from ..operation.copy_estimates import CopyTimings
@@ -185,7 +186,7 @@ def choose_action_for_joining_member(
         )
 
     volume = state.find_bound_volume(ordinal)
-    if volume and names.LEFT_RAFT_ANNOTATION in (volume["metadata"].get("annotations") or {}):
+    if volume and names.LEFT_RAFT_ANNOTATION in get_annotations(volume):
         return _cancel_join(
             state,
             record,
@@ -439,10 +440,7 @@ def _retain_leaving_member_volume(state: StepState, ordinal: int) -> Patch | Non
         names.LEFT_RAFT_ANNOTATION: state.get_pod_name(ordinal),
         names.RETIRED_VOLUME_ANNOTATION: volume.pvc_uid,
     }
-    if (
-        volume.reclaim_policy == "Retain"
-        and annotations.items() <= (pv["metadata"].get("annotations") or {}).items()
-    ):
+    if volume.reclaim_policy == "Retain" and annotations.items() <= get_annotations(pv).items():
         return None
     description = (
         f"{state.get_pod_name(ordinal)}  retaining PersistentVolume {pv['metadata']['name']} and marking it"

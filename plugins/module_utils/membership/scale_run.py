@@ -27,7 +27,7 @@ from ..definition.settings import require_odd_replicas
 from ..errors import Conflict, FieldConflict, PcError, end_sentence, raise_first, retry_on_conflict
 from ..k8s.client import require_statefulset
 from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
-from ..k8s.objects import get_desired_ordinals
+from ..k8s.objects import get_annotations, get_desired_ordinals
 from ..k8s.quantities import parse_quantity
 from ..k8s.storage import locations
 from ..k8s.storage.volume_commands import format_delete_pv_command
@@ -350,9 +350,7 @@ class ScaleOperation(StepwiseOperation):
         statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
         if (
             state_annotations.read_record_from_annotation(
-                state_annotations.ScalingRecord,
-                statefulset["metadata"].get("annotations") or {},
-                names.SCALING_ANNOTATION,
+                state_annotations.ScalingRecord, get_annotations(statefulset), names.SCALING_ANNOTATION
             )
             != record
         ):

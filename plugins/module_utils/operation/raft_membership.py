@@ -183,9 +183,7 @@ def find_replacement_blockers(
 def is_stopped_by_fence_playbook(member: Member, observation: Observation) -> bool:
     """Return whether the ``fence`` playbook is blocking this member from starting."""
     record = state_annotations.read_record_from_annotation(
-        state_annotations.StoppedMemberRecord,
-        observation.sts.annotations if observation.sts else {},
-        names.FENCED_ANNOTATION,
+        state_annotations.StoppedMemberRecord, observation.annotations, names.FENCED_ANNOTATION
     )
     return record is not None and record.ordinal == member.ordinal
 

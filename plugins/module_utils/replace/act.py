@@ -562,11 +562,7 @@ def _deletes_old_pvc_unconfirmed(action: Action, state: ReplaceState) -> bool:
 
 def _is_start_of_new_attempt(record: ReplacementRecord | None, state: ReplaceState) -> bool:
     """Return whether storing this replacement record would start a first attempt or a retry."""
-    stored_record = (
-        names.read_unfinished_replacement(state.observation.sts.annotations)
-        if state.observation.sts
-        else None
-    )
+    stored_record = names.read_unfinished_replacement(state.observation.annotations)
     return (
         record is not None
         and record.phase == PHASE_HELD

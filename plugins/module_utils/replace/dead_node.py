@@ -197,11 +197,7 @@ def decide_next_evacuation_action(
     if member.pod and member.pod.node == options.node:
         return _choose_action_to_remove_old_pod(member.pod, state, options)
 
-    record = (
-        names.read_unfinished_replacement(state.observation.sts.annotations)
-        if state.observation.sts
-        else None
-    )
+    record = names.read_unfinished_replacement(state.observation.annotations)
     if options.discard_volume or (record and record.ordinal == member.ordinal):
         return Done(kept_volume=False)
     return (

@@ -134,11 +134,7 @@ def read_replacement_record(state: ReplaceState) -> ReplacementRecord:
 
     Return the placeholder ``UNREADABLE_REPLACEMENT`` if there is no such annotation.
     """
-    record = (
-        names.parse_replacement_annotation(state.observation.sts.annotations)
-        if state.observation.sts
-        else None
-    )
+    record = names.parse_replacement_annotation(state.observation.annotations)
     return record or names.UNREADABLE_REPLACEMENT
 
 

@@ -149,11 +149,7 @@ def _describe_request_to_leader(leader_id: int, state: ReplaceState) -> str:
 
 
 def _is_old_pvc_obsolete(state: ReplaceState) -> bool:
-    record = (
-        names.parse_replacement_annotation(state.observation.sts.annotations)
-        if state.observation.sts
-        else None
-    )
+    record = names.parse_replacement_annotation(state.observation.annotations)
     return record is not None and record.phase in (PHASE_LEFT, PHASE_SEEDED)
 
 

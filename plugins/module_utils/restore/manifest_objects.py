@@ -17,6 +17,7 @@ from ..definition import network
 from ..definition.settings import ClusterSpec
 from ..errors import Refused
 from ..k8s.api_server_peers import ApiServerSource, add_current_sources
+from ..k8s.objects import get_annotations
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..nodes import spread
 from ..operation.client_access import build_patch_to_block_clients
@@ -113,9 +114,7 @@ def add_missing_services(manifest: Object, cluster_spec: ClusterSpec) -> Object:
     another tool deployed the StatefulSet, because that tool manages the Services.
     """
     statefulset = find_statefulset(manifest)
-    if statefulset is None or names.PROFILE_ANNOTATION not in (
-        statefulset["metadata"].get("annotations") or {}
-    ):
+    if statefulset is None or names.PROFILE_ANNOTATION not in get_annotations(statefulset):
         return manifest
     saved_names = {obj["metadata"]["name"] for obj in manifest["objects"] if obj["kind"] == "Service"}
     missing_services = [

@@ -11,6 +11,7 @@ from ..aliases import Object
 from ..cluster import names
 from ..cluster.model import Health, Observation
 from ..cluster.views import parse_timestamp
+from ..k8s.objects import get_annotations
 from ..operation import lease_rules
 from ..untrusted import is_dict_with_value_types, read_json_record
 
@@ -50,7 +51,7 @@ def summarize_operations(
     return {
         "running": is_running,
         "unfinished": None if has_progress and is_running is None else has_progress and not is_running,
-        "hibernated": bool(observation.sts and names.HIBERNATION_ANNOTATION in observation.sts.annotations),
+        "hibernated": names.HIBERNATION_ANNOTATION in observation.annotations,
         "last": [newest[operation] for operation in sorted(newest)],
     }
 
@@ -79,7 +80,7 @@ def _is_held(lease: Object, now: float) -> bool:
 
 def _has_work_in_progress(observation: Observation, health: Health) -> bool:
     """Return whether an operation has started and not ended. A canary and a pause are intended stops."""
-    annotations = observation.sts.annotations if observation.sts else {}
+    annotations = observation.annotations
     if any(reason.code == "restore_unfinished" for reason in health.reasons):
         return True
     is_update_pending = annotations.get(names.STAGED_ANNOTATION) != annotations.get(names.FINISHED_ANNOTATION)
@@ -125,7 +126,7 @@ def _parse_receipt(receipt: Object) -> Object | None:
 
 def _list_runs_on_lease(lease: Object, now: float) -> t.Iterator[Object]:
     """Yield the results that a Lease records, and the run that was killed while it held the Lease."""
-    annotations = lease["metadata"].get("annotations") or {}
+    annotations = get_annotations(lease)
     for operation in RECORDED_OPERATIONS:
         record = read_json_record(annotations.get(names.LAST_RUN_ANNOTATION_PREFIX + operation)) or {}
         if _is_unix_time(record.get("ended")) and isinstance(reason := record.get("reason"), str):

@@ -264,7 +264,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
             step_timeout=model.compute_effective_step_timeout(
                 options.step_timeout, ctx.profile.reconnect_seconds, options.stable_seconds
             ),
-            staged_digest=observation.sts.annotations.get(STAGED_ANNOTATION, "") if observation.sts else "",
+            staged_digest=observation.annotations.get(STAGED_ANNOTATION, ""),
         )
         self._recorder.record_update_start(observation, options)
         self._rolling_update = RollingUpdate(

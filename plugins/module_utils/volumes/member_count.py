@@ -14,7 +14,7 @@ from ..aliases import Object
 from ..cluster import names
 from ..cluster.members import check_unfinished_operations
 from ..cluster.model import Health, Member, Observation, Reason
-from ..k8s.objects import get_desired_ordinals
+from ..k8s.objects import get_annotations, get_desired_ordinals
 from . import data_annotations
 
 
@@ -32,10 +32,7 @@ def may_be_scaled_manually(statefulset: Object, pvcs: t.Iterable[Object]) -> boo
     Return False if an operation has changed the replicas on purpose. Also return False for zero replicas,
     which the finding ``no_members`` covers.
     """
-    annotations, replicas = (
-        statefulset["metadata"].get("annotations") or {},
-        statefulset["spec"].get("replicas", 1),
-    )
+    annotations, replicas = (get_annotations(statefulset), statefulset["spec"].get("replicas", 1))
     if (
         not replicas
         or any(check_unfinished_operations(annotations))

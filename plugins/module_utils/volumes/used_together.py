@@ -14,6 +14,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster import names
 from ..cluster.pvc_findings import PvcBinding, build_pvc_bindings_annotation, parse_pvc_bindings_annotation
+from ..k8s.objects import get_annotations
 from .model import parse_persistent_volume
 
 PROVISIONED_ANNOTATION = "pv.kubernetes.io/provisioned-by"
@@ -24,7 +25,7 @@ def read_record(volume: Object) -> dict[str, PvcBinding]:
 
     The result is empty if nothing is recorded, or if the volume was reserved, reused or replaced since.
     """
-    annotations, view = _get_annotations(volume), parse_persistent_volume(volume)
+    annotations, view = get_annotations(volume), parse_persistent_volume(volume)
     record = parse_pvc_bindings_annotation(annotations) or {}
     is_current = record.get(view.pvc) == (view.pvc_uid, _get_name(volume))
     return record if is_current and names.RETAINED_ANNOTATION not in annotations else {}
@@ -72,7 +73,7 @@ def _group_by_creation_time(volumes: t.Iterable[Object], member_pvcs: t.Collecti
     """
     by_pvc: dict[str, list[tuple[str, str]]] = {pvc: [] for pvc in member_pvcs}
     for volume in volumes:
-        annotations, pvc = _get_annotations(volume), parse_persistent_volume(volume).pvc
+        annotations, pvc = get_annotations(volume), parse_persistent_volume(volume).pvc
         is_outdated = annotations.keys() & {names.RETAINED_ANNOTATION, names.LEFT_RAFT_ANNOTATION}
         if (
             pvc in by_pvc
@@ -108,7 +109,3 @@ def _is_bound(volume: Object) -> bool:
 
 def _get_name(volume: Object) -> str:
     return str(volume["metadata"]["name"])
-
-
-def _get_annotations(volume: Object) -> dict[str, str]:
-    return volume["metadata"].get("annotations") or {}

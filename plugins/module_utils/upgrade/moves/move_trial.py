@@ -11,6 +11,7 @@ from ...cluster import scheduling
 from ...cluster.model import Pvc
 from ...cluster.names import TRIAL_ROLE
 from ...errors import PcError, TimedOut
+from ...k8s.objects import get_annotations
 from ...k8s.permissions import Permission
 from ...k8s.storage.pvc_deletion import PVC_KIND, delete_pvc_and_its_volume
 from ...k8s.storage.volumes import set_pv_reclaim_policy_to_delete
@@ -43,9 +44,7 @@ def explain_why_trial_is_impossible(run: RunContext, pvc: Pvc, volume: Object | 
     ]
     if missing:
         return f"the account is not allowed to {', '.join(missing)} (see docs/permissions/volume-move.yml)"
-    if not pvc.storage_class or "pv.kubernetes.io/provisioned-by" not in (
-        (volume or {}).get("metadata", {}).get("annotations") or {}
-    ):
+    if not pvc.storage_class or "pv.kubernetes.io/provisioned-by" not in get_annotations(volume):
         return f"the volume of PVC {pvc.name} was not provisioned dynamically"
     for other in kube.list_objects("PersistentVolume").items:
         if other["spec"].get("storageClassName") == pvc.storage_class and not other["spec"].get("claimRef"):
