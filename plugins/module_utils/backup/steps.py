@@ -21,6 +21,7 @@ from ..copies.mover_output import HashedFile
 from ..copies.verification import VolumeCopyVerifier
 from ..errors import PcError, Refused, end_sentence, raise_first
 from ..k8s.client import Kube
+from ..k8s.namespaces import read_namespace_uid
 from ..k8s.objects import get_container_status
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.quantities import parse_quantity
@@ -384,8 +385,8 @@ def _describe_cluster(backup_run: BackupRun, statefulset: Object, copy_context: 
     kube = backup_run.kube
     namespace = backup_run.store.namespace
     name = backup_run.store.name
-    cluster_uid = _read_namespace_uid(kube, "kube-system")
-    namespace_uid = _read_namespace_uid(kube, namespace)
+    cluster_uid = read_namespace_uid(kube, "kube-system")
+    namespace_uid = read_namespace_uid(kube, namespace)
     pod = kube.get("Pod", f"{name}-{copy_context.member.ordinal}", namespace)
     container_name = (
         backup_run.raft_monitor.observer.profile.find_container(pod["spec"])["name"] if pod else ""
@@ -408,11 +409,6 @@ def _describe_cluster(backup_run: BackupRun, statefulset: Object, copy_context: 
         "image_id": get_container_status(pod or {}, container_name).get("imageID", ""),
         "replicas": statefulset["spec"]["replicas"],
     }
-
-
-def _read_namespace_uid(kube: Kube, namespace: str) -> str:
-    obj = kube.get("Namespace", namespace) or {}
-    return str(obj.get("metadata", {}).get("uid", ""))
 
 
 def _export_cluster_objects(backup_run: BackupRun, statefulset: Object) -> list[Object]:

@@ -26,11 +26,8 @@ from .config import list_missing_defaults
 from .members import Members
 from .messages import placement_findings
 from .messages.offsets import sample_topics_past_end
+from .messages.placement_findings import RESTART_HINT
 from .messages.topics import list_unusable_topics
-
-RESTART_HINT = (
-    "Run the ``broker`` playbook with ``pc_broker_action=restart``, which disconnects all MQTT clients."
-)
 
 
 def check_published_password(mqtt: MqttClient) -> list[Reason]:

@@ -136,6 +136,11 @@ def find_member(observation: Observation, ordinal: int) -> Member | None:
     return next((member for member in observation.members if member.ordinal == ordinal), None)
 
 
+def list_nodes_of_other_members(observation: Observation, ordinal: int | None) -> list[str]:
+    """Return the node of each member that has a pod, except the member with this ordinal."""
+    return [each.pod.node for each in observation.members if each.pod and each.ordinal != ordinal]
+
+
 def is_pod_ready_at_ordinal(observation: Observation, ordinal: int) -> bool:
     """Return whether the pod with this ordinal is Ready and not terminating."""
     member = find_member(observation, ordinal)

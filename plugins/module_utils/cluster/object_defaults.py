@@ -15,10 +15,11 @@ from dataclasses import dataclass, field
 from ..aliases import Object, Options
 from ..errors import BadInput
 from ..k8s.namespace_limits import fit_resources_to_limit_ranges
+from ..k8s.objects import replace_pod_template
 from ..k8s.option_validation import stringify_values
 from ..k8s.quantities import parse_quantity
-from ..server.profiles import PROFILES, find_server_container
-from .names import KEY_PREFIX
+from ..server.profiles import find_server_container
+from .names import KEY_PREFIX, MEMBER_CONTAINER
 
 StringMap = t.Mapping[str, str]
 
@@ -59,7 +60,6 @@ MIN_MEMORY_LIMIT = "1Gi"  # restic needs this much
 EPHEMERAL_STORAGE, MIN_EPHEMERAL_STORAGE_LIMIT = "ephemeral-storage", "2Gi"
 # The memory limit keeps a faulty helper pod from taking down its node.
 DEFAULT_HELPER_RESOURCES: Object = {"requests": HELPER_POD_REQUESTS, "limits": {"memory": MIN_MEMORY_LIMIT}}
-MEMBER_CONTAINER = PROFILES["contract"].container_name  # the same in every profile
 # Nothing ever sets this condition, so the pod never becomes Ready. No Service routes clients to the pod, even
 # if the Service's selector matches.
 NEVER_READY_GATE = {"readinessGates": [{"conditionType": f"{KEY_PREFIX}serves"}]}
@@ -229,13 +229,8 @@ def apply_defaults(
         is_member = any(owner.get("controller") for owner in owners)
         return result if is_member else _apply_defaults_to_helper_pod(result, defaults, limit_ranges)
     if kind == "Job":
-        return {
-            **result,
-            "spec": {
-                **result["spec"],
-                "template": _apply_defaults_to_helper_pod(result["spec"]["template"], defaults, limit_ranges),
-            },
-        }
+        template = _apply_defaults_to_helper_pod(result["spec"]["template"], defaults, limit_ranges)
+        return replace_pod_template(result, template)
     if kind == "StatefulSet" and obj["metadata"].get("namespace") != member_namespace:
         template = result["spec"]["template"]
         overrides = {
@@ -244,7 +239,7 @@ def apply_defaults(
             ),
             "spec": _merge_pod_spec(template["spec"], defaults.configured_pod_spec),
         }
-        return {**result, "spec": {**result["spec"], "template": {**template, **overrides}}}
+        return replace_pod_template(result, {**template, **overrides})
     return result
 
 

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..cluster import scheduling, views
 from ..cluster.content import get_leader_log_indexes
+from ..cluster.members import list_nodes_of_other_members
 from ..cluster.model import EvaluatedState, Member, Pod, Pvc
 from ..cluster.names import ReplacementRecord
 from ..errors import PcError, Refused
@@ -176,11 +177,7 @@ class FileCopier:
         if volume is None or not volume["spec"].get("nodeAffinity"):
             return
 
-        occupied_nodes = [
-            other.pod.node
-            for other in state.observation.members
-            if other.pod and other.ordinal != member.ordinal
-        ]
+        occupied_nodes = list_nodes_of_other_members(state.observation, member.ordinal)
         if not scheduling.list_schedulable_nodes(
             self.volume_copier.read_statefulset()["spec"]["template"],
             volume,

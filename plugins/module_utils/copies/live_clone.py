@@ -20,6 +20,7 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..cluster import scheduling
 from ..cluster.content import get_leader_log_indexes
+from ..cluster.members import list_nodes_of_other_members
 from ..cluster.model import EvaluatedState, Member, Pod, Pvc
 from ..cluster.names import ReplacementRecord
 from ..errors import Refused
@@ -42,8 +43,7 @@ def choose_nodes_for_new_volume(copier: VolumeCopier, state: EvaluatedState, ord
 
     :raises Refused: no node can run the member.
     """
-    members = state.observation.members
-    occupied = [each.pod.node for each in members if each.pod and each.ordinal != ordinal]
+    occupied = list_nodes_of_other_members(state.observation, ordinal)
     template, nodes = copier.read_statefulset()["spec"]["template"], copier.kube.list_objects("Node").items
     possible = scheduling.list_schedulable_nodes(template, None, nodes, occupied)
     if not possible:

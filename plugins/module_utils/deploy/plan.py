@@ -454,7 +454,7 @@ def _check_resource_quotas(cluster: ClusterSpec, desired: Object, facts: DeployF
 
     for quota_usage, _needed in find_exceeded_quotas(facts.quotas, demand, pod_spec):
         text = f"The {cluster.replicas} members would exceed a ResourceQuota: {end_sentence(quota_usage)}"
-        yield Refused("quota_exceeded", text, "Raise the ResourceQuota, or request fewer resources.")
+        yield Refused("quota_exceeded", text)
 
 
 def choose_spread_constraints(

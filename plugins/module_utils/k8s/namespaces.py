@@ -10,6 +10,11 @@ from ..errors import Forbidden
 from .client import Kube
 
 
+def read_namespace_uid(kube: Kube, namespace: str) -> str:
+    """Return the namespace's UID; empty if the namespace does not exist."""
+    return str((kube.get("Namespace", namespace) or {}).get("metadata", {}).get("uid", ""))
+
+
 def is_namespace_terminating(kube: Kube, namespace: str) -> bool:
     """Return whether the namespace is being deleted; False if this account may not read it."""
     with contextlib.suppress(Forbidden):

@@ -26,13 +26,7 @@ def validate_size(option: str, value: object) -> str:
         problem = "it is less than 1Mi."
     except ValueError:
         pass
-    raise BadInput(
-        option,
-        value,
-        problem,
-        "Write the size with a unit, for example ``20Gi`` or ``512Mi``.",
-        "size_invalid",
-    )
+    raise BadInput(option, value, problem, reason="size_invalid")
 
 
 def validate_resources(option: str, resources: ReadOnlyDict) -> Object:

@@ -52,8 +52,8 @@ def save_receipt(kube: Kube, receipt: Receipt, dest: str | None) -> tuple[str, l
     return path, concerns
 
 
-def store_receipt_in_configmap(kube: Kube, receipt: Receipt) -> str:
-    """Store the receipt (operation record) in the cluster's receipts ConfigMap, and return its key.
+def store_receipt_in_configmap(kube: Kube, receipt: Receipt) -> None:
+    """Store the receipt (operation record) in the cluster's receipts ConfigMap.
 
     An earlier version of the same receipt is replaced.
 
@@ -79,7 +79,6 @@ def store_receipt_in_configmap(kube: Kube, receipt: Receipt) -> str:
         kube.merge_patch("ConfigMap", receipt.namespace, name, {"metadata": precondition, "data": data_patch})
 
     retry_on_conflict(create_or_patch_configmap)
-    return key
 
 
 def list_stored_receipts(kube: Kube, namespace: str, name: str) -> list[Object]:

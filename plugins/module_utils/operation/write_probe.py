@@ -112,7 +112,7 @@ class WriteProbe:
         return len(self._write_log.acknowledgement_times)
 
     def start_measurement_window(self) -> None:
-        """Restart the measurement of ``longest_gap_ms``, ``total_gap_ms`` and ``latency_ms`` from now."""
+        """Restart the measurement of ``longest_gap_ms`` and ``latency_ms`` from now."""
         self._window_started_at = monotonic_now()
 
     @property
@@ -139,18 +139,6 @@ class WriteProbe:
             return self._write_log.compute_latency_percentiles(
                 self._window_started_at, self._stopped_at or monotonic_now()
             )
-
-    @property
-    def total_gap_ms(self) -> int:
-        """The total time without acknowledged writes since the current measurement started.
-
-        Gaps shorter than 0.25 seconds are not counted.
-        """
-        with self._lock:
-            gaps = self._write_log.list_write_gaps(
-                self._window_started_at, self._stopped_at or monotonic_now(), MIN_REPORTED_GAP_SECONDS
-            )
-        return round(1000 * sum(seconds for _at, seconds in gaps))
 
     def build_summary(self) -> dict[str, t.Any]:
         """Return all measurements since the probe started, for the receipt (operation record).

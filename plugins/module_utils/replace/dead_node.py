@@ -116,11 +116,7 @@ def _check_other_node_available(state: DeadNodeState, options: DeadNodeOptions) 
 
     If the member keeps its volume, the other node must also be able to mount that volume.
     """
-    occupied_nodes = [
-        member.pod.node
-        for member in state.observation.members
-        if member.pod and member.ordinal != options.ordinal
-    ]
+    occupied_nodes = members.list_nodes_of_other_members(state.observation, options.ordinal)
 
     def can_schedule_elsewhere(volume: Object | None) -> bool:
         return bool(

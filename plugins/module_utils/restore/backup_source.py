@@ -11,7 +11,6 @@ from ..aliases import Object
 from ..backup import catalog, lineage, manifests, methods
 from ..backup.manifests import LATEST, SigningKeys, StoredBackup
 from ..backup.store import BackupStore
-from ..cluster.names import find_data_pvc_template
 from ..context import ModuleContext
 from ..copies.job_runner import JobRunner
 from ..copies.jobs import DataMoverConfig
@@ -21,7 +20,7 @@ from ..k8s.openshift import fit_statefulset_to_namespace, wait_for_uid_range
 from ..progress import Progress
 from ..reasons import get_hint, get_rule
 from ..wait import Waiter
-from . import clones, manifest_objects, objects
+from . import class_change, clones, manifest_objects
 from .plan import TargetClusterState
 
 
@@ -222,11 +221,6 @@ def build_mover_config_for_backup(
     return replace(mover, repository=location.get("repository", ""))
 
 
-def read_cluster_uid(ctx: ModuleContext) -> str:
-    """Return the ID of the Kubernetes cluster, which is the UID of its namespace kube-system."""
-    return str((ctx.kube.get("Namespace", "kube-system") or {}).get("metadata", {}).get("uid", ""))
-
-
 def read_target_cluster_state(
     ctx: ModuleContext, backup: StoredBackup, manifest: Object, is_resuming: bool
 ) -> TargetClusterState:
@@ -241,13 +235,7 @@ def read_target_cluster_state(
     method, _location = methods.find_storage_method_and_location(manifest)
     statefulset = kube.get("StatefulSet", ctx.name, ctx.namespace)
     effective_statefulset = statefulset or manifest_objects.find_statefulset(manifest)
-    class_name = (
-        objects.build_pvc_settings(
-            manifest, effective_statefulset, find_data_pvc_template(effective_statefulset)
-        )["class"]
-        if effective_statefulset
-        else ""
-    )
+    class_name = class_change.get_class_name(manifest, effective_statefulset) if effective_statefulset else ""
     has_needed_secret = not method.NEEDS_SECRET or kube.exists(
         "Secret", job_runner.mover.secret_name, ctx.namespace
     )

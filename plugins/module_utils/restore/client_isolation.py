@@ -20,7 +20,7 @@ from ..k8s.api_server_peers import (
     get_peer_cidr,
 )
 from ..k8s.selectors import matches_selector
-from .journal import RestoreJournal, build_restore_labels
+from .journal import RestoreJournal
 
 
 def build_temporary_network_policy(
@@ -35,11 +35,6 @@ def build_temporary_network_policy(
         *build_api_server_policy_peers(api_server_cidrs),
     ]
 
-    metadata = {
-        "name": get_restore_journal_config_map_name(journal.name),
-        "namespace": journal.namespace,
-        "labels": build_restore_labels(journal.name, journal.backup),
-    }
     spec = {
         "podSelector": {"matchLabels": dict(member_labels)},
         "policyTypes": ["Ingress"],
@@ -48,7 +43,7 @@ def build_temporary_network_policy(
     return {
         "apiVersion": "networking.k8s.io/v1",
         "kind": "NetworkPolicy",
-        "metadata": metadata,
+        "metadata": journal.build_metadata(),
         "spec": spec,
     }
 

@@ -140,6 +140,11 @@ class RestoreJournal:
             return broker_names.get_pvc_name(self.broker["name"])
         return format_pvc_name(self.name, ordinal, self.template)
 
+    def build_metadata(self) -> Object:
+        """Return the metadata of the journal's ConfigMap and of the restore's temporary NetworkPolicy."""
+        name = get_restore_journal_config_map_name(self.name)
+        return {"name": name, "namespace": self.namespace, "labels": self.labels}
+
     def staging_pvc_name(self, ordinal: int) -> str:
         """Return the name of the temporary PVC into which the member's data is restored first."""
         return self.backup_ref.object_name(f"r{ordinal}{self.like.get('name_suffix', '')}")
@@ -297,15 +302,10 @@ class JournalSigner:
 
 def build_unsigned_config_map(journal: RestoreJournal) -> Object:
     """Return the ConfigMap that stores the journal, without a signature."""
-    metadata = {
-        "name": get_restore_journal_config_map_name(journal.name),
-        "namespace": journal.namespace,
-        "labels": build_restore_labels(journal.name, journal.backup),
-    }
     return {
         "apiVersion": "v1",
         "kind": "ConfigMap",
-        "metadata": metadata,
+        "metadata": journal.build_metadata(),
         "data": serialize_journal(journal),
     }
 

@@ -20,6 +20,7 @@ from ..context import ModuleContext
 from ..definition import schedules, settings
 from ..definition.address_repair import AddressRepair
 from ..errors import BadInput, Forbidden, Refused, raise_first
+from ..k8s.namespaces import read_namespace_uid
 from ..k8s.objects import replace_pod_template
 from ..k8s.openshift import fit_statefulset_to_namespace
 from ..k8s.security import describe_security_context_change
@@ -139,7 +140,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     stored_journal, signer, journal_warnings = _read_journal_and_build_signer(ctx, keys)
     unfinished_journal = stored_journal if stored_journal is not None and not stored_journal.ended else None
     backup_id = _choose_backup_id(params, unfinished_journal)
-    cluster_uid = backup_source.read_cluster_uid(ctx)
+    cluster_uid = read_namespace_uid(ctx.kube, "kube-system")  # identifies the Kubernetes cluster
     search = backup_source.BackupSearch(keys, params["accept_unsigned"], params["clone"], cluster_uid)
     backup, problem_code = backup_source.find_backup(ctx, backup_id, search, progress)
     manifest = backup.manifest

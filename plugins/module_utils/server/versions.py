@@ -111,7 +111,7 @@ def check_version_change(
             " that skips releases. An upgrade can advance at most"
             f" {profile.max_minor_version_jump} minor release at a time."
         )
-        refusals.append(Refused("version_skew", text, "Upgrade to each intermediate minor release first."))
+        refusals.append(Refused("version_skew", text))
     return refusals
 
 

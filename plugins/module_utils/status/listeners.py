@@ -10,6 +10,7 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..aliases import Object
+from ..broker.messages.placement_findings import RESTART_HINT
 from ..cluster.broker_names import BROKER_ID, get_pod_name
 from ..cluster.certificate import parse_facts
 from ..cluster.certificate_rules import CertificateFacts, check_served_certificate
@@ -27,9 +28,6 @@ from ..wait import describe_wait, wait_scope
 if t.TYPE_CHECKING:
     from ..operation.clients.probe import ClientProbe
 
-RESTART_HINT = (
-    "Run the ``broker`` playbook with ``pc_broker_action=restart``, which disconnects all MQTT clients."
-)
 PORT_FORWARD_HINT = (
     "Grant this account the Role in ``docs/permissions/port-forward.yml``, and install the Python package"
     " websocket-client."

@@ -108,9 +108,7 @@ class UpgradeRecorder:
             self._write_probe.start_measurement_window()
         if not is_same_member:
             self._client_gate.record_restart()
-        self._emit_event(
-            state.observation, "Normal", "step", f"Restarting member {action.ordinal}: {action.reason}."
-        )
+        self._emit_step_event(state.observation, f"Restarting member {action.ordinal}: {action.reason}.")
 
     def list_stop_reasons(self) -> tuple[Reason, ...]:
         """Return a reason to stop the update if a restart blocked writes for over ``max_write_gap_ms``."""
@@ -197,7 +195,7 @@ class UpgradeRecorder:
             self._write_probe = probe.start()
             self._run.callback(probe.stop)
 
-    def _emit_event(self, observation: Observation, event_type: str, code: str, message: str) -> None:
+    def _emit_step_event(self, observation: Observation, message: str) -> None:
         sts = observation.sts
         if sts is None:
             return
@@ -210,7 +208,7 @@ class UpgradeRecorder:
         }
 
         warning = receipts_and_events.emit_event(
-            self._ctx.kube, {"metadata": meta}, event_type, code, message
+            self._ctx.kube, {"metadata": meta}, "Normal", "step", message
         )
         self.add_warnings([warning] if warning else [])
 

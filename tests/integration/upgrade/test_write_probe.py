@@ -66,6 +66,7 @@ def wait_for_steady_writes(writer: WriteProbe) -> None:
 def expect_write_gap(writer: WriteProbe, longer_than_ms: int) -> t.Iterator[None]:
     """Wait for writes to resume after the block. The writer must report a gap that has ended."""
     started_at = time.monotonic()
+    stopped_ms_before = writer.build_summary()["stopped_ms"]
     writer.start_measurement_window()
     yield
     write_count = writer.acknowledged_write_count
@@ -73,7 +74,8 @@ def expect_write_gap(writer: WriteProbe, longer_than_ms: int) -> t.Iterator[None
     assert longer_than_ms < writer.longest_gap_ms < 1000 * (time.monotonic() - started_at), (
         writer.build_summary()
     )
-    assert writer.total_gap_ms >= writer.longest_gap_ms - 1, writer.build_summary()
+    summary = writer.build_summary()
+    assert summary["stopped_ms"] - stopped_ms_before >= writer.longest_gap_ms - 1, summary
 
 
 @pytest.mark.core

@@ -19,6 +19,10 @@ MOVE_HINT = (
     " how, run the ``broker`` playbook with ``pc_broker_action=move_topics``."
 )
 
+RESTART_HINT = (
+    "Run the ``broker`` playbook with ``pc_broker_action=restart``, which disconnects all MQTT clients."
+)
+
 
 def check_topics(shards: t.Sequence[Shard], pod_by_id: t.Mapping[int, str], hint: str) -> list[Reason]:
     """Return a warning if a member has the only copy of a topic."""
@@ -79,7 +83,4 @@ def check_system_topics(shards: t.Sequence[Shard]) -> list[Reason]:
     """Return a warning if a system topic is missing. The broker creates these only when it starts."""
     missing = SYSTEM_TOPICS - {each.topic for each in shards}
     text = f"The broker must be restarted, because these system topics are missing: {format_topics(missing)}."
-    hint = (
-        "Run the ``broker`` playbook with ``pc_broker_action=restart``, which disconnects all MQTT clients."
-    )
-    return [Reason("broker_outdated", text, hint=hint)] if missing else []
+    return [Reason("broker_outdated", text, hint=RESTART_HINT)] if missing else []
