@@ -19,18 +19,15 @@ from ..server import access_rules, engine_role, pod_scripts
 from ..server.mqtt_calls import MqttClient
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOST_WRITES, START_KEY, TOPIC_REPAIR
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
 from ..server.shards import Shard, format_topics, has_message_storage
 from .config import list_missing_defaults
 from .members import Members
 from .messages import placement_findings
 from .messages.offsets import sample_topics_past_end
+from .messages.placement_findings import RESTART_HINT
 from .messages.topics import list_unusable_topics
-
-RESTART_HINT = (
-    "Run the ``broker`` playbook with ``pc_broker_action=restart``, which disconnects all MQTT clients."
-)
 
 
 def check_published_password(mqtt: MqttClient) -> list[Reason]:
@@ -65,7 +62,7 @@ def check_broker_count(mqtt: MqttClient) -> list[Reason]:
 
 def check_managed_broker(broker: Broker, members: Object, profile: Profile) -> list[Reason]:
     """Return a warning if the ``broker`` playbook has something to do. ``members`` is their StatefulSet."""
-    image = find_server_container(members["spec"]["template"]["spec"], profile.container_name)["image"]
+    image = profile.find_template_container(members)["image"]
     replicas = members["spec"]["replicas"]
     problems = {
         "is not ready, so MQTT clients cannot connect": not broker.is_ready,

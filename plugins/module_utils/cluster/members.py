@@ -4,13 +4,12 @@
 
 from __future__ import annotations
 
-import contextlib
 import re
 import typing as t
 
 from ..aliases import Object
 from ..errors import Refused
-from ..untrusted import parse_json_object
+from ..untrusted import read_json_record
 from .model import Member, Observation, Pod, Reason, StatefulSetView
 from .names import BOOTSTRAP_ANNOTATION, FENCED_ANNOTATION, HIBERNATION_ANNOTATION, SCALING_ANNOTATION
 from .views import parse_timestamp
@@ -137,6 +136,11 @@ def find_member(observation: Observation, ordinal: int) -> Member | None:
     return next((member for member in observation.members if member.ordinal == ordinal), None)
 
 
+def list_nodes_of_other_members(observation: Observation, ordinal: int | None) -> list[str]:
+    """Return the node of each member that has a pod, except the member with this ordinal."""
+    return [each.pod.node for each in observation.members if each.pod and each.ordinal != ordinal]
+
+
 def is_pod_ready_at_ordinal(observation: Observation, ordinal: int) -> bool:
     """Return whether the pod with this ordinal is Ready and not terminating."""
     member = find_member(observation, ordinal)
@@ -176,11 +180,8 @@ def check_unfinished_operations(annotations: t.Mapping[str, str]) -> t.Iterator[
 
 def read_fenced_ordinal(annotations: t.Mapping[str, str]) -> int | None:
     """Return the ordinal of the fenced member; None if there is none, or if the annotation is damaged."""
-    with contextlib.suppress(ValueError):
-        ordinal = parse_json_object(annotations.get(FENCED_ANNOTATION, "")).get("ordinal")
-        if isinstance(ordinal, int) and not isinstance(ordinal, bool):
-            return ordinal
-    return None
+    record = read_json_record(annotations.get(FENCED_ANNOTATION), {"ordinal": int})
+    return record["ordinal"] if record else None
 
 
 def find_restart_obstacle(member: Member, observation: Observation) -> str:

@@ -15,9 +15,10 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..errors import Refused, raise_first
+from ..k8s.objects import get_annotations
 from ..server import profiles, versions
-from ..server.profiles import PROFILES, Profile, find_server_container
-from ..untrusted import is_dict_with_value_types, parse_json_object, parse_non_negative_int
+from ..server.profiles import PROFILES, Profile
+from ..untrusted import parse_non_negative_int, read_json_record
 from . import formats
 
 KEY_PREFIX = "placement-center.robustmq.io/"
@@ -73,17 +74,12 @@ def build_selector_labels(name: str) -> dict[str, str]:
 
 def get_annotation(statefulset: Object, name: str) -> str:
     """Return the StatefulSet's annotation ``KEY_PREFIX + name``, or an empty string if it is not set."""
-    return str((statefulset["metadata"].get("annotations") or {}).get(KEY_PREFIX + name, ""))
+    return str(get_annotations(statefulset).get(KEY_PREFIX + name, ""))
 
 
 def get_bootstrap_replica_count(statefulset: Object) -> int:
     """Return how many members the first deployment will start, or 0 if no first deployment is in progress."""
-    return (
-        parse_non_negative_int(
-            (statefulset.get("metadata", {}).get("annotations") or {}).get(BOOTSTRAP_ANNOTATION, "")
-        )
-        or 0
-    )
+    return parse_non_negative_int(get_annotations(statefulset).get(BOOTSTRAP_ANNOTATION, "")) or 0
 
 
 def check_no_controller_owner(statefulset: Object) -> list[Refused]:
@@ -165,25 +161,24 @@ def get_backup_id_of_unfinished_restore(config_map: Object | None) -> str:
     """
     if not config_map:
         return ""
-    try:
-        journal = parse_json_object((config_map.get("data") or {}).get(JOURNAL_KEY))
-    except ValueError:
-        return UNREADABLE_RESTORE
-    if not is_dict_with_value_types(journal, {"ended": str, "backup": str}):
+    journal = read_json_record((config_map.get("data") or {}).get(JOURNAL_KEY), {"ended": str, "backup": str})
+    if journal is None:
         return UNREADABLE_RESTORE
     return "" if journal["ended"] else str(journal["backup"])
 
 
 def has_restore_stopped_members(config_map: Object) -> bool:
     """Return False if the restore in this journal has only filled new volumes so far."""
-    try:
-        return parse_json_object((config_map.get("data") or {}).get(JOURNAL_KEY)).get("stopped") is not False
-    except ValueError:
-        return True
+    journal = read_json_record((config_map.get("data") or {}).get(JOURNAL_KEY)) or {}
+    return journal.get("stopped") is not False
 
 
 DEFAULT_PVC_TEMPLATE = "data"
 MEMBER_CONTAINER = PROFILES["contract"].container_name  # the same in every profile
+
+
+def _find_member_container(statefulset: Object) -> Object:
+    return PROFILES[DEFAULT_PROFILE].find_template_container(statefulset)
 
 
 def find_data_pvc_template(statefulset: Object) -> str:
@@ -201,7 +196,7 @@ def find_data_pvc_template(statefulset: Object) -> str:
     if len(template_names) < 2:
         return next(iter(template_names), DEFAULT_PVC_TEMPLATE)
 
-    container = find_server_container(statefulset["spec"]["template"]["spec"], MEMBER_CONTAINER)
+    container = _find_member_container(statefulset)
     mounts = container.get("volumeMounts") or ()
     mount_paths = {mount["name"]: mount.get("mountPath", "") for mount in mounts}
     data_dirs = {profile.data_dir for profile in PROFILES.values()}
@@ -469,8 +464,8 @@ def parse_replacement_annotation(annotations: t.Mapping[str, str]) -> Replacemen
     text = annotations.get(REPLACING_ANNOTATION)
     if text is None:
         return None
+    data = read_json_record(text) or {}
     try:
-        data = parse_json_object(text)
         volumes = tuple(map(str, data["volumes"]))
         record = ReplacementRecord(
             int(data["ordinal"]),
@@ -524,14 +519,12 @@ def choose_profile(statefulset: Object | None, requested: str) -> Profile:
     if not statefulset:
         return PROFILES[DEFAULT_PROFILE if requested == AUTO_PROFILE else requested]
     raise_first(list(check_server_profile_matches(statefulset, requested)))
-    for key, text in (statefulset["metadata"].get("annotations") or {}).items():
+    for key, text in get_annotations(statefulset).items():
         if key.startswith(KEY_PREFIX):
             formats.raise_if_newer(text, f"annotation {key} of StatefulSet {statefulset['metadata']['name']}")
     name = next(iter(detect_statefulset_profiles(statefulset).values()), requested)
     if name == AUTO_PROFILE:
-        image = find_server_container(statefulset["spec"]["template"]["spec"], MEMBER_CONTAINER).get(
-            "image", ""
-        )
+        image = _find_member_container(statefulset).get("image", "")
         name = get_profile_for_image(image).name if versions.is_official_image(image) else DEFAULT_PROFILE
     return set_first_ordinal_on_profile(PROFILES[name], statefulset)
 
@@ -558,26 +551,22 @@ def set_first_ordinal_on_profile(profile: Profile, statefulset: Object) -> Profi
     The StatefulSet's ``ordinals.start`` is only used if nothing else determines the raft ids. Hibernation and
     some recovery steps change that field temporarily, and the raft ids must not change with it.
     """
-    annotations = statefulset["metadata"].get("annotations") or {}
+    annotations = get_annotations(statefulset)
     first_ordinal = parse_non_negative_int(annotations.get(FIRST_ORDINAL_ANNOTATION, ""))
     if (
         first_ordinal is None
         and PROFILE_ANNOTATION not in annotations
         and not _is_raft_id_derived_from_ordinal(profile, statefulset)
     ):
-        try:
-            first_ordinal = parse_non_negative_int(
-                parse_json_object(annotations.get(HIBERNATION_ANNOTATION, "")).get("first")
-            )
-        except ValueError:
+        if (hibernation := read_json_record(annotations.get(HIBERNATION_ANNOTATION))) is not None:
+            first_ordinal = parse_non_negative_int(hibernation.get("first"))
+        else:
             first_ordinal = (statefulset["spec"].get("ordinals") or {}).get("start", 0)
     return profile if first_ordinal is None else replace(profile, first_ordinal=first_ordinal)
 
 
 def _is_raft_id_derived_from_ordinal(profile: Profile, statefulset: Object) -> bool:
-    for variable in (
-        find_server_container(statefulset["spec"]["template"]["spec"], MEMBER_CONTAINER).get("env") or ()
-    ):
+    for variable in _find_member_container(statefulset).get("env") or ():
         field_path = ((variable.get("valueFrom") or {}).get("fieldRef") or {}).get("fieldPath", "")
         if variable["name"] == profile.node_id_env_var and POD_INDEX_LABEL in field_path:
             return True
@@ -617,9 +606,7 @@ def detect_statefulset_profiles(statefulset: Object) -> dict[str, str]:
     declared = {}
     if annotated := get_annotation(statefulset, "profile"):
         declared[f"its annotation {PROFILE_ANNOTATION}"] = annotated
-    container = find_server_container(
-        statefulset["spec"]["template"]["spec"], PROFILES[DEFAULT_PROFILE].container_name
-    )
+    container = _find_member_container(statefulset)
     if detected := profiles.detect_profile_from_container(container):
         declared["its container command"] = detected.name
     return declared

@@ -18,8 +18,8 @@ from ..server.defaults import (
     TOPIC_REPLICAS_KEY,
     Settings,
 )
-from ..server.profiles import Profile, find_server_container
-from ..untrusted import is_dict_with_value_types, parse_json_object
+from ..server.profiles import Profile
+from ..untrusted import is_dict_with_value_types, read_json_record
 
 ConfigFiles = t.Mapping[str, str]  # the data of a ConfigMap
 
@@ -48,7 +48,7 @@ def build_member_config(
 
     :param config_map: that ConfigMap; None if it is missing.
     """
-    server = find_server_container(pod_spec, profile.container_name)
+    server = profile.find_container(pod_spec)
     env = {env_var["name"]: env_var["value"] for env_var in server.get("env") or () if "value" in env_var}
     obj = config_map or {}
     return MemberConfig(name, obj.get("data") or {}, server["image"], env, not obj.get("immutable"))
@@ -93,12 +93,7 @@ def read_settings_from_pvcs(profile: Profile, pvcs: t.Sequence[Object], image: s
     """
     default_settings = defaults.build_new_cluster_settings(profile)
     for pvc in pvcs:
-        try:
-            recorded = parse_json_object(
-                (pvc["metadata"].get("annotations") or {}).get(SETTINGS_ANNOTATION, "")
-            )
-        except ValueError:
-            continue
+        recorded = read_json_record((pvc["metadata"].get("annotations") or {}).get(SETTINGS_ANNOTATION)) or {}
         if (
             TOPIC_REPLICAS_KEY in recorded
             and recorded.keys() <= default_settings.keys()

@@ -35,14 +35,13 @@ from ..errors import Refused, end_sentence
 from ..k8s.api_server_peers import ApiServerSource
 from ..k8s.http import rest
 from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
-from ..k8s.objects import get_desired_ordinals, strip_server_fields
+from ..k8s.objects import get_annotations, get_desired_ordinals, strip_server_fields
 from ..k8s.quantities import parse_quantity
 from ..k8s.storage import locations
 from ..nodes import spread
 from ..nodes.fit import check_resource_requests_fit_on_a_node
 from ..reasons import get_hint
 from ..server import versions
-from ..server.profiles import find_server_container
 from ..volumes import data_annotations
 from ..volumes.data_annotations import DataAnnotation
 from . import existing_objects
@@ -141,9 +140,7 @@ def check_preconditions(
         refusals += _check_namespace_not_terminating(facts)
 
     if facts.statefulset:
-        unfinished = check_unfinished_operations(
-            facts.statefulset.get("metadata", {}).get("annotations") or {}
-        )
+        unfinished = check_unfinished_operations(get_annotations(facts.statefulset))
         refusals += [reason.to_error() for reason in unfinished if reason.code != "bootstrap_unfinished"]
 
     by_kind = {obj["kind"]: obj for obj in desired_objects}
@@ -235,9 +232,7 @@ def is_first_start_unfinished(
         return True
     if statefulset is None or statefulset.get("status", {}).get("readyReplicas"):
         return False
-    has_pvc_record = cluster.replicas > 1 and PVC_RECORD_ANNOTATION in (
-        statefulset.get("metadata", {}).get("annotations") or {}
-    )
+    has_pvc_record = cluster.replicas > 1 and PVC_RECORD_ANNOTATION in get_annotations(statefulset)
     first_ordinal = (statefulset.get("spec", {}).get("ordinals") or {}).get("start", 0)
     later_pvc_names = (
         format_pvc_name(cluster.name, first_ordinal + index) for index in range(1, cluster.replicas)
@@ -398,9 +393,7 @@ def _check_data_compatibility(
 
     Data is ignored if it comes from a first deployment that never finished starting.
     """
-    desired = DataAnnotation(
-        find_server_container(template["spec"], cluster.profile.container_name)["image"], cluster.replicas
-    )
+    desired = DataAnnotation(cluster.profile.find_container(template["spec"])["image"], cluster.replicas)
     annotations = filter(None, map(data_annotations.read_data_annotation, facts.list_reusable_pvcs(cluster)))
     accepted_profiles = ("", cluster.profile.name, versions.detect_profile_from_image(desired.image))
     other_image = next(
@@ -461,7 +454,7 @@ def _check_resource_quotas(cluster: ClusterSpec, desired: Object, facts: DeployF
 
     for quota_usage, _needed in find_exceeded_quotas(facts.quotas, demand, pod_spec):
         text = f"The {cluster.replicas} members would exceed a ResourceQuota: {end_sentence(quota_usage)}"
-        yield Refused("quota_exceeded", text, "Raise the ResourceQuota, or request fewer resources.")
+        yield Refused("quota_exceeded", text)
 
 
 def choose_spread_constraints(
@@ -530,7 +523,7 @@ def build_objects_for_adoption(objects: t.Sequence[Object], statefulset: Object)
                 for key in ("template", "updateStrategy")
                 if key in statefulset["spec"]
             }
-            annotations = dict(obj["metadata"].get("annotations") or {})
+            annotations = dict(get_annotations(obj))
             annotations.pop(DECLARED_FIELDS_ANNOTATION, None)  # the options' template is not written
             metadata = {**obj["metadata"], "annotations": annotations}
             obj = {**obj, "metadata": metadata, "spec": {**obj["spec"], **preserved}}

@@ -116,11 +116,7 @@ def _check_other_node_available(state: DeadNodeState, options: DeadNodeOptions) 
 
     If the member keeps its volume, the other node must also be able to mount that volume.
     """
-    occupied_nodes = [
-        member.pod.node
-        for member in state.observation.members
-        if member.pod and member.ordinal != options.ordinal
-    ]
+    occupied_nodes = members.list_nodes_of_other_members(state.observation, options.ordinal)
 
     def can_schedule_elsewhere(volume: Object | None) -> bool:
         return bool(
@@ -197,11 +193,7 @@ def decide_next_evacuation_action(
     if member.pod and member.pod.node == options.node:
         return _choose_action_to_remove_old_pod(member.pod, state, options)
 
-    record = (
-        names.read_unfinished_replacement(state.observation.sts.annotations)
-        if state.observation.sts
-        else None
-    )
+    record = names.read_unfinished_replacement(state.observation.annotations)
     if options.discard_volume or (record and record.ordinal == member.ordinal):
         return Done(kept_volume=False)
     return (

@@ -20,6 +20,7 @@ from ..context import ModuleContext
 from ..definition import schedules, settings
 from ..definition.address_repair import AddressRepair
 from ..errors import BadInput, Forbidden, Refused, raise_first
+from ..k8s.namespaces import read_namespace_uid
 from ..k8s.objects import replace_pod_template
 from ..k8s.openshift import fit_statefulset_to_namespace
 from ..k8s.security import describe_security_context_change
@@ -27,7 +28,7 @@ from ..operation.steps import PVC_KIND
 from ..progress import Progress
 from ..reasons import get_hint
 from ..server.calls import KeyValueClient
-from ..server.profiles import Profile, find_server_container
+from ..server.profiles import Profile
 from ..server.shard_calls import read_shards
 from ..server.shards import Shard
 from ..volumes.kept import list_latest_kept_volumes
@@ -139,7 +140,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
     stored_journal, signer, journal_warnings = _read_journal_and_build_signer(ctx, keys)
     unfinished_journal = stored_journal if stored_journal is not None and not stored_journal.ended else None
     backup_id = _choose_backup_id(params, unfinished_journal)
-    cluster_uid = backup_source.read_cluster_uid(ctx)
+    cluster_uid = read_namespace_uid(ctx.kube, "kube-system")  # identifies the Kubernetes cluster
     search = backup_source.BackupSearch(keys, params["accept_unsigned"], params["clone"], cluster_uid)
     backup, problem_code = backup_source.find_backup(ctx, backup_id, search, progress)
     manifest = backup.manifest
@@ -170,7 +171,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
         template := read_template_after_update(ctx.kube, target.statefulset, profile, manifest)
     ):
         target = replace(target, statefulset=replace_pod_template(target.statefulset, template))
-        image = find_server_container(template["spec"], profile.container_name)["image"]
+        image = profile.find_container(template["spec"])["image"]
         update_lines += [
             (
                 "  The restore ends the StatefulSet's unfinished rolling update. All members"
