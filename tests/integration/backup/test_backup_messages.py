@@ -208,7 +208,9 @@ def test_backup_needs_quota_for_only_one_more_pvc_and_restore_refuses_missing_me
 
 def test_single_volume_backup_of_an_earlier_release_restores_and_names_the_missing_topics(cluster, tmp_path):
     cluster.env = releases.install_release(releases.SINGLE_VOLUME_BACKUP_COMMIT, tmp_path)
-    messages = deploy_with_messages(cluster)
+    # That release starts a member as soon as the previous one is Ready, which must not be during its join.
+    probes = {"preset": "basic", "readiness": {"initialDelaySeconds": 8, "periodSeconds": 1}}
+    messages = deploy_with_messages(cluster, pc_probes=probes)
     old = create_backup(cluster)
     assert read_verified_manifest(cluster, old["id"])["schema"] == 1
 
