@@ -220,6 +220,8 @@ def _is_passed_on(target: ClusterArguments, variable: ExtraVar, playbook: str, c
         return False
     if (current, variable.name) == ("upgrade", "pc_image"):  # recover needs the image that wrote the data
         return False
+    if (playbook, variable.name) == ("schedule", "pc_backup_signing_key_file"):  # a Job cannot read the file
+        return False
     return variable.name in target.list_used_variables(playbook)
 
 

@@ -175,10 +175,11 @@ def warn_about_lost_signing_key(backups: t.Sequence[StoredBackup]) -> list[Reaso
     if not signed_ids:
         return []
     text = (
-        f"No signing key was found, so a new key was created. {len(signed_ids)} existing backup(s) were"
-        f" signed with another key; the newest is {signed_ids[0]}. These backups are treated as invalid"
-        " until you add their key to the signing key Secret. If their key is lost, you can still restore one"
-        " of them: save and delete that Secret, and set pc_accept_unsigned."
+        "No signing key was found, so a new key was created. Save it outside the cluster."
+        f" {len(signed_ids)} existing backup(s) were signed with another key; the newest is {signed_ids[0]}."
+        " These backups are treated as invalid until you add their key to the signing key Secret. If their"
+        " key is lost, you can still restore one of them: save and delete that Secret, and set"
+        " pc_accept_unsigned."
     )
     return [Reason("signing_key_new", text)]
 

@@ -86,6 +86,8 @@ def find_backup(
     else:
         found = _select_latest(backups, search, progress)
     if found:
+        if not is_exact_id:
+            ctx.warnings.extend(_warn_about_other_keys(backups[: backups.index(found)], search))
         problem_code = catalog.find_problem_code(found, keys)
         return found, "" if problem_code == "members_differed" else problem_code
 
@@ -106,6 +108,16 @@ def find_backup(
         message += " A backup exists, but its signature cannot be checked without the signing key."
         raise Refused("backup_missing", message, get_hint("signature_unknown"))
     raise Refused("backup_missing", message)
+
+
+def _warn_about_other_keys(newer: t.Iterable[StoredBackup], search: BackupSearch) -> list[str]:
+    """Return a warning for the newest of the skipped backups that the signing key does not verify."""
+    return [
+        f"signature_bad: The newer backup {backup.id} was skipped, because it was changed or has another"
+        " signing key. To use that backup, give its key in pc_backup_signing_key_file."
+        for backup in newer
+        if search.find_obstacle(backup) == "signature_bad"
+    ][:1]
 
 
 def _select_latest(

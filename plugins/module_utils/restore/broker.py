@@ -85,10 +85,8 @@ def list_plan_lines(ctx: ModuleContext, journal: RestoreJournal, profile: Profil
     lines = [f"  {step}", f"  if Secret {secret} exists, its MQTT password replaces the one in the backup"]
     if "like" in journal.broker:
         seconds = _get_retention_to_keep(journal)
-        retention = (
-            f"{format_seconds(seconds)} as now, or the backup's if longer" if seconds else "the backup's"
-        )
-        lines.append(f"  the broker deletes restored messages that are older than its retention: {retention}")
+        current = f", or than the current {format_seconds(seconds)} if that is longer" if seconds else ""
+        lines.append(f"  the broker deletes messages that are older than the backup's retention{current}")
     return lines
 
 

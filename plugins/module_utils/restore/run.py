@@ -182,6 +182,11 @@ class _RestoreProcedure(Procedure[RestoreState]):
             if self._plan.stored_backup and self._plan.stored_backup.found_in != "cluster":
                 self.result["not_restored"] = list(NOT_IN_BACKUPS)  # the namespace was lost
                 summary += f" If the cluster had these, they did not return: {'; '.join(NOT_IN_BACKUPS)}."
+                if self._ctx.params["signing_key_file"]:
+                    summary += (
+                        " Give the key file to later backups too, or store it as the entry key of the Secret"
+                        f" {self._ctx.name}-backup-key. Otherwise they create another signing key."
+                    )
             return Ending(DONE, summary)
 
         self.result |= {"lost": [], "kept": [], "members": self._journal.before or 0}

@@ -361,8 +361,9 @@ def backup_site(cluster: Cluster) -> t.Iterator[Cluster]:
     site.remove()
 
 
+@pytest.mark.parametrize("restores_key_secret", [True, False], ids=["key-secret", "key-file"])
 def test_runbook_restores_a_cluster_from_only_the_repository_and_the_keys(
-    cluster: Cluster, backup_site: Cluster, tmp_path: pathlib.Path
+    cluster: Cluster, backup_site: Cluster, tmp_path: pathlib.Path, restores_key_secret: bool
 ) -> None:
     members = deploy_generation(cluster, "contract")
     earlier_writes, runbook, s3 = (
@@ -387,9 +388,21 @@ def test_runbook_restores_a_cluster_from_only_the_repository_and_the_keys(
 
     repository = {EXAMPLE_REPOSITORY: s3.backup_variables["pc_backup_repository"]}
     runbook.run("repository-secret")
-    output = runbook.run_and_follow("repository-plan", repository, **key_file)
+    if restores_key_secret:
+        runbook.run("signing-key")
+    output = runbook.run_and_follow(
+        "repository-plan", repository, **({} if restores_key_secret else key_file)
+    )
     assert backup_id in output and "pc_accept_unsigned" not in output
     assert count_missing_values(members, earlier_writes) == {}
+    (schedule_command,) = [line for line in output.splitlines() if "YOUR_SCHEDULE_VARIABLES" in line]
+    assert "pc_backup_signing_key_file" not in schedule_command
+
+    backup_output = members.play_successfully("backup", **s3.backup_variables).output
+    plan = members.play_successfully("restore", pc_backup_id="latest", **key_file, **s3.backup_variables)
+    warned = [f"{NAME}-backup-key" in output.rpartition("Summary of")[2], "signing_key_new" in backup_output]
+    warned.append("signature_bad" in plan.output.rpartition("Summary of")[2])
+    assert warned == [not restores_key_secret] * 3, plan.output
 
 
 def test_runbook_rolls_back_a_crashing_image_that_was_set_with_kubectl(
