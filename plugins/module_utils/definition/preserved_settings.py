@@ -10,6 +10,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster.names import SETTINGS_ANNOTATION
 from ..errors import Refused
+from ..k8s.objects import get_annotations
 from ..server import defaults, toml, versions
 from ..server.defaults import (
     ENGINE_PORT_KEY,
@@ -93,7 +94,7 @@ def read_settings_from_pvcs(profile: Profile, pvcs: t.Sequence[Object], image: s
     """
     default_settings = defaults.build_new_cluster_settings(profile)
     for pvc in pvcs:
-        recorded = read_json_record((pvc["metadata"].get("annotations") or {}).get(SETTINGS_ANNOTATION)) or {}
+        recorded = read_json_record(get_annotations(pvc).get(SETTINGS_ANNOTATION)) or {}
         if (
             TOPIC_REPLICAS_KEY in recorded
             and recorded.keys() <= default_settings.keys()
