@@ -11,6 +11,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from tests.integration.support.cluster import NAME, Cluster
+from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.messages import GRPC_PORT, call_grpc, encode_field
 from tests.integration.support.members.raw_grpc import SERVICE, read_metrics
 
@@ -58,13 +59,17 @@ def store_offline_sessions(host: str, clients: list[str], expiry_seconds: int) -
 
 
 def purge_raft_log(host: str) -> None:
-    """Write enough entries for raft to purge a log. Only then are the members' records compared."""
-    with ThreadPoolExecutor(max_workers=8) as pool:
-        for _round in range(20):
+    """Write entries until raft purges a log. Only then are the members' records compared.
+
+    No number of entries is enough, because the log hold lets a snapshot build finish only every few seconds.
+    """
+
+    def write_and_read_purged_index() -> object:
+        with ThreadPoolExecutor(max_workers=8) as pool:
             list(pool.map(lambda _number: create_session(host, "regular"), range(300)))
-            if read_metrics(host)["data_0"]["purged"]:
-                return
-    raise AssertionError("the raft log was not purged")
+        return read_metrics(host)["data_0"]["purged"]
+
+    wait_until(write_and_read_purged_index, seconds=120)
 
 
 def count_sessions(cluster: Cluster, text: str) -> list[int]:
