@@ -121,8 +121,8 @@ real:  ## Test a real RobustMQ server: SERVER=PATH [NEXT=PATH] are binaries or i
 env:  ## Print the environment variables for a shell: eval "$$(make -s env)"
 	@$(PYTHON) -m tools.environment exports
 
-pins:  ## Regenerate the pinned requirements from requirements/*.in
-	@$(PYTHON) -m tools.pin
+pins:  ## Regenerate the pinned requirements from requirements/*.in; LISTS="NAME ..." selects lists
+	@$(INSIDE) python -m tools.pin $(LISTS)
 
 clean:  ## Remove build output, logs and tool caches from the checkout; keep the cluster and the user's cache
 	@$(PYTHON) -m tools.clean

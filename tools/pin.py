@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Resolve requirements/*.in and write the pinned requirements files: `python3 -m tools.pin [LIST...]`.
+"""Resolve requirements/*.in and write the pinned requirements files: `make pins [LISTS="NAME ..."]`.
 
 The machine must have every Python version that those files are for.
 """
