@@ -151,7 +151,8 @@ HINT_BY_CODE = {
     ),
     "undersized": (
         "Raise the memory limit in ``pc_resources`` or ``pc_broker_resources``, or the volume size in "
-        "``pc_storage_size`` or ``pc_broker_storage_size``. The warning has the line to add."
+        "``pc_storage_size`` or ``pc_broker_storage_size``. Timer queues are set in ``pc_config``. The "
+        "warning has the line to add."
     ),
     "restarted": (
         "Read the previous container's log to find out why it exited."

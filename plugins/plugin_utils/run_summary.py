@@ -293,12 +293,12 @@ def _format_client_impact(clients: Result) -> str:
     return f"{figures} at most" if clients["flowing"] else f"{figures} so far; messages do not flow yet"
 
 
-def _format_lost_raft_entries(groups: t.Iterable[Result]) -> str:
-    losses = [
-        f"{group['entries'] or 'an unknown number of'} raft log entries of {group['group']}"
-        for group in groups
-        if group["entries"] != 0
-    ]
+def _format_lost_raft_entries(groups: t.Sequence[Result]) -> str:
+    losses = [f"{each['entries']} raft log entries of {each['group']}" for each in groups if each["entries"]]
+    if unknown := [each["group"] for each in groups if each["entries"] is None]:
+        losses.append(
+            f"any writes to {', '.join(unknown)} after the backup (no member could report how many)"
+        )
     return ", ".join(losses) or "no raft log entries"
 
 

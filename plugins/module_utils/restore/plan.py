@@ -24,6 +24,7 @@ from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_
 from ..k8s.storage.volume_commands import format_delete_pv_command
 from ..operation.member_progress import format_wait_or_stop_line
 from ..operation.model import Hold, Wait
+from ..report.formatting import BACKUP_GRADE_LABELS
 from ..server.profiles import PROFILES, Profile
 from ..untrusted import is_dict_with_value_types
 from ..volumes.model import EBS_PROVISIONERS
@@ -341,9 +342,10 @@ def format_restore_plan(
     )
     cluster = f"{journal.namespace}/{journal.name}"
     verification = VERIFICATION_LEVEL_DESCRIPTIONS.get(manifest["level"], "not verified")
+    grade = f"{manifest['grade']}: {BACKUP_GRADE_LABELS.get(manifest['grade'], 'unknown')}"
     heading = (
         f"restore cluster {cluster} from backup {manifest['id']} (method {manifest['method']}, consistency"
-        f" grade {manifest['grade']}, created {manifest['created']} from {source_members}, {verification})"
+        f" grade {grade}, created {manifest['created']} from {source_members}, {verification})"
     )
 
     lines = [heading]

@@ -76,8 +76,8 @@ codes:
     meaning: |
       A warning: a memory limit or a volume is :doc:`too small <sizing>`, or the members have :doc:`too few timer queues <server_versions>`.
     hint: >-
-      Raise the memory limit in ``pc_resources`` or ``pc_broker_resources``, or the volume size in ``pc_storage_size`` or ``pc_broker_storage_size``. The
-      warning has the line to add.
+      Raise the memory limit in ``pc_resources`` or ``pc_broker_resources``, or the volume size in ``pc_storage_size`` or ``pc_broker_storage_size``. Timer
+      queues are set in ``pc_config``. The warning has the line to add.
   restarted:
     meaning: |
       Warning. A member's container exited and was restarted within the last ten minutes.

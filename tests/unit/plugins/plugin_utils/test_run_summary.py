@@ -127,6 +127,12 @@ def test_summary_shows_the_duration_write_gap_lost_data_and_kept_volumes():
     assert not list_row_texts(summarize("restore", {"lost": result["lost"]}, check_mode=True), "Data lost")
 
 
+def test_summary_names_the_raft_groups_whose_loss_is_unknown():
+    lost = [{"group": name, "entries": count} for name, count in (("a", None), ("b", 0), ("c", None))]
+    (text,) = list_row_texts(summarize("restore", {"lost": lost}), "Data lost")
+    assert "a, c after the backup" in text and "raft log entries" not in text
+
+
 @pytest.mark.parametrize(
     "operation, reason, hint, expected",
     [
