@@ -676,6 +676,9 @@ releases:
       - deploy - the members of a new cluster have 4,096 timer queues instead of 8,
         so that a returning device with a last will rarely stops a raft group. For
         an existing cluster, ``status`` shows the setting in the warning ``undersized``.
+      - drill - on nodes with little free CPU, the test servers request almost none,
+        instead of staying Pending. If they still do not fit, ``drill`` warns with
+        ``node_too_small``.
       - restore - a dead node no longer blocks the restore of snapshots that are stored
         on their volumes' nodes.
       - restore - a second restore of a backup no longer writes into the running members'
@@ -687,6 +690,8 @@ releases:
         lists them.
       - restore - no longer waits up to 15 seconds for Kubernetes to bind the new
         PVCs.
+      - restore, drill - warn if ``latest`` skips a newer backup that has another
+        signing key.
       - restore, drill - both request the same volumes, in a size that the storage
         accepts.
       - upgrade - an update that adds a needed toleration is no longer rejected with

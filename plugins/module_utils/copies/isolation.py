@@ -17,6 +17,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.names import COPY_OF_LABEL, MEMBER_CONTAINER, get_network_policy_name_for_copies
+from ..cluster.object_defaults import HELPER_POD_REQUESTS
 from ..cluster.views import find_server_container
 
 
@@ -45,6 +46,14 @@ def strip_sidecars(spec: Object) -> Object:
         volume for volume in stripped.get("volumes") or () if volume["name"] in mounted_volumes
     ]
     return stripped
+
+
+def lower_cpu_requests(spec: Object) -> None:
+    """Change a pod spec to request almost no CPU. A busy node divides its CPU by the pods' requests."""
+    for container in (*spec.get("initContainers", ()), *spec["containers"]):
+        if resources := container.get("resources"):  # any other container gets default resources
+            requests = {**(resources.get("requests") or {}), "cpu": HELPER_POD_REQUESTS["cpu"]}
+            container["resources"] = {**resources, "requests": requests}
 
 
 def build_placeholder_volumes(statefulset: Object, data_template_name: str) -> list[Object]:

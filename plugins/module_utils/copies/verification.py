@@ -14,7 +14,6 @@ from ..aliases import Log, Object
 from ..cluster import names, views
 from ..cluster.model import Member
 from ..cluster.names import COPY_OF_LABEL, POD_INDEX_LABEL, find_data_pvc_template
-from ..cluster.object_defaults import HELPER_POD_REQUESTS
 from ..cluster.observe import Observer
 from ..errors import Forbidden, InvalidObject, PcError, Refused, end_sentence
 from ..k8s.api_server_peers import add_current_sources, find_api_server_policy_peers
@@ -205,15 +204,10 @@ def build_verification_pod(
 
 
 def move_to_background(pod: Object, affinity: Object) -> None:
-    """Make a verification pod yield the CPU to the servers, and replace its affinity unless that is empty.
-
-    A busy node divides its CPU by the pods' requests, and a member requests more than the broker.
-    """
+    """Make a verification pod yield the CPU to the servers, and replace its affinity unless that is empty."""
     spec = pod["spec"]
     spec["affinity"] = affinity or spec["affinity"]
-    for container in (*spec.get("initContainers", ()), *spec["containers"]):
-        if resources := container.get("resources"):  # any other container gets a helper pod's resources
-            resources["requests"] = {**(resources.get("requests") or {}), "cpu": HELPER_POD_REQUESTS["cpu"]}
+    isolation.lower_cpu_requests(spec)
 
 
 POLL_SECONDS = 0.5

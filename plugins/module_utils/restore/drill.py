@@ -8,6 +8,7 @@
 from __future__ import annotations
 
 import contextlib
+import copy
 import time
 
 from ..aliases import Object
@@ -15,6 +16,7 @@ from ..backup import manifests
 from ..backup.manifests import StoredBackup
 from ..cluster.names import find_data_pvc_template
 from ..context import ModuleContext
+from ..copies.isolation import lower_cpu_requests
 from ..copies.job_runner import JobRunner
 from ..errors import BadInput, Refused
 from ..k8s.objects import get_desired_ordinals
@@ -117,18 +119,26 @@ def _build_journal(
 
 
 def run_restore_test(
-    run: RunContext, scope: DrillObjectFilter, profile: Profile, manifest: Object, choice: Object
+    run: RunContext,
+    scope: DrillObjectFilter,
+    profile: Profile,
+    manifest: Object,
+    choice: Object,
+    is_low_cpu: bool,
 ) -> Object:
     """Restore the backup into a test cluster and verify it. Always delete the test objects afterwards.
 
     Return the keys for the module's result.
 
     :param choice: the result of ``volume_plan.choose_copies``, which the manifest already follows.
+    :param is_low_cpu: the test servers request almost no CPU.
     """
     ctx = run.ctx
     params = ctx.params
     deleted_leftovers = drill_cleanup.delete_leftover_objects(ctx.kube, scope, params["step_timeout"])
-    statefulset = manifest_objects.find_statefulset(manifest) or {}
+    statefulset = copy.deepcopy(manifest_objects.find_statefulset(manifest) or {})
+    if is_low_cpu:
+        lower_cpu_requests(statefulset["spec"]["template"]["spec"])
     journal = _build_journal(ctx, scope, manifest, choice)
     mover = backup_source.build_mover_config_for_backup(
         ctx, objects.build_drill_labels(ctx.namespace, ctx.name), manifest, is_restore_test=True
@@ -152,7 +162,7 @@ def run_restore_test(
     drill_dry_run.check_drill_objects_can_be_created(ctx.kube, manifest, profile, journal, mover, sample)
     try:
         tester.restore_and_verify(statefulset)
-        details = rehearse(ctx, tester)
+        details = rehearse(ctx, tester, is_low_cpu)
         passed_at = time.strftime(
             "%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + ctx.kube.clock_offset_seconds())
         )

@@ -11,7 +11,7 @@ from ..aliases import Object
 from ..cluster import broker_names, sizing
 from ..cluster.broker_names import BROKER_ID, BrokerSettings
 from ..cluster.names import POD_NAME_LABEL
-from ..copies.isolation import parse_ip_address
+from ..copies.isolation import lower_cpu_requests, parse_ip_address
 from ..definition.preserved_settings import parse_config
 from ..server import defaults, shards
 from ..server.mqtt_records import TENANT, build_request, decode_topic
@@ -46,7 +46,11 @@ def build_service(journal: DrillJournal, profile: Profile) -> Object:
 
 
 def start(
-    servers: Servers, journal: DrillJournal, settings: BrokerSettings, raft_hosts: t.Mapping[str, str]
+    servers: Servers,
+    journal: DrillJournal,
+    settings: BrokerSettings,
+    raft_hosts: t.Mapping[str, str],
+    is_low_cpu: bool,
 ) -> None:
     """Start the test broker. It gets none of the user's settings, which can name servers outside.
 
@@ -71,6 +75,8 @@ def start(
     volume = {"persistentVolumeClaim": {"claimName": journal.member_pvc_name(BROKER_ID)}}
     pod = trial_objects.build_pod(servers.statefulset, profile, str(BROKER_ID), fields, volume)
     pod["spec"]["hostAliases"] = [{"ip": ip, "hostnames": [host]} for host, ip in aliases.items()]
+    if is_low_cpu:
+        lower_cpu_requests(pod["spec"])
     del pod["spec"]["activeDeadlineSeconds"]  # the pod ends with the test members
     labels = {**journal.labels, POD_NAME_LABEL: broker_names.get_pod_name(settings.name)}
     servers.create(node, objects.add_drill_labels(pod, labels))

@@ -19,7 +19,7 @@ from . import drill_broker
 from .drill_members import RestoreTester
 
 
-def rehearse(ctx: ModuleContext, tester: RestoreTester) -> Object:
+def rehearse(ctx: ModuleContext, tester: RestoreTester, is_low_cpu: bool) -> Object:
     """Run the test broker and the requested upgrade, and return the keys for the result.
 
     :raises Refused: messages cannot be read, or the upgrade fails or cannot be tested.
@@ -32,7 +32,7 @@ def rehearse(ctx: ModuleContext, tester: RestoreTester) -> Object:
         if cause := explain_missing_access(ctx.kube, tester.scratch_namespace, role_file):
             raise TrialBlocked(cause)
         servers = _adopt_members(tester)
-        topics, count = _read_messages(ctx, tester, servers, settings) if settings else ([], 0)
+        topics, count = _read_messages(ctx, tester, servers, settings, is_low_cpu) if settings else ([], 0)
         if image:
             _upgrade(tester, servers, image, topics, count)
     except (TrialBlocked, Forbidden, InvalidObject) as error:
@@ -58,12 +58,12 @@ def _adopt_members(tester: RestoreTester) -> Servers:
 
 
 def _read_messages(
-    ctx: ModuleContext, tester: RestoreTester, servers: Servers, settings: BrokerSettings
+    ctx: ModuleContext, tester: RestoreTester, servers: Servers, settings: BrokerSettings, is_low_cpu: bool
 ) -> tuple[list[str], int]:
     """Start the test broker. Return the sampled topics, and how many have delivered a stored message."""
     tester.log("starting a test broker, without connectors, on the copy of the broker's volume")
     try:
-        drill_broker.start(servers, tester.journal, settings, tester.prepare_for_broker())
+        drill_broker.start(servers, tester.journal, settings, tester.prepare_for_broker(), is_low_cpu)
         drill_broker.check_end_offsets(servers, manifests.read_broker_offsets(tester.manifest))
         topics = drill_broker.choose_topics(servers)
         count = drill_broker.count_readable_topics(servers, topics)

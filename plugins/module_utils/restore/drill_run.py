@@ -16,7 +16,16 @@ from ..errors import raise_first
 from ..operation.last_runs import run_and_record_result
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.run_context import RunContext
-from . import backup_source, drill, drill_cleanup, manifest_objects, objects, plan, volume_plan
+from . import (
+    backup_source,
+    drill,
+    drill_capacity,
+    drill_cleanup,
+    manifest_objects,
+    objects,
+    plan,
+    volume_plan,
+)
 from .drill_cleanup import DrillObjectFilter
 
 
@@ -63,6 +72,7 @@ def _test_backup(run: RunContext) -> dict[str, t.Any]:
         "id": backup.id,
         "scratch": scope.prepared_namespace or objects.build_scratch_namespace_name(ctx.name, backup.id),
     }
+    is_low_cpu = drill_capacity.plan_low_cpu_requests(ctx, manifest, result["scratch"])
     if ctx.check_mode:
         leftovers = [
             f"{obj['kind']}/{obj['metadata']['name']}"
@@ -74,7 +84,7 @@ def _test_backup(run: RunContext) -> dict[str, t.Any]:
         return {"changed": True, "state": "planned", "proven": "", "cleaned": leftovers, **result}
     started_at = time.monotonic()
     run.take_lease()
-    result |= drill.run_restore_test(run, scope, profile, manifest, choice)
+    result |= drill.run_restore_test(run, scope, profile, manifest, choice, is_low_cpu)
     if manifests.has_differing_members(backup.manifest):
         result["proven"] = ""  # it says nothing about the usable backups
     elif keys:  # always true here: without a signing key, the backup was rejected above

@@ -4,9 +4,12 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from tests.integration.membership.support import REAL_SERVER
+from tests.integration.support.access.api_proxy import faulty_api_proxy
 from tests.integration.support.cluster import Cluster, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.messages import Messages, call_grpc
@@ -62,6 +65,41 @@ def test_restore_test_reads_the_brokers_messages_starts_no_connector_and_tries_t
         lambda: not list_drill_leftovers(members) and not drill_cluster.get("pod")["items"], seconds=90
     )
     assert_messages_kept(broker)
+
+
+@pytest.mark.long
+def test_restore_test_on_a_full_node_requests_almost_no_cpu_and_warns_if_that_is_not_enough(
+    members, drill_cluster, tmp_path
+):
+    allocatable = {}
+
+    def shrink_node(path, response):
+        if response.get("kind") == "NodeList":
+            for node in response["items"]:
+                node["status"]["allocatable"] |= allocatable
+        elif path.startswith("/api/v1/pods"):  # the pods of other tests
+            response["items"] = []
+
+    deploy_with_messages(members)
+    create_backup(members)
+    with faulty_api_proxy(edit=shrink_node) as (options, _faults):
+        kubeconfig = tmp_path / "kubeconfig"
+        kubeconfig.write_text(json.dumps(options["kubeconfig"]))
+        variables = {"pc_drill_namespace": drill_cluster.namespace, "pc_kubeconfig": str(kubeconfig)}
+        assert "almost no CPU" not in members.play_successfully("drill", "--check", **variables).output
+
+        allocatable["cpu"] = "10m"
+        drill = members.start_playbook("drill", **variables)
+        drill.wait_until(lambda: len(drill_cluster.get("pod")["items"]) == 4, "the test broker", seconds=300)
+        containers = [pod["spec"]["containers"][0] for pod in drill_cluster.get("pod")["items"]]
+        assert [each["resources"]["requests"]["cpu"] for each in containers] == ["1m"] * 4
+        assert drill.process.wait(600) == 0 and "node_too_small" not in drill.output, drill.output
+
+        limits = {"limits": [{"type": "Container", "min": {"cpu": "20m"}}]}
+        limit_range = {"apiVersion": "v1", "kind": "LimitRange", "metadata": {"name": "min"}, "spec": limits}
+        kubectl("create", "-n", drill_cluster.namespace, "-f", "-", text=json.dumps(limit_range))
+        planned = members.play_successfully("drill", "--check", **variables)
+        assert "node_too_small" in planned.output and "almost no CPU" not in planned.output
 
 
 @pytest.mark.long
