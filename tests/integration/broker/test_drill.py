@@ -9,17 +9,22 @@ import json
 import pytest
 
 from tests.integration.membership.support import REAL_SERVER
-from tests.integration.support.access.api_proxy import faulty_api_proxy
+from tests.integration.support.access.laptop_proxy import CONTROL_PLANE_REQUESTS, laptop_proxy
 from tests.integration.support.cluster import Cluster, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.messages import Messages, call_grpc
 from tests.integration.support.playbooks.backup_runs import (
+    PASSWORD,
+    RESTIC,
+    apply_restic_secret,
     change_manifest,
     create_backup,
+    create_pvc,
     read_verified_manifest,
 )
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.restore_runs import list_drill_leftovers
+from tests.integration.support.services.local_path import LOCAL_PATH_CLASS
 from tests.integration.trial.support import format_faulty_image_name
 
 from .support import MQTT_SERVICE, assert_messages_kept, create_connector, deploy_with_messages
@@ -68,31 +73,26 @@ def test_restore_test_reads_the_brokers_messages_starts_no_connector_and_tries_t
 
 
 @pytest.mark.long
-def test_restore_test_on_a_full_node_requests_almost_no_cpu_and_warns_if_that_is_not_enough(
+def test_restore_test_on_a_full_node_requests_almost_no_cpu_and_warns_if_that_is_not_allowed(
     members, drill_cluster, tmp_path
 ):
-    allocatable = {}
+    def list_cpu_requests(cluster):
+        pods = cluster.get("pod")["items"]
+        return [pod["spec"]["containers"][0]["resources"]["requests"]["cpu"] for pod in pods]
 
-    def shrink_node(path, response):
-        if response.get("kind") == "NodeList":
-            for node in response["items"]:
-                node["status"]["allocatable"] |= allocatable
-        elif path.startswith("/api/v1/pods"):  # the pods of other tests
-            response["items"] = []
-
-    deploy_with_messages(members)
-    create_backup(members)
-    with faulty_api_proxy(edit=shrink_node) as (options, _faults):
-        kubeconfig = tmp_path / "kubeconfig"
-        kubeconfig.write_text(json.dumps(options["kubeconfig"]))
-        variables = {"pc_drill_namespace": drill_cluster.namespace, "pc_kubeconfig": str(kubeconfig)}
+    with laptop_proxy(members.namespace, tmp_path) as laptop:
+        deploy_with_messages(members, pc_kubeconfig=laptop.kubeconfig)
+        used = [CONTROL_PLANE_REQUESTS["cpu"], *list_cpu_requests(members)]
+        create_pvc(members, "repository", "1Gi", storageClassName=LOCAL_PATH_CLASS)
+        apply_restic_secret(members, RESTIC_PASSWORD=PASSWORD)
+        create_backup(members, **RESTIC)
+        variables = {"pc_drill_namespace": drill_cluster.namespace, "pc_kubeconfig": laptop.kubeconfig}
         assert "almost no CPU" not in members.play_successfully("drill", "--check", **variables).output
 
-        allocatable["cpu"] = "10m"
+        laptop.allocatable["cpu"] = f"{sum(int(each.removesuffix('m')) for each in used) + 10}m"
         drill = members.start_playbook("drill", **variables)
-        drill.wait_until(lambda: len(drill_cluster.get("pod")["items"]) == 4, "the test broker", seconds=300)
-        containers = [pod["spec"]["containers"][0] for pod in drill_cluster.get("pod")["items"]]
-        assert [each["resources"]["requests"]["cpu"] for each in containers] == ["1m"] * 4
+        drill.wait_until(lambda: len(list_cpu_requests(drill_cluster)) == 4, "the test broker", seconds=300)
+        assert list_cpu_requests(drill_cluster) == ["1m"] * 4
         assert drill.process.wait(600) == 0 and "node_too_small" not in drill.output, drill.output
 
         limits = {"limits": [{"type": "Container", "min": {"cpu": "20m"}}]}

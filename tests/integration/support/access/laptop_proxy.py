@@ -49,6 +49,7 @@ class Laptop:
     namespace: str  # pods of other namespaces do not use the node's capacity
     classes: list[Object] = field(default_factory=lambda: [build_class(LOCAL_PATH_CLASS)])
     drivers: list[str] = field(default_factory=list)
+    allocatable: dict[str, str] = field(default_factory=ALLOCATABLE.copy)
     kubeconfig: str = ""
 
     @property
@@ -63,7 +64,7 @@ class Laptop:
                 response[key] = [each for each in response[key] if SNAPSHOT_GROUP not in json.dumps(each)]
         elif path.startswith("/api/v1/nodes") and response.get("kind") in ("Node", "NodeList"):
             for node in response.get("items", [response]):
-                node["status"]["allocatable"] |= ALLOCATABLE
+                node["status"]["allocatable"] |= self.allocatable
         elif path == "/api/v1/pods" and response.get("kind") == "PodList":
             control_plane = {
                 "metadata": {"name": "control-plane", "namespace": "kube-system"},
