@@ -54,10 +54,9 @@ def test_receipts_configmap_keeps_the_newest_ten_after_concurrent_writes(namespa
         store_receipt_in_configmap(kube, receipt)
     with ThreadPoolExecutor(4) as pool:
         list(pool.map(lambda r: store_receipt_in_configmap(kube, r), receipts[8:]))
-    assert (
-        store_receipt_in_configmap(kube, replace(receipts[11], state="held"))
-        == "20270115T080011.000Z-upgrade.json"
-    )
+    store_receipt_in_configmap(kube, replace(receipts[11], state="held"))
+    config_map = kube.get("ConfigMap", f"{NAME}-receipts", namespace_name)
+    assert max(config_map["data"]) == "20270115T080011.000Z-upgrade.json"
     stored = list_stored_receipts(kube, namespace_name, NAME)
     assert (
         len(stored) == 10

@@ -98,22 +98,8 @@ ORDERED_COMMANDS: list[tuple[str, str]] = [
         f"restore -e pc_backup_id={EXAMPLE} -e pc_confirm=placement-center -e pc_confirm_backup={EXAMPLE}",
         "backup_missing",
     ),
-    (
-        (
-            "restore -e pc_backup_id=latest -e pc_backup_repository=s3:https://s3.example.com/bucket/folder"
-            " -e pc_backup_signing_key_file=placement-center.key"
-        ),
-        "bad_input",
-    ),
-    (
-        (
-            f"restore -e pc_backup_id={EXAMPLE}"
-            " -e pc_backup_repository=s3:https://s3.example.com/bucket/folder"
-            " -e pc_backup_signing_key_file=placement-center.key"
-            f" -e pc_confirm=placement-center -e pc_confirm_backup={EXAMPLE}"
-        ),
-        "bad_input",
-    ),
+    # The namespace has backups and no restic Secret, so the repository is not contacted.
+    ("restore -e pc_backup_id=latest -e pc_backup_repository=s3:https://s3.example.com/bucket/folder", ""),
     ("expand -e pc_storage_size=40Gi --check", ""),
     ("expand -e pc_storage_size=40Gi", ""),
     ("scale -e pc_replicas=5 --check", ""),
@@ -169,6 +155,7 @@ MONITORING_COMMANDS = [
 
 
 @pytest.mark.core
+@pytest.mark.gate
 def test_every_playbook_command_in_the_documentation_is_on_the_list_of_commands_that_tests_run() -> None:
     # A command in a sample summary is output, not an instruction of the page.
     pages = [page for page in PAGES if page.stem != "tutorial"]  # test_tutorial.py runs that page
