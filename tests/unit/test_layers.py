@@ -237,6 +237,7 @@ IO_FILES = {
     "restore.act",
     "restore.backup_source",
     "restore.drill",
+    "restore.drill_capacity",
     "restore.drill_cleanup",
     "restore.drill_dry_run",
     "restore.drill_run",
