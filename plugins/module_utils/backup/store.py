@@ -97,7 +97,7 @@ class BackupStore:
             error = BadInput("signing_key_file", path, problem, INVALID_KEY_FILE_HINT) if problem else None
             return keys, error
 
-        name = self._key_secret_name
+        name = names.get_signing_key_secret_name(self.name)
         secret = self.kube.get("Secret", name, self.namespace)
         if secret is None:
             return None, None
@@ -124,7 +124,7 @@ class BackupStore:
         hex_key = secrets.token_hex(32)  # text, so that the key stays the same when saved to a file
         data = {SIGNING_KEY_ENTRY: base64.b64encode(hex_key.encode()).decode()}
         metadata = {
-            "name": self._key_secret_name,
+            "name": names.get_signing_key_secret_name(self.name),
             "namespace": self.namespace,
             "labels": {STATEFULSET_LABEL: self.name},
         }
@@ -133,10 +133,6 @@ class BackupStore:
                 {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "type": "Opaque", "data": data}
             )
         return self.read_signing_keys(None) or ()
-
-    @property
-    def _key_secret_name(self) -> str:
-        return f"{self.name}-backup-key"
 
     # Manifests
 

@@ -277,6 +277,11 @@ def split_pvc_name(pvc_name: str, name: str) -> tuple[str, str]:
 ADMIN_HASH_LENGTH = 10  # hexadecimal digits
 
 
+def get_signing_key_secret_name(name: str) -> str:
+    """Return the name of the Secret with the keys that sign and verify the cluster's backups."""
+    return f"{name}-backup-key"
+
+
 def get_admin_secret_name(cluster: str, configured_name: str = "") -> str:
     """Return the name of the Secret in which the user maintains the administrator credentials."""
     return configured_name or f"{cluster}-admin"

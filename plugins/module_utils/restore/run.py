@@ -13,6 +13,7 @@ from ..backup import manifests
 from ..backup.store import BackupStore
 from ..broker.runtime import lifecycle
 from ..cluster.model import Reason
+from ..cluster.names import get_signing_key_secret_name
 from ..context import ModuleContext
 from ..copies.job_runner import JobRunner
 from ..definition.address_repair import AddressRepair
@@ -183,9 +184,10 @@ class _RestoreProcedure(Procedure[RestoreState]):
                 self.result["not_restored"] = list(NOT_IN_BACKUPS)  # the namespace was lost
                 summary += f" If the cluster had these, they did not return: {'; '.join(NOT_IN_BACKUPS)}."
                 if self._ctx.params["signing_key_file"]:
+                    secret_name = get_signing_key_secret_name(self._ctx.name)
                     summary += (
                         " Give the key file to later backups too, or store it as the entry key of the Secret"
-                        f" {self._ctx.name}-backup-key. Otherwise they create another signing key."
+                        f" {secret_name}. Otherwise they create another signing key."
                     )
             return Ending(DONE, summary)
 

@@ -72,7 +72,7 @@ def build_namespace_rules(
         _build_rule("", "pods pods/log services", "get"),
         _build_rule(SNAPSHOTS, "volumesnapshots", "get list"),
         _build_rule("", "configmaps", "create patch delete"),
-        _build_rule("", "secrets", "get", [f"{name}-backup-key"]),
+        _build_rule("", "secrets", "get", [names.get_signing_key_secret_name(name)]),
         _build_rule("policy", "poddisruptionbudgets", "get"),
         _build_rule("", "limitranges", "list"),
         _build_rule(COORDINATION, "leases", "create"),
