@@ -29,7 +29,7 @@ from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.members import RealCluster
 from tests.real.support.sensor_log import SensorFigures
 
-BASELINE = f"release {releases.VERSION_BY_COMMIT[releases.SIXTH]}"
+BASELINE = "release 0.5.0"
 MAX_RESTIC_RATIOS = {"restic backup of a new cluster": 0.4, "its restore, until MQTT works": 0.5}
 MAX_AGED_RATIO, MAX_DELAY_SECONDS = 0.5, 10
 # The defaults with a fifth of their CPU requests. The baseline's four test servers each request a member's

@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import managed_broker
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import model
 
-from tools.release.interface import RELEASES
+from tests.integration.support.playbooks.releases import RELEASES
 
 NAME = "placement-center"
 

@@ -19,8 +19,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.s
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import JournalSigner
 
+from tests.integration.support.playbooks.releases import RELEASES
 from tests.support.messages import mentions
-from tools.release.interface import RELEASES
 
 FIRST, SECOND = "a44cf7e2", "eb03803c"
 FILES = {

@@ -23,10 +23,10 @@ from tests.integration.support.cluster import NAME, XFS, Cluster, Object
 from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.members.messages import Messages
 from tests.integration.support.playbooks import backup_runs
-from tests.integration.support.playbooks.releases import install_release
+from tests.integration.support.playbooks.releases import RELEASES, install_release
 from tests.real.support.broker import POD, ManagedBroker
-from tools.release.interface import KEY_PREFIX, RELEASES
 
+KEY_PREFIX = "placement-center.robustmq.io/"
 KINDS = (
     *("statefulset", "configmap", "pvc", "pdb", "pv", "volumesnapshotcontent"),
     *("lease", "networkpolicy", "service"),

@@ -35,7 +35,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.perm
 )
 
 from tests.support.permissions import EVIDENCE_PERMISSIONS, HISTORY_PERMISSIONS
-from tools.release.interface import merge_options
 from tools.release.package import YAML_EXAMPLE_PATTERN
 
 ROOT = pathlib.Path(__file__).parents[2]
@@ -54,6 +53,15 @@ Spec = dict[str, t.Any]
 
 def load_yaml(path: pathlib.Path) -> t.Any:
     return yaml.load(path.read_text(), yaml.CSafeLoader)
+
+
+def merge_options(documentation: Spec, fragments: t.Iterable[Spec]) -> Spec:
+    """Merge as Ansible does: for each key of an option, the plugin wins, and then the first fragment."""
+    options: Spec = {}
+    for part in (documentation, *fragments):
+        for name, option in (part.get("options") or {}).items():
+            options[name] = {**option, **options.get(name, {})}
+    return options
 
 
 def test_connection_options_equal_those_of_kubernetes_core() -> None:

@@ -22,7 +22,6 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import v
 from tests.support.documented import PAGES, ROOT, RST, find_playbook_commands
 from tools.manual import docs, reference
 from tools.options.role_options import read_argument_spec, read_module_options
-from tools.release import interface
 
 from .plugins.module_utils.cluster.test_evaluation import LIMITS, load_recorded_observation
 
@@ -97,7 +96,13 @@ def test_the_labels_page_lists_exactly_the_keys_that_the_code_has() -> None:
     text = (RST / "labels.rst").read_text().partition("\nObject names\n")[0]
     # The code completes a key that ends in a dash, and the page shows that ending in capitals.
     documented = set(re.findall(r"(?m)^   \* - ``([a-z-]+)[A-Z]*``$", text))
-    assert {interface.KEY_PREFIX + key for key in documented} == set(interface.list_metadata_keys(ROOT))
+    source = "\n".join(path.read_text() for path in ROOT.glob("plugins/module_utils/**/*.py"))
+    # The source spells a key in full, after a prefix in an f-string, or in a list of suffixes.
+    spelled = re.findall(
+        r"(?:placement-center\.robustmq\.io/|\{(?:\w+\.)?(?:KEY_)?PREFIX\}/?)([a-z][a-z-]*)", source
+    )
+    listed = " ".join(re.findall(r"PREFIX \+ \w+ for \w+ in \(([^)]*)\)", source))
+    assert documented == {*spelled, *re.findall(r"[a-z-]+", listed)}
 
 
 @pytest.mark.parametrize(

@@ -8,18 +8,9 @@ import pathlib
 import subprocess
 
 ROOT = pathlib.Path(__file__).parents[4]
-FIRST, SECOND, THIRD = "a44cf7e2", "eb03803c", "92c95649"
-FOURTH, FIFTH, SIXTH = "75543001", "5c305314", "a47eda2e"
-# Oldest first.
-VERSION_BY_COMMIT = {
-    FIRST: "0.1.0",
-    SECOND: "0.1.0",
-    THIRD: "0.2.0",
-    FOURTH: "0.3.0",
-    FIFTH: "0.4.0",
-    SIXTH: "0.5.0",
-}
-NEXT_VERSION = "0.6.0"
+RELEASES = ROOT / "tests/compatibility/releases"  # what each release has stored
+FIRST, SECOND, THIRD = "a44cf7e2", "eb03803c", "92c95649"  # 0.1.0 twice, and 0.2.0
+FOURTH, FIFTH, SIXTH, SEVENTH = "75543001", "5c305314", "a47eda2e", "f7f5402d"  # 0.3.0 to 0.6.0
 SINGLE_VOLUME_BACKUP_COMMIT = SECOND
 
 

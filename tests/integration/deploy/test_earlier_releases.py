@@ -1,0 +1,96 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Today's playbooks work on clusters that an earlier release has deployed."""
+
+from __future__ import annotations
+
+import types
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.runtime import last_working
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
+
+from tests.integration.broker.support import can_log_in
+from tests.integration.support.cluster import NAME
+from tests.integration.support.playbooks import backup_runs, releases, restore_runs, upgrade_runs
+from tests.real.support.broker import ManagedBroker
+from tests.real.support.mqtt import Credentials
+from tests.scripts.stored_data import BROKER_SETTINGS, V0_4_DEPLOY
+
+pytestmark = pytest.mark.long
+
+
+@pytest.mark.parametrize(
+    "release", [releases.THIRD, releases.FOURTH, releases.FIFTH, releases.SIXTH, releases.SEVENTH]
+)
+def test_cluster_and_backup_of_an_earlier_release_allow_deploy_restore_upgrade_and_destroy(
+    cluster, release, tmp_path
+):
+    cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
+    cluster.env |= releases.install_release(release, tmp_path)
+    cluster.play_successfully("deploy", **V0_4_DEPLOY)
+    backup_id = backup_runs.create_backup(cluster)["id"]
+    del cluster.env["ANSIBLE_COLLECTIONS_PATH"]
+
+    assert "policy_untested" in cluster.play("status").output
+    assert "test that NetworkPolicy" in cluster.play_successfully("deploy", "--check").output
+    cluster.play_successfully("deploy")
+    assert cluster.play_successfully("deploy").changed == 0
+
+    run = restore_runs.run_restore(cluster, backup_id)
+    assert run.exit_code == 0 and restore_runs.read_journal(cluster)["ended"] == "done", run.output
+
+    image = "ghcr.io/robustmq/robustmq:v0.4.12"
+    run = upgrade_runs.run_upgrade(cluster, pc_image=image)
+    assert run.exit_code == 0 and upgrade_runs.read_member_versions(cluster) == [image] * 3, run.output
+
+    cluster.play_successfully("destroy", pc_confirm=NAME)
+    assert cluster.find("statefulset", NAME) == {} and cluster.get("service")["items"] == []
+
+
+def read_last_working_copy(cluster):
+    """Return what today's code finds in the broker's Secret with its last working settings."""
+    kube = types.SimpleNamespace(
+        get=lambda kind, name, _namespace: cluster.get(kind.lower(), name),
+        list_objects=lambda kind, _namespace: types.SimpleNamespace(items=cluster.get(kind.lower())["items"]),
+    )
+    ctx = types.SimpleNamespace(kube=kube, namespace=cluster.namespace)
+    return last_working.read(ctx, Broker(cluster.get("statefulset", "broker"), None))
+
+
+@pytest.mark.parametrize("release", [releases.FIFTH, releases.SIXTH, releases.SEVENTH])
+def test_broker_deployed_by_an_earlier_release_keeps_its_users_and_settings(cluster, release, tmp_path):
+    """No recording covers this: the members store the users, and the saved settings contain a private key."""
+    cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
+    cluster.env |= releases.install_release(release, tmp_path)
+    cluster.play_successfully("deploy", **V0_4_DEPLOY, pc_probes="raft")
+    cluster.play_successfully("broker", **BROKER_SETTINGS)
+    del cluster.env["ANSIBLE_COLLECTIONS_PATH"]
+
+    service, saved = cluster.get("service", "broker")["spec"], read_last_working_copy(cluster)
+    assert (
+        saved.files.certificate and saved.files.config in cluster.get("configmap", "broker")["data"].values()
+    )
+    (user,) = users = BROKER_SETTINGS["pc_broker_users"]
+    assert not cluster.play_successfully("broker", pc_broker_users=users).last_result("pc_mqtt_users")[
+        "changed"
+    ]
+    cluster.play_successfully("broker", pc_broker_action="restart")
+    assert cluster.get("service", "broker")["spec"] == service
+    assert can_log_in(ManagedBroker(cluster), Credentials(user["name"], user["password"]))
+
+
+@pytest.mark.parametrize("release", [releases.FIRST])
+def test_cluster_of_the_first_collection_release_keeps_its_pods_if_the_variables_are_unchanged(
+    cluster, release, tmp_path
+):
+    v0_4 = {"pc_profile": "v0_4", "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"}
+    # That release provides neither a writable log folder nor a logging configuration.
+    v0_4["pc_config"] = {"log": {"log_path": "/robustmq/data/logs", "log_config": "/dev/null"}}
+    cluster.env |= releases.install_release(release, tmp_path)
+    cluster.play_successfully("deploy", **v0_4)
+    revision = cluster.get("statefulset", NAME)["status"]["updateRevision"]
+
+    del cluster.env["ANSIBLE_COLLECTIONS_PATH"]
+    assert "publicly known" in cluster.play_successfully("deploy", **v0_4).output
+    assert cluster.get("statefulset", NAME)["status"]["updateRevision"] == revision
