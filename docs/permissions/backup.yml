@@ -5,7 +5,8 @@
 # Apply with -n NAMESPACE, and bind the Role and the ClusterRole to the account.
 # An account that can create Jobs and pods can mount every PVC and Secret in the namespace.
 # Replace placement-center-backup-key with NAME-backup-key, where NAME is your StatefulSet's name. If you use a signing key file, you can
-# remove both rules for Secrets.
+# remove that name, and the rule that creates Secrets.
+# Replace broker-tls with the name of the broker's TLS Secret. Otherwise a snapshot backup can miss a renewed certificate.
 # Replace placement-center-copies with NAME-copies. Otherwise no test server can verify the copies.
 # Only a cold backup needs patch on statefulsets.
 ---
@@ -23,7 +24,7 @@ items:
       - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, create, delete]}
       - {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshots], verbs: [get, list, watch, create, delete]}
       - {apiGroups: [""], resources: [configmaps], verbs: [get, list, create, patch, delete]}
-      - {apiGroups: [""], resources: [secrets], resourceNames: [placement-center-backup-key], verbs: [get]}
+      - {apiGroups: [""], resources: [secrets], resourceNames: [placement-center-backup-key, broker-tls], verbs: [get]}
       - {apiGroups: [""], resources: [secrets], verbs: [create]}
       - {apiGroups: [""], resources: [services], verbs: [get]}
       - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, create]}

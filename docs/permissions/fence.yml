@@ -1,9 +1,11 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# An admission policy that limits the listed accounts' writes to the listed namespaces. A cluster administrator applies it.
-# Some permissions in the other files are cluster-wide, so without this policy they cover every team's volumes and snapshots.
-# Edit the two lists that are marked EDIT.
+# An admission policy that limits the listed accounts' writes to the listed namespaces.
+# Without it, the cluster-wide permissions in the other files cover every team's volumes and snapshots.
+# Edit two lists in your copy: "accounts" has your accounts, and "allowed" has the cluster's namespace and the
+# drill's namespace. Then apply the copy as a cluster administrator.
+# The playbook schedule creates such a policy for its own accounts. `make reference` generates this file.
 ---
 apiVersion: v1
 kind: List
@@ -16,35 +18,35 @@ items:
       failurePolicy: Fail
       matchConstraints:
         resourceRules:
-          - {apiGroups: ["*"], apiVersions: ["*"], operations: ["*"], resources: ["*/*"]}
+          - apiGroups:
+              - "*"
+            apiVersions:
+              - "*"
+            operations:
+              - "*"
+            resources:
+              - "*/*"
       matchConditions:
-        - name: who
-          expression: >- # EDIT: your account, and the accounts that the schedule playbook creates
-            request.userInfo.username in ['system:serviceaccount:robustmq:operator',
-            'system:serviceaccount:robustmq:placement-center-schedule-backup',
-            'system:serviceaccount:robustmq:placement-center-schedule-drill']
+        - name: accounts
+          expression: request.userInfo.username in ['system:serviceaccount:robustmq:operator']
       variables:
         - name: allowed
-          expression: "['robustmq', 'robustmq-drill']" # EDIT: the cluster's namespace and the drill's namespace
-        - name: versions # the object before and after the write
+          expression: "['robustmq', 'robustmq-drill']"
+        - name: versions
           expression: "[oldObject, object].filter(each, each != null)"
-        - name: touched # the affected namespaces; a volume belongs to its PVC's, a snapshot content to its VolumeSnapshot's
+        - name: affected
           expression: >-
-            request.resource.resource == 'persistentvolumes'
-            ? variables.versions.map(each, each.?spec.?claimRef.?namespace.orValue('nobody'))
-            : request.resource.resource == 'volumesnapshotcontents'
-            ? variables.versions.map(each, each.?spec.?volumeSnapshotRef.?namespace.orValue('nobody'))
-            : request.resource.resource == 'namespaces' ? [request.name]
-            : has(request.namespace) && request.namespace != '' ? [request.namespace] : []
+            request.resource.resource == 'persistentvolumes' ? variables.versions.map(each, each.?spec.?claimRef.?namespace.orValue('(none)'))
+            : request.resource.resource == 'volumesnapshotcontents' ? variables.versions.map(each, each.?spec.?volumeSnapshotRef.?namespace.orValue('(none)'))
+            : request.resource.resource == 'namespaces' ? [request.name] : has(request.namespace) && request.namespace != '' ?
+            [request.namespace] : []
       validations:
+        - expression: variables.affected.all(each, each in variables.allowed || each.matches('-b-[0-9]{8}-[0-9]{6}-[0-9a-f]{4}-drill$'))
+          messageExpression: "'this account may write only to its own namespaces, and this write affects ' + variables.affected.join(', ')"
         - expression: >-
-            variables.touched.all(each, each in variables.allowed
-            || each.matches('-b-[0-9]{8}-[0-9]{6}-[0-9a-f]{4}-drill$'))
-          messageExpression: "'this account writes to its own namespaces alone, and this is of ' + variables.touched.join(', ')"
-        - expression: >-
-            request.resource.resource != 'nodes' || !has(request.subResource) || request.subResource != 'proxy'
-            || object.path in ['/stats/summary', '/configz']
-          message: this account asks a kubelet for its statistics and its configuration alone
+            request.resource.resource != 'nodes' || !has(request.subResource) || request.subResource != 'proxy' || object.path
+            in ['/stats/summary', '/configz']
+          message: this account may ask a kubelet only for its statistics and its configuration
   - apiVersion: admissionregistration.k8s.io/v1
     kind: ValidatingAdmissionPolicyBinding
     metadata:

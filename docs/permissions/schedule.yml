@@ -3,7 +3,7 @@
 #
 # For the playbook schedule, in addition to observe.yml, backup.yml and drill.yml: an account can grant only the permissions that it has.
 # Apply with -n NAMESPACE, and bind both to the user. For a scheduled drill, also apply and bind the Role in the drill's namespace.
-# This is for administrators: the ClusterRole can change and delete any ClusterRole and ClusterRoleBinding.
+# This is for administrators: the ClusterRole can change and delete any ClusterRole and ClusterRoleBinding, and any admission policy.
 ---
 apiVersion: v1
 kind: List
@@ -24,3 +24,6 @@ items:
       name: placement-center-schedule
     rules:
       - {apiGroups: [rbac.authorization.k8s.io], resources: [clusterroles, clusterrolebindings], verbs: [get, list, create, patch, delete]}
+      - apiGroups: [admissionregistration.k8s.io] # keeps the Jobs away from other teams' volumes and snapshots
+        resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
+        verbs: [get, create, patch, delete]

@@ -73,8 +73,9 @@ schedule_variables:
   pc_proof_max_age: "{{ pc_proof_max_age | default('') | robustmq.placement_center.given }}"
   pc_metrics_dest: "{{ pc_metrics_dest | default('') | robustmq.placement_center.given }}"
   pc_grade_c: "{{ pc_grade_c | default('') | robustmq.placement_center.given(false) }}"
-  # Left out unless true, because the Jobs' image may have a release that rejects this variable.
-  pc_backup_include_secrets: "{{ pc_backup_include_secrets | default('') | robustmq.placement_center.given(false) or '' }}"
+  pc_backup_include_secrets: >-
+    {{ '' if pc_backup_include_secrets | default('') in ('', none)
+    else pc_backup_include_secrets | robustmq.placement_center.given(true) }}
   pc_allow_small: "{{ pc_allow_small | default('') | robustmq.placement_center.given(false) }}"
   pc_backup_verify: "{{ pc_backup_verify | default('') | robustmq.placement_center.given(true) }}"
   pc_mover_resources: "{{ pc_mover_resources | default('') | robustmq.placement_center.structured({}) }}"
@@ -93,7 +94,10 @@ backup_ordinal: "{{ pc_ordinal | default('') | robustmq.placement_center.given(o
 backup_method: "{{ pc_backup_method | default('') | robustmq.placement_center.given(omit) }}"
 backup_snapshot_class: "{{ pc_snapshot_class | default('') | robustmq.placement_center.given }}"
 backup_verify: "{{ pc_backup_verify | default('') | robustmq.placement_center.given(true) }}"
-backup_include_secrets: "{{ pc_backup_include_secrets | default('') | robustmq.placement_center.given(false) }}"
+backup_include_secrets: >-
+  {{ pc_backup_include_secrets | default('') | robustmq.placement_center.given(true) if pc_backup_include_secrets | default('')
+  | robustmq.placement_center.given(true) == pc_backup_include_secrets | default('') | robustmq.placement_center.given(false) else
+  omit }}
 backup_allow_small: "{{ pc_allow_small | default('') | robustmq.placement_center.given(false) }}"
 backup_keep_last: "{{ pc_keep_last | default('') | robustmq.placement_center.given(omit) }}"
 backup_keep_daily: "{{ pc_keep_daily | default('') | robustmq.placement_center.given(omit) }}"
@@ -128,6 +132,10 @@ broker_resources: "{{ pc_broker_resources | default('') | robustmq.placement_cen
 broker_storage_size: "{{ pc_broker_storage_size | default('') | robustmq.placement_center.given(omit) }}"
 broker_message_retention: "{{ pc_broker_message_retention | default('') | robustmq.placement_center.given(omit) }}"
 broker_config: "{{ pc_broker_config | default('') | robustmq.placement_center.structured(omit) }}"
+broker_include_secrets: >-
+  {{ pc_backup_include_secrets | default('') | robustmq.placement_center.given(true) if pc_backup_include_secrets | default('')
+  | robustmq.placement_center.given(true) == pc_backup_include_secrets | default('') | robustmq.placement_center.given(false) else
+  omit }}
 broker_signing_key_file: >-
   {{ [pc_shared_here, pc_backup_signing_key_file | string | expanduser] | path_join if pc_backup_signing_key_file | default('')
   else omit }}

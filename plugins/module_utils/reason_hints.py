@@ -672,7 +672,7 @@ HINT_BY_CODE = {
     ),
     "kubernetes_too_old": (
         "Upgrade Kubernetes to 1.30 or later, or deploy without deletion protection: "
-        "``pc_protect=false``."
+        "``pc_protect=false``. Instead of CronJobs, use AWX or cron."
     ),
     "driver_missing": (
         "Install the CSI driver, or set another ``pc_storage_provisioner``. If that provisioner is not a "
@@ -1137,8 +1137,9 @@ HINT_BY_CODE = {
         "any name. Without the old key, the existing backups cannot be verified."
     ),
     "repository_unused": (
-        "To store backups in the repository, set ``pc_backup_method=restic`` for your backups and "
-        "schedules. If you want only VolumeSnapshots, unset ``pc_backup_repository``."
+        "To store backups in the repository, give your backups and schedules ``pc_backup_repository``, "
+        "and unset ``pc_backup_method``. If you want only VolumeSnapshots, unset "
+        "``pc_backup_repository``."
     ),
     "earlier_backups_kept": (
         "Check whether the cluster is missing data. If so, restore a backup from before the cluster was "
@@ -1160,7 +1161,7 @@ HINT_BY_CODE = {
     ),
     "secrets_omitted": (
         "Remove the cause that the message names, and repeat the backup or the restore's plan. Only a "
-        "restic backup with ``pc_backup_include_secrets`` contains Secrets."
+        "restic backup contains the administrator credentials."
     ),
     "other_names": (
         "Set ``pc_namespace`` and ``pc_name`` to the namespace and name of the cluster that was backed "

@@ -41,7 +41,7 @@ extends_documentation_fragment:
 options:
   method:
     description: Whether to store the backup as VolumeSnapshots or in a restic repository. If unset, the
-      module uses V(snapshot), unless the storage has no VolumeSnapshotClass and O(repository) is set.
+      module uses V(restic) if O(repository) is set, and otherwise V(snapshot).
     type: str
     choices: [snapshot, restic]
   source:
@@ -78,11 +78,13 @@ options:
     default: true
   include_secrets:
     description:
-      - Whether to also store the managed broker's TLS Secret and the administrator credentials in the restic
-        repository. A restore then brings them back if they are missing.
-      - Everyone who has the repository's password can then read them. The signing key is never stored.
+      - Whether the backup has the managed broker's certificate and key, and with restic also the
+        administrator credentials. A restore brings them back if they were lost.
+      - If unset, the last choice of M(robustmq.placement_center.pc_broker) applies, which is V(true) at
+        first.
+      - Everyone who can read the backup can read them, like the MQTT superuser's password. The signing key is
+        never stored.
     type: bool
-    default: false
     version_added: "0.6.0"
   allow_small:
     description: Whether to accept a backup that is less than half the size of the newest verified backup.

@@ -38,6 +38,12 @@ options:
       Secret with the broker's C(tls.crt) and C(tls.key). If unset, the broker keeps its Secret, and a new
       broker gets a self-signed certificate.
     type: str
+  include_secrets:
+    description: >-
+      Whether the members' data, and so every backup, has a copy of the broker's certificate and key. If
+      unset, the cluster keeps the last choice, which is V(true) at first.
+    type: bool
+    version_added: "0.7.0"
   service_type:
     description: >-
       Type of the clients' Service, C(ClusterIP), C(NodePort) or C(LoadBalancer). If unset, the Service
@@ -176,6 +182,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.timing i
 SPEC: dict[str, t.Any] = {
     "action": {"type": "str", "choices": list(ACTIONS), "default": "deploy"},
     "tls_secret": {"type": "str", "no_log": False},  # the Secret's name, not its content
+    "include_secrets": {"type": "bool", "no_log": False},
     "service_type": {"type": "str", "choices": list(SERVICE_TYPES)},
     "expose": {
         "type": "dict",

@@ -45,7 +45,7 @@ def test_device_with_the_old_certificate_and_password_gets_its_messages_in_a_new
     ManagedBroker.deploy(members, quick=False)
     device = OfflineDevice(members)
     s3.apply_credentials(cluster=members)
-    members.play_successfully("backup", quick=False, pc_backup_include_secrets=True, **s3.backup_variables)
+    members.play_successfully("backup", quick=False, **s3.backup_variables)
     shutil.copytree(Repository(s3, tmp_path).path, tmp_path / "bucket")
 
     _server, s3 = start_new_kubernetes_cluster()

@@ -867,8 +867,8 @@ variables:
       option: method
       type: str
       description: >-
-        Where the backup is stored. C(snapshot) uses VolumeSnapshots, and C(restic) uses a restic repository. If unset, C(snapshot) is
-        used, unless the storage has no VolumeSnapshotClass and a repository is set.
+        Where the backup is stored. C(snapshot) uses VolumeSnapshots, and C(restic) uses a restic repository. If unset, C(restic) is
+        used if a repository is set, and otherwise C(snapshot).
     pc_snapshot_class:
       roles: [backup, fence, gather, recover, replace_member, scale]
       type: str
@@ -887,14 +887,17 @@ variables:
       default: true
       description: Verify the backup by reading every file back and starting a server on the copy.
     pc_backup_include_secrets:
-      roles: [backup]
+      roles: [backup, broker]
       option: include_secrets
       type: bool
       description: >-
-        Also store the broker's TLS Secret and the administrator credentials in the restic repository, so that a restore brings them
-        back. Everyone who has the repository's password can then read them.
+        Set this to C(false) to keep the broker's TLS key and the administrator credentials out of backups. Devices then reject the
+        broker after a total loss, unless you have a copy of its Secret. If unset, the last choice of the broker playbook
+        applies, which is C(true) at first.
       version_added: 0.6.0
-      if_unset: false
+      differences:
+        - roles: [broker]
+          version_added: 0.7.0
     pc_allow_small:
       roles: [backup]
       type: bool

@@ -300,7 +300,7 @@ def merge_backup_lists(
 def warn_about_unused_repository(is_unused: bool) -> list[Reason]:
     """Return the warning that a repository is configured, but that backups do not go there."""
     text = (
-        "pc_backup_repository is set, but the backup method is snapshot, which ignores it. To use the"
-        " repository, set pc_backup_method=restic."
+        "pc_backup_repository is set, but the backups are only VolumeSnapshots. To use the repository,"
+        " back up with that variable and without pc_backup_method=snapshot."
     )
     return [Reason("repository_unused", text)] if is_unused else []

@@ -139,7 +139,7 @@ class BackupMethod(t.Protocol):
 
 
 METHODS: t.Mapping[str, BackupMethod] = {"snapshot": snapshot, "restic": restic}
-DEFAULT_METHOD, METHOD_WITHOUT_SNAPSHOTS = "snapshot", "restic"
+DEFAULT_METHOD, REPOSITORY_METHOD = "snapshot", "restic"
 
 
 def find_storage_method_and_location(manifest: Object) -> tuple[BackupMethod, Object]:

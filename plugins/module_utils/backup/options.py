@@ -14,7 +14,7 @@ from ..errors import BadInput
 from ..volumes.observe import StorageObserver
 from . import plan
 from .catalog import RetentionPolicy
-from .methods import DEFAULT_METHOD, METHOD_WITHOUT_SNAPSHOTS, METHODS
+from .methods import DEFAULT_METHOD, METHODS, REPOSITORY_METHOD
 from .plan import BackupOptions
 
 WITHOUT_SNAPSHOTS_TEXT = (
@@ -27,7 +27,7 @@ BACKUP_SPEC: dict[str, t.Any] = {
     "ordinal": {"type": "int"},
     "snapshot_class": {"type": "str", "default": ""},
     "verify": {"type": "bool", "default": True},
-    "include_secrets": {"type": "bool", "default": False, "no_log": False},
+    "include_secrets": {"type": "bool", "no_log": False},
     "allow_small": {"type": "bool", "default": False},
     "keep_last": {"type": "int", "default": 0},
     "keep_daily": {"type": "int", "default": 0},
@@ -41,7 +41,7 @@ def parse_options(params: Options) -> BackupOptions:
 
     :raises BadInput: the parameters are invalid or contradict each other.
     """
-    method_name = params["method"] or DEFAULT_METHOD
+    method_name = params["method"] or (REPOSITORY_METHOD if params["repository"] else DEFAULT_METHOD)
     method = METHODS[method_name]
     source = plan.resolve_source(params["source"])
     method.validate_params(params)
@@ -75,20 +75,8 @@ def parse_options(params: Options) -> BackupOptions:
         should_verify=params["verify"],
         retention=RetentionPolicy(params["keep_last"], params["keep_daily"], params["keep_weekly"]),
         signing_key_file=params["signing_key_file"],
-        includes_secrets=bool(params.get("include_secrets")),
+        includes_secrets=params.get("include_secrets"),
     )
-
-
-def check_method_can_store_secrets(options: BackupOptions) -> None:
-    """Raise BadInput if Secrets are to be stored, but the backup goes to no encrypted repository."""
-    if options.includes_secrets and not METHODS[options.method].NEEDS_SECRET:
-        raise BadInput(
-            "include_secrets",
-            True,
-            "only an encrypted repository can store Secrets.",
-            "Set ``pc_backup_repository`` and ``pc_backup_method=restic``, or unset"
-            " ``pc_backup_include_secrets``.",
-        )
 
 
 def choose_method_without_snapshots(ctx: ModuleContext, params: Options) -> Object:
@@ -104,4 +92,4 @@ def choose_method_without_snapshots(ctx: ModuleContext, params: Options) -> Obje
     if not StorageObserver(ctx.kube, ctx.namespace, ctx.name).is_sure_of_no_snapshot_class():
         return {}
     ctx.progress.log(WITHOUT_SNAPSHOTS_TEXT)
-    return {"method": METHOD_WITHOUT_SNAPSHOTS, "source": "cold"}
+    return {"method": REPOSITORY_METHOD, "source": "cold"}

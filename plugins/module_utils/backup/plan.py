@@ -51,7 +51,7 @@ class BackupOptions:
     should_verify: bool = True
     retention: RetentionPolicy = field(default_factory=RetentionPolicy)
     signing_key_file: str | None = None
-    includes_secrets: bool = False
+    includes_secrets: bool | None = None  # None follows the broker playbook's last choice
     difference: str = ""  # why an ordinary backup has failed. If set, members that differ are copied too
 
     def accept_difference(self, message: str) -> BackupOptions:

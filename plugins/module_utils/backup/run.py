@@ -45,6 +45,7 @@ from . import (
     stored_secrets,
 )
 from .all_volumes import build_all_volumes_manifest
+from .broker_certificate import CertificateState, refresh_certificate_copy
 from .capture import capture_volumes, plan_volumes, verify_volumes
 from .cold import ColdBackupScaler, block_evictions_until_healthy
 from .gaps import format_member_list
@@ -53,7 +54,6 @@ from .local_snapshots import warn_about_snapshots_on_nodes
 from .manifests import SigningKeys, StoredBackup
 from .options import (
     WITHOUT_SNAPSHOTS_TEXT,
-    check_method_can_store_secrets,
     choose_method_without_snapshots,
     parse_options,
 )
@@ -90,6 +90,9 @@ def create_backup(
     statefulset = require_statefulset(backup_run.kube, store.namespace, store.name)
     pods = [f"{store.name}-{ordinal}" for ordinal in get_desired_ordinals(statefulset)]
     previous = lineage.find_previous(backup.manifest for backup in signed)
+    profile = backup_run.raft_monitor.observer.profile
+    mqtt = MqttClient(backup_run.kube, store.namespace, profile, pods)
+    certificate = refresh_certificate_copy(mqtt, store.name, backup_run.options.includes_secrets)
     # Write the marker before the commit indexes are read, so that every caught-up copy contains it.
     has_previous_marker = write_marker(
         backup_run.kv_client, pods, backup_run.id, previous["id"] if previous else ""
@@ -126,16 +129,10 @@ def create_backup(
     manifest["lineage"] = lineage.build_lineage(manifest, previous, has_previous_marker)
     if backup_run.is_repository_unused:
         manifest["repository_unused"] = True
-    manifest = file_lists.shorten_file_lists(
-        manifest, backup_run.raft_monitor.observer.profile.identity_files
-    )
+    manifest = file_lists.shorten_file_lists(manifest, profile.identity_files)
     backup_run.name_suffix = ""
-    profile = backup_run.raft_monitor.observer.profile
-    manifest |= _list_connectors(MqttClient(backup_run.kube, store.namespace, profile, pods))
-    if backup_run.options.includes_secrets:
-        backup_run.warnings += stored_secrets.add_secrets_to_backup(
-            backup_run.runner, backup_run.ref, manifest, statefulset, profile
-        )
+    manifest |= _list_connectors(mqtt)
+    _add_secrets(backup_run, manifest, statefulset, certificate)
     signature = manifests.sign_manifest(manifest, signing_keys[0])
     backup_run.waiter.check()
     if method.STORES_SEPARATE_COPY:  # the method's Jobs read the manifest from this ConfigMap
@@ -143,6 +140,20 @@ def create_backup(
     method.store_manifest(backup_run.runner, backup_run.ref, manifest, signature)
     backup_run.waiter.retry(lambda: store.write_manifest(manifest, signature, finished=True))
     return manifest
+
+
+def _add_secrets(
+    backup_run: BackupRun, manifest: Object, statefulset: Object, certificate: CertificateState
+) -> None:
+    """Record the members' copy of the certificate, and store the Secrets in an encrypted repository."""
+    if certificate.fingerprint:
+        manifest["certificate"] = certificate.fingerprint
+    if certificate.is_wanted and backup_run.method.NEEDS_SECRET:
+        backup_run.warnings += stored_secrets.add_secrets_to_backup(
+            backup_run.runner, backup_run.ref, manifest, statefulset, backup_run.raft_monitor.observer.profile
+        )
+    if stored_secrets.TLS not in stored_secrets.list_stored_kinds(manifest):
+        backup_run.warnings += certificate.list_warnings()
 
 
 def _warn_about_new_key_in_repository(backup_run: BackupRun) -> None:
@@ -358,7 +369,6 @@ def run_backup(ctx: ModuleContext) -> dict[str, t.Any]:
     parse_options(ctx.params)  # bad input needs no request
     chosen = choose_method_without_snapshots(ctx, ctx.params)
     options = parse_options({**ctx.params, **chosen})
-    check_method_can_store_secrets(options)
     with RunContext(ctx, "backup", stops_members=options.source == "cold") as run:
         result = run_and_record_result(run, lambda: _clean_up_and_back_up(run, options))
     return {**result, "summary": f"{result['summary']} {WITHOUT_SNAPSHOTS_TEXT}"} if chosen else result

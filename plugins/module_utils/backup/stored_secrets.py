@@ -68,12 +68,12 @@ def add_secrets_to_backup(
         TLS: broker.tls_secret if broker else "",
     }
     names, problems = {}, []
-    for kind, name in wanted.items():
-        if name and runner.kube.exists("Secret", name, ref.namespace):
-            names[kind] = name
-        elif name:
-            problems.append(f"Secret {name} does not exist.")
     try:
+        for kind, name in wanted.items():
+            if name and runner.kube.exists("Secret", name, ref.namespace):
+                names[kind] = name
+            elif name:
+                problems.append(f"Secret {name} does not exist.")
         if names:
             manifest["secrets"] = {"snapshot": _store(runner, ref, names), "kinds": sorted(names)}
             runner.log(f"stored these Secrets in the repository: {', '.join(names.values())}")

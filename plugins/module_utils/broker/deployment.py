@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ..aliases import Object, Options
-from ..cluster import broker_names, sizing
+from ..cluster import broker_names, certificate_copy, sizing
 from ..cluster.broker_names import BrokerSettings
 from ..cluster.history import has_unfinished_rollout
 from ..cluster.managed_broker import Broker, read_broker
@@ -91,6 +91,8 @@ def deploy_broker(
     if needs_start and not is_restore:
         members, trial_lines = try_image(run, members, current, desired, retention.seconds)
     retains_new_volume = volume.is_empty and is_retain_requested(members.statefulset)
+    stored_copy = certificate_copy.read_copy(members.mqtt)
+    new_copy = stored_copy.update(find_tls_secret(ctx, desired, changes), ctx.params.get("include_secrets"))
     lines = [
         *trial_lines,
         *fit.describe(),
@@ -101,6 +103,7 @@ def deploy_broker(
         *volume.describe(),
         *growth.lines,
         *retention.describe(),
+        *new_copy.describe_write(stored_copy),
         *describe_missing_guard(ctx, members.statefulset),
         *(f"{each.action} {each.desired['kind']} {each.desired['metadata']['name']}" for each in differing),
         *(["give the broker's volume the reclaim policy Retain"] if retains_new_volume else ()),
@@ -131,6 +134,8 @@ def deploy_broker(
                 apply_changes(ctx.kube, differing, force=True)
                 lifecycle.finish_start(run, members, name)
             retention.carry_out(members)
+            # Only now, because the broker may reject a new certificate.
+            certificate_copy.replace_copy(members.mqtt, stored_copy, new_copy)
             lines += growth.finish(run)
 
     warnings = exposure.check_plaintext(settings) + _check_sizes(ctx, members, desired, size, needs_start)

@@ -9,8 +9,8 @@ import typing as t
 from dataclasses import replace
 
 from ..aliases import Object, Options
-from ..cluster import broker_names, broker_service, certificate
-from ..cluster.broker_names import BROKER_ID, BrokerSettings, is_managed
+from ..cluster import broker_names, broker_service, certificate, certificate_copy
+from ..cluster.broker_names import BROKER_ID, BrokerSettings, get_default_tls_secret, is_managed
 from ..cluster.managed_broker import Broker
 from ..definition import active_config, admin_credentials, network, preserved_settings
 from ..definition.changes import ObjectChange
@@ -91,7 +91,7 @@ def plan_objects(
         config.render_config(cluster, access, member_settings, settings.config, overrides, version),
     )
     builder = BrokerObjects(cluster, members.statefulset, settings, image)
-    new_tls_secrets, tls_secret = _read_or_build_tls_secret(kube, builder)
+    new_tls_secrets, tls_secret = _read_or_build_tls_secret(members, builder)
     policies = kube.list_objects("NetworkPolicy", cluster.namespace).items
     statefulset = builder.build_statefulset(
         access["client_labels"] or {}, tls_secret["data"]["tls.crt"], size
@@ -111,11 +111,6 @@ def plan_objects(
     return [_dry_run(kube, obj, cluster.name, adopt) for obj in objects]
 
 
-def get_default_tls_secret(name: str) -> str:
-    """Return the name of the TLS Secret that is generated if it is missing."""
-    return f"{name}-tls"
-
-
 def _check_members_admit_broker(statefulset: Object, client_labels: t.Mapping[str, str] | None) -> None:
     labels = statefulset["spec"]["template"]["metadata"]["labels"]
     if client_labels is None or not matches_selector({"matchLabels": client_labels}, labels):
@@ -125,8 +120,13 @@ def _check_members_admit_broker(statefulset: Object, client_labels: t.Mapping[st
         raise Refused("bad_input", "The members' NetworkPolicy would not admit the broker's pod.", hint)
 
 
-def _read_or_build_tls_secret(kube: Kube, builder: BrokerObjects) -> tuple[list[Object], Object]:
-    """Return the Secrets to create, and the Secret to use."""
+def _read_or_build_tls_secret(members: Members, builder: BrokerObjects) -> tuple[list[Object], Object]:
+    """Return the Secrets to create, and the Secret to use.
+
+    A user who deletes only the TLS Secret wants a new certificate. If the broker's other Secret is gone too,
+    both were lost, and devices still trust the certificate in the members' data.
+    """
+    kube = members.mqtt.kube
     name, secret_name, namespace = (
         builder.settings.name,
         builder.settings.tls_secret,
@@ -140,6 +140,13 @@ def _read_or_build_tls_secret(kube: Kube, builder: BrokerObjects) -> tuple[list[
     secret = builder.build_secret(
         secret_name, certificate.create_self_signed(hosts, kube.now()), "kubernetes.io/tls"
     )
+    if kube.get("Secret", builder.credentials_name, namespace) is None:
+        earlier = certificate_copy.read_copy(members.mqtt).data
+        if earlier and not certificate.explain_invalid_dates(earlier["tls.crt"], kube.now()):
+            secret["data"] = earlier
+        else:
+            fingerprint = certificate.compute_fingerprint(secret["data"])
+            secret["metadata"]["annotations"] = {broker_names.FIRST_CERTIFICATE_ANNOTATION: fingerprint}
     return [secret], secret
 
 
@@ -153,9 +160,11 @@ def _build_credentials(kube: Kube, builder: BrokerObjects, login: Login) -> Obje
         for key in ("admin-password", "jwt-secret")
     }
     values = {**kept, "mqtt-username": login.username, "mqtt-password": login.password}
-    return builder.build_secret(
+    desired = builder.build_secret(
         name, kept | {f"{key}.toml": toml.quote_string(text) for key, text in values.items()}
     )
+    desired["metadata"]["annotations"] = {broker_names.TLS_SECRET_ANNOTATION: builder.settings.tls_secret}
+    return desired
 
 
 def _dry_run_service_patch(kube: Kube, desired: Object, current: Object) -> ObjectChange:

@@ -9,7 +9,6 @@ from ..cluster import broker_names
 from ..cluster.broker_names import BrokerSettings
 from ..context import ModuleContext
 from ..server.listeners import MQTT, MQTTS
-from . import plan
 from .listeners import exposure
 
 
@@ -23,7 +22,7 @@ def describe_connection(
 ) -> tuple[Object, list[str]]:
     name = settings.name
     host = f"{name}.{ctx.namespace}.svc"
-    tls_secret = settings.tls_secret or plan.get_default_tls_secret(name)
+    tls_secret = settings.tls_secret or broker_names.get_default_tls_secret(name)
     ports = {each: port["port"] for each, port in exposure.find_exposed_listeners(settings).items()}
     urls = [
         f"{each.name}://{host}:{port}{'/mqtt' if each.is_websocket else ''}" for each, port in ports.items()
@@ -45,7 +44,7 @@ def describe_connection(
         "To connect from this machine, run:",
         f"``kubectl port-forward service/{name} {forwarded_port} -n {ctx.namespace}``",
     ]
-    if tls_secret != plan.get_default_tls_secret(name):
+    if tls_secret != broker_names.get_default_tls_secret(name):
         summary.insert(
             1, "TLS clients must connect to a host name or IP address that this certificate names."
         )

@@ -26,6 +26,9 @@ RESIZE_ANNOTATION = f"{KEY_PREFIX}broker-resize"  # the update strategy is OnDel
 REBIND_ANNOTATION = f"{KEY_PREFIX}broker-rebind"  # the PersistentVolume that a recovery gives a new PVC
 MEMBERS_ANNOTATION = f"{KEY_PREFIX}broker-members"  # the number of members in the configuration
 DIGEST_ANNOTATION = f"{KEY_PREFIX}broker-digest"  # on the pod: a hash of the configuration and certificate
+# On a TLS Secret that was generated while the namespace had no Secret of a broker: the fingerprint.
+FIRST_CERTIFICATE_ANNOTATION = f"{KEY_PREFIX}first-certificate"
+TLS_SECRET_ANNOTATION = f"{KEY_PREFIX}broker-tls-secret"  # on the credentials, which outlive the StatefulSet
 
 
 class BrokerSettings(t.NamedTuple):
@@ -69,6 +72,16 @@ def get_pod_name(name: str) -> str:
 def get_pvc_name(name: str) -> str:
     """Return the name of the broker's PVC."""
     return format_pvc_name(name, BROKER_ID)
+
+
+def get_default_tls_secret(name: str) -> str:
+    """Return the name of the TLS Secret that is generated if it is missing."""
+    return f"{name}-tls"
+
+
+def get_credentials_name(name: str) -> str:
+    """Return the name of the Secret from which the server gets its passwords."""
+    return f"{name}-credentials"
 
 
 def is_managed(obj: Object, cluster_name: str) -> bool:

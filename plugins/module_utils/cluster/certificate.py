@@ -10,6 +10,7 @@ import typing as t
 
 from ..aliases import Object
 from ..errors import Refused
+from ..untrusted import is_dict_with_value_types
 from .certificate_rules import CertificateFacts, format_time
 
 try:
@@ -78,6 +79,24 @@ def check_secret(name: str, secret: Object | None) -> Object:
     except (ValueError, TypeError, UnsupportedAlgorithm):
         pass
     raise Refused("tls_secret_invalid", f"TLS Secret {name} {problem}.")
+
+
+def extract_key_pair(data: object) -> dict[str, str]:
+    """Return only the certificate and the key of a Secret's untrusted data; empty unless they match."""
+    if not is_dict_with_value_types(data, {"tls.crt": str, "tls.key": str}):
+        return {}
+    _require_library()
+    try:
+        check_secret("", {"data": data})
+    except Refused:
+        return {}
+    return {key: data[key] for key in ("tls.crt", "tls.key")}
+
+
+def compute_fingerprint(data: t.Mapping[str, str]) -> str:
+    """Return the SHA-256 fingerprint of the certificate in a Secret's data; empty if there is none."""
+    facts = parse_facts(base64.b64decode(data["tls.crt"])) if data.get("tls.crt") else None
+    return facts.fingerprint.hex() if facts else ""
 
 
 def explain_invalid_dates(encoded: str, now: float) -> str:

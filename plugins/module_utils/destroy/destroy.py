@@ -12,6 +12,7 @@ from ..context import ModuleContext
 from ..definition import schedules
 from ..errors import BadInput, Forbidden
 from ..operation.run_context import RunContext
+from ..schedule.cluster_rights import revoke_cluster_rights
 from ..wait import Waiter
 from . import cluster_objects
 
@@ -53,7 +54,8 @@ def destroy_cluster(ctx: ModuleContext) -> dict[str, t.Any]:
         result = _delete_broker(ctx, broker_pvcs, result)
         summary = f"{_describe_deletions(result['actions'], ctx.check_mode)} {result['summary']}".strip()
         warnings += result.get("warnings", ())
-        return _suspend_schedules(ctx, {**result, "summary": summary, "warnings": warnings})
+        result = _suspend_schedules(ctx, {**result, "summary": summary, "warnings": warnings})
+        return _revoke_schedule_rights(ctx, result)
 
 
 def _describe_deletions(actions: list[Object], is_dry_run: bool) -> str:
@@ -86,6 +88,24 @@ def _suspend_schedules(ctx: ModuleContext, result: Object) -> Object:
             f"{result['summary']} The schedules stay suspended until the schedule playbook runs again."
         ),
     }
+
+
+def _revoke_schedule_rights(ctx: ModuleContext, result: Object) -> Object:
+    """Delete the suspended CronJobs' cluster-wide permissions and policy, and add that to the result."""
+    cronjobs = schedules.list_cronjobs(ctx)
+    if not cronjobs or any(each.get("status", {}).get("active") for each in cronjobs):
+        return result  # a running restore test still has volumes to delete
+    try:
+        deleted = revoke_cluster_rights(ctx)
+    except Forbidden:
+        warning = (
+            "The schedules' ClusterRoles and their admission policy stay, because this account lacks the"
+            " roles in docs/permissions/schedule.yml. To remove them, run the schedule playbook with those"
+            " roles and pc_schedules={}."
+        )
+        return {**result, "warnings": [*result["warnings"], warning]}
+    actions = [*result["actions"], *cluster_objects.build_action_entries("delete", deleted)]
+    return {**result, "changed": result["changed"] or bool(deleted), "actions": actions}
 
 
 def _delete_broker(ctx: ModuleContext, pvcs: list[Object], result: Object) -> Object:

@@ -33,6 +33,7 @@ from ..server.protocol import MalformedReply
 from ..server.retention import DEFAULT_SECONDS
 from ..server.shards import has_message_storage
 from ..spelling.durations import format_seconds
+from .broker_certificate import CertificatePlan, restore_certificate
 from .journal import RestoreJournal
 
 
@@ -91,9 +92,13 @@ def list_plan_lines(ctx: ModuleContext, journal: RestoreJournal, profile: Profil
 
 
 def restore_mqtt_service(
-    run: RunContext, manifest: Object, journal: RestoreJournal, is_repeated: bool
+    run: RunContext,
+    manifest: Object,
+    journal: RestoreJournal,
+    certificate: CertificatePlan,
+    is_repeated: bool,
 ) -> tuple[list[str], list[Reason]]:
-    """Make the MQTT superuser's password log in, and start or recreate the managed broker.
+    """Make the MQTT superuser's password log in, and start or recreate the broker with its certificate.
 
     This follows the journal's end, so that the ``broker`` playbook can repair a broker that does not start.
     Return the lines that describe the changes, and the warnings.
@@ -106,7 +111,7 @@ def restore_mqtt_service(
         if not is_repeated:
             raise
         return [], [Reason(error.reason, str(error))]
-    lines, warnings = [], []
+    lines, warnings = restore_certificate(run, members, manifest, certificate)
     try:
         lines += _restore_login(run, members)
     except Forbidden as error:
@@ -124,8 +129,7 @@ def restore_mqtt_service(
     elif settings and ctx.kube.get(
         "PersistentVolumeClaim", broker_names.get_pvc_name(settings.name), ctx.namespace
     ):
-        if not ctx.kube.get("Secret", settings.tls_secret, ctx.namespace):
-            settings = settings._replace(tls_secret="")  # the plan has warned of this
+        settings = settings._replace(tls_secret=certificate.secret_name)
         settings, service_warnings = _restore_service(run, members, settings)
         warnings += service_warnings
         lines += deploy_broker(run, members, settings, {}, is_restore=True)["plan"]

@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 import secrets
 import time
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from ..aliases import Object, Options
 from ..backup import catalog, manifests
@@ -46,6 +46,7 @@ from . import (
     volume_plan,
 )
 from . import plan as restore_plan
+from .broker_certificate import CertificatePlan
 from .journal import DONE, JournalSigner, RestoreJournal
 from .missing_choices import MissingChoices
 from .model import RestoreState, check_volumes_belong_to_cluster, restored_cluster_exists
@@ -71,6 +72,7 @@ class RestorePlan:
     stored_backup: StoredBackup | None = None
     warnings: tuple[Reason, ...] = ()
     abandoned: RestoreJournal | None = None  # an earlier restore that must be rolled back first
+    certificate: CertificatePlan = field(default_factory=CertificatePlan)
 
 
 def validate_options(ctx: ModuleContext) -> None:
@@ -223,6 +225,7 @@ def build_restore_plan(ctx: ModuleContext, keys: SigningKeys | None, progress: P
         )
         warnings += (Reason(problem_code, message),)
     plan = replace(plan, confirmed=_has_user_confirmed(ctx, backup.id), abandoned=abandoned)
+    plan = replace(plan, certificate=secrets_plan.certificate)
     return replace(plan, warnings=(*warnings, *_warn_about_kept_volumes(ctx, plan, statefulset)))
 
 

@@ -83,7 +83,9 @@ def restore_cluster(ctx: ModuleContext) -> Object:
         return result
     try:
         with RunContext(ctx, "broker") as run:
-            lines, warnings = restore_mqtt_service(run, plan.manifest, plan.journal, plan.is_already_restored)
+            lines, warnings = restore_mqtt_service(
+                run, plan.manifest, plan.journal, plan.certificate, plan.is_already_restored
+            )
     except PcError as error:
         text = f"The members are restored, but the MQTT service (the broker) could not be restored. {error}"
         raise Refused(error.reason, text, error.hint, result) from error

@@ -12,7 +12,6 @@ from ..backup.catalog import warn_about_unused_repository
 from ..backup.methods import METHODS
 from ..backup.options import (
     BACKUP_SPEC,
-    check_method_can_store_secrets,
     choose_method_without_snapshots,
     parse_options,
 )
@@ -51,7 +50,6 @@ def check_backup_settings(ctx: ModuleContext, playbook: str, variables: Object) 
         params |= chosen
         variables |= {f"pc_backup_{name}": value for name, value in chosen.items()}
     options = parse_options(params)
-    check_method_can_store_secrets(options)
     mover = build_data_mover_config(ModuleContext(params, True, True), {}, {})
     if mover.ca_certificate:
         variables["pc_backup_ca"] = mover.ca_certificate

@@ -12,9 +12,10 @@ from ..cluster.names import KEY_PREFIX, get_cronjob_name, get_pushgateway_name
 from ..cluster.schedule_names import CLUSTER_LABEL, CONTAINER, build_labels
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT, DEFAULT_RUN_AS_USER, build_pod_security_context
 from ..operation.pod_specs import NATIVE_SIDECAR_ANNOTATIONS, disable_mesh_injection
-from . import command, cron, rights
+from . import admission, command, cron, rights
 
 PLAYBOOKS = ("backup", "drill", "status")
+WRITING_PLAYBOOKS = ("backup", "drill")  # their Jobs may patch PersistentVolumes
 PLAYBOOK_LABEL = f"{KEY_PREFIX}schedule"
 METRICS_LABEL = f"{KEY_PREFIX}metrics"
 # On the drill's ServiceAccount: the other namespace in which that account has a Role.
@@ -48,7 +49,9 @@ class ScheduleSpec:
     pushgateway_image: str = DEFAULT_PUSHGATEWAY_IMAGE
     scrapers: t.Sequence[Object] | None = ()  # NetworkPolicy peers; None creates no NetworkPolicy
     pod_secrets: t.Sequence[str] = ()  # the Secrets that a drill copies for its test members
-    tls_secret: str = ""  # the managed broker's, which ``status`` compares with the served certificate
+    tls_secret: str = (
+        ""  # the managed broker's, which backups store and ``status`` compares with the served one
+    )
     can_test_broker: bool = False  # this account has the rights for a drill's broker, and so can grant them
     user_id: int = DEFAULT_RUN_AS_USER
     namespace_uid: str = ""
@@ -57,8 +60,12 @@ class ScheduleSpec:
 
 
 def build_objects(spec: ScheduleSpec) -> list[Object]:
-    """Return all objects in the order of creation. The CronJobs come last, so that no Job starts early."""
-    objects, cronjobs = [], []
+    """Return all objects in the order of creation.
+
+    The admission policy comes before the permissions that it limits. The CronJobs come last, so that no Job
+    starts early.
+    """
+    objects, cronjobs = _build_admission_policy(spec), []
     for playbook in PLAYBOOKS:
         if playbook not in spec.schedules:
             continue
@@ -96,12 +103,36 @@ def _build_account_name(spec: ScheduleSpec, playbook: str) -> str:
     return f"{spec.name}-schedule-{playbook}"
 
 
+def needs_admission_policy(schedules: t.Mapping[str, str]) -> bool:
+    """Return whether a scheduled Job writes to cluster-scoped objects."""
+    return any(playbook in schedules for playbook in WRITING_PLAYBOOKS)
+
+
+def _build_admission_policy(spec: ScheduleSpec) -> list[Object]:
+    """Return the policy and its binding; empty if the schedules need none."""
+    if not needs_admission_policy(spec.schedules):
+        return []
+    # Both accounts are always listed, so that the policy is already in force for a schedule that is added.
+    accounts = [_build_account_name(spec, playbook) for playbook in WRITING_PLAYBOOKS]
+    drill_namespaces = [spec.variables["drill"]["pc_drill_namespace"]] if "drill" in spec.schedules else []
+    specs = admission.build_schedule_specs(
+        spec.namespace, spec.name, accounts, [spec.namespace, *drill_namespaces]
+    )
+    name = admission.get_policy_name(spec.namespace, spec.name)
+    return [
+        _build_object(spec, admission.API_VERSION, kind, name, "", spec=fields)
+        for kind, fields in specs.items()
+    ]
+
+
 def _build_account(spec: ScheduleSpec, playbook: str, variables: Options) -> list[Object]:
     """Return the ServiceAccount of a playbook, with its roles and bindings."""
     name = _build_account_name(spec, playbook)
     global_name = f"placement-center-schedule.{spec.namespace}.{spec.name}.{playbook}"
     account = _build_object(spec, "v1", "ServiceAccount", name, spec.namespace)
     own_rules = rights.build_namespace_rules(playbook, spec.name, variables, spec.pod_secrets)
+    if playbook == "backup" and spec.tls_secret:
+        own_rules.append(rights.build_secret_rule([spec.tls_secret]))
     if variables.get("pc_status_probe"):
         own_rules += rights.build_probe_rules(spec.name, variables.get("pc_mqtt_secret", ""), spec.tls_secret)
     roles = [

@@ -9,7 +9,7 @@ import typing as t
 from ..aliases import Object, Options
 from ..backup.plan import resolve_source
 from ..cluster import names
-from ..cluster.broker_names import list_possible_names
+from ..cluster.broker_names import get_credentials_name, list_possible_names
 
 SNAPSHOTS = "snapshot.storage.k8s.io"
 NETWORKING = "networking.k8s.io"
@@ -39,6 +39,11 @@ DRILL_BROKER_RULES = (
     _build_rule("", "pods", "create patch"),
     _build_rule("", "pods/portforward", "get create"),
 )
+
+
+def build_secret_rule(secret_names: t.Sequence[str]) -> Object:
+    """Return the rule for reading these Secrets. The list must not be empty, which would mean all."""
+    return _build_rule("", "secrets", "get", secret_names)
 
 
 def _get_backup_source(playbook: str, variables: Options) -> str:
@@ -72,14 +77,14 @@ def build_namespace_rules(
         _build_rule("", "pods pods/log services", "get"),
         _build_rule(SNAPSHOTS, "volumesnapshots", "get list"),
         _build_rule("", "configmaps", "create patch delete"),
-        _build_rule("", "secrets", "get", [names.get_signing_key_secret_name(name)]),
+        build_secret_rule([names.get_signing_key_secret_name(name)]),
         _build_rule("policy", "poddisruptionbudgets", "get"),
         _build_rule("", "limitranges", "list"),
         _build_rule(COORDINATION, "leases", "create"),
         _build_rule(COORDINATION, "leases", "patch", leases),
     ]
     if playbook == "drill":
-        return [*rules, _build_rule("", "secrets", "get", pod_secrets)] if pod_secrets else rules
+        return [*rules, build_secret_rule(pod_secrets)] if pod_secrets else rules
 
     rules += [
         _build_rule("", "pods", "create delete"),
@@ -99,10 +104,12 @@ def build_namespace_rules(
 def build_probe_rules(name: str, mqtt_secret: str, tls_secret: str) -> list[Object]:
     """Return the further rules with which ``status`` sends MQTT test messages and checks the certificate."""
     secrets = (
-        [mqtt_secret] if mqtt_secret else [f"{broker}-credentials" for broker in list_possible_names(name)]
+        [mqtt_secret]
+        if mqtt_secret
+        else [get_credentials_name(broker) for broker in list_possible_names(name)]
     )
     secrets += [tls_secret] if tls_secret else []
-    return [_build_rule("", "pods/portforward", "get create"), _build_rule("", "secrets", "get", secrets)]
+    return [_build_rule("", "pods/portforward", "get create"), build_secret_rule(secrets)]
 
 
 def build_cluster_rules(playbook: str, variables: Options) -> list[Object]:

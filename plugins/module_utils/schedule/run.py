@@ -8,7 +8,7 @@ import contextlib
 import typing as t
 
 from ..aliases import Object, Options
-from ..cluster import names, schedule_names
+from ..cluster import broker_names, names, schedule_names
 from ..cluster.custom_checks import CustomChecks
 from ..cluster.managed_broker import find_managed_broker
 from ..cluster.model import Reason
@@ -24,11 +24,12 @@ from ..k8s.option_validation import validate_pinned_image
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.security import DEFAULT_RUN_AS_USER, get_openshift_project_uid
 from ..untrusted import is_dict_with_value_types
-from . import cron, options, render
+from . import admission, cluster_rights, cron, options, render
 from .backup_checks import check_backup_settings
 from .rights import DRILL_BROKER_RULES
 
-# In the order of deletion. The ServiceAccount is last, because it records the drill's namespace.
+# In the order of deletion. The ServiceAccount follows its Roles, because it records the drill's namespace.
+# The admission policy is deleted after all of these.
 KINDS = (
     *("CronJob", "Deployment", "Service", "NetworkPolicy"),
     *("ClusterRoleBinding", "ClusterRole", "RoleBinding", "Role", "ServiceAccount"),
@@ -65,8 +66,7 @@ def apply_schedules(ctx: ModuleContext) -> dict[str, t.Any]:
         with report_changed_on_error(True):
             for obj in to_delete:
                 ctx.kube.delete(obj)
-            for obj in to_apply:
-                ctx.kube.apply(obj, force=True)
+            _apply_policy_first(ctx, to_apply, render.needs_admission_policy(schedules))
             for obj in blocked_jobs:
                 ctx.kube.delete(obj)
             for cronjob in resumed:  # last, because a missed run starts at once
@@ -81,6 +81,18 @@ def apply_schedules(ctx: ModuleContext) -> dict[str, t.Any]:
     result["diff"] += [{**build_diff(obj, obj), "after": ""} for obj in to_delete]
     result["warnings"] += [f"{each.code}: {each.message}" for each in dict.fromkeys(warnings)]
     return result
+
+
+def _apply_policy_first(ctx: ModuleContext, objects: t.Sequence[Object], needs_policy: bool) -> None:
+    """Apply the objects, but grant no permission before the admission policy is in force."""
+    others = [obj for obj in objects if obj["kind"] not in admission.KINDS]
+    for obj in objects:
+        if obj["kind"] in admission.KINDS:
+            ctx.kube.apply(obj, force=True)
+    if needs_policy and objects:  # a killed run may have created the policy just now
+        cluster_rights.wait_until_policy_is_enforced(ctx)
+    for obj in others:
+        ctx.kube.apply(obj, force=True)
 
 
 def _build_spec(
@@ -99,6 +111,8 @@ def _build_spec(
         "pushgateway_image", params["pushgateway_image"], render.DEFAULT_PUSHGATEWAY_IMAGE
     )
     variables = {playbook: options.select_variables(playbook, params["variables"]) for playbook in schedules}
+    if render.needs_admission_policy(schedules):
+        cluster_rights.require_policy_api(ctx)
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
     for playbook in variables.keys() - {"status"}:
         warnings += check_backup_settings(ctx, playbook, variables[playbook])
@@ -125,7 +139,7 @@ def _build_spec(
         pushgateway_image=pushgateway_image,
         scrapers=choose_scrapers(ctx.kube, params["http_clients"]) if params["network_policy"] else None,
         pod_secrets=sorted(name for name in secrets if not names.is_admin_secret_copy(name, ctx.name)),
-        tls_secret=_find_tls_secret(ctx) if variables.get("status", {}).get("pc_status_probe") else "",
+        tls_secret=_find_tls_secret(ctx),
         can_test_broker="drill" in variables and _can_test_broker(ctx, variables["drill"]),
         user_id=get_openshift_project_uid(namespace) or DEFAULT_RUN_AS_USER,
         namespace_uid=namespace.get("metadata", {}).get("uid", ""),
@@ -143,11 +157,16 @@ def _can_test_broker(ctx: ModuleContext, drill_variables: Options) -> bool:
 
 
 def _find_tls_secret(ctx: ModuleContext) -> str:
-    """Return the name of the broker's TLS Secret; empty unless this account can read it, and so grant it."""
+    """Return the name of the broker's TLS Secret; empty unless this account can read it, and so grant it.
+
+    Without a broker, this is the Secret that a later broker would generate.
+    """
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    default = broker_names.get_default_tls_secret(broker_names.list_possible_names(ctx.name)[0])
     with contextlib.suppress(Forbidden):
-        if broker and ctx.kube.get("Secret", broker.tls_secret, ctx.namespace):
-            return broker.tls_secret
+        if name := broker.tls_secret if broker else default:
+            ctx.kube.get("Secret", name, ctx.namespace)
+            return name
     return ""
 
 
@@ -186,7 +205,8 @@ def _find_existing_objects(ctx: ModuleContext) -> dict[ObjectKey, Object]:
             found += [
                 obj for kind in ("RoleBinding", "Role") for obj in _list_own_objects(ctx, kind, namespace)
             ]
-    return {_get_key(obj): obj for obj in sorted(found, key=lambda obj: KINDS.index(obj["kind"]))}
+    found.sort(key=lambda obj: KINDS.index(obj["kind"]))
+    return {_get_key(obj): obj for obj in (*found, *cluster_rights.find_policy(ctx))}
 
 
 def _plan_change(kube: Kube, obj: Object, existing: t.Mapping[ObjectKey, Object]) -> Object | None:

@@ -38,8 +38,8 @@ argument_specs:
         type: int
       backup_method:
         description: >-
-          Where the backup is stored. C(snapshot) uses VolumeSnapshots, and C(restic) uses a restic repository. If unset, C(snapshot)
-          is used, unless the storage has no VolumeSnapshotClass and a repository is set.
+          Where the backup is stored. C(snapshot) uses VolumeSnapshots, and C(restic) uses a restic repository. If unset, C(restic)
+          is used if a repository is set, and otherwise C(snapshot).
         type: str
       backup_snapshot_class:
         description: The VolumeSnapshotClass. The default is the class of the volume's CSI driver.
@@ -51,8 +51,9 @@ argument_specs:
         default: true
       backup_include_secrets:
         description: >-
-          Also store the broker's TLS Secret and the administrator credentials in the restic repository, so that a restore brings
-          them back. Everyone who has the repository's password can then read them.
+          Set this to C(false) to keep the broker's TLS key and the administrator credentials out of backups. Devices then reject
+          the broker after a total loss, unless you have a copy of its Secret. If unset, the last choice of the broker playbook
+          applies, which is C(true) at first.
         type: bool
         version_added: 0.6.0
       backup_allow_small:

@@ -85,6 +85,13 @@ argument_specs:
       broker_config:
         description: Server settings that are merged over the broker's current configuration. A null resets a setting.
         type: dict
+      broker_include_secrets:
+        description: >-
+          Set this to C(false) to keep the broker's TLS key and the administrator credentials out of backups. Devices then reject
+          the broker after a total loss, unless you have a copy of its Secret. If unset, the last choice of the broker playbook
+          applies, which is C(true) at first.
+        type: bool
+        version_added: 0.7.0
       broker_signing_key_file:
         description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
         type: path

@@ -30,6 +30,7 @@
     storage_size: "{{ broker_storage_size | default(omit) }}"
     message_retention: "{{ broker_message_retention | default(omit) }}"
     config: "{{ broker_config | default(omit) }}"
+    include_secrets: "{{ broker_include_secrets | default(omit) }}"
     signing_key_file: "{{ broker_signing_key_file | default(omit) }}"
     discard_messages: "{{ broker_discard_messages | default(omit) }}"
     node_off: "{{ broker_node_off | default(omit) }}"

@@ -36,9 +36,10 @@ def test_backup_reports_a_deleted_restic_snapshot_and_a_killed_restore_blocks_no
     single_member.ordinals = (0,)
     s3 = S3(single_member)
     repository = s3.backup_variables["pc_backup_repository"]
-    assert "repository_unused" in list_codes(create_backup(single_member, pc_backup_repository=repository))
+    snapshots = create_backup(single_member, pc_backup_method="snapshot", pc_backup_repository=repository)
+    assert "repository_unused" in list_codes(snapshots)
     assert "repository_unused" in run_status(single_member)["codes"]
-    first = create_backup(single_member, **s3.backup_variables)
+    first = create_backup(single_member, pc_backup_repository=repository)
     assert repository in first["summary"]
 
     run = start_restore(single_member, first["id"])

@@ -77,8 +77,7 @@ def test_repository_alone_brings_back_the_messages_the_certificate_and_the_crede
     create_connector(members, ManagedBroker.deploy(members, pc_broker_tls_secret=SUPPLIED, **exposure))
     device = OfflineDevice(members)
     site.s3.apply_credentials(cluster=members)
-    assert members.play("backup", pc_backup_include_secrets=True).failure()["reason"] == "bad_input"
-    backup = site.back_up(pc_backup_include_secrets=True, pc_kubeconfig=account.kubeconfig)
+    backup = site.back_up(pc_kubeconfig=account.kubeconfig)
     assert "secrets_omitted" not in str(backup["concerns"])
     manifest, key = read_verified_manifest(members, backup["id"]), read_secret(members, f"{NAME}-backup-key")
     repository = Repository(site.s3, tmp_path)
@@ -88,7 +87,7 @@ def test_repository_alone_brings_back_the_messages_the_certificate_and_the_crede
     delete_namespace_and_volumes(members)
     account = operator("observe", "restore", "administrator", "broker")
     check_wrong_password_is_named(site)
-    check_old_roles_skip_the_secrets(site, backup["id"], account)
+    check_certificate_needs_no_port_forward(site, backup["id"], account)
     check_previous_release_reads_the_backup(site, backup["id"], tmp_path)
     check_forged_and_expired_secrets(site, repository, manifest, device)
     check_clone_is_not_taken_for_the_latest(site, repository, manifest)
@@ -102,12 +101,13 @@ def test_repository_alone_brings_back_the_messages_the_certificate_and_the_crede
     assert restored.exit_code == 0, restored.output
     print(first.output, restored.output[restored.output.rindex("Summary") :])
     device.assert_gets_its_messages()
+    assert read_secret(members) == device.admin_data
     assert {"schedule", "monitoring"} <= list_offered_commands(restored.output).keys()
     assert SUPPLIED in restored.output and SUPPLIED not in list_names(members, "secret")
 
     check_existing_secrets_are_kept(site, backup["id"])
     check_next_backup_warns_and_its_advice_works(site, backup["id"])
-    site.watch.assert_absent(device.secret_values)
+    site.watch.assert_absent(device.secret_values, "-secrets-.*/restic/")
 
 
 def check_wrong_password_is_named(site):
@@ -119,9 +119,9 @@ def check_wrong_password_is_named(site):
     site.s3.apply_credentials(cluster=site.members)
 
 
-def check_old_roles_skip_the_secrets(site, backup_id, account):
+def check_certificate_needs_no_port_forward(site, backup_id, account):
     warnings = site.list_warnings(backup_id, pc_kubeconfig=account.kubeconfig)
-    assert warnings.count("port-forward.yml") == 2 and "locks out every device" in warnings
+    assert warnings.count("port-forward.yml") == 1 and "locks out every device" not in warnings
 
 
 def check_previous_release_reads_the_backup(site, backup_id, folder):
@@ -134,23 +134,24 @@ def check_previous_release_reads_the_backup(site, backup_id, folder):
 def check_forged_and_expired_secrets(site, repository, manifest, device):
     def plan_with(files, **changes):
         secrets = {"snapshot": repository.store("secrets", files, ["test"]), "kinds": ["admin", "tls", "key"]}
-        forged = {**manifest, "id": "20200101-000000-0000", "secrets": secrets, **changes}
+        forged = {**manifest, "id": "20200101-000000-0000", "secrets": secrets, "certificate": "", **changes}
         snapshot_id = repository.store_manifest(forged)
         run = site.plan(forged["id"], pc_accept_unsigned=True)
         repository.run("forget", snapshot_id)
         assert run.exit_code == 0, run.output
         result = run.last_result("pc_restore")
-        return {each for each in result["made"] if each.startswith("Secret/")}, "\n".join(result["plan"])
+        assert f"Secret/{signing_key}" not in result["made"]
+        return "\n".join(result["plan"])
 
     signing_key = f"{NAME}-backup-key"
     other_login = dict.fromkeys(("username", "password", "jwt_secret"), '"chosen by the forger"')
     files = {**create_tls_data(days=(-9, -2)), **other_login, "key": "0" * 64, signing_key: "0" * 64}
-    created, plan = plan_with(files, broker={**manifest["broker"], "tls_secret": signing_key})
-    assert f"Secret/{GENERATED}" in created and f"Secret/{signing_key}" not in created
+    plan = plan_with(files, broker={**manifest["broker"], "tls_secret": signing_key})
+    assert f"Secret {GENERATED} gets the" in plan and f"Secret {signing_key} gets the" not in plan
     assert "certificate expired at" in plan and f"Secret {ADMIN_SECRET} is missing, and cannot be" in plan
 
-    created, plan = plan_with({**device.tls_data, "tls.crt": device.tls_data["tls.crt"] + "\n" * 10_000_000})
-    assert f"Secret/{GENERATED}" not in created and "too large" in plan
+    plan = plan_with({**device.tls_data, "tls.crt": device.tls_data["tls.crt"] + "\n" * 10_000_000})
+    assert f"Secret {GENERATED} gets the" not in plan and "too large" in plan
 
 
 def check_clone_is_not_taken_for_the_latest(site, repository, manifest):

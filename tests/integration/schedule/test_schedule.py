@@ -7,7 +7,10 @@ from __future__ import annotations
 import json
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
 
+from tests.integration.support.access import another_team
+from tests.integration.support.access.operator_account import POLICY_DENIAL, run_kubectl_as, write_kubeconfig
 from tests.integration.support.cluster import NAME, kubectl
 
 NEVER = "0 0 29 2 *"
@@ -15,6 +18,7 @@ ALL_SCHEDULES = dict.fromkeys(("backup", "drill", "status"), NEVER)
 STATUS_SCHEDULE = {"status": NEVER}
 IMAGE = "registry.invalid/ee:1"
 KINDS = "cronjob,deployment,service,networkpolicy,sa,role,rolebinding,clusterrole,clusterrolebinding"
+KINDS += ",validatingadmissionpolicy,validatingadmissionpolicybinding"
 
 
 def read_objects(cluster):
@@ -60,6 +64,61 @@ def test_schedule_playbook_creates_its_objects_idempotently_and_removes_them(
     assert not read_objects(cluster)
 
 
+def test_scheduled_jobs_cannot_touch_volumes_or_snapshots_of_another_team(
+    cluster, stateful_set, drill_namespace, tmp_path
+):
+    theirs, ours = f"theirs-{cluster.namespace}", f"ours-{cluster.namespace}"
+    their_drill = "pc-b-20260101-000000-abcd-drill"
+    reclaim = '{"spec": {"persistentVolumeReclaimPolicy": "Delete"}}'
+    take, give = (
+        json.dumps({"spec": {"claimRef": {"namespace": each}}}) for each in (cluster.namespace, "b")
+    )
+    volume_writes = [
+        ("patch", "pv", name, "-p", patch)
+        for name, patch in ((theirs, reclaim), (theirs, take), (f"{theirs}-drill", reclaim), (ours, give))
+    ]
+    snapshot_writes = [
+        (
+            "patch",
+            "volumesnapshotcontent",
+            theirs,
+            "--type=merge",
+            "-p",
+            '{"spec":{"deletionPolicy":"Delete"}}',
+        ),
+        ("delete", "volumesnapshotcontent", theirs, "--wait=false"),
+    ]
+    with (
+        another_team.temporary_released_pv(theirs),
+        another_team.temporary_released_pv(f"{theirs}-drill", their_drill),
+        another_team.temporary_released_pv(ours, cluster.namespace),
+        another_team.temporary_snapshot_content(theirs),
+    ):
+        variables = {"pc_schedule_image": IMAGE, "pc_drill_namespace": drill_namespace}
+        cluster.play_successfully("schedule", pc_schedules=ALL_SCHEDULES, **variables)
+        for playbook, writes in (("backup", volume_writes + snapshot_writes), ("drill", volume_writes)):
+            kubeconfig = write_kubeconfig(cluster.namespace, f"{NAME}-schedule-{playbook}", tmp_path)
+            for write in writes:
+                assert POLICY_DENIAL in run_kubectl_as(kubeconfig, *write), (playbook, write)
+            label = json.dumps({"metadata": {"labels": {"by": playbook}}})
+            assert "patched" in run_kubectl_as(kubeconfig, "patch", "pv", ours, "-p", label)
+        assert another_team.read_pv_spec(theirs)["persistentVolumeReclaimPolicy"] == "Retain"
+
+    cluster.play_successfully("destroy", pc_confirm=NAME)
+    assert not [key for key in read_objects(cluster) if key.startswith(("Cluster", "Validating"))]
+    assert cluster.play_successfully("destroy", pc_confirm=NAME).changed == 0
+
+
+def test_schedule_grants_nothing_if_it_cannot_create_the_admission_policy(cluster, operator):
+    right = Permission("create", "validatingadmissionpolicybindings", "admissionregistration.k8s.io", True)
+    account = operator("observe", "backup", "schedule", without=right)
+    cluster.play_successfully("deploy", pc_replicas=1)
+    options = {"schedules": {"backup": NEVER}, "image": IMAGE, "kubeconfig": account.kubeconfig}
+    result = cluster.run_module("pc_schedule", **options)
+    assert (result["reason"], right.resource in result["msg"]) == ("forbidden", True), result
+    assert not read_objects(cluster)
+
+
 # The options, the reason code, and a part of the message.
 BAD_INPUTS = [
     ({"time_zone": "Mars/Olympus"}, "bad_input", "Mars/Olympus"),
@@ -98,6 +157,7 @@ def check_dry_run_shows_the_differences_and_an_unused_repository(cluster):
         "changed"
     ]
     variables = {"pc_schedules": {"backup": "5 0 29 2 *"}, "pc_backup_repository": "pvc:offsite/pc"}
+    variables["pc_backup_method"] = "snapshot"
     run = cluster.play_successfully("schedule", "--check", "--diff", pc_schedule_image=IMAGE, **variables)
     for text in ("+  schedule: 5 0 29 2 *", f"-  name: {NAME}-status", "repository_unused"):
         assert text in run.output
@@ -141,4 +201,6 @@ def test_schedule_needs_exactly_the_documented_roles(cluster, operator, drill_na
     result = cluster.run_module("pc_schedule", **options)
     assert result["changed"] and not result.get("failed"), result
     assert cluster.run_module("pc_schedule", **{**options, "schedules": STATUS_SCHEDULE})["deleted"]
-    assert not [key for key in read_objects(cluster) if key.endswith(("drill", "backup"))]
+    assert not [
+        key for key in read_objects(cluster) if key.endswith(("drill", "backup")) or "Validating" in key
+    ]

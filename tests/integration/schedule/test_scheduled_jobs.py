@@ -15,15 +15,17 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     LAST_RUN_ANNOTATION_PREFIX,
 )
 
+from tests.integration.broker.support import delete_namespace_and_volumes, restore
 from tests.integration.support.access.operator_account import POLICY_DENIAL, run_kubectl_as, write_kubeconfig
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
-from tests.integration.support.members.login import read_secret
+from tests.integration.support.members.login import apply_secret, read_secret
 from tests.integration.support.members.shell_image import load_shell_image
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
 from tests.integration.support.services.mesh import inject_sidecars
 from tests.integration.support.services.monitoring import load_image_without_collection, load_schedule_images
 from tests.integration.support.services.s3 import S3, SECRET_KEY
+from tests.real.support.certificates import create_tls_data
 
 NEVER = "0 0 29 2 *"
 
@@ -154,9 +156,8 @@ def test_scheduled_jobs_back_up_to_restic_from_a_snapshot_a_running_member_and_a
 
 @pytest.mark.long
 def test_scheduled_jobs_work_in_a_service_mesh_and_under_the_admission_policy(
-    cluster, drill_namespace, operator, tmp_path
+    cluster, drill_namespace, tmp_path
 ):
-    operator().apply_admission_policy(cluster.namespace, drill_namespace)
     deploy_cluster(cluster, pc_replicas=1)
     expired = cluster.play_successfully("backup", pc_backup_verify=False).last_result("pc_backup")["id"]
     cluster.play_successfully("monitoring", pc_monitoring_dest=str(tmp_path))
@@ -245,10 +246,24 @@ def test_scheduled_jobs_probe_mqtt_and_include_the_broker_in_the_backup(cluster,
     assert can_read_secret(cluster, "status", "broker-tls"), "the check compares the served certificate"
     assert not can_read_secret(cluster, "status", f"{NAME}-mqtt")
     backup_log = wait_for_success(cluster, start_job(cluster, "backup"))
-    assert "and the broker" in backup_log
+    assert "and the broker" in backup_log and "secrets_omitted" not in backup_log
     drill_log = wait_for_success(cluster, start_job(cluster, "drill"))
     assert "passed the restore test" in drill_log
     assert read_secret(cluster)["password"] not in backup_log + drill_log
     wait_for_success(cluster, start_job(cluster, "status"))
     path = f"/api/v1/namespaces/{cluster.namespace}/services/{NAME}-metrics:metrics/proxy/metrics"
     assert re.search(r"(?m)^placement_center_messages_flow\S* 1$", kubectl("get", "--raw", path))
+
+    check_scheduled_backup_has_a_certificate_that_no_playbook_has_seen(cluster)
+
+
+def check_scheduled_backup_has_a_certificate_that_no_playbook_has_seen(cluster):
+    renewed = {key: value for key, value in create_tls_data().items() if key.startswith("tls.")}
+    apply_secret(cluster, "broker-tls", **renewed)
+    wait_for_success(cluster, start_job(cluster, "backup"))
+    backup_id = cluster.run_module("pc_backup_info")["newest"]["id"]
+    delete_namespace_and_volumes(cluster)
+    policy = f"placement-center-schedule.{cluster.namespace}.{NAME}"
+    wait_until(lambda: not kubectl("get", "validatingadmissionpolicy", policy, "--ignore-not-found"))
+    restore(cluster, backup_id, pc_accept_unsigned=True)
+    assert read_secret(cluster, "broker-tls") == renewed

@@ -17,18 +17,6 @@ DRY_RUN = "--dry-run=server"
 RECLAIM_DELETE = {"spec": {"persistentVolumeReclaimPolicy": "Delete"}}
 
 
-def build_snapshot_content(namespace: str) -> Object:
-    """Return a VolumeSnapshotContent that would make a storage snapshot readable in the namespace."""
-    spec = {
-        "deletionPolicy": "Retain",
-        "driver": "team-b.example.com",
-        "source": {"snapshotHandle": "1"},
-        "volumeSnapshotRef": {"name": "x", "namespace": namespace},
-    }
-    api, meta = "snapshot.storage.k8s.io/v1", {"name": f"{namespace}-x"}
-    return {"apiVersion": api, "kind": "VolumeSnapshotContent", "metadata": meta, "spec": spec}
-
-
 @pytest.mark.core
 def test_admission_policy_limits_cluster_wide_permissions_to_the_listed_namespaces(
     cluster: Cluster, operator: t.Callable[..., Operator]
@@ -47,7 +35,7 @@ def test_admission_policy_limits_cluster_wide_permissions_to_the_listed_namespac
         return run_kubectl("patch", "pv", volume, "--type=merge", "-p", json.dumps(change), DRY_RUN)
 
     def create(namespace: str) -> str:
-        return run_kubectl("create", "-f", "-", DRY_RUN, text=build_snapshot_content(namespace))
+        return run_kubectl("create", "-f", "-", DRY_RUN, text=another_team.build_snapshot_content(namespace))
 
     with (
         another_team.temporary_released_pv(own_pv, own_namespace),

@@ -24,11 +24,12 @@ codes:
       Set ``pc_cluster_domain`` to the domain that the message names. If that domain is ``cluster.local``, you can unset the variable.
   kubernetes_too_old:
     meaning: |
-      Deletion protection (``pc_protect``) needs ValidatingAdmissionPolicy in ``admissionregistration.k8s.io/v1``, and the API server does not offer it.
+      Deletion protection (``pc_protect``), scheduled backups and scheduled restore tests need ValidatingAdmissionPolicy in
+      ``admissionregistration.k8s.io/v1``, and the API server does not offer it.
 
       *To confirm:* Run ``kubectl api-resources --api-group=admissionregistration.k8s.io``.
     hint: >-
-      Upgrade Kubernetes to 1.30 or later, or deploy without deletion protection: ``pc_protect=false``.
+      Upgrade Kubernetes to 1.30 or later, or deploy without deletion protection: ``pc_protect=false``. Instead of CronJobs, use AWX or cron.
   driver_missing:
     meaning: |
       The StorageClass needs a CSI driver that is not installed, so its volumes would never be provisioned.

@@ -103,8 +103,8 @@ codes:
     meaning: |
       ``pc_backup_repository`` is set, but the backups are only VolumeSnapshots, so no separate copy exists.
     hint: >-
-      To store backups in the repository, set ``pc_backup_method=restic`` for your backups and schedules. If you want only VolumeSnapshots, unset
-      ``pc_backup_repository``.
+      To store backups in the repository, give your backups and schedules ``pc_backup_repository``, and unset ``pc_backup_method``. If you want only
+      VolumeSnapshots, unset ``pc_backup_repository``.
   earlier_backups_kept:
     meaning: |
       Warning. Some backups are probably from before the cluster was recreated or restored, so the retention rules do not delete them. See

@@ -26,8 +26,7 @@ codes:
     meaning: |
       A backup could not store a Secret, or a restore cannot bring back the administrator credentials. This is a warning.
     hint: >-
-      Remove the cause that the message names, and repeat the backup or the restore's plan. Only a restic backup with ``pc_backup_include_secrets`` contains
-      Secrets.
+      Remove the cause that the message names, and repeat the backup or the restore's plan. Only a restic backup contains the administrator credentials.
   other_names:
     meaning: |
       The backup belongs to a cluster with a different name or namespace. The raft membership in the backup contains the original members' DNS names.

@@ -36,6 +36,32 @@ def temporary_released_pv(name: str, namespace: str = OTHER_NAMESPACE) -> t.Iter
         kubectl("delete", "pv", name, "--wait=false")
 
 
+def build_snapshot_content(namespace: str) -> Object:
+    """Return a VolumeSnapshotContent that would make a storage snapshot readable in the namespace."""
+    spec = {
+        "deletionPolicy": "Retain",
+        "driver": "team-b.example.com",
+        "source": {"snapshotHandle": "1"},
+        "volumeSnapshotRef": {"name": "x", "namespace": namespace},
+    }
+    api, meta = "snapshot.storage.k8s.io/v1", {"name": f"{namespace}-x"}
+    return {"apiVersion": api, "kind": "VolumeSnapshotContent", "metadata": meta, "spec": spec}
+
+
+@contextlib.contextmanager
+def temporary_snapshot_content(name: str) -> t.Iterator[None]:
+    """Create a VolumeSnapshotContent of the other team, and delete it when the block ends."""
+    content = build_snapshot_content(OTHER_NAMESPACE)
+    kubectl("create", "-f", "-", text=json.dumps({**content, "metadata": {"name": name}}))
+    try:
+        yield
+    finally:
+        kubectl("delete", "volumesnapshotcontent", name, "--wait=false")
+        # No driver exists that would remove the snapshot controller's finalizer.
+        patch = '{"metadata": {"finalizers": null}}'
+        kubectl("patch", "volumesnapshotcontent", name, "--type=merge", "-p", patch, check=False)
+
+
 def read_pv_spec(name: str) -> Object:
     """Return the spec of a PersistentVolume, after asserting that the volume is not being deleted."""
     pv = json.loads(kubectl("get", "pv", name, "-o", "json"))

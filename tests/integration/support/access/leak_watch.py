@@ -47,8 +47,11 @@ class LeakWatch(contextlib.ExitStack):
         self._thread.join()
         return super().__exit__(None, None, None)
 
-    def assert_absent(self, values):
-        """Assert that no line of these values was recorded, as text or in base64."""
+    def assert_absent(self, values, container="/broker/"):
+        """Assert that no line of these values was recorded, as text or in base64.
+
+        :param container: a pattern for a log file that must be among the records.
+        """
         files = dict(self._logs) | {"objects": self._objects}
         texts = {"output": "\n".join(self.outputs).encode()}
         for name, file in files.items():
@@ -56,8 +59,8 @@ class LeakWatch(contextlib.ExitStack):
             texts[str(name)] = file.read()
         receipts = (path for path in STATE_DIR.rglob("*") if self._namespace in str(path) and path.is_file())
         texts |= {str(path): path.read_bytes() for path in receipts}
-        assert any(re.search(r"-secrets-.*/restic/", name) for name in texts), "the Secrets' Job was not seen"
-        assert b"-secrets" in texts["objects"]
+        assert any(re.search(container, name) for name in texts), f"no log matches {container}"
+        assert b'"kind": "Job"' in texts["objects"]
 
         lines = [line for value in values for line in value.splitlines() if not line.startswith("-----")]
         needles = [line.encode() for line in lines if len(line) >= MIN_LENGTH]

@@ -10,11 +10,12 @@ import subprocess
 
 import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
+from ansible_collections.robustmq.placement_center.plugins.module_utils.schedule import admission
 
 from tests.integration.support.cluster import Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
 
-POLICY_DENIAL = "writes to its own namespaces alone"  # part of the message of the policy in fence.yml
+POLICY_DENIAL = admission.DENIAL
 PERMISSIONS_DIR = pathlib.Path(__file__).parents[4] / "docs/permissions"
 
 

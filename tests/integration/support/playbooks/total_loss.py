@@ -63,9 +63,12 @@ class OfflineDevice:
             tls.load_verify_locations(cadata=self.tls_data["tls.crt"])
         return Connection(ManagedBroker(self._members).address, self._login, "meter", tls=tls, **options)
 
+    def use_current_superuser(self):
+        """Use the superuser's password of a new deployment, which a restore keeps."""
+        self._login = ManagedBroker(self._members).superuser
+
     def assert_gets_its_messages(self):
         assert read_mounted_tls_data(self._members) == self.tls_data
-        assert read_secret(self._members) == self.admin_data
         with self._connect(resume=True) as device:
             wait_until(lambda: set(QUEUED) <= {each[:2] for each in device.received}, seconds=90)
 

@@ -101,6 +101,19 @@ def test_schedule_playbook_forwards_exactly_the_variables_that_scheduled_jobs_ac
     assert set(passed) == {options.SIGNING_KEY_FILE}.union(*options.VARIABLES_BY_PLAYBOOK.values())
 
 
+@pytest.mark.parametrize("playbook", render.PLAYBOOKS)
+def test_admission_policy_precedes_and_names_every_account_that_writes_cluster_wide(playbook):
+    variables = {"drill": {"pc_drill_namespace": "scratch"}}
+    spec = render.ScheduleSpec("mq", NAME, {playbook: "@daily"}, "ee:1", variables=variables)
+    objects = render.build_objects(spec)
+    (role,) = (obj for obj in objects if obj["kind"] == "ClusterRole")
+    writes = {entry[2] for entry in flatten_rules(role["rules"])} - {"get", "list"}
+    assert [obj["kind"].startswith("Validating") for obj in objects[:2]] == [bool(writes)] * 2
+    policy = json.dumps(objects[0])
+    assert (f"'system:serviceaccount:mq:{NAME}-schedule-{playbook}'" in policy) == bool(writes)
+    assert ("'scratch'" in policy) == (playbook == "drill")
+
+
 def test_schedules_of_two_clusters_share_no_object_name():
     def list_keys(objects):
         return {(obj["kind"], obj["metadata"].get("namespace"), obj["metadata"]["name"]) for obj in objects}
