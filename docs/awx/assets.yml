@@ -155,7 +155,7 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
       <<: *choice
       variable: pc_backup_method
       question_name: Backup method (pc_backup_method)
-      question_description: Empty keeps the automatic choice, which is snapshot unless the storage has no snapshots.
+      question_description: Empty selects restic if a repository is set, and otherwise snapshot.
       choices: [snapshot, restic]
     - &force
       <<: *flag
