@@ -155,7 +155,7 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
       <<: *choice
       variable: pc_backup_method
       question_name: Backup method (pc_backup_method)
-      question_description: Empty selects restic if a repository is set, and otherwise snapshot.
+      question_description: Empty keeps the automatic choice, which is restic if a repository is set.
       choices: [snapshot, restic]
     - &force
       <<: *flag
