@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
 # For the playbooks deploy and destroy, in addition to observe.yml. The profile v0_4 also needs administrator.yml.
+# A StorageClass with the reclaim policy Delete also needs retain-volumes.yml.
 # Apply with -n NAMESPACE, and bind the Role and the ClusterRole to the account.
 # The namespace must exist. To let deploy create it, also grant create, patch and delete on namespaces. deploy uses delete to remove its new
 # namespace if a precondition check fails.
@@ -17,6 +18,7 @@ items:
     rules:
       - {apiGroups: [apps], resources: [statefulsets], verbs: [get, create, patch, delete]}
       - {apiGroups: [""], resources: [pods], verbs: [delete]} # a pod stuck on a broken template, and pods left by a deleted StatefulSet
+      - {apiGroups: [""], resources: [pods], verbs: [patch]} # permits a new member's start on an empty volume
       - {apiGroups: [""], resources: [services], verbs: [get, create, patch, delete]}
       - {apiGroups: [""], resources: [configmaps], verbs: [get, list, create, patch, delete]}
       - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, create, patch, delete]}

@@ -19,7 +19,7 @@ items:
     rules:
       - {apiGroups: [apps], resources: [statefulsets], verbs: [get, patch]}
       - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [patch, delete]}
-      - {apiGroups: [""], resources: [pods], verbs: [delete]}
+      - {apiGroups: [""], resources: [pods], verbs: [patch, delete]} # patch permits the member's start on an empty volume
       - {apiGroups: [""], resources: [events], verbs: [create]}
       - {apiGroups: [""], resources: [configmaps], verbs: [get, create, patch]}
       - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, patch]} # blocks evictions while a member is down

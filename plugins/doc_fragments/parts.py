@@ -244,6 +244,14 @@ options:
         elements: str
         default: []
         version_added: "0.3.0"
+      reclaim_policy:
+        description:
+          - With V(Retain), the members' and the broker's PersistentVolumes get that reclaim policy on any
+            StorageClass, so that deleting a PVC or the namespace deletes no data.
+          - With V(Delete) here or in O(storage.reclaim_policy), every volume keeps the policy that it has.
+        type: str
+        choices: [Retain, Delete]
+        default: Retain
       guard_claims:
         description:
           - Whether to put a permanent finalizer on the members' PVCs, so that deleting a PVC never makes a

@@ -354,6 +354,11 @@ HINT_BY_CODE = {
     "claim_shared": (
         "Immediately delete the pod that mounts the member's PVC but is not a member."
     ),
+    "volume_empty": (
+        "Run the ``recover`` playbook. It gives the member its earlier volume if that still exists, and "
+        "otherwise the other members' data. If a replacement or a scaling operation is unfinished, repeat"
+        " that playbook instead."
+    ),
     "claim_unknown": (
         "Run the ``deploy`` playbook. It checks the data on this member's volume against the other "
         "members. It then either records the volume as verified, or reports what is wrong."

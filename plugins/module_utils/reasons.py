@@ -116,6 +116,7 @@ _SPECIAL_RULES = {
     "claim_missing": Rule(unsafe_for_writes=True),
     "claim_pending": Rule(unsafe_for_writes=True, silent_in_operations=("restore",)),
     "claim_terminating": Rule(silent_in_operations=("restore",)),
+    "volume_empty": Rule(sort_rank=5, is_stuck=True, unsafe_for_writes=True),
     "claim_lost": Rule(sort_rank=6, unsafe_for_writes=True),
     "free_space_unknown": Rule(unsafe_for_writes=True),
     "volume_full": Rule(unsafe_for_writes=True),

@@ -6,9 +6,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ..reasons import get_hint
 from . import content, names, pvc_findings
 from .members import read_fenced_ordinal
 from .model import Health, Observation, Reason
+from .volume_guard import BLOCKED_CODE
 
 # Replacing the member would lose the messages that its earlier volume may still have.
 EMPTY_VOLUME_HINT = (
@@ -28,10 +30,13 @@ def adapt_hints_to_cluster(observation: Observation, health: Health, namespace: 
 
     unrecorded = [reason.member for reason in health.reasons if reason.code == "claim_unknown"]
     fenced_ordinal = read_fenced_ordinal(observation.sts.annotations)
+    blocked = [reason.member for reason in health.reasons if reason.code == BLOCKED_CODE]
     reasons = []
     for reason in health.reasons:
         hint = ""
-        if reason.code == "claim_unknown" and 2 * len(unrecorded) >= len(observation.members):
+        if reason.code == "claim_unknown" and reason.member in blocked:
+            hint = get_hint(BLOCKED_CODE)
+        elif reason.code == "claim_unknown" and 2 * len(unrecorded) >= len(observation.members):
             hint = pvc_findings.format_hint_to_accept_volumes(observation.sts.name, namespace)
         elif reason.code in content.MISSING_RECORDS_CODES and reason.member in unrecorded:
             hint = EMPTY_VOLUME_HINT

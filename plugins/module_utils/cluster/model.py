@@ -46,6 +46,8 @@ class Pod:
     ready_since: float | None = None  # Unix seconds; None unless the pod is Ready
     stop_delay_seconds: int = 0  # how long a sleep in the preStop handler keeps the server running
     has_log_hold: bool = False
+    has_volume_guard: bool = False
+    may_start_empty: bool = False  # the pod has the guard's permit
 
     @property
     def is_terminating_or_ended(self) -> bool:

@@ -22,6 +22,7 @@ from ..k8s.objects import get_container_status, get_owner_uids, get_true_conditi
 from ..k8s.selectors import matches_selector
 from ..server.pod_scripts import LOG_HOLD, MEMBER_READY, find_probe, get_scripts
 from ..server.profiles import Profile, find_server_container
+from . import volume_guard
 from .model import DisruptionBudget, Event, Node, Pod, Pvc, PvcMount, Reason, StatefulSetView, VolumeUsage
 from .names import (
     EVICTIONS_BLOCKED_ANNOTATION,
@@ -192,6 +193,10 @@ def parse_pod(pod: Object, container_name: str) -> Pod:
     container_status = get_container_status(pod, container["name"])
     ready = "Ready" in get_true_condition_types(pod)
     problem_code, message = pod_diagnosis.diagnose_pod(pod, container_status, ready)
+    is_guarded, has_permit = volume_guard.is_guarded(container), volume_guard.has_permit(pod)
+    if is_guarded and volume_guard.has_refused_start(container_status):
+        blocked = volume_guard.BLOCKED_CODE, volume_guard.BLOCKED_MESSAGE
+        problem_code, message = ("", "waiting for the kubelet to start it again") if has_permit else blocked
     return Pod(
         name=metadata["name"],
         uid=metadata["uid"],
@@ -218,6 +223,8 @@ def parse_pod(pod: Object, container_name: str) -> Pod:
         ready_since=parse_timestamp(conditions["Ready"].get("lastTransitionTime", "")) if ready else None,
         stop_delay_seconds=_parse_stop_delay_seconds(container),
         has_log_hold=LOG_HOLD in get_scripts(container),
+        has_volume_guard=is_guarded,
+        may_start_empty=has_permit,
     )
 
 

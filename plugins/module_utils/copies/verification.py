@@ -31,7 +31,7 @@ from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
 from ..server.calls import read_member_records
 from ..server.content import RecordLists
 from ..server.metrics import RaftGroupView
-from ..server.pod_scripts import ENGINE_ROLE, remove_script
+from ..server.pod_scripts import ENGINE_ROLE, VOLUME_GUARD, remove_script
 from ..wait import Waiter, describe_wait, wait_scope
 from . import isolation, jobs, mover_output
 from .job_runner import JobResult, JobRunner
@@ -183,6 +183,7 @@ def build_verification_pod(
 
     for container in spec["containers"]:
         remove_script(container, ENGINE_ROLE)  # it would keep looking for a leader
+        remove_script(container, VOLUME_GUARD)  # the checks of the copy report what is missing
         for key in PROBE_AND_LIFECYCLE_KEYS:
             container.pop(key, None)
     for key in (spread.SPREAD_CONSTRAINTS_KEY, "hostNetwork", "hostAliases", "subdomain"):

@@ -5,16 +5,22 @@
 from __future__ import annotations
 
 from ..aliases import Object, Options
+from ..cluster import volume_guard
 from ..cluster.image_facts import ImageFacts
 from ..context import ModuleContext
 from ..server import engine_role, log_hold, pod_scripts
 from ..server.defaults import Settings
-from ..server.pod_scripts import ENGINE_ROLE, LOG_HOLD, MEMBER_ALIVE, MEMBER_READY, get_scripts
+from ..server.pod_scripts import ENGINE_ROLE, LOG_HOLD, MEMBER_ALIVE, MEMBER_READY, VOLUME_GUARD, get_scripts
 from ..server.profiles import Profile
 from ..trial.image_check import explain_unusable_image, find_working_image
 from . import preserved_settings, probes
 
 _WARNINGS = {
+    VOLUME_GUARD: (
+        "restarts_unprotected: The members have no volume guard, so a member whose PVC is deleted starts"
+        " without its data. Cause: {cause} Set pc_guard_claims to true, or deploy an image that can run the"
+        " scripts."
+    ),
     LOG_HOLD: (
         "log_not_held: The log hold is off, so the raft log is not kept for a restarting member, and"
         " restarts are safe only at lower write rates. Cause: {cause} To turn the log hold on, set pc_image"
@@ -35,15 +41,21 @@ _PROBES_WARNING = (
 
 
 def choose_scripts(
-    profile: Profile, options: Options, settings: Settings, current_spec: Object | None
+    profile: Profile,
+    options: Options,
+    settings: Settings,
+    current_spec: Object | None,
+    can_restart: bool = True,
 ) -> tuple[list[str], list[str]]:
     """Return the scripts that the members are to run, and a warning for each that they cannot have.
 
     An image that needs a trial gets its scripts here, and loses them in ``remove_if_unusable``.
 
     :param current_spec: the pod spec that the members run; None for a new cluster.
+    :param can_restart: False if this deployment could not restart the members to add the volume guard.
     """
-    current = get_scripts(profile.find_container(current_spec)) if current_spec else {}
+    container = profile.find_container(current_spec) if current_spec else {}
+    current = get_scripts(container)
     facts = ImageFacts(profile).assume_passed(options["image"])
     obstacles = {name: facts.explain_unusable_script(options["image"], name) for name in _WARNINGS}
     obstacles[ENGINE_ROLE] = obstacles[ENGINE_ROLE] or engine_role.explain_unsuitable_settings(settings)
@@ -54,6 +66,15 @@ def choose_scripts(
     if wanted[LOG_HOLD] is None:  # with messages on the broker, clients keep writing while a member is down
         is_switching = wanted[ENGINE_ROLE] and not obstacles[ENGINE_ROLE] and ENGINE_ROLE not in current
         wanted[LOG_HOLD] = (LOG_HOLD in current or is_switching) if current_spec else not obstacles[LOG_HOLD]
+    # The permit's variable stays in the template after an image has failed to run the guard.
+    has_failed = (
+        volume_guard.has_variable(container)
+        and container["image"] == options["image"]
+        and not any((*wanted.values(), *pod_scripts.list_names(container)))
+    )
+    wants_guard = VOLUME_GUARD in current or (can_restart and not has_failed)
+    # The guard comes first, because the log hold writes to the volume.
+    wanted = {VOLUME_GUARD: wants_guard and volume_guard.is_supported(profile), **wanted}
     return _split_by_obstacle({name: obstacles[name] for name in wanted if wanted[name]})
 
 
@@ -69,10 +90,13 @@ def add_to_pod_spec(profile: Profile, spec: Object, names: list[str], current_sp
     scripts = get_scripts(current)
     if list(scripts) != names or current.get("image") != server["image"]:
         scripts = {
+            VOLUME_GUARD: volume_guard.build_words(profile),
             LOG_HOLD: log_hold.build_command_prefix(profile.data_dir, profile.grpc_port),
             ENGINE_ROLE: pod_scripts.build_words(ENGINE_ROLE, profile.grpc_port),
         }
     pod_scripts.set_scripts(server, {name: scripts[name] for name in names})
+    if VOLUME_GUARD in names or volume_guard.has_variable(current):
+        server["env"] = [*server.get("env", ()), volume_guard.build_variable()]
 
 
 def remove_if_unusable(

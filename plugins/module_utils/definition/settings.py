@@ -52,6 +52,7 @@ STATEFULSET_SPEC: dict[str, t.Any] = {
     "image": {"type": "str"},
     "storage_class": {"type": "str", "default": DEFAULT_STORAGE_CLASS},
     "storage_size": {"type": "str"},
+    "reclaim_policy": STORAGE_SPEC["reclaim_policy"],
     "probes": {"type": "raw"},
     "resources": {"type": "dict"},
     "config_versioned": {"type": "bool", "default": True},

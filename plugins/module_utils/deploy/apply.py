@@ -42,7 +42,7 @@ from ..k8s.storage.volumes import try_list_volumes
 from ..nodes import spread
 from ..nodes.observe import try_list_nodes
 from ..volumes.broker_pvc import filter_broker_pvcs
-from . import config_plan, convergence, existing_objects, plan
+from . import config_plan, convergence, existing_objects, plan, volume_safety
 from .plan import DeployFacts
 from .startup import bootstrap, member_startup, unused_volumes
 
@@ -283,7 +283,10 @@ def _build_desired_statefulset(
         desired, object_defaults.parse_object_default_options(params), current
     )
     desired = field_ownership.record_declared_fields(desired, current, params["statefulset"]["spread"])
-    return bootstrap.build_bootstrapping_statefulset(desired, current) if facts.needs_bootstrap else desired
+    if not facts.needs_bootstrap:
+        return desired
+    pvcs_with_data = volume_safety.list_pvcs_with_data(cluster, facts)
+    return bootstrap.build_bootstrapping_statefulset(desired, current, pvcs_with_data)
 
 
 def choose_member_scripts(
@@ -292,8 +295,9 @@ def choose_member_scripts(
     """Return the scripts that the members are to run, and a warning for each that they cannot have."""
     config = config_plan.build_desired_member_config(cluster, params, facts)
     settings = preserved_settings.get_effective_settings(cluster.profile, config)
+    can_restart = not (facts.orphaned_pods or facts.is_scaled_in)
     return script_setup.choose_scripts(
-        cluster.profile, params["statefulset"], settings, facts.get_member_pod_spec()
+        cluster.profile, params["statefulset"], settings, facts.get_member_pod_spec(), can_restart
     )
 
 

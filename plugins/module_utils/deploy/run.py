@@ -50,7 +50,7 @@ from ..server.shards import has_message_storage
 from ..trial.records import save_records
 from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act, reclaim_policy
 from ..volumes.pvc_record import PvcRecordUpdateResult
-from ..volumes.pvc_writes import record_guard_choice
+from ..volumes.pvc_writes import record_volume_choices
 from . import (
     apply,
     class_choice,
@@ -60,6 +60,7 @@ from . import (
     member_services_run,
     plan,
     prune,
+    volume_safety,
 )
 from .startup import bootstrap, bootstrap_run, member_startup
 
@@ -113,6 +114,8 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
         or any(change.action != "unchanged" for change in deploy_plan.changes)
     ):
         started = _should_continue_bootstrap(ctx, deploy_plan) and bootstrap_run.start_members(ctx)
+        if deploy_plan.facts.needs_bootstrap and ctx.params["statefulset"] and not ctx.check_mode:
+            bootstrap_run.permit_first_start(ctx)
     result = _finish_deployment_and_build_result(ctx, deploy_plan, revive_actions)
     if ctx.check_mode and (change := deploy_plan.deferred_template_change) and change.current:
         objects = [each.desired for each in deploy_plan.changes]
@@ -126,9 +129,13 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
             " all MQTT clients."
         )
     if options := ctx.params["statefulset"]:
-        result["changed"] |= record_guard_choice(
-            ctx.kube, ctx.namespace, ctx.name, options["guard_claims"], ctx.check_mode
-        )
+        choices = {
+            names.GUARD_ANNOTATION: "true" if options["guard_claims"] else None,
+            reclaim_policy.CHOICE_ANNOTATION: "Delete"
+            if volume_safety.is_delete_requested(ctx.params)
+            else None,
+        }
+        result["changed"] |= record_volume_choices(ctx.kube, ctx.namespace, ctx.name, choices, ctx.check_mode)
         result["warnings"] += [
             f"{each.code}: {each.message}" for each in schedules.warn_about_suspended_schedules(ctx)
         ]
@@ -406,10 +413,7 @@ def _finish_deployment_and_build_result(
     is_bootstrapping = (
         facts.needs_bootstrap and bool(sts_options) and not _should_continue_bootstrap(ctx, deploy_plan)
     )
-    retention = reclaim_policy.Retention()
-    if sts_options or params["record_claims"]:
-        members = facts.statefulset or ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
-        retention = reclaim_policy.retain_volumes(ctx.kube, members, ctx.check_mode)
+    retention = _retain_volumes(ctx, facts)
     pvc_record_result, annotated_pvcs, unannotated_pvcs = (
         _record_pvcs_in_annotations(ctx, deploy_plan, is_bootstrapping)
         if params["record_claims"]
@@ -502,6 +506,23 @@ def _finish_deployment_and_build_result(
             *sizing.format_warnings(enforcement_warnings),
         ],
     }
+
+
+def _retain_volumes(ctx: ModuleContext, facts: plan.DeployFacts) -> reclaim_policy.Retention:
+    """Retain the volumes that are bound by now.
+
+    :raises Refused: the volumes of members that have just started could not be retained.
+    """
+    if not (ctx.params["statefulset"] or ctx.params["record_claims"]):
+        return reclaim_policy.Retention()
+    members = facts.statefulset or ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
+    if not ctx.params["statefulset"]:
+        retention = reclaim_policy.retain_volumes(ctx.kube, members, ctx.check_mode)
+        raise_first([each.to_error() for each in retention.warnings])
+        return retention
+    if members is None or volume_safety.is_delete_requested(ctx.params):
+        return reclaim_policy.Retention()
+    return reclaim_policy.retain_cluster_volumes(ctx.kube, members, ctx.check_mode)
 
 
 def _read_kubernetes_version(ctx: ModuleContext) -> str:
@@ -644,6 +665,7 @@ def _check_preconditions_and_dry_run(
         if refusal.reason == "node_too_small" and shortage:
             refusal.hint = shortage[0].hint
     raise_first(drop_node_size_error_if_autoscaled(ctx.kube, refusals))
+    volume_safety.check_permissions(ctx, cluster, facts, objects)
     capacity_check.warn_now(ctx, shortage)
     if statefulset is None or not plan.must_keep_existing_pod_template(cluster, facts):
         changes = apply.dry_run_objects(ctx.kube, cluster, objects, facts, params["force"])

@@ -38,7 +38,7 @@ from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..k8s.storage.volume_commands import format_retain_pv_command
 from ..k8s.storage.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch_pv_after_owner_check
 from ..server.profiles import PROFILES, detect_profile_from_container, find_server_container
-from ..volumes import data_annotations, protection, used_together
+from ..volumes import data_annotations, protection, reclaim_policy, used_together
 from ..volumes.data_annotations import DataAnnotation
 from ..volumes.pvc_writes import delete_pvc, set_pvc_retention_to_retain, write_data_annotations
 from ..wait import Clock, Waiter, describe_wait, wait_until_stable
@@ -491,7 +491,13 @@ def delete_cluster_resources(
         raise_first(list(check_terminating_pvcs(ctx.kube, [*resources.pvcs, *broker_pvcs])))
         pvc_owner = find_statefulset_owning_pvcs(resources)
     to_delete = [*resources.objects, *pvcs, *resources.temporary_copies]
-    kept_storage = _find_kept_pvcs_and_volumes(ctx, resources, broker_pvcs)
+    deleted_pvcs = [*pvcs, *broker_pvcs] if ctx.params["delete_claims"] else []
+    deleted_volumes = reclaim_policy.restore_delete_policy(ctx.kube, deleted_pvcs, dry_run=True)
+    kept_storage = [
+        each
+        for each in _find_kept_pvcs_and_volumes(ctx, resources, broker_pvcs)
+        if each["volume"] not in deleted_volumes
+    ]
     result: dict[str, t.Any] = {
         "changed": bool(to_delete),
         "actions": [
@@ -505,7 +511,9 @@ def delete_cluster_resources(
             kept_storage, [*_describe_kept_secrets(resources), *resources.unrelated_objects]
         ),
     }
-    if not to_delete and not kept_storage:  # already destroyed, never deployed, or a misspelled name
+    if not (
+        to_delete or kept_storage or deleted_volumes
+    ):  # already destroyed, never deployed, or a misspelled name
         not_found = f"Cluster {ctx.name} does not exist in namespace {ctx.namespace}."
         return {**result, "summary": f"{not_found} {result['summary']}"}
     for obj in resources.objects:
@@ -517,8 +525,9 @@ def delete_cluster_resources(
             ctx.kube, ctx.namespace, [*pvcs, *broker_pvcs], ctx.check_mode
         )
     if ctx.check_mode:
-        return _mark_retained_volumes_no_longer_needed(ctx, resources, result)
+        return _mark_retained_volumes_no_longer_needed(ctx, resources, result, deleted_volumes)
 
+    reclaim_policy.restore_delete_policy(ctx.kube, deleted_pvcs, dry_run=False)
     if not ctx.params["delete_claims"]:
         _preserve_pvcs(ctx, resources, pvc_owner)
     kept_copies = _delete_leftover_volume_copy_objects(ctx, resources.temporary_copies)
@@ -546,7 +555,7 @@ def delete_cluster_resources(
 
 
 def _mark_retained_volumes_no_longer_needed(
-    ctx: ModuleContext, resources: ClusterResources, result: dict[str, t.Any]
+    ctx: ModuleContext, resources: ClusterResources, result: dict[str, t.Any], deleted: t.Container[str] = ()
 ) -> dict[str, t.Any]:
     """If ``delete_claims`` is set, annotate the retained PersistentVolumes as no longer needed.
 
@@ -555,6 +564,7 @@ def _mark_retained_volumes_no_longer_needed(
     if not ctx.params["delete_claims"]:
         return result
     retained_volumes = find_retained_volumes(ctx.kube, ctx.namespace, ctx.name, resources.pvc_template_names)
+    retained_volumes = {name: pvc for name, pvc in retained_volumes.items() if name not in deleted}
     marked = mark_volumes_no_longer_needed(ctx.kube, ctx.namespace, retained_volumes, ctx.check_mode)
     actions = [{"action": "give up", "kind": "PersistentVolume", "name": name} for name in marked]
     return {**result, "changed": result["changed"] or bool(marked), "actions": [*result["actions"], *actions]}

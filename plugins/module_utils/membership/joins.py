@@ -12,7 +12,7 @@ A member that has left must never vote again with its old volume. Three rules en
 from __future__ import annotations
 
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..aliases import Object
 from ..cluster import content, members, names
@@ -21,7 +21,7 @@ from ..cluster.raft import get_leader_status_by_group
 from ..copies.commit_index import choose_voter_to_copy
 from ..k8s.objects import get_annotations
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
-from ..operation import raft_membership, state_annotations, steps
+from ..operation import empty_start, raft_membership, state_annotations, steps
 from ..operation.copy_estimates import CopyTimings
 from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
 from ..operation.model import Hold
@@ -197,10 +197,15 @@ def choose_action_for_joining_member(
     member = members.find_member(state.observation, ordinal)
     if member is None:
         return _start_new_member(state, record, pvc)
+    membership = raft_membership.build_raft_membership(member, state.observation, state.health)
+    may_start_empty = not record.seed and membership.is_known_to_have_no_vote(state.health)
+    if permit_action := empty_start.decide_permit(member, may_start_empty):
+        return replace(permit_action, description=f"{permit_action.pod.name}  {permit_action.description}")
     if leader_problems := _check_groups_have_leaders(state):
         return steps.decide_wait_or_stop(state, *leader_problems)
+    if empty_start.is_blocked(member) and (record.seed or membership.voter_in_groups):
+        return _cancel_join(state, record, "the member has lost its data")
 
-    membership = raft_membership.build_raft_membership(member, state.observation, state.health)
     if membership.voter_in_groups != membership.leader_statuses.keys():
         return _add_member_to_raft_groups(state, record, membership)
     description = (

@@ -33,7 +33,9 @@ from ..k8s.storage import locations
 from ..k8s.storage.volume_commands import format_delete_pv_command
 from ..k8s.storage.volumes import try_list_volumes
 from ..operation import copy_estimates, state_annotations
+from ..operation.empty_start import PermitAction
 from ..operation.lease import check_for_unfinished_restore
+from ..operation.member_pods import change_permit
 from ..operation.reconcile import Iteration
 from ..operation.restart_costs import read_replay_ms
 from ..operation.steps import PV_KIND, PVC_KIND, Action, Patch, StepState, WriteAction
@@ -95,8 +97,6 @@ class ScaleOperation(StepwiseOperation):
         result = self.run(state, f"{self.ctx.name} has {self.scale_options.replicas} members.")
         if self.ctx.check_mode and (forecast := scale.describe_copy_duration(state, self.scale_options)):
             result["summary"] = f"{end_sentence(result['summary'])} {forecast}"
-        if self.completed_writes:
-            self.ctx.warnings.extend(sizing.format_warnings(try_retain_volumes(self.ctx.create_observer())))
 
         patched_objects = [write.target for write in self.completed_writes if isinstance(write, Patch)]
         retained_volumes = [obj["metadata"]["name"] for obj in patched_objects if obj["kind"] == PV_KIND]
@@ -320,6 +320,14 @@ class ScaleOperation(StepwiseOperation):
             self._build_volume_copier(state).reserve_volume_for_pvc(
                 action.record.seed, state.sts.pvc_name(action.record.joining)
             )
+        elif (
+            isinstance(action, Patch)
+            and get_annotations(action.patch).get(names.SCALING_ANNOTATION, "") is None
+        ):
+            # Scaling ends with this write, and a repeated run would have nothing to do.
+            self.ctx.warnings.extend(sizing.format_warnings(try_retain_volumes(self.observer)))
+        elif isinstance(action, PermitAction):
+            change_permit(self.ctx.kube, self.ctx.namespace, action)
         elif isinstance(action, ApplyPeerConfig):
             apply_config_maps(self.ctx.kube, action.config_maps, self.ctx.params["force"])
         super().apply_write(action, state)

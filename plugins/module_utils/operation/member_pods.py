@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Deletes and creates the pods of members that a helper pod's anti-affinity keeps stopped."""
+"""Writes to the members' pods: deletes and creates them, and permits a start on an empty volume."""
 
 from __future__ import annotations
 
@@ -11,13 +11,35 @@ from dataclasses import dataclass
 from ..cluster import views
 from ..cluster.model import Pod
 from ..cluster.observe import Observer
-from ..errors import Conflict, TimedOut, Unreachable
+from ..cluster.volume_guard import PERMIT_ANNOTATION, PERMIT_VALUE
+from ..errors import Conflict, PcError, TimedOut, Unreachable
 from ..k8s.client import Kube, require_statefulset
 from ..wait import describe_wait, poll_until_timeout
+from .empty_start import GrantPermit, PermitAction, RecreateBlockedPod
 from .stepwise import build_member_pod_at_expected_revision
 
 POLL_SECONDS = 0.1
 SCHEDULING_WAIT_SECONDS = 1.0
+
+
+def change_permit(kube: Kube, namespace: str, action: PermitAction) -> None:
+    """Carry out the action on exactly the observed pod.
+
+    :raises Conflict: that pod is gone.
+    """
+    metadata = {"name": action.pod.name, "namespace": namespace, "uid": action.pod.uid}
+    if isinstance(action, RecreateBlockedPod):
+        kube.delete({"kind": "Pod", "metadata": metadata})
+        return
+    annotations = {PERMIT_ANNOTATION: PERMIT_VALUE if isinstance(action, GrantPermit) else None}
+    patch = {"metadata": metadata | {"annotations": annotations}}
+    try:
+        kube.merge_patch("Pod", namespace, action.pod.name, patch)
+    except PcError as error:  # the API server reports another UID as an invalid change
+        current = kube.get("Pod", action.pod.name, namespace)
+        if current and current["metadata"]["uid"] == action.pod.uid:
+            raise
+        raise Conflict(f"Pod {action.pod.name} has been deleted.") from error
 
 
 @dataclass(frozen=True)

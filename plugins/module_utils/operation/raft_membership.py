@@ -50,6 +50,10 @@ class RaftMembership:
     # The member answers, votes and follows the leader in every group, and is not known to be missing records.
     is_serving: bool
 
+    def is_known_to_have_no_vote(self, health: Health) -> bool:
+        """Return whether every raft group has a leader, and no leader lists the member as a voter."""
+        return 0 < len(health.groups) == len(self.leader_statuses) and not self.voter_in_groups
+
 
 def build_raft_membership(member: Member, observation: Observation, health: Health) -> RaftMembership:
     """Return which raft groups list the member, and in which of them it is a voter.

@@ -6,8 +6,10 @@ from __future__ import annotations
 
 import typing as t
 
+from ..aliases import Object
 from ..cluster import members, names, pvc_findings
 from ..cluster.model import Reason
+from ..k8s.objects import get_annotations
 from ..k8s.storage.volume_specs import build_pv_reservation_patch, build_reclaim_policy_patch
 from ..membership import hibernate
 from ..operation import steps
@@ -22,6 +24,7 @@ from .diagnosis import (
     check_preconditions,
     detect_volume_loss_from_pvc,
     find_last_known_good_volume,
+    has_unused_new_volume,
     is_pvc_in_the_way,
     list_members_to_block,
     list_recreated_pvcs,
@@ -93,6 +96,8 @@ def _list_steps_for_pvcs(state: StepState, damage: VolumeLossAssessment) -> t.It
 
 def _decide_how_to_retain_volume(state: StepState, ordinal: int) -> Patch | None:
     volume = state.find_bound_volume(ordinal)
+    if volume and has_unused_new_volume(state, ordinal):
+        return _decide_how_to_retire_empty_volume(state, ordinal, volume)
     if volume is None or parse_persistent_volume(volume).reclaim_policy == "Retain":
         return None
     return Patch(
@@ -101,6 +106,19 @@ def _decide_how_to_retain_volume(state: StepState, ordinal: int) -> Patch | None
         volume,
         build_reclaim_policy_patch("Retain"),
     )
+
+
+def _decide_how_to_retire_empty_volume(state: StepState, ordinal: int, volume: Object) -> Patch | None:
+    """Return the patch that keeps a later recovery from choosing this volume, if the volume is retained."""
+    pod_name = state.get_pod_name(ordinal)
+    if names.LEFT_RAFT_ANNOTATION in get_annotations(volume):
+        return None
+    annotations = {
+        names.LEFT_RAFT_ANNOTATION: pod_name,
+        names.RETIRED_VOLUME_ANNOTATION: parse_persistent_volume(volume).pvc_uid,
+    }
+    description = f"{pod_name}  marking the empty PersistentVolume {volume['metadata']['name']} as retired"
+    return Patch(description, volume, {"metadata": {"annotations": annotations}})
 
 
 def _is_running(state: StepState, ordinal: int) -> bool:
@@ -165,6 +183,8 @@ def _decide_how_to_rebind_volume(
             (_wait_for_other_members(state, ordinal) if must_wait else None)
             # The controller's next PVC then binds to this volume, so the other members need not stop.
             or (_decide_how_to_reserve_volume(state, ordinal) if damage.keeps_serving else None)
+            # The controller would recreate the pod for as long as the PVC is not Terminating.
+            or (None if pvc and names.is_terminating(pvc) else steps.plan_pvc_deletion(state, ordinal))
             or steps.plan_pod_or_pvc_deletion(state, state.find_pod(ordinal), description)
             or steps.plan_pvc_deletion(state, ordinal)
         )

@@ -16,12 +16,14 @@ from ..aliases import Object
 from ..cluster import content, members, names, pvc_findings
 from ..cluster.model import Member, Pvc, Reason
 from ..cluster.names import WHEN_SCALED_IN
+from ..k8s.objects import get_annotations
 from ..membership import hibernate, peers
-from ..operation import steps
+from ..operation import empty_start, steps
 from ..operation.steps import StepState
 from ..volumes import data_annotations, member_pvcs
 from ..volumes.model import parse_persistent_volume
 
+EMPTY_VOLUME_CODES = ("member_empty", "volume_empty")
 DAMAGED_VOLUME_CODES = ("wrong_id", "storage_error", "raft_stopped", "content_missing", "membership_differs")
 RESTORED_HINT = (
     "Run the ``wake`` playbook, which checks the volumes that another tool has restored. If the check"
@@ -83,9 +85,10 @@ def assess_volume_loss(
 ) -> VolumeLossAssessment:
     """Determine which members have lost their volumes, and which can get their last known good volume back.
 
-    A member whose PVC is gone or was deleted always gets that volume back. If the PVC uses another volume,
-    the member gets the old volume back only if that is needed for a majority. Otherwise the member is given a
-    new volume, which receives more recent data from the other members.
+    A member whose PVC is gone or was deleted always gets that volume back, and so does a member that has
+    never started on its recreated PVC. If the member has used another volume, it gets the old volume back
+    only if that is needed for a majority. Otherwise the member is given a new volume, which receives more
+    recent data from the other members.
 
     :param declared_lost: the ordinals of the members whose volumes the user declared lost. A member is not
         treated as lost for this reason if it responds and shows no sign of damaged data.
@@ -103,6 +106,7 @@ def assess_volume_loss(
             pvc is None
             or _was_deleted_by_mistake(pvc, recorded_volume)
             or _will_bind_to_reserved_volume(pvc, recorded_volume)
+            or has_unused_new_volume(state, ordinal)
             or (_does_pvc_point_to_volume(pvc, recorded_volume) and read_pvc_phase(pvc) == "Pending")
         ):
             released[ordinal] = recorded_volume
@@ -122,6 +126,17 @@ def assess_volume_loss(
         ordinals,
         {ordinal: cause for ordinal, cause in lost.items() if ordinal not in fallback_volumes},
         released | fallback_volumes,
+    )
+
+
+def has_unused_new_volume(state: StepState, ordinal: int) -> bool:
+    """Return whether the member's PVC was recreated, and the volume guard has kept the new volume empty."""
+    volume, recorded = state.find_bound_volume(ordinal), find_last_known_good_volume(state, ordinal)
+    if volume is None or recorded is None or volume is recorded:
+        return False
+    # The recovery sets this annotation before it deletes the pod, which is the only other evidence.
+    return names.LEFT_RAFT_ANNOTATION in get_annotations(volume) or empty_start.is_blocked(
+        members.find_member(state.observation, ordinal)
     )
 
 
@@ -221,7 +236,7 @@ def _detect_volume_loss_from_raft_status(state: StepState, member: Member, membe
     the side that lists all members as voters counts as the original cluster.
     """
     reasons = state.health.reasons
-    if any(reason.code == "member_empty" and reason.member == member.ordinal for reason in reasons):
+    if any(reason.code in EMPTY_VOLUME_CODES and reason.member == member.ordinal for reason in reasons):
         return "the member's volume is empty"
 
     def lists_every_member_as_voter(candidate: Member) -> bool:

@@ -16,6 +16,7 @@ from ..operation.steps import StepState
 from ..volumes import data_annotations
 from .diagnosis import (
     DAMAGED_VOLUME_CODES,
+    EMPTY_VOLUME_CODES,
     VolumeLossAssessment,
     find_last_known_good_volume,
     read_last_known_good_volumes,
@@ -48,7 +49,9 @@ def list_members_on_intact_volumes(
             and members.is_pod_ready_at_ordinal(state.observation, ordinal)
             and codes <= {"claim_unknown"}
         )
-        is_damaged = ordinal in declared_lost or not codes.isdisjoint((*DAMAGED_VOLUME_CODES, "member_empty"))
+        is_damaged = ordinal in declared_lost or not codes.isdisjoint(
+            DAMAGED_VOLUME_CODES + EMPTY_VOLUME_CODES
+        )
         if is_serving or (data_annotations.was_created_with_data(pvc) and not is_damaged):
             intact.append(ordinal)
     return intact

@@ -40,10 +40,13 @@ from ..k8s.storage import locations
 from ..k8s.storage.pvc_deletion import discard_volume_being_provisioned, has_newly_provisioned_volume
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
+from ..operation.empty_start import PermitAction
+from ..operation.member_pods import change_permit
 from ..operation.model import Stability
 from ..operation.raft_membership import ignore_unfinished_operation_problems
 from ..operation.reconcile import Iteration, Operation
 from ..server import calls, protocol
+from ..volumes.data_annotations_act import try_retain_volumes
 from ..volumes.model import PersistentVolumeView, parse_persistent_volume
 from . import decide, message_shards, seed, steps, write_pause
 from .model import (
@@ -267,6 +270,15 @@ class VolumeReplacement(Operation[ReplaceState]):
             if isinstance(action, (CopyVolume, ReserveClonedVolume, DiscardCopy)):
                 self._apply_volume_clone_action(action, state)
                 return True
+            if isinstance(action, PermitAction):
+                change_permit(self.kube, self.observer.namespace, action)
+                return True
+            if (
+                isinstance(action, SaveReplacementRecord)
+                and action.record
+                and action.record.phase == PHASE_DONE
+            ):
+                try_retain_volumes(self.observer)  # after this write, a repeated run has nothing to do
             if isinstance(action, RemoveFinalizer):
                 self._reserve_new_folder(action.pvc, state)
             self._write_to_kubernetes(action, state, dry_run=False)
@@ -524,9 +536,20 @@ class VolumeReplacement(Operation[ReplaceState]):
             _catch_dry_run_error(self._write_to_kubernetes, action, state, True) for action in actions
         ]
         record = names.read_unfinished_replacement(target.sts.annotations) or initial_record
+        is_guarded = any(each.pod and each.pod.has_volume_guard for each in state.observation.members)
+        if is_guarded and not record.by_copy and not self._can_patch_pods():
+            text = (
+                f"Cannot replace member {member.ordinal}: this account may not patch pods, so it could not"
+                " permit the member's start on an empty volume."
+            )
+            hint = "Grant the permissions in ``docs/permissions/replace_member.yml``."
+            refusals.append(Refused("forbidden", text, hint))
         if record.by_copy and record.phase == PHASE_HELD:
             refusals += self._dry_run_volume_copy(state, member)
         return [refusal for refusal in refusals if refusal is not None]
+
+    def _can_patch_pods(self) -> bool:
+        return self.kube.is_allowed("patch", "", "pods", self.observer.namespace)
 
     def _dry_run_volume_copy(self, state: ReplaceState, member: Member) -> t.Iterator[Refused | None]:
         sources = [source for source in self._list_clone_source_members(state) if source.pod]

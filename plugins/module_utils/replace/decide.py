@@ -25,7 +25,7 @@ from ..cluster.names import (
     ReplacementRecord,
 )
 from ..errors import end_sentence
-from ..operation import model, raft_membership
+from ..operation import empty_start, model, raft_membership
 from ..operation.model import Hold, Wait, build_stop_action_for_timeout
 from ..operation.raft_membership import (
     JOIN_AWAITING_ADMISSION,
@@ -433,9 +433,8 @@ def _choose_action_for_rejoining_member(
 
     if pvc is not None and pvc.uid == record.claim:
         return SaveReplacementRecord(record._replace(phase=PHASE_HELD))
-    if record.seed and pvc is not None and pvc.volume not in ("", record.seed):
-        problem = f"got PersistentVolume {pvc.volume} instead of the copied volume {record.seed}"
-        return retry_replacement(member, state, options, record, problem)
+    if start_action := _choose_action_to_start_on_new_volume(state, options, membership, record):
+        return start_action
     if content.has_all_records(member, state.observation) is False and not is_lagging:
         return _choose_action_for_missing_records(member, state, options, record)
     if (
@@ -479,6 +478,20 @@ def _choose_action_for_rejoining_member(
 
     final_record = record._replace(claim=pvc.uid, phase=PHASE_DONE, seed="", marks={})
     return SaveReplacementRecord(final_record)
+
+
+def _choose_action_to_start_on_new_volume(
+    state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord
+) -> Action | None:
+    """Return the action that rejects the new volume, or changes the permit for it; None if neither is due."""
+    member, pvc = membership.member, membership.member.pvc
+    if record.seed and pvc is not None and pvc.volume not in ("", record.seed):
+        problem = f"got PersistentVolume {pvc.volume} instead of the copied volume {record.seed}"
+        return retry_replacement(member, state, options, record, problem)
+    if empty_start.is_blocked(member) and (record.seed or membership.voter_in_groups):
+        return retry_replacement(member, state, options, record, "has an empty volume, but is a raft voter")
+    may_start_empty = not record.seed and membership.is_known_to_have_no_vote(state.health)
+    return empty_start.decide_permit(member, may_start_empty)
 
 
 def _choose_action_for_missing_records(

@@ -18,6 +18,7 @@ from ..cluster.shard_loss import NO_SHARDS, ShardPlacement
 from ..operation import model
 from ..operation.copy_estimates import CopyTimings
 from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
+from ..operation.empty_start import PermitAction
 from ..operation.model import Hold, Wait
 from ..timing import Timing
 from ..volumes.model import PersistentVolumeView
@@ -241,6 +242,7 @@ Action: t.TypeAlias = (
     | DiscardCopy
     | RemoveFinalizer
     | JoinRaftGroups
+    | PermitAction
     | Wait
     | Hold
     | Done

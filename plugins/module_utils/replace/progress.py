@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from ..cluster import names
 from ..cluster.names import PHASE_DONE, PHASE_LEFT, PHASE_RELEASED, PHASE_SEEDED
 from ..operation import member_progress
+from ..operation.empty_start import PermitAction
 from ..operation.model import Wait
 from ..operation.raft_membership import RaftMembership
 from . import decide
@@ -118,6 +119,8 @@ def _describe_action(action: Action, state: ReplaceState, options: ReplaceOption
             "; that member is stopped for the copy, so writes pause" if action.max_stop_seconds else ""
         )
         return f"copying the volume of member {action.source.ordinal}{pause_notice}"
+    if isinstance(action, PermitAction):
+        return action.description
     if isinstance(action, CreatePod):
         return f"creating the pod of member {action.ordinal}"
     if isinstance(action, RetainVolume):

@@ -1005,7 +1005,7 @@ shift 2
 for file in "$permit" "$data"/*; do
 [[ -e $file && $file != */lost+found ]] && exec "$@"
 done
-echo "volume guard: the broker does not start, because its volume is empty. Run the broker playbook."
+echo "volume guard: the server does not start, because its volume is empty. Run the status playbook."
 exit 78
 """,
     "volume-state.sh": r"""

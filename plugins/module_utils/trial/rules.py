@@ -38,9 +38,7 @@ PROTECTIONS = {
     pod_scripts.BROKER_ALIVE: Protection(
         "the broker's liveness probe", "restarts_unprotected", ALLOW_UNKNOWN
     ),
-    pod_scripts.VOLUME_GUARD: Protection(
-        "the check for an empty broker volume", "messages_at_risk", ALLOW_UNKNOWN
-    ),
+    pod_scripts.VOLUME_GUARD: Protection("the check for an empty volume", "messages_at_risk", ALLOW_UNKNOWN),
     pod_scripts.LOST_WRITES: Protection(
         "the broker's protection against a power loss", "messages_at_risk", ALLOW_UNKNOWN
     ),

@@ -32,7 +32,7 @@ OUTAGE_CODES = ("no_leader", "quorum_stale", "set_not_observed", "pod_cannot_be_
 # Such a member could vote without its data, or bootstrap a separate cluster, once the others run again.
 DOUBTFUL_VOLUME_CODES = (
     *("claim_missing", "claim_lost", "claim_pending", "claim_unknown", "claim_shared"),
-    *("member_empty", "wrong_id"),
+    *("member_empty", "volume_empty", "wrong_id"),
 )
 
 

@@ -48,13 +48,23 @@ codes:
       *To confirm:* Check ``spec.volumes`` of the pod that the message names.
     hint: >-
       Immediately delete the pod that mounts the member's PVC but is not a member.
+  volume_empty:
+    meaning: |
+      The member's volume is empty, so the volume guard does not start the server. The member would otherwise vote without its data, or bootstrap a
+      second cluster. Usually the PVC was deleted and Kubernetes has recreated it. The earlier volume then still exists as ``Released``.
+
+      *To confirm:* Run ``kubectl logs POD`` and ``kubectl get pvc,pv``.
+    hint: >-
+      Run the ``recover`` playbook. It gives the member its earlier volume if that still exists, and otherwise the other members' data. If a replacement or
+      a scaling operation is unfinished, repeat that playbook instead.
   claim_unknown:
     meaning: |
       A member does not use the volume that the collection expects. The StatefulSet's annotation ``placement-center.robustmq.io/claims`` lists each
       member's volume, and the message names the listed volume and the actual one.
 
-      Usually the PVC was deleted, and Kubernetes recreated it empty. The member then catches up and shows lag 0. However, on server versions whose raft
-      snapshots do not contain all data (see :doc:`server_versions`), the member is still missing older data.
+      Usually the PVC was deleted, and Kubernetes recreated it empty. On the profile ``v0_4``, the member then does not start (``volume_empty``). Without the
+      volume guard, the member catches up and shows lag 0. However, on server versions whose raft snapshots do not contain all data (see
+      :doc:`server_versions`), the member is still missing older data.
 
       ``replace_member``, ``restore`` and ``expand`` update the annotation themselves.
 

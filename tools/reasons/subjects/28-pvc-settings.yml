@@ -67,7 +67,9 @@ codes:
       Delete the PVC when you no longer need its data.
   reclaim_delete:
     meaning: |
-      Warning. A member's PersistentVolume has the reclaim policy ``Delete``, so deleting the PVC also deletes the data.
+      A PersistentVolume has the reclaim policy ``Delete``, or its policy cannot be read. Deleting the PVC or the namespace could then delete the data.
+
+      ``deploy`` and ``broker`` fail with this code if they cannot set the policy ``Retain``. Backups, restores and repairs only warn.
 
       *To confirm:* Run ``kubectl get pv``.
     hint: >-

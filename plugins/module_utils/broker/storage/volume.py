@@ -29,7 +29,7 @@ from ...k8s.storage.volumes import (
 )
 from ...operation.run_context import RunContext
 from ...server.shards import format_topics
-from ...volumes import pvc_writes, used_together
+from ...volumes import pvc_writes, reclaim_policy, used_together
 from ...volumes.broker_pvc import report_loss
 from ...volumes.broker_pvc_act import plan_pvc_for_volume
 from ...volumes.kept import build_replacement_annotation
@@ -110,6 +110,30 @@ def plan_volume(ctx: ModuleContext, members: Members, name: str, broker: Broker 
             list(locations.check_folders_are_free(volumes, ctx.namespace, [get_pvc_name(name)], None))
         )
     return plan
+
+
+def plan_reclaim_policy(
+    ctx: ModuleContext, members: Members, plan: VolumePlan, broker: Broker, is_repair: bool
+) -> list[str]:
+    """Return the plan lines for retaining the cluster's volumes, which the broker's start does.
+
+    :param broker: as it will be deployed.
+    :param is_repair: MQTT is down, so a volume that cannot be retained only causes a warning.
+    :raises Refused: this account cannot retain a volume.
+    """
+    if not reclaim_policy.is_retain_requested(members.statefulset):
+        return []
+    volumes, problems = reclaim_policy.retain_volumes(ctx.kube, members.statefulset, dry_run=True)
+    lines = [f"give PersistentVolume {each} the reclaim policy Retain" for each in volumes]
+    if plan.is_empty and (plan.unusable_pvc or not read_pvc(ctx.kube, ctx.namespace, plan.name)):
+        class_name = broker.statefulset["spec"]["volumeClaimTemplates"][0]["spec"].get("storageClassName")
+        storage_class = ctx.kube.get("StorageClass", class_name) if class_name else None
+        problems = [*problems, *reclaim_policy.check_new_volumes(ctx.kube, storage_class)]
+        if storage_class and storage_class.get("reclaimPolicy") != "Retain":
+            lines.append("give the broker's volume the reclaim policy Retain")
+    if not is_repair:
+        raise_first([each.to_error() for each in problems])
+    return lines
 
 
 def _choose_volume(

@@ -23,14 +23,18 @@ import typing as t
 from ...aliases import Object
 from ...cluster import members
 from ...cluster.model import GroupHealth, Health, Member, Observation, Reason
-from ...cluster.names import BOOTSTRAP_ANNOTATION, JOIN_GUARD_PEER_ID, get_bootstrap_replica_count
+from ...cluster.names import BOOTSTRAP_ANNOTATION, JOIN_GUARD_PEER_ID, KEY_PREFIX, get_bootstrap_replica_count
 from ...cluster.raft import has_quorum
 from ...definition import config
 from ...definition.preserved_settings import ConfigFiles, parse_config
+from ...k8s.objects import get_annotations
+from ...operation import empty_start
 from ...server import toml, versions
 from ...server.profiles import Profile
 
 UNFINISHED_JOIN_CODES = ("voter_missing", "not_voter", "membership_changing")
+# During the bootstrap: the names of the PVCs that should contain an earlier cluster's data, with commas.
+REUSED_PVCS_ANNOTATION = f"{KEY_PREFIX}reused-claims"
 
 
 class Scale(t.NamedTuple):
@@ -59,7 +63,7 @@ class Wait(t.NamedTuple):
     blocked: bool = False
 
 
-Action: t.TypeAlias = Scale | FinishJoin | FinishBootstrap | Wait
+Action: t.TypeAlias = Scale | FinishJoin | FinishBootstrap | Wait | empty_start.PermitAction
 
 
 def decide_next_action(observation: Observation, health: Health, target: int) -> Action:
@@ -75,6 +79,15 @@ def decide_next_action(observation: Observation, health: Health, target: int) ->
     *earlier, newest = started
     if earlier and not _has_raft_data(newest) and not any(member.raft for member in earlier):
         return Scale(len(earlier))
+
+    for member in started:
+        # A member that has lost its data can still join, if the members before it are a majority.
+        is_new = sts.pvc_name(member.ordinal) not in sts.annotations.get(REUSED_PVCS_ANNOTATION, "").split(
+            ","
+        )
+        may_start_empty = member is newest and (is_new or 2 * len(earlier) > target)
+        if permit_action := empty_start.decide_permit(member, may_start_empty):
+            return permit_action
 
     if _is_join_deadlocked(earlier, newest, observation.timestamp):
         text = (
@@ -177,9 +190,14 @@ def _find_unfinished_join(observation: Observation, health: Health, problem: Rea
     return FinishJoin(leader.pod.name, newest.id, addresses[0], problem) if addresses else None
 
 
-def build_bootstrapping_statefulset(desired: Object, current: Object | None) -> Object:
+def build_bootstrapping_statefulset(
+    desired: Object, current: Object | None, pvcs_with_data: t.Iterable[str] = ()
+) -> Object:
     """Return the StatefulSet to write during the bootstrap, scaled to the members started so far."""
     statefulset = copy.deepcopy(desired)
+    recorded = get_annotations(current).get(REUSED_PVCS_ANNOTATION) if current else None
+    if reused := recorded or ",".join(pvcs_with_data):
+        statefulset["metadata"]["annotations"][REUSED_PVCS_ANNOTATION] = reused
     statefulset["metadata"]["annotations"][BOOTSTRAP_ANNOTATION] = str(desired["spec"]["replicas"])
     statefulset["spec"]["replicas"] = get_replicas_to_resume_with(current)
     return statefulset
@@ -199,6 +217,7 @@ def predict_object_after_bootstrap(obj: Object) -> Object:
         return obj
     preview = copy.deepcopy(obj)
     del preview["metadata"]["annotations"][BOOTSTRAP_ANNOTATION]
+    preview["metadata"]["annotations"].pop(REUSED_PVCS_ANNOTATION, None)
     preview["spec"]["replicas"] = target
     return preview
 

@@ -9,7 +9,7 @@ import time
 import typing as t
 
 from ...aliases import Object
-from ...cluster import evaluation, names, report
+from ...cluster import evaluation, names, report, volume_guard
 from ...cluster.model import Health, Observation, Reason, StatefulSetView
 from ...context import ModuleContext
 from ...definition import render, settings
@@ -17,10 +17,12 @@ from ...definition.preserved_settings import ConfigFiles
 from ...definition.settings import ClusterSpec
 from ...errors import Conflict, PcError, Refused, Unreachable, retry_on_conflict
 from ...k8s.client import Kube
+from ...operation.empty_start import PermitAction
+from ...operation.member_pods import change_permit
 from ...server import calls, protocol
 from ...server.profiles import Profile
 from ...timing import STEP_TIMEOUT_SECONDS, STUCK_TIMEOUT_SPEC
-from ...wait import Clock, StuckDetector, describe_wait_by_reasons, wait_until_stable
+from ...wait import Clock, StuckDetector, describe_wait_by_reasons, poll_until_timeout, wait_until_stable
 from . import bootstrap
 from .bootstrap import Action, FinishBootstrap, FinishJoin, Scale, Wait
 
@@ -29,6 +31,7 @@ BOOTSTRAP_SPEC: dict[str, t.Any] = {
     **STUCK_TIMEOUT_SPEC,
     "progress_file": {"type": "path"},
 }
+FIRST_POD_SECONDS = 3.0  # for the controller to create the first pod
 JOIN_STALL_SECONDS = 10.0  # a join that makes no progress for this long was interrupted
 # The default image is not published, so further pull attempts rarely help.
 DEFAULT_IMAGE_PULL_TIMEOUT_SECONDS = 5.0
@@ -40,6 +43,11 @@ PUBLISHED_IMAGE_HINT = (
 START_OVER_HINT = (
     "This cluster never finished its first start. To discard its volumes and start again, run the"
     " ``destroy`` playbook with ``pc_destroy_claims=true``, then the ``deploy`` playbook."
+)
+EMPTY_VOLUME_HINT = (
+    "To return to a backup, run ``robustmq.placement_center.destroy``, which keeps the PVCs, and then"
+    " ``robustmq.placement_center.restore``. To start again without data, run that destroy playbook with"
+    " ``pc_destroy_claims`` set to true, and deploy again."
 )
 
 
@@ -115,6 +123,24 @@ def start_members(ctx: ModuleContext) -> bool:
     return run.changed
 
 
+def permit_first_start(ctx: ModuleContext) -> None:
+    """Give a new cluster's first pod its permit now, so that the pod need not wait for ``start_members``."""
+    statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
+    if statefulset is None or statefulset["spec"]["replicas"] != 1:
+        return
+    profile, target = ctx.choose_server_profile(statefulset), names.get_bootstrap_replica_count(statefulset)
+    if not target or not volume_guard.is_guarded(profile.find_template_container(statefulset)):
+        return
+    for _attempt in poll_until_timeout(FIRST_POD_SECONDS, 0.1):
+        observation = ctx.create_observer(profile).observe()
+        health = evaluation.evaluate_health(observation, ctx.build_health_limits(profile))
+        if isinstance(action := bootstrap.decide_next_action(observation, health, target), PermitAction):
+            with contextlib.suppress(Conflict):
+                change_permit(ctx.kube, ctx.namespace, action)
+        elif any(member.pod for member in observation.members):
+            return
+
+
 class BootstrapRunner:
     """The loop that observes the cluster and adds members until the last member is a raft voter.
 
@@ -183,11 +209,15 @@ class BootstrapRunner:
         with contextlib.suppress(Conflict):  # the next observation reads the new resourceVersion
             if isinstance(state.action, Scale):
                 self._scale_statefulset(sts, state.action.replicas)
+            elif isinstance(state.action, PermitAction):
+                change_permit(self._ctx.kube, self._ctx.namespace, state.action)
+                self.changed = True
             elif isinstance(state.action, FinishJoin) and stalled:
                 self._finish_interrupted_join(state.action)
             elif isinstance(state.action, FinishBootstrap):
                 self._set_split_brain_guard(sts, enabled=False)
-                self._patch_statefulset(sts, {names.BOOTSTRAP_ANNOTATION: None}, {})
+                finished = dict.fromkeys((names.BOOTSTRAP_ANNOTATION, bootstrap.REUSED_PVCS_ANNOTATION))
+                self._patch_statefulset(sts, finished, {})
                 return state._replace(action=None)
         return state
 
@@ -237,6 +267,8 @@ def _get_stuck_reason_code(state: BootstrapState) -> str:
     """Return the reason code of a problem that rarely resolves by itself; empty if there is none."""
     if isinstance(state.action, Wait) and state.action.blocked:
         return state.action.reason.code
+    if isinstance(state.action, PermitAction):
+        return ""
     split_brain_codes = (reason.code for reason in state.health.reasons if reason.code == "split_brain")
     return evaluation.find_persistent_problem_code(state.health) or next(split_brain_codes, "")
 
@@ -272,6 +304,8 @@ def _build_bootstrap_error(state: BootstrapState, elapsed_seconds: float) -> Ref
         hint = PUBLISHED_IMAGE_HINT
     elif reason.code in ("join_blocked", "split_brain"):
         hint = START_OVER_HINT
+    elif reason.code == volume_guard.BLOCKED_CODE:
+        hint = EMPTY_VOLUME_HINT
     health = evaluation.add_health_problems(health, [] if health.reasons else [reason])
     partial_result = {
         "summary": report.format_health_summary(observation, health),

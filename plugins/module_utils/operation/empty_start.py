@@ -1,0 +1,56 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decides when a member's pod gets and loses the permit to start on an empty volume. Pure."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ..cluster.model import Member, Pod
+from ..cluster.volume_guard import BLOCKED_CODE
+from .steps import WriteAction
+
+# From this many restarts on, the kubelet's back-off takes longer than starting a new pod.
+LONG_BACKOFF_RESTARTS = 2
+
+
+@dataclass(frozen=True)
+class PermitAction(WriteAction):
+    """An action about one pod's permit, which ``member_pods.change_permit`` carries out."""
+
+    pod: Pod
+
+
+@dataclass(frozen=True)
+class GrantPermit(PermitAction):
+    """Let the pod start on an empty volume."""
+
+
+@dataclass(frozen=True)
+class WithdrawPermit(PermitAction):
+    """Remove the pod's permit."""
+
+
+@dataclass(frozen=True)
+class RecreateBlockedPod(PermitAction):
+    """Delete a pod that the guard has blocked for a while. Its successor gets the permit."""
+
+
+def is_blocked(member: Member | None) -> bool:
+    """Return whether the guard keeps the member from starting."""
+    return bool(member and member.pod and member.pod.problem_code == BLOCKED_CODE)
+
+
+def decide_permit(member: Member, may_start_empty: bool) -> PermitAction | None:
+    """Return the next action for the member's permit; None if the pod already has what it should have."""
+    pod = member.pod
+    if pod is None or pod.terminating or not pod.has_volume_guard:
+        return None
+    needs_permit = may_start_empty and not (member.raft or pod.ready)
+    if pod.may_start_empty:
+        return None if needs_permit else WithdrawPermit("withdrawing the permit for an empty volume", pod)
+    if not needs_permit or pod.container_running:
+        return None
+    if is_blocked(member) and pod.restart_count >= LONG_BACKOFF_RESTARTS:
+        return RecreateBlockedPod("recreating the pod, which has waited for the permit to start", pod)
+    return GrantPermit("permitting the member's start on an empty volume", pod)
