@@ -43,7 +43,7 @@ def read_settings(release):
     "release, step, has_probes",
     [(RELEASE_0_4, "deploy", False), (RELEASE_0_4, "raft_probes", True), (RELEASE_0_5, "deploy", False)],
 )
-def test_stored_member_pod_scripts_stay_unchanged_if_no_script_variable_is_set(release, step, has_probes):
+def test_stored_members_get_only_the_volume_guard_if_no_script_variable_is_set(release, step, has_probes):
     stored = load(release, step, "StatefulSet", NAME)[-1]["spec"]["template"]["spec"]
     rendered, profile = copy.deepcopy(stored), PROFILES["v0_4"]
     server = rendered["containers"][0]
@@ -54,7 +54,8 @@ def test_stored_member_pod_scripts_stay_unchanged_if_no_script_variable_is_set(r
 
     options = {"log_hold": None, "messages_on_broker": None, "image": server["image"]}
     settings = defaults.build_new_cluster_settings(profile)
-    scripts, warnings = script_setup.choose_scripts(profile, options, settings, stored)
+    scripts, warnings = script_setup.choose_scripts(profile, options, settings, stored, can_restart=False)
+    assert script_setup.choose_scripts(profile, options, settings, stored)[0] == ["volume-guard", *scripts]
     assert (scripts, warnings) == ([pod_scripts.LOG_HOLD, pod_scripts.ENGINE_ROLE], [])
     script_setup.add_to_pod_spec(profile, rendered, scripts, stored)
     assert rendered == stored

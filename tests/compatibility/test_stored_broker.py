@@ -105,15 +105,15 @@ def test_operation_receipts_written_by_release_0_3_0_load_with_their_kind_and_st
 
 
 @pytest.mark.parametrize("step, has_hold", [("deploy", False), ("log_hold", True)])
-def test_member_command_of_release_0_3_0_stays_unchanged_if_pc_log_hold_is_unset(step, has_hold):
+def test_members_of_release_0_3_0_get_only_the_volume_guard_if_pc_log_hold_is_unset(step, has_hold):
     stored = load(WITH_BROKER, step, "StatefulSet")[-1]["spec"]["template"]["spec"]
     rendered = copy.deepcopy(stored)
     pod_scripts.set_scripts(rendered["containers"][0], {})
     assert (rendered != stored) == has_hold
     profile = PROFILES["v0_4"]
     options = {"log_hold": None, "messages_on_broker": None, "image": stored["containers"][0]["image"]}
-    scripts, _warnings = script_setup.choose_scripts(
-        profile, options, defaults.build_new_cluster_settings(profile), stored
-    )
+    settings = defaults.build_new_cluster_settings(profile)
+    scripts, _warnings = script_setup.choose_scripts(profile, options, settings, stored, can_restart=False)
+    assert script_setup.choose_scripts(profile, options, settings, stored)[0] == ["volume-guard", *scripts]
     script_setup.add_to_pod_spec(profile, rendered, scripts, stored)
     assert rendered == stored

@@ -19,6 +19,7 @@ from tests.integration.support.background import Background
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.member_processes import wait_for_server_pid
+from tests.integration.support.members.volume_guard import let_start_empty
 from tests.integration.support.playbooks import restore_runs
 from tests.integration.support.playbooks.hint_follower import parse_suggested_pause
 from tests.integration.support.playbooks.upgrade_runs import read_pod_uid
@@ -199,6 +200,7 @@ def test_health_reports_missing_records_on_a_member_whose_pvc_was_recreated(
         lambda: read_pod_uid(fresh_cluster, ordinal) not in ("", old_pod_uid),
         message="the member's pod is not recreated",
     )
+    let_start_empty(fresh_cluster, ordinal)
     wait_for_server_pid(fresh_cluster, ordinal, other_than=old_pid, seconds=90)
     missing_counts = count_missing_values(fresh_cluster, flood)
     assert set(missing_counts) == {ordinal}, (

@@ -15,6 +15,7 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
 from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.members.raw_grpc import join_cluster, leave_cluster, put_key
+from tests.integration.support.members.volume_guard import let_start_empty
 from tests.integration.support.playbooks.call_health import get_reason_codes, get_reason_codes_with_members
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.real.support.members import RealCluster
@@ -129,6 +130,7 @@ def test_health_reports_split_brain_when_a_member_bootstraps_on_an_empty_volume(
     )
     _delete_member_volume(fresh_cluster, 1)
     fresh_cluster.scale(1)
+    let_start_empty(fresh_cluster, 1)
     wait_until(
         lambda: can_write_to_member(fresh_cluster, 1),
         seconds=90,

@@ -166,6 +166,7 @@ IO_FILES = {
     "definition.restart_protection",
     "upgrade.moves.broker_move",
     "deploy.run",
+    "deploy.volume_safety",
     "deploy.startup.bootstrap_run",
     "deploy.startup.member_startup",
     "evidence.collect",

@@ -520,9 +520,14 @@ def _retain_volumes(ctx: ModuleContext, facts: plan.DeployFacts) -> reclaim_poli
         retention = reclaim_policy.retain_volumes(ctx.kube, members, ctx.check_mode)
         raise_first([each.to_error() for each in retention.warnings])
         return retention
-    if members is None or volume_safety.is_delete_requested(ctx.params):
+    if members is None:
         return reclaim_policy.Retention()
-    return reclaim_policy.retain_cluster_volumes(ctx.kube, members, ctx.check_mode)
+    repositories = reclaim_policy.list_repository_pvcs(ctx.kube, ctx.namespace, ctx.name)
+    backups = reclaim_policy.retain_repositories(ctx.kube, ctx.namespace, repositories, ctx.check_mode)
+    if volume_safety.is_delete_requested(ctx.params):
+        return backups
+    own = reclaim_policy.retain_cluster_volumes(ctx.kube, members, ctx.check_mode)
+    return reclaim_policy.Retention([*own.volumes, *backups.volumes], [*own.warnings, *backups.warnings])
 
 
 def _read_kubernetes_version(ctx: ModuleContext) -> str:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 import typing as t
 
 from ..aliases import Object
@@ -27,6 +28,7 @@ ORIGINAL_ANNOTATION = f"{names.KEY_PREFIX}original-reclaim-policy"
 NO_PROVISIONER = "kubernetes.io/no-provisioner"
 GRANT_HINT = "Grant this account the ClusterRole in ``docs/permissions/retain-volumes.yml``"
 OPT_OUT_HINT = "To accept the risk instead, deploy with ``pc_storage_reclaim_policy`` set to Delete."
+_PVC_REPOSITORY = re.compile(r'"repository": ?"pvc:([-a-z0-9.]+)')
 
 
 class Retention(t.NamedTuple):
@@ -59,16 +61,29 @@ def retain_cluster_volumes(kube: Kube, members: Object, dry_run: bool) -> Retent
     return Retention(retained, [_build_warning(denied, OPT_OUT_HINT)] if denied else [])
 
 
-def retain_repository(kube: Kube, namespace: str, pvc_name: str, dry_run: bool) -> Retention:
-    """Retain the volume of a ``pvc:`` repository. A failure is only a warning, so the backup goes on."""
+def list_repository_pvcs(kube: Kube, namespace: str, name: str) -> set[str]:
+    """Return the PVCs in which the cluster's backups say that they are stored.
+
+    The manifests are not verified, because a forged one can only cause a volume to be retained.
+    """
+    selector = f"{names.KEY_PREFIX}set={name},{names.KEY_PREFIX}backup"
+    with contextlib.suppress(Forbidden):
+        config_maps = kube.list_objects("ConfigMap", namespace, selector).items
+        manifests = ((each.get("data") or {}).get("manifest.json", "") for each in config_maps)
+        return {pvc for text in manifests for pvc in _PVC_REPOSITORY.findall(text)}
+    return set()
+
+
+def retain_repositories(kube: Kube, namespace: str, pvc_names: t.Collection[str], dry_run: bool) -> Retention:
+    """Retain the volumes of ``pvc:`` repositories. A failure is only a warning, so that backups go on."""
 
     def retain() -> Retention:
         pvcs = kube.list_objects(PVC_KIND, namespace).items
-        repository = [pvc for pvc in pvcs if pvc["metadata"]["name"] == pvc_name]
+        repository = [pvc for pvc in pvcs if pvc["metadata"]["name"] in pvc_names]
         retained, denied = _retain_bound_volumes(kube, repository, True, dry_run)
         return Retention(retained, [_build_warning(denied)] if denied else [])
 
-    result = call_or_return_failure(Reason, retain)
+    result = call_or_return_failure(Reason, retain) if pvc_names else Retention()
     return Retention(warnings=[result]) if isinstance(result, Reason) else result
 
 

@@ -18,6 +18,7 @@ from tests.integration.support.members import broker_records, faults, login, unp
 from tests.integration.support.members.crashes import count_restarts
 from tests.integration.support.members.member_processes import find_volume_mount
 from tests.integration.support.members.messages import Messages
+from tests.integration.support.members.volume_guard import let_start_empty
 from tests.integration.support.playbooks.backup_runs import RESTIC, create_backup, create_repository
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.killed_runs import rerun_until_complete
@@ -251,8 +252,10 @@ def check_the_broker_reuses_its_volume_and_starts_empty_only_on_request(members,
 
 
 def check_deploy_marks_the_broker_as_outdated_when_it_accepts_lost_messages(members):
-    pod = f"{NAME}-{list_followers(members)[-1]}"
+    ordinal = list_followers(members)[-1]
+    pod = f"{NAME}-{ordinal}"
     kubectl("delete", f"pvc/data-{pod}", f"pod/{pod}", "-n", members.namespace)
+    let_start_empty(members, ordinal)
     assert members.play("deploy").failure()["reason"] == "messages_at_risk"
     assert "saved/" in members.play_successfully("deploy", "--check", pc_discard_messages=pod).output
     assert "broker_outdated" not in run_status(members)["codes"]

@@ -27,6 +27,7 @@ from tests.integration.membership.support import (
 )
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.volume_guard import let_start_empty
 from tests.integration.support.playbooks.backup_runs import (
     RESTIC,
     create_backup,
@@ -101,6 +102,7 @@ def test_recover_keeps_messages_after_all_pvcs_are_deleted_and_after_a_member_st
     write_past_log_retention(members)  # as in any busy cluster, so the empty member also misses records
     ordinal = list_followers(members)[-1]
     kubectl("delete", f"pvc/data-{NAME}-{ordinal}", f"pod/{NAME}-{ordinal}", "-n", members.namespace)
+    let_start_empty(members, ordinal)
     failure = members.play("deploy").failure()
     assert failure["reason"] == "messages_at_risk" and "saved/" in failure["msg"], failure
     assert f"pc_volumes={volumes[ordinal - 1]}" in failure["hint"]

@@ -9,7 +9,7 @@ import pytest
 
 from tests.integration.broker.conftest import _use_default_probes, members
 from tests.integration.support.access.laptop_proxy import build_class, laptop_proxy
-from tests.integration.support.cluster import NAME, kubectl
+from tests.integration.support.cluster import NAME
 from tests.integration.support.playbooks.hint_follower import follow_hint
 from tests.integration.support.services.local_path import BY_NAME_CLASS, LOCAL_PATH_CLASS
 from tests.support.messages import mentions
@@ -61,21 +61,6 @@ def test_default_class_is_used_and_kept_and_its_volumes_are_retained(members, la
         "broker", pc_broker_resources={"limits": {"memory": "2Gi"}, "requests": {"memory": "64Mi"}}
     )
     assert list_classes_and_policies(members) == [(LOCAL_PATH_CLASS, "Retain")] * 6
-
-
-def test_account_that_may_not_patch_volumes_gets_the_command_for_an_administrator(
-    members, operator, tmp_path
-):
-    operator("observe", "deploy", "api-server", "administrator", "member-services")
-    account = {"as": f"system:serviceaccount:{members.namespace}:operator"}
-    with laptop_proxy(members.namespace, tmp_path, **account) as laptop:
-        summary = get_summary(members.play_successfully("deploy", pc_kubeconfig=laptop.kubeconfig))
-        assert list_classes_and_policies(members) == [(LOCAL_PATH_CLASS, "Delete")] * 3
-        command = re.search(r"reclaim_delete.* patch pv (.*?) -p '(.*?)'", summary)
-        assert command, summary
-        kubectl("patch", "pv", *command[1].split(), "-p", command[2])
-        repeated = members.play_successfully("deploy", pc_kubeconfig=laptop.kubeconfig)
-    assert "reclaim_delete" not in repeated.output and repeated.changed == 0
 
 
 def test_unusable_default_class_gets_one_error_and_changes_nothing(members, laptop):

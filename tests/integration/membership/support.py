@@ -11,6 +11,7 @@ import typing as t
 
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, PlaybookResult, kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.volume_guard import let_start_empty
 from tests.integration.support.playbooks.call_health import get_reason_codes
 from tests.integration.support.playbooks.runbook import Runbook
 from tests.integration.support.playbooks.upgrade_runs import wait_for_writes
@@ -147,6 +148,7 @@ def cause_split_brain(cluster: RealCluster) -> None:
     stop_all_members(cluster)
     delete_member_volumes(cluster, cluster.ordinals[0])
     cluster.scale(1)
+    let_start_empty(cluster, cluster.ordinals[0])
     wait_until(cluster.probe_health, lambda health: health["writes_possible"], 120)
     cluster.scale(3)
     wait_until(cluster.probe_health, lambda health: "split_brain" in get_reason_codes(health), 120)

@@ -46,7 +46,7 @@ START_OVER_HINT = (
 )
 EMPTY_VOLUME_HINT = (
     "To return to a backup, run ``robustmq.placement_center.destroy``, which keeps the PVCs, and then"
-    " ``robustmq.placement_center.restore``. To start again without data, run that destroy playbook with"
+    " ``robustmq.placement_center.restore``. To start again without data, destroy the cluster with"
     " ``pc_destroy_claims`` set to true, and deploy again."
 )
 
@@ -137,7 +137,11 @@ def permit_first_start(ctx: ModuleContext) -> None:
         if isinstance(action := bootstrap.decide_next_action(observation, health, target), PermitAction):
             with contextlib.suppress(Conflict):
                 change_permit(ctx.kube, ctx.namespace, action)
-        elif any(member.pod for member in observation.members):
+        elif (
+            observation.sts
+            and observation.sts.generation_observed
+            and any(each.pod for each in observation.members)
+        ):
             return
 
 

@@ -14,6 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.pod_scripts import (
     ENGINE_ROLE,
     LOG_HOLD,
+    VOLUME_GUARD,
     get_scripts,
     get_server_command,
 )
@@ -29,12 +30,38 @@ def build_spec(scripts, current=None, image=IMAGE):
 
 
 def choose(current, settings=(), **options):
-    return script_setup.choose_scripts(
+    """Return the scripts after the volume guard, which always comes first, and the warnings."""
+    (guard, *others), warnings = script_setup.choose_scripts(
         V0_4,
         {"image": IMAGE, "log_hold": None, "messages_on_broker": None, **options},
         defaults.build_new_cluster_settings(V0_4) | dict(settings),
         None if current is None else build_spec(current),
     )
+    assert guard == VOLUME_GUARD
+    return others, warnings
+
+
+def choose_for_spec(current, profile=V0_4, can_restart=True, image=IMAGE):
+    options = {"image": image, "log_hold": None, "messages_on_broker": None}
+    settings = defaults.build_new_cluster_settings(profile)
+    return script_setup.choose_scripts(profile, options, settings, current, can_restart)[0]
+
+
+@pytest.mark.parametrize("profile", ["contract", "v0_1"])
+def test_earlier_server_generations_get_no_script(profile):
+    assert choose_for_spec(None, PROFILES[profile], image="robustmq/placement-center:0.3.0") == []
+
+
+def test_volume_guard_is_not_added_while_the_members_cannot_restart():
+    assert choose_for_spec(build_spec(BOTH), can_restart=False) == BOTH
+    assert choose_for_spec(build_spec([VOLUME_GUARD]), can_restart=False) == [VOLUME_GUARD]
+
+
+def test_image_that_could_not_run_the_volume_guard_is_not_tried_again():
+    current = build_spec([VOLUME_GUARD])
+    current["containers"][0]["command"] = V0_4.build_command()
+    assert choose_for_spec(current) == [] and build_spec([], current) == current
+    assert choose_for_spec(current, image="robustmq:v0.4.10") == [VOLUME_GUARD]
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,33 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read and bypass the members' volume guard, without the collection."""
+
+from __future__ import annotations
+
+from tests.integration.support.cluster import NAME, Cluster, kubectl
+from tests.integration.support.eventually import wait_until
+
+PERMIT = "placement-center.robustmq.io/allow-empty-volume"
+
+
+def list_permitted_pods(cluster: Cluster) -> list[str]:
+    """Return the names of the pods that may start on an empty volume."""
+    pods = (pod["metadata"] for pod in cluster.get("pods")["items"])
+    return [each["name"] for each in pods if PERMIT in each.get("annotations", {})]
+
+
+def wait_until_blocked(cluster: Cluster, ordinal: int) -> None:
+    """Wait until the guard has ended two starts of the member's pod, which then stays down for a while."""
+
+    def is_blocked() -> bool:
+        pod = cluster.find("pod", f"{NAME}-{ordinal}")
+        (status,) = pod.get("status", {}).get("containerStatuses") or [{}]
+        return status.get("lastState", {}).get("terminated", {}).get("exitCode") == 78 and not status["ready"]
+
+    wait_until(is_blocked, seconds=120)
+
+
+def let_start_empty(cluster: Cluster, ordinal: int) -> None:
+    """Let a member's new pod start on an empty volume, as in a cluster that has no guard."""
+    wait_until(lambda: cluster.find("pod", f"{NAME}-{ordinal}"), seconds=90, pause=0.1)
+    kubectl("annotate", "--overwrite", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace, f"{PERMIT}=/")
