@@ -31,6 +31,7 @@ from ..server.mqtt_calls import MqttClient
 from ..server.protocol import MalformedReply
 from ..server.records import compute_session_cutoff
 from ..server.shards import has_message_storage
+from ..volumes.reclaim_policy import retain_repositories
 from . import (
     catalog,
     coverage,
@@ -319,6 +320,9 @@ def back_up_and_apply_retention(run: RunContext, backup_run: BackupRun, base_res
         raise
     finally:
         backup_run.delete_temporary_objects()
+        if repository := backup_run.runner.mover.parse_pvc_repository():  # a Job has now bound the PVC
+            retention = retain_repositories(run.kube, run.ctx.namespace, repository[:1], dry_run=False)
+            backup_run.warnings += retention.warnings
 
     warnings = [*gaps.list_message_loss_warnings(manifest), *warn_about_snapshots_on_nodes(manifest)]
     for warning in warnings:
