@@ -13,6 +13,7 @@ UTF-8, the server silently keeps the text from the file.
 from __future__ import annotations
 
 import base64
+import copy
 import hashlib
 import hmac
 import re
@@ -346,6 +347,18 @@ def set_referenced_secret_name(profile: Profile, template: Object, name: str) ->
     """Change a pod template in place so that it reads the credentials from the Secret ``name``."""
     for key_ref in _list_secret_key_refs(profile, template):
         key_ref["name"] = name
+
+
+def keep_current_credentials(profile: Profile, earlier: Object, current: Object) -> Object:
+    """Return an earlier pod template that reads the credentials from the Secret of the current template.
+
+    A password is usually replaced because it has leaked, so no return to an earlier revision may undo that.
+    """
+    result = copy.deepcopy(earlier)
+    name_by_key = {each["key"]: each["name"] for each in _list_secret_key_refs(profile, current)}
+    for key_ref in _list_secret_key_refs(profile, result):
+        key_ref["name"] = name_by_key.get(key_ref["key"], key_ref["name"])
+    return result
 
 
 def _list_secret_key_refs(profile: Profile, template: Object) -> list[Object]:

@@ -12,6 +12,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster import history, names, views
 from ..cluster.image_facts import ImageFacts
+from ..definition.admin_credentials import keep_current_credentials
 from ..k8s.objects import build_merge_patch
 from ..server.profiles import Profile
 
@@ -51,7 +52,7 @@ def choose_template(
             image = profile.find_container(template["spec"])["image"]
             facts = ImageFacts.from_statefulset(profile, statefulset)
             if not facts.check_image_can_read_data(backup_image, image):
-                return template
+                return keep_current_credentials(profile, template, own_template)
     return own_template
 
 

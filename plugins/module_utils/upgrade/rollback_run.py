@@ -11,7 +11,7 @@ from ..broker.findings import add_warning_if_outdated
 from ..cluster import history, views
 from ..cluster.model import Observation
 from ..context import ModuleContext
-from ..definition import active_config, settings
+from ..definition import active_config, admin_credentials, settings
 from ..definition.changes import iter_changed_paths
 from ..errors import FieldConflict, raise_first
 from ..k8s.client import require_statefulset
@@ -38,7 +38,10 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
         kube.list_objects("ControllerRevision", ctx.namespace).items, statefulset
     )
     target = history.choose_rollback_revision(revisions, statefulset, ctx.params["revision"])
-    template = history.get_revision_template(target)
+    earlier = history.get_revision_template(target)
+    template = admin_credentials.keep_current_credentials(
+        ctx.profile, earlier, statefulset["spec"]["template"]
+    )
     staged = stage.dry_run_pod_template_patch(
         kube,
         statefulset,
@@ -52,6 +55,11 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
     storage_format_errors, warnings = storage_format.check_rollback(
         ctx.profile, statefulset, [views.parse_pod(pod, ctx.profile.container_name) for pod in pods], target
     )
+    if template != earlier:
+        warnings.append(
+            f"The members keep the current administrator credentials. Revision {target['metadata']['name']}"
+            " had other credentials, which a rollback does not bring back."
+        )
     spec = settings.ClusterSpec(
         ctx.namespace, ctx.name, statefulset["spec"].get("replicas", 1), "cluster.local", ctx.profile
     )

@@ -105,9 +105,17 @@ def test_admin_credentials_are_random_rotate_by_rolling_update_and_are_never_pri
     assert_secrets_not_revealed(cluster, after, second.output, json.dumps(second.tasks))
     assert len(list_secret_copies(cluster)) == 2, "each revision has its own copy of the credentials"
 
-    rollback = cluster.play("rollback", pc_profile="v0_4")
-    assert rollback.exit_code == 0, rollback.output
-    assert try_login_on_members(cluster, before["username"], before["password"]) == [True] * 3
+    # The first revision differs in the credentials alone, and then also in a setting.
+    revision = cluster.play_successfully("rollback", "--check").last_result("pc_rollback")["revision"]
+    for has_other_change in (False, True):
+        if has_other_change:
+            cluster.play_successfully("upgrade", pc_log_level="debug")
+        rollback = cluster.play_successfully("rollback", pc_profile="v0_4", pc_revision=revision)
+        assert bool(rollback.last_result("pc_rollback")["changes"]) == has_other_change
+        assert "keep the current administrator credentials" in rollback.output
+        assert try_login_on_members(cluster, after["username"], after["password"]) == [True] * 3
+        assert try_login_on_members(cluster, before["username"], before["password"]) == [False] * 3
+    assert cluster.play_successfully("rollback", pc_profile="v0_4").changed == 0
 
 
 JWT = "f00d" * 4 + "0123456789abcdef"
