@@ -545,8 +545,8 @@ HINT_BY_CODE = {
         "playbook. It restarts the broker, which disconnects all MQTT clients."
     ),
     "plaintext_exposed": (
-        "Set ``pc_broker_expose`` to {listeners: {mqtts: {}}}, and run the ``broker`` playbook. If your "
-        "load balancer terminates TLS, you can ignore this warning."
+        "Set ``pc_broker_expose`` to {listeners: {mqtt: {internal: true}, mqtts: {}}}, and run the "
+        "``broker`` playbook. If your load balancer terminates TLS, you can ignore this warning."
     ),
     "service_not_restored": (
         "Put the Service's listeners, annotations and source ranges into ``pc_broker_expose``. Then set "

@@ -46,8 +46,8 @@ options:
     version_added: "0.7.0"
   service_type:
     description: >-
-      Type of the clients' Service, C(ClusterIP), C(NodePort) or C(LoadBalancer). If unset, the Service
-      keeps its type, and a new one has C(ClusterIP).
+      C(NodePort) and C(LoadBalancer) expose the broker with a further Service, which has only the TLS
+      listeners unless O(expose) lists another. If unset, the type stays, and a new broker has C(ClusterIP).
     type: str
     choices: [ClusterIP, NodePort, LoadBalancer]
   expose:
@@ -58,7 +58,8 @@ options:
       listeners:
         description: >-
           Maps any of C(mqtt), C(mqtts), C(ws) and C(wss) to an optional C(port) and C(node_port). A present
-          key opens its listener, and the other listeners close. A new broker exposes C(mqtt) and C(mqtts).
+          key opens its listener, and the other listeners close. A listener whose key C(internal) is true is
+          only for pods. A new broker has C(mqtt) for pods, and C(mqtts).
         type: dict
       annotations:
         description: Annotations of the Service. V(null) removes an annotation.

@@ -11,7 +11,9 @@ short_description: Declare the MQTT users of a RobustMQ 0.4 cluster
 version_added: "0.4.0"
 author: The robustmq.placement_center developers (!UNKNOWN)
 description:
-  - Stores users with salted, hashed passwords in the members of a healthy cluster. Nothing restarts.
+  - Stores users with salted, hashed passwords in the members of a healthy cluster.
+  - Restarts the managed broker if a client may be connected as a removed user or with a replaced password.
+  - Records the users in the Secret C(NAME-mqtt-ledger), so that a restore does not undo these changes.
   - Every user can read and write every topic.
   - The module can be interrupted at any time. Run it again to continue.
 extends_documentation_fragment:

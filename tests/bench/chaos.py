@@ -148,7 +148,10 @@ def survives_long_run() -> bool:
     server = clients.import_server() if os.environ.get("SERVER") else REFERENCE_SERVER
     cluster = RealCluster.for_server(server, f"chaos-mqtt-{time.strftime('%H%M%S')}")
     cluster.play_successfully("deploy", quick=False, pc_storage_size="1Gi")
-    cluster.play_successfully("broker", quick=False, pc_broker_service_type="NodePort")
+    expose = {"listeners": {"mqtt": {}, "mqtts": {}}}
+    cluster.play_successfully(
+        "broker", quick=False, pc_broker_service_type="NodePort", pc_broker_expose=expose
+    )
     with build_sensors(cluster, seed, SENSOR_COUNT) as sensors:
         has_passed = long_run.run_plan(cluster, sensors, long_run.Plan(list(ONE_NODE_EVENTS), seed, MINUTES))
     if has_passed:

@@ -65,7 +65,10 @@ def deploy_cluster(
         folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
         cluster.env = releases.install_release(releases.FOURTH, folder)
     cluster.play_successfully("deploy", quick=False, **variables)
-    cluster.play_successfully("broker", quick=False, pc_broker_service_type="NodePort")
+    expose = {"listeners": {"mqtt": {}, "mqtts": {}}}
+    cluster.play_successfully(
+        "broker", quick=False, pc_broker_service_type="NodePort", pc_broker_expose=expose
+    )
     cluster.env = {}
     if options.switched:
         cluster.play_successfully("deploy", quick=False, **variables, **SWITCH)
@@ -78,7 +81,7 @@ def build_sensors(cluster: RealCluster, seed: int = 1, count: int = SENSOR_COUNT
     node = kubectl(
         "get", "node", topology.list_current_nodes()[0].name, "-o=jsonpath={.status.addresses[0].address}"
     )
-    port = cluster.get("service", "broker")["spec"]["ports"][0]["nodePort"]
+    port = cluster.get("service", "broker-external")["spec"]["ports"][0]["nodePort"]
     return Sensors(node, ManagedBroker(cluster).superuser, count, port=port, device_seed=seed)
 
 

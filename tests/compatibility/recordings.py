@@ -58,5 +58,5 @@ def load_broker_settings(release, *steps):
         for step in steps
         for obj in json.loads((RELEASES / release / f"{step}.json").read_text())
     }
-    kube = types.SimpleNamespace(get=lambda kind, name, _namespace: newest[kind, name])
+    kube = types.SimpleNamespace(get=lambda kind, name, _namespace: newest.get((kind, name)))
     return managed_broker.read_settings(kube, "", "broker")

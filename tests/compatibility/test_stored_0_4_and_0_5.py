@@ -78,7 +78,7 @@ def test_scripts_are_found_in_a_stored_broker_statefulset(release, added_scripts
 @each_release
 def test_ports_service_type_and_memory_limit_are_read_from_a_stored_broker(release):
     settings = read_settings(release)
-    listeners = exposure.find_exposed_listeners(settings)
+    listeners = exposure.find_exposed_listeners(settings, exposure.list_external_ports(settings))
     assert {each.name: port["port"] for each, port in listeners.items()} == {
         "mqtt": 1883,
         "mqtts": 443,

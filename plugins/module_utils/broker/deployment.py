@@ -28,18 +28,22 @@ from ..volumes.reclaim_policy import is_retain_requested
 from . import findings, plan
 from .config import list_undeclared_settings
 from .listeners import exposure
+from .listeners.services import plan_services
 from .members import Members
 from .messages import shared_subscriptions
 from .messages.placement import plan_placement
 from .messages.retention import plan_retention
 from .runtime import last_working, lifecycle, resize
 from .runtime.image_change import approve_image, list_broker_protections
+from .runtime.pod import require_broker
 from .runtime.precautions import Precautions, plan_precautions
 from .storage.growth import plan_growth
 from .storage.growth_rules import get_known_size
 from .storage.volume import VolumePlan, plan_volume, raise_if_terminating
 from .summary import describe_connection, label_steps
 from .users.login import plan_login
+from .users.revocation import explain_restart
+from .users.user_store import read_user_store, record_users
 
 
 def deploy_broker(
@@ -58,6 +62,8 @@ def deploy_broker(
     :param may_resize: new resources may be applied to the running pod.
     """
     ctx, name = run.ctx, settings.name
+    users = read_user_store(members)
+    corrections = users.correct(run)  # first, because the superuser's plan depends on the stored users
     current = read_broker(ctx.kube, ctx.namespace, name)
     login = plan_login(members)
     if any(user.username == PUBLISHED_LOGIN.username for user in login.users_to_set):
@@ -66,6 +72,7 @@ def deploy_broker(
     changes = plan.plan_objects(
         members, settings, login.login, overrides, adopt, size, _choose_image(ctx, members, current)
     )
+    services = plan_services(members, exposure.replace_config(settings, _get_config(changes)), adopt)
     differing = [change for change in changes if change.action != "unchanged"]
     is_on_broker = message_placement.is_wanted(
         members.spec.profile, members.statefulset, _get_config(changes)
@@ -75,7 +82,9 @@ def deploy_broker(
     volume = plan_volume(ctx, members, name, current)
     growth = plan_growth(ctx, name, current, size)
     desired = Broker(changes[-1].dry_run_result, None)
-    must_restart = bool(volume.describe()) or growth.needs_restart or retention.needs_script
+    revoked = [*login.revoked, *(users.outdated if ctx.check_mode else ())]
+    restart_cause = explain_restart(members, current, revoked)
+    must_restart = bool(volume.describe() or restart_cause) or growth.needs_restart or retention.needs_script
     pod_plan = resize.plan_pod(ctx, current, desired, may_resize and not must_restart)
     needs_start = must_restart or pod_plan.needs_start
     if needs_start:
@@ -98,6 +107,8 @@ def deploy_broker(
         *fit.describe(),
         *precautions.describe(),
         *login.describe(),
+        *([f"disconnect the clients with old credentials, because {restart_cause}"] if restart_cause else ()),
+        *users.describe_ledger(users.corrected, is_due=bool(login.users_to_set)),
         *roles.lines,
         *shared_subscriptions.describe_repair(ctx, members),
         *volume.describe(),
@@ -105,6 +116,7 @@ def deploy_broker(
         *retention.describe(),
         *new_copy.describe_write(stored_copy),
         *describe_missing_guard(ctx, members.statefulset),
+        *services.describe(),
         *(f"{each.action} {each.desired['kind']} {each.desired['metadata']['name']}" for each in differing),
         *(["give the broker's volume the reclaim policy Retain"] if retains_new_volume else ()),
         *pod_plan.lines,
@@ -117,35 +129,40 @@ def deploy_broker(
         fit.carry_out(run)
         precautions.carry_out(run, members, has_bash=bool(prepared and prepared.scripts))
         with report_changed_on_error(changed=True):
-            login.carry_out(members)
             roles.carry_out(run, members)
             shared_subscriptions.reserve_for_new_broker(run, members)
+            services.carry_out(members)  # before the broker stops, because a dry run accepts any node port
+            # The password changes after the StatefulSet is written, because a revocation annotates it.
             if prepared:
                 growth.grow_before_start(run)
                 _keep_stopped(changes[-1], volume)
                 with lifecycle.scale_up_on_error(run, members, prepared):
                     apply_changes(ctx.kube, differing, force=True)
                     volume.carry_out(ctx)
+                    login.carry_out(run, members)
                 lifecycle.start(run, members, prepared)
-            elif current and pod_plan.is_in_place:
-                resize.write_objects(run, current, changes)
-                lifecycle.finish_start(run, members, name)
             else:
-                apply_changes(ctx.kube, differing, force=True)
+                if current and pod_plan.is_in_place:
+                    resize.write_objects(run, current, changes)
+                else:
+                    apply_changes(ctx.kube, differing, force=True)
+                login.carry_out(run, members)
+                if login.revoked and require_broker(run, name).is_restart_due:  # a client has come meanwhile
+                    lines.append(lifecycle.describe_restart(name))
                 lifecycle.finish_start(run, members, name)
+            record_users(run, members)
             retention.carry_out(members)
             # Only now, because the broker may reject a new certificate.
             certificate_copy.replace_copy(members.mqtt, stored_copy, new_copy)
             lines += growth.finish(run)
 
-    warnings = exposure.check_plaintext(settings) + _check_sizes(ctx, members, desired, size, needs_start)
-    if ctx.check_mode:
-        warnings += exposure.check_new_node_ports(changes[0].current, changes[0].desired)
+    lines = corrections + lines
+    warnings = services.list_warnings(ctx.check_mode) + _check_sizes(ctx, members, desired, size, needs_start)
     ctx.warnings.extend(sizing.format_warnings(warnings))
-    connection, summary = describe_connection(ctx, settings, login.login.username)
+    connection, summary = describe_connection(ctx, services, login.login.username)
     return {
         "plan": lines,
-        "diff": [build_diff(change.current, change.dry_run_result) for change in differing],
+        "diff": [build_diff(each.current, each.dry_run_result) for each in (*services.differing, *differing)],
         "connection": connection,
         "summary": label_steps(ctx, lines) if ctx.check_mode else summary + retention.summarize(),
     }

@@ -66,7 +66,7 @@ def check_managed_broker(broker: Broker, members: Object, profile: Profile) -> l
     replicas = members["spec"]["replicas"]
     problems = {
         "is not ready, so MQTT clients cannot connect": not broker.is_ready,
-        "must be restarted after an operation on the cluster's members": broker.is_restart_due,
+        "must be restarted after a change to the cluster's members or MQTT users": broker.is_restart_due,
         "has restarted, and clients with persistent sessions get no messages unless they subscribe again": (
             not broker.has_subscriptions
         ),

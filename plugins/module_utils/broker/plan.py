@@ -44,10 +44,12 @@ def check_no_other_broker(members: Members, name: str) -> None:
     )
 
 
-def apply_expose_option(kube: Kube, settings: BrokerSettings, value: Options | None) -> BrokerSettings:
-    """Return the settings with the option ``expose``, and with the cluster's labels and annotations."""
+def apply_expose_option(
+    kube: Kube, settings: BrokerSettings, value: Options | None, service_type: str
+) -> BrokerSettings:
+    """Return the settings with these options, and with the cluster's labels and annotations."""
     defaults = kube.inject_defaults({"kind": "Service", "metadata": {}})
-    return exposure.apply_option(settings, parse_expose_option(value), defaults["metadata"])
+    return exposure.apply_option(settings, parse_expose_option(value), defaults["metadata"], service_type)
 
 
 def plan_objects(
@@ -59,7 +61,7 @@ def plan_objects(
     size: str = "",
     image: str = "",
 ) -> list[ObjectChange]:
-    """Return the change to each of the broker's objects, with the StatefulSet last.
+    """Return the change to each object except the clients' Services, with the StatefulSet last.
 
     :param size: for the volumeClaimTemplate of a new StatefulSet; empty for the default.
     :param image: empty for the image in the members' pod template.
@@ -98,7 +100,6 @@ def plan_objects(
     )
     _check_members_admit_broker(statefulset, access["client_labels"])
     objects = [
-        builder.build_client_service(),  # first, because a dry run does not check the range of node ports
         *new_tls_secrets,
         _build_credentials(kube, builder, login),
         builder.build_config_map(),
@@ -108,7 +109,7 @@ def plan_objects(
         builder.build_headless_service(),
         statefulset,
     ]
-    return [_dry_run(kube, obj, cluster.name, adopt) for obj in objects]
+    return [dry_run_object(kube, obj, cluster.name, adopt) for obj in objects]
 
 
 def _check_members_admit_broker(statefulset: Object, client_labels: t.Mapping[str, str] | None) -> None:
@@ -176,7 +177,8 @@ def _dry_run_service_patch(kube: Kube, desired: Object, current: Object) -> Obje
     return ObjectChange(desired, current, planned, needs_apply=False)
 
 
-def _dry_run(kube: Kube, desired: Object, cluster_name: str, adopt: bool) -> ObjectChange:
+def dry_run_object(kube: Kube, desired: Object, cluster_name: str, adopt: bool) -> ObjectChange:
+    """Return the change to one of the broker's objects, or raise Refused if the object is another tool's."""
     kind, metadata = desired["kind"], desired["metadata"]
     current = kube.get(kind, metadata["name"], metadata["namespace"])
     if current is None:

@@ -7,7 +7,7 @@ from __future__ import annotations
 import contextlib
 
 from ..aliases import Object
-from ..cluster import broker_names
+from ..cluster import broker_names, broker_service
 from ..cluster.broker_names import BROKER_ID, BROKER_LABEL, is_managed
 from ..cluster.managed_broker import find_managed_broker
 from ..context import ModuleContext
@@ -29,7 +29,8 @@ def find_objects(ctx: ModuleContext) -> list[Object]:
     """Return the managed broker's objects in the order of deletion. Its Secrets are never deleted."""
     objects = []
     for name in broker_names.list_possible_names(ctx.name):
-        kinds = [(kind, name) for kind in ("StatefulSet", "Service", "NetworkPolicy")]
+        services = [("Service", each) for each in broker_service.list_service_names(name)]
+        kinds = [("StatefulSet", name), *services, ("NetworkPolicy", name)]
         for kind, object_name in (*kinds, ("Service", f"{name}-headless"), ("ConfigMap", name)):
             with contextlib.suppress(Forbidden):
                 obj = ctx.kube.get(kind, object_name, ctx.namespace)

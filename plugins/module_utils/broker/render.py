@@ -60,13 +60,11 @@ class BrokerObjects:
         }
         return self._build("v1", "ConfigMap", self.settings.name, data=files)
 
-    def build_client_service(self) -> Object:
-        """Return the Service to which MQTT clients connect."""
-        settings = self.settings
-        service = self._build("v1", "Service", settings.name, spec={"selector": self.selector})
-        labels = settings.service.get("labels", {}) | service["metadata"]["labels"]
-        fields = {**settings.service, "labels": labels, "ports": exposure.list_service_ports(settings)}
-        return broker_service.replace_fields(service, settings.service_type, fields)
+    def build_client_service(self, name: str, service_type: str, fields: Object) -> Object:
+        """Return a Service to which MQTT clients connect. ``broker_service`` describes the fields."""
+        service = self._build("v1", "Service", name, spec={"selector": self.selector})
+        labels = fields.get("labels", {}) | service["metadata"]["labels"]
+        return broker_service.replace_fields(service, service_type, {**fields, "labels": labels})
 
     def build_headless_service(self) -> Object:
         """Return the Service that gives the pod its DNS name."""

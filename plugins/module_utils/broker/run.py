@@ -30,7 +30,9 @@ from .runtime.precautions import plan_precautions
 from .storage.growth import parse_size
 from .storage.volume import plan_volume
 from .summary import describe_login, label_steps
+from .users import disconnect
 from .users.login import plan_login
+from .users.user_store import read_user_store, record_users
 
 UNREAD_VARIABLES_NOTE = "The declared MQTT users and the broker's settings were neither read nor changed."
 
@@ -66,10 +68,8 @@ def _deploy(run: RunContext, members: Members) -> Object:
         )
 
     settings = read_settings(ctx.kube, ctx.namespace, name)
-    settings = settings._replace(
-        **{key: params[key] for key in ("tls_secret", "service_type") if params[key]}
-    )
-    settings = plan.apply_expose_option(ctx.kube, settings, params["expose"])
+    settings = settings._replace(tls_secret=params["tls_secret"] or settings.tls_secret)
+    settings = plan.apply_expose_option(ctx.kube, settings, params["expose"], params["service_type"] or "")
     if params["resources"]:
         resources = validate_resources("resources", params["resources"])
         if sizing.get_memory_limit_bytes(resources) != sizing.get_memory_limit_bytes(
@@ -193,10 +193,18 @@ def _add_probes(run: RunContext, members: Members) -> Object:
 
 
 def _replace_password(run: RunContext, members: Members) -> Object:
+    ctx, users = run.ctx, read_user_store(members)
+    corrections = users.correct(run)
     login = plan_login(members, replace_published=True)
-    if run.announce_plan(login.describe()):
-        login.carry_out(members)
-    return {"plan": login.describe(), "summary": describe_login(run.ctx, login.login.username)}
+    lines = [*login.describe(), *users.describe_ledger(users.corrected, is_due=bool(login.users_to_set))]
+    restart_lines = disconnect.describe_restart(ctx, members, login.revoked)
+    if run.announce_plan(lines + restart_lines):
+        with report_changed_on_error(changed=True):
+            login.carry_out(run, members)
+            record_users(run, members)
+            restart_lines = disconnect.finish_restart(run, members, restart_lines)
+    summary = [*label_steps(ctx, restart_lines), *describe_login(ctx, login.login.username)]
+    return {"plan": [*corrections, *lines, *restart_lines], "summary": summary}
 
 
 def _remove(run: RunContext, members: Members) -> Object:

@@ -6,10 +6,10 @@ from __future__ import annotations
 
 from ..aliases import Object
 from ..cluster import broker_names
-from ..cluster.broker_names import BrokerSettings
 from ..context import ModuleContext
 from ..server.listeners import MQTT, MQTTS
 from .listeners import exposure
+from .listeners.services import ServicePlan
 
 
 def label_steps(ctx: ModuleContext, lines: list[str]) -> list[str]:
@@ -17,13 +17,14 @@ def label_steps(ctx: ModuleContext, lines: list[str]) -> list[str]:
     return [f"{'plan' if ctx.check_mode else 'done'}: {line}" for line in lines]
 
 
-def describe_connection(
-    ctx: ModuleContext, settings: BrokerSettings, username: str
-) -> tuple[Object, list[str]]:
-    name = settings.name
-    host = f"{name}.{ctx.namespace}.svc"
+def describe_connection(ctx: ModuleContext, services: ServicePlan, username: str) -> tuple[Object, list[str]]:
+    settings, name = services.settings, services.settings.name
+    host = f"{services.internal_name}.{ctx.namespace}.svc"
     tls_secret = settings.tls_secret or broker_names.get_default_tls_secret(name)
-    ports = {each: port["port"] for each, port in exposure.find_exposed_listeners(settings).items()}
+    listeners = exposure.find_exposed_listeners(settings, exposure.list_internal_ports(settings))
+    ports = {each: port["port"] for each, port in listeners.items()}
+    external_name = services.external_name
+    external = ctx.kube.get("Service", external_name, ctx.namespace) if external_name else None
     urls = [
         f"{each.name}://{host}:{port}{'/mqtt' if each.is_websocket else ''}" for each, port in ports.items()
     ]
@@ -39,10 +40,10 @@ def describe_connection(
     forwarded_port = ports.get(MQTT) or max(ports.values())  # a low port would need root
     summary = [
         f"MQTT clients connect to {' or '.join(urls)} (the certificate is in Secret {tls_secret}).",
-        *_describe_outside_access(ctx.kube.get("Service", name, ctx.namespace)),
+        *_describe_outside_access(external),
         *describe_login(ctx, username),
         "To connect from this machine, run:",
-        f"``kubectl port-forward service/{name} {forwarded_port} -n {ctx.namespace}``",
+        f"``kubectl port-forward service/{services.internal_name} {forwarded_port} -n {ctx.namespace}``",
     ]
     if tls_secret != broker_names.get_default_tls_secret(name):
         summary.insert(
@@ -59,15 +60,23 @@ def describe_connection(
 def _describe_outside_access(service: Object | None) -> list[str]:
     if service is None or service["spec"]["type"] == "ClusterIP":
         return []
+    name, field = service["metadata"]["name"], "nodePort" if service["spec"]["type"] == "NodePort" else "port"
+    ports = ", ".join(
+        f"{port[field]} ({port.get('name', port['port'])})" for port in service["spec"]["ports"]
+    )
     if service["spec"]["type"] == "NodePort":
-        ports = ", ".join(
-            f"{port['nodePort']} ({port.get('name', port['port'])})" for port in service["spec"]["ports"]
-        )
-        return [f"From outside Kubernetes, MQTT clients connect to any node, on port {ports}."]
+        return [
+            f"From outside Kubernetes, MQTT clients connect to any node, on port {ports} of Service {name}."
+        ]
     addresses = [
         each.get("hostname") or each["ip"] for each in service["status"]["loadBalancer"].get("ingress", ())
     ]
-    return [f"The load balancer's address is {', '.join(addresses) or 'not assigned yet'}."]
+    return [
+        (
+            f"The load balancer of Service {name} offers port {ports}. Its address is"
+            f" {', '.join(addresses) or 'not assigned yet'}."
+        )
+    ]
 
 
 def describe_login(ctx: ModuleContext, username: str) -> list[str]:

@@ -1,11 +1,16 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The fields of the broker's Service that decide who can connect, as backups store them. Pure."""
+"""The fields of the broker's Services that decide who can connect, as backups store them. Pure.
+
+A NodePort or LoadBalancer Service exposes all of its ports. An exposed broker therefore has an *external*
+Service of that type, and an *internal* one of the type ClusterIP. One dictionary describes both.
+"""
 
 from __future__ import annotations
 
 from ..aliases import Object
-from ..untrusted import is_dict_with_value_types
+from ..untrusted import is_dict_with_value_types, read_json_record
+from .names import KEY_PREFIX
 
 METADATA_FIELDS = ("annotations", "labels")  # both can select a private load balancer
 SOURCE_RANGES = "loadBalancerSourceRanges"
@@ -18,6 +23,46 @@ SPEC_FIELDS = (
     "externalTrafficPolicy",
     "internalTrafficPolicy",
 )
+INTERNAL_PORTS = "internal_ports"  # of the internal Service; missing if there is only one Service
+HAS_INTERNAL_NAME = "has_internal_name"  # the Service NAME-internal exists, so pods may use that name
+
+# On the external Service: the listeners without TLS that the user has listed, separated by commas.
+PLAINTEXT_ANNOTATION = f"{KEY_PREFIX}broker-plaintext"
+# On the external Service: by port, the node ports that the Service has yet to take over.
+NODE_PORTS_ANNOTATION = f"{KEY_PREFIX}broker-node-ports"
+# On the internal Service, and so on its EndpointSlices: the name of the external Service.
+EXTERNAL_LABEL = f"{KEY_PREFIX}broker-external"
+
+
+def list_service_names(broker_name: str) -> tuple[str, str, str]:
+    """Return the possible names of the Services for MQTT clients."""
+    return broker_name, f"{broker_name}-external", f"{broker_name}-internal"
+
+
+def combine_services(
+    named: Object | None, external: Object | None, internal: Object | None
+) -> tuple[str, Object]:
+    """Return the type and the fields for the Services of ``list_service_names``. None is a missing one."""
+    main = external or named or internal
+    if main is None:
+        return "ClusterIP", {}
+    fields = extract_fields(main)
+    fields["labels"] = {key: text for key, text in fields["labels"].items() if key != EXTERNAL_LABEL}
+    fields["annotations"] = dict(fields["annotations"])
+    due = read_json_record(fields["annotations"].pop(NODE_PORTS_ANNOTATION, None)) or {}
+    fields["ports"] = [
+        port | {"nodePort": due[str(port["port"])]} if isinstance(due.get(str(port["port"])), int) else port
+        for port in fields.get("ports", ())
+    ]
+    if main["spec"]["type"] != "ClusterIP" and (external or internal):
+        inside = (named or internal) if external else internal
+        fields[INTERNAL_PORTS] = remove_node_ports(inside["spec"].get("ports", []) if inside else [])
+    return main["spec"]["type"], fields | ({HAS_INTERNAL_NAME: True} if internal else {})
+
+
+def remove_node_ports(ports: list[Object]) -> list[Object]:
+    """Return these ports for a ClusterIP Service."""
+    return [{key: value for key, value in port.items() if key != "nodePort"} for port in ports]
 
 
 def extract_fields(service: Object) -> Object:
@@ -44,6 +89,9 @@ def replace_fields(service: Object, service_type: str, fields: Object) -> Object
 
 def are_valid_fields(fields: object) -> bool:
     """Return whether untrusted data has the shape of the fields. The API server checks the values."""
-    return is_dict_with_value_types(fields, {"ports": list, **dict.fromkeys(METADATA_FIELDS, dict)}) and all(
-        is_dict_with_value_types(port, {"port": int}) for port in fields["ports"]
+    if not is_dict_with_value_types(fields, {"ports": list, **dict.fromkeys(METADATA_FIELDS, dict)}):
+        return False
+    internal = fields.get(INTERNAL_PORTS, [])
+    return isinstance(internal, list) and all(
+        is_dict_with_value_types(port, {"port": int}) for port in (*fields["ports"], *internal)
     )

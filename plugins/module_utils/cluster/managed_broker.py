@@ -171,20 +171,32 @@ def find_name_of_lost_broker(kube: Kube, namespace: str, cluster_name: str) -> s
     return ""
 
 
+def read_services(kube: Kube, namespace: str, name: str) -> list[Object | None]:
+    """Return the Services of ``list_service_names``. None is a missing Service, or the user's own."""
+    named, *others = (
+        kube.get("Service", each, namespace) for each in broker_service.list_service_names(name)
+    )
+    return [
+        named,  # a broker that is to be adopted has this Service without the label
+        *(each if each and BROKER_LABEL in each["metadata"].get("labels", {}) else None for each in others),
+    ]
+
+
 def read_settings(kube: Kube, namespace: str, name: str) -> BrokerSettings:
     """Return the settings in those of a broker's objects that exist."""
-    config_map, service, policy, statefulset = (
-        kube.get(kind, name, namespace) for kind in ("ConfigMap", "Service", "NetworkPolicy", "StatefulSet")
+    config_map, policy, statefulset = (
+        kube.get(kind, name, namespace) for kind in ("ConfigMap", "NetworkPolicy", "StatefulSet")
     )
+    service_type, service = broker_service.combine_services(*read_services(kube, namespace, name))
     broker = Broker(statefulset, None) if statefulset else None
     return BrokerSettings(
         name,
         (config_map or {}).get("data", {}).get(broker_names.CONFIG_FILE, ""),
         broker.container.get("resources", {}) if broker else {},
         broker.tls_secret if broker else "",
-        service["spec"]["type"] if service else "ClusterIP",
+        service_type,
         {"ingress": policy["spec"].get("ingress", [])} if policy else {},
-        broker_service.extract_fields(service) if service else {},
+        service,
     )
 
 

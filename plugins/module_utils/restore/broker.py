@@ -9,18 +9,21 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..backup import manifests
+from ..backup.catalog import parse_timestamp
 from ..broker import findings
 from ..broker.deployment import deploy_broker
 from ..broker.listeners import exposure
+from ..broker.listeners.services import plan_services
 from ..broker.members import Members, build_members, read_members
 from ..broker.messages.retention import RetentionPlan, read_stored_seconds
-from ..broker.render import BrokerObjects
 from ..broker.runtime import lifecycle
 from ..broker.storage import volume
+from ..broker.users import user_store
 from ..broker.users.login import plan_login
 from ..cluster import broker_names
 from ..cluster.broker_names import BrokerSettings
-from ..cluster.managed_broker import Broker, find_managed_broker, read_broker, read_settings
+from ..cluster.broker_service import EXTERNAL_LABEL, INTERNAL_PORTS
+from ..cluster.managed_broker import Broker, find_managed_broker, read_broker, read_services, read_settings
 from ..cluster.model import Reason
 from ..cluster.observe import COMPARE_OFF
 from ..context import ModuleContext
@@ -84,6 +87,13 @@ def list_plan_lines(ctx: ModuleContext, journal: RestoreJournal, profile: Profil
         step = f"StatefulSet/{journal.broker['name']} is missing and will be recreated"
     secret = broker_names.get_login_secret_name(journal.name)
     lines = [f"  {step}", f"  if Secret {secret} exists, its MQTT password replaces the one in the backup"]
+    ledger = user_store.get_secret_name(journal.name)
+    lines.append(
+        f"  MQTT users that were removed or changed after the backup stay so, as Secret {ledger} records"
+        if ctx.kube.exists("Secret", ledger, ctx.namespace)
+        else f"  the backup's MQTT users return, also those that were removed later, because Secret {ledger}"
+        " is missing; the broker playbook with your pc_broker_users removes them"
+    )
     if "like" in journal.broker:
         seconds = _get_retention_to_keep(journal)
         current = f", or than the current {format_seconds(seconds)} if that is longer" if seconds else ""
@@ -112,6 +122,10 @@ def restore_mqtt_service(
             raise
         return [], [Reason(error.reason, str(error))]
     lines, warnings = restore_certificate(run, members, manifest, certificate)
+    broker = find_managed_broker(run.kube, run.ctx.namespace, run.ctx.name)
+    is_unfinished = broker is None or broker.is_restart_due or not is_repeated
+    user_lines, user_warnings = _restore_users(run, members, manifest, broker, is_unfinished)
+    lines, warnings = lines + user_lines, warnings + user_warnings
     try:
         lines += _restore_login(run, members)
     except Forbidden as error:
@@ -122,7 +136,7 @@ def restore_mqtt_service(
 
     ctx, settings = run.ctx, manifests.read_broker_settings(manifest)
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
-    if broker is None or broker.is_restart_due or not is_repeated:
+    if is_unfinished:
         lines += _keep_longer_retention(run, members, _get_retention_to_keep(journal))
     if broker:
         lines += _start_broker(run, members, broker)
@@ -134,6 +148,19 @@ def restore_mqtt_service(
         warnings += service_warnings
         lines += deploy_broker(run, members, settings, {}, is_restore=True)["plan"]
     return lines, warnings
+
+
+def _restore_users(
+    run: RunContext, members: Members, manifest: Object, broker: Broker | None, is_unfinished: bool
+) -> tuple[list[str], list[Reason]]:
+    """Repeat the changes to the MQTT users since the backup. Return the lines and the warnings."""
+    backup_time = parse_timestamp(manifest["created"]).timestamp() if is_unfinished else None
+    try:
+        return user_store.read_user_store(members, backup_time).correct(run), []
+    except Forbidden as error:
+        if broker:  # it must not start
+            raise
+        return [], [Reason(error.reason, f"MQTT users that were removed may have returned. {error}")]
 
 
 def _keep_longer_retention(run: RunContext, members: Members, seconds: int) -> list[str]:
@@ -157,24 +184,31 @@ def _restore_service(
     ctx = run.ctx
     current = read_settings(ctx.kube, ctx.namespace, saved.name)
     settings = saved._replace(policy=current.policy or saved.policy)
-    if current.service:
+    is_external_lost = current.service_type == "ClusterIP" and any(
+        each and EXTERNAL_LABEL in each["metadata"].get("labels", {})
+        for each in read_services(ctx.kube, ctx.namespace, saved.name)
+    )
+    if is_external_lost and saved.service and saved.service_type != "ClusterIP":
+        settings = settings._replace(service={**saved.service, INTERNAL_PORTS: current.service["ports"]})
+    elif current.service:
         return settings._replace(service=current.service, service_type=current.service_type), []
     if settings.service_type == "ClusterIP":
         return settings, []
 
     cause = "The backup does not have the Service's ports, annotations and source ranges."
     if settings.service:
-        service = BrokerObjects(members.spec, members.statefulset, settings).build_client_service()
+        settings = exposure.confine_plaintext(settings)
         try:
-            ctx.kube.create(service, dry_run=ctx.check_mode)
+            services = plan_services(members, settings)
+            if run.announce_plan(services.describe()):
+                services.carry_out(members)
         except (InvalidObject, Forbidden) as error:  # a node port is unavailable, or a quota is exhausted
             cause = end_sentence(str(error))
         else:
-            run.log(f"create Service {saved.name} with the type {saved.service_type}")
             return settings, []
     text = (
-        f"MQTT clients outside Kubernetes cannot connect: Service {saved.name} has the type ClusterIP instead"
-        f" of {saved.service_type}. {cause}"
+        f"MQTT clients outside Kubernetes cannot connect: the broker's {saved.service_type} Service was not"
+        f" recreated. {cause}"
     )
     return exposure.limit_to_cluster(settings), [Reason("service_not_restored", text)]
 
@@ -199,5 +233,5 @@ def _restore_login(run: RunContext, members: Members) -> list[str]:
     if login.new_secret and (login.users_to_set or not admin_credentials.has_mqtt_password(template)):
         return []
     if run.announce_plan(login.describe()):
-        login.carry_out(members)
+        login.carry_out(run, members)
     return login.describe()

@@ -71,8 +71,8 @@ def list_outside_effects(manifest: Object) -> list[str]:
     broker = manifests.read_broker_settings(manifest)
     if broker and (addresses := _describe_addresses(broker.service_type, broker.service)):
         lines.append(
-            f"Service {broker.name} returns unless it exists, and can take devices away from the original"
-            f" cluster: {addresses}"
+            f"the Service of {broker.name} returns unless it exists, and can take devices away from the"
+            f" original cluster: {addresses}"
         )
     return [f"  {sanitize_line(line)}" for line in lines]
 

@@ -71,7 +71,7 @@ class MqttClient:
         """Create or replace a user. The server has no call that changes a password."""
         if exists:
             self.delete_user(user.name)
-        record = mqtt_records.encode_user(user, int(self.kube.now()))
+        record = mqtt_records.encode_user(user, user.created_at or int(self.kube.now()))
         try:
             self.write(build_request("CreateUser", TENANT, user.name, record))
         except Refused as error:

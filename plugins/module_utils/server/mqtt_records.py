@@ -35,6 +35,7 @@ class User:
     password: str = field(repr=False)
     salt: str | None = field(default=None, repr=False)
     is_superuser: bool = True
+    created_at: int = field(default=0, compare=False)  # Unix seconds; a new password sets it again
 
     def accepts(self, password: str) -> bool:
         """Return whether this password logs in."""
@@ -102,7 +103,7 @@ def decode_user(record: bytes) -> User:
     reader = ByteReader(record)
     tenant, name, password = (reader.read_string() for _field in range(3))
     salt = reader.read_string() if reader.read_integer(1) else None
-    return User(tenant, name, password, salt, bool(reader.read_integer(1)))
+    return User(tenant, name, password, salt, bool(reader.read_integer(1)), reader.read_integer(8))
 
 
 def decode_session(record: bytes) -> Session:

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from ..aliases import Object
 from ..broker.messages.placement_findings import RESTART_HINT
 from ..cluster.broker_names import BROKER_ID, get_pod_name
+from ..cluster.broker_service import EXTERNAL_LABEL
 from ..cluster.certificate import parse_facts
 from ..cluster.certificate_rules import CertificateFacts, check_served_certificate
 from ..cluster.managed_broker import Broker
@@ -48,7 +49,8 @@ class ListenerCheck:
     def run(self, mqtt: MqttClient, probe: ClientProbe | None) -> None:
         """Test the TLS handshakes. With a probe whose messages have flowed, also send messages."""
         try:
-            ports = self._find_exposed_ports(mqtt)
+            slices = self._list_endpoint_slices()
+            ports = self._find_exposed_ports(mqtt, slices)
         except PcError as error:
             self.warnings.append(Reason("unknown_fact", f"Cannot check the broker's listeners. {error}"))
             return
@@ -59,6 +61,7 @@ class ListenerCheck:
                 " ``pc_broker_expose``."
             )
             self.problems.append(Reason("clients_stalled", text, hint=hint))
+        self._check_external_service(slices)
         for listener, port in ports.items():
             self.is_serving[listener.name] = None
             with wait_scope(), self._record_failure(listener):
@@ -69,15 +72,32 @@ class ListenerCheck:
     def _pod(self) -> str:
         return get_pod_name(self.broker.name)
 
-    def _find_exposed_ports(self, mqtt: MqttClient) -> PodPorts:
-        """Return the listeners to which any Service leads, including a Service that the user has added."""
-        targets = {
-            port.get("port")
-            # Unlike the Services, EndpointSlices need no further permission, and cover a user's own Service.
+    def _list_endpoint_slices(self) -> list[Object]:
+        """Return the pod's EndpointSlices. Unlike the Services, these need no further permission."""
+        return [
+            each
             for each in self.ctx.kube.list_objects("EndpointSlice", self.ctx.namespace).items
             if any(end.get("targetRef", {}).get("name") == self._pod for end in each.get("endpoints") or ())
-            for port in each.get("ports") or ()
-        }
+        ]
+
+    def _check_external_service(self, slices: list[Object]) -> None:
+        """Record a problem if the internal Service names an external one that does not lead to the pod."""
+        labels = [each["metadata"].get("labels", {}) for each in slices]
+        expected = {each[EXTERNAL_LABEL] for each in labels if EXTERNAL_LABEL in each}
+        for name in sorted(expected - {each.get("kubernetes.io/service-name") for each in labels}):
+            text = (
+                f"MQTT clients outside Kubernetes cannot connect, because Service {name} is missing or does"
+                f" not lead to pod {self._pod}."
+            )
+            hint = (
+                "Run the ``broker`` playbook with your values of ``pc_broker_service_type`` and"
+                " ``pc_broker_expose``. Without them, the broker stays closed to those clients."
+            )
+            self.problems.append(Reason("clients_stalled", text, hint=hint))
+
+    def _find_exposed_ports(self, mqtt: MqttClient, slices: list[Object]) -> PodPorts:
+        """Return the listeners to which any Service leads, including a Service that the user has added."""
+        targets = {port.get("port") for each in slices for port in each.get("ports") or ()}
         for node in mqtt.read_list(shards.LIST_NODES, engine_role.decode_registration):
             if node.id == BROKER_ID:
                 return {

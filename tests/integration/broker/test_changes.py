@@ -8,13 +8,19 @@ import json
 
 import pytest
 
-from tests.integration.support.cluster import kubectl
+from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.members.login import apply_secret
 from tests.integration.support.playbooks.killed_runs import run_until_killed
-from tests.real.support.broker import POD
+from tests.real.support.broker import POD, ManagedBroker
 from tests.real.support.certificates import create_tls_data
 
-from .support import assert_messages_kept, assert_refused_without_change, deploy_with_messages, read_pod_uids
+from .support import (
+    assert_messages_kept,
+    assert_refused_without_change,
+    can_log_in,
+    deploy_with_messages,
+    read_pod_uids,
+)
 
 OUT_OF_RANGE = {"runtime": {"default_topic_partition_num": -1}}
 
@@ -77,7 +83,9 @@ def check_a_failed_start_is_undone_after_kills(members, account):
     def read_state():
         return members.get("configmap", "broker")["data"], members.get("pod", POD)["spec"]["containers"]
 
-    before, writes = read_state(), []
+    before, writes, broker = read_state(), [], ManagedBroker(members)
+    leaked = broker.superuser
+    apply_secret(members, f"{NAME}-mqtt", username=leaked.user, password="replaced-in-the-same-run")
     options = {
         "config": OUT_OF_RANGE,
         "resources": {"limits": {"memory": "1Gi", "cpu": "1"}},
@@ -89,4 +97,5 @@ def check_a_failed_start_is_undone_after_kills(members, account):
     failure = members.play("broker", pc_broker_config=OUT_OF_RANGE, pc_kubeconfig=account).failure()
     assert failure["reason"] == "clients_stalled" and "expected u32" in failure["msg"]
     assert read_state() == before
+    assert can_log_in(broker, broker.superuser) and not can_log_in(broker, leaked)
     assert members.play_successfully("broker").changed == 0

@@ -236,7 +236,7 @@ def check_the_broker_reuses_its_volume_and_starts_empty_only_on_request(members,
     kubectl("delete", *delete_arguments)
     check_a_backup_without_the_broker_keeps_the_complete_backup(members, complete_id, "StatefulSet broker")
     assert_messages_kept(ManagedBroker.deploy(members))
-    assert members.get("service", "broker")["spec"]["type"] == "NodePort"
+    assert members.get("service", "broker-external")["spec"]["type"] == "NodePort"
 
     kubectl("patch", "pv", volume, "-p", '{"spec": {"persistentVolumeReclaimPolicy": "Delete"}}')
     kubectl("delete", *delete_arguments)

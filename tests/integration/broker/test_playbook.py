@@ -50,7 +50,8 @@ def test_broker_playbook_is_idempotent_rejects_bad_input_and_accepts_special_pas
     login.apply_secret(members, f"{NAME}-mqtt", username="admin", password="""q'u"o\\te $(HOME) $$ {{ ü""")
     members.play_successfully("broker", **account)
     wait_until(lambda: can_log_in(broker, broker.superuser))
-    assert not can_log_in(broker, old) and members.get("pod", POD)["metadata"]["uid"] == uid
+    # This account may not ask the broker for its clients, so any of them may have the old password.
+    assert not can_log_in(broker, old) and members.get("pod", POD)["metadata"]["uid"] != uid
 
     config = {"mqtt_runtime": {"protocol": {"receive_max": 100}}}
     run = members.play_successfully(
@@ -111,7 +112,8 @@ def test_broker_playbook_adopts_a_user_installed_broker_and_replaces_its_default
     wait_until(lambda: not can_log_in(broker, PUBLISHED))
     assert not {"mqtt_published", "brokers_several", "broker_outdated"} & set(run_status(members)["codes"])
     output = restore(members, backup["id"], **RESTIC).output
-    assert "mqtt_published" in output and f"PVC data-{POD} gets a new volume" in output
+    assert "mqtt_published" not in output and f"PVC data-{POD} gets a new volume" in output
+    assert not can_log_in(broker, PUBLISHED)
 
 
 def test_broker_playbook_refuses_a_profile_without_brokers(running_cluster):

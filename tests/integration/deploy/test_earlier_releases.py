@@ -72,11 +72,12 @@ def test_broker_deployed_by_an_earlier_release_keeps_its_users_and_settings(clus
         saved.files.certificate and saved.files.config in cluster.get("configmap", "broker")["data"].values()
     )
     (user,) = users = BROKER_SETTINGS["pc_broker_users"]
-    assert not cluster.play_successfully("broker", pc_broker_users=users).last_result("pc_mqtt_users")[
-        "changed"
-    ]
+    result = cluster.play_successfully("broker", pc_broker_users=users).last_result("pc_mqtt_users")
+    assert not (result["created"] or result["updated"] or result["removed"])
     cluster.play_successfully("broker", pc_broker_action="restart")
-    assert cluster.get("service", "broker")["spec"] == service
+    internal, external = (cluster.get("service", name)["spec"] for name in ("broker", "broker-external"))
+    assert (internal["type"], internal["clusterIP"]) == ("ClusterIP", service["clusterIP"])
+    assert external["ports"] == [port for port in service["ports"] if port["name"] != "mqtt"]
     assert can_log_in(ManagedBroker(cluster), Credentials(user["name"], user["password"]))
 
 

@@ -60,6 +60,7 @@ codes:
   broker_outdated:
     meaning: |
       The managed broker is not ready, has restarted without its subscriptions, or no longer matches the members' image or number.
+      The code also means that a client may still be connected as a removed MQTT user, or with a replaced password.
     hint: >-
       Run the ``broker`` playbook to update the broker. The playbook's plan shows whether the broker will restart. A restart disconnects all MQTT clients.
   tls_secret_invalid:
@@ -77,13 +78,13 @@ codes:
       clients.
   plaintext_exposed:
     meaning: |
-      A warning: the broker's NodePort or LoadBalancer Service exposes a listener without TLS.
+      A warning: the broker's NodePort or LoadBalancer Service exposes a listener without TLS, because ``pc_broker_expose`` has listed it.
     hint: >-
-      Set ``pc_broker_expose`` to {listeners: {mqtts: {}}}, and run the ``broker`` playbook. If your load balancer terminates TLS, you can ignore this
-      warning.
+      Set ``pc_broker_expose`` to {listeners: {mqtt: {internal: true}, mqtts: {}}}, and run the ``broker`` playbook. If your load balancer terminates TLS,
+      you can ignore this warning.
   service_not_restored:
     meaning: |
-      A warning: ``restore`` has recreated the broker's Service as ClusterIP, because it could not recreate the Service as it was.
+      A warning: ``restore`` could not recreate the broker's NodePort or LoadBalancer Service, so only pods can connect.
     hint: >-
       Put the Service's listeners, annotations and source ranges into ``pc_broker_expose``. Then set ``pc_broker_service_type``, and run the ``broker``
       playbook.

@@ -85,6 +85,6 @@ codes:
   note_damaged:
     meaning: |
       An operation saves its progress in an annotation, and that annotation no longer has the format that the collection wrote. The message names the
-      annotation.
+      annotation. The code is also reported for a damaged Secret ``NAME-mqtt-ledger``.
     hint: >-
       Put the annotation's original value back. Or remove the annotation and check the cluster with the ``status`` playbook.

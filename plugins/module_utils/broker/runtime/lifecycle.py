@@ -46,6 +46,7 @@ from ..messages.offsets import plan_rewinds
 from ..messages.topics import unregister_with_topics, wait_for_deletions
 from ..storage import volume
 from ..storage.growth_rules import build_size_record
+from ..users.user_store import read_user_store
 from . import last_working, pod, resize
 
 
@@ -178,6 +179,8 @@ def restart(
     :param volume_plan: without one, the broker must still have its volume.
     """
     with contextlib.nullcontext() if broker.is_ready else _report_outage_on_error():
+        if broker.needs_offset_check:  # the members may have older volumes, with users that were removed
+            read_user_store(members).correct(run)
         check_new_pod(run.ctx, broker, broker).carry_out(run)
         prepared = prepare_start(run, members, broker, volume_plan)
         config = message_placement.read_broker_config(run.ctx, broker.name)

@@ -11,8 +11,10 @@ from ...aliases import Object
 from ...cluster.broker_names import get_login_secret_name
 from ...definition import admin_credentials
 from ...errors import Refused
+from ...operation.run_context import RunContext
 from ...server.mqtt_records import PUBLISHED_LOGIN, Login
 from ..members import Members
+from .revocation import revoke
 
 SECOND_USERNAME = "mqtt-admin"  # for a cluster whose user admin has the published password or no privileges
 
@@ -23,18 +25,20 @@ class LoginPlan(t.NamedTuple):
     login: Login
     new_secret: Object | None
     users_to_set: list[Login]
+    revoked: list[str]  # the users whose stored password stops working
 
     def describe(self) -> list[str]:
         """Return a line for each write."""
         lines = [f"create Secret {self.new_secret['metadata']['name']}"] if self.new_secret else []
         return lines + [f"set the password of MQTT user {each.username}" for each in self.users_to_set]
 
-    def carry_out(self, members: Members) -> None:
-        """Write the Secret first, so that a killed run loses no password."""
+    def carry_out(self, run: RunContext, members: Members) -> None:
+        """Write the Secret first, so that a killed run loses no password. A restart can be due afterwards."""
         if self.new_secret:
             members.mqtt.kube.create(self.new_secret)
-        for login in self.users_to_set:
-            members.mqtt.set_superuser(login)
+        with revoke(run, members, self.revoked):
+            for login in self.users_to_set:
+                members.mqtt.set_superuser(login)
 
 
 def plan_login(members: Members, replace_published: bool = False) -> LoginPlan:
@@ -56,7 +60,9 @@ def plan_login(members: Members, replace_published: bool = False) -> LoginPlan:
         admin = mqtt.find_user(PUBLISHED_LOGIN.username)
         if admin is None or admin.accepts(PUBLISHED_LOGIN.password):
             users.append(Login(PUBLISHED_LOGIN.username, _generate_password()))
-    return LoginPlan(login, None if secret else admin_credentials.build_mqtt_secret(cluster, login), users)
+    new_secret = None if secret else admin_credentials.build_mqtt_secret(cluster, login)
+    revoked = [each.username for each in users if mqtt.find_user(each.username)]
+    return LoginPlan(login, new_secret, users, revoked)
 
 
 def read_superuser_names(members: Members) -> set[str]:

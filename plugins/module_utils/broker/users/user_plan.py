@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ...redact import sanitize_line
-from ...server.mqtt_records import User
+from ...server.mqtt_records import TENANT, User, hash_password
 from ...server.shards import format_topics
 from .declarations import build_error
 
@@ -70,4 +70,32 @@ def plan_users(
         updated=sorted(updated),
         removed=others if remove_undeclared else [],
         undeclared=[] if remove_undeclared else others,
+    )
+
+
+def build_desired_users(
+    plan: UserPlan,
+    passwords: t.Mapping[str, str],
+    stored: t.Mapping[str, User],
+    now: int,
+    create_salt: t.Callable[[], str],
+) -> dict[str, User]:
+    """Return the users after the plan. A new password is dated after the old one, whatever the clocks say."""
+    removed = set(plan.removed)
+    users = {name: user for name, user in stored.items() if name not in removed}
+    for name in (*plan.created, *plan.updated):
+        salt, old = create_salt(), stored.get(name)
+        is_superuser, created_at = (old.is_superuser, max(now, old.created_at + 1)) if old else (False, now)
+        users[name] = User(TENANT, name, hash_password(passwords[name], salt), salt, is_superuser, created_at)
+    return users
+
+
+def list_revoked_users(
+    passwords: t.Mapping[str, str], stored: t.Mapping[str, User], desired: t.Mapping[str, User]
+) -> list[str]:
+    """Return the users whose stored password stops working. Hashing a password revokes nothing."""
+    return sorted(
+        name
+        for name, user in stored.items()
+        if desired.get(name) != user and not (name in passwords and user.accepts(passwords[name]))
     )

@@ -13,13 +13,12 @@ from ...context import ModuleContext
 from ...definition.admin_credentials import decode_secret_value
 from ...errors import PcError, Refused, report_changed_on_error
 from ...operation.run_context import RunContext
-from ...server.mqtt_calls import MqttClient
-from ...server.mqtt_records import TENANT, User, hash_password
-from ..bulk_writes import write_all
 from ..members import read_members
+from . import disconnect
 from .declarations import DeclaredUser, build_error, parse_declaration, validate_text
 from .login import read_superuser_names
-from .user_plan import UserPlan, plan_users
+from .user_plan import UserPlan, build_desired_users, list_revoked_users, plan_users
+from .user_store import read_user_store
 
 
 def apply_users(ctx: ModuleContext) -> Object:
@@ -33,7 +32,7 @@ def apply_users(ctx: ModuleContext) -> Object:
             f"{error.reason}: The declared MQTT users were not stored, so that the broker can be repaired"
             f" first. {error.full_message}"
         )
-    return _build_result(ctx, UserPlan([], [], [], []))
+    return _build_result(ctx, UserPlan([], [], [], []), [])
 
 
 def _is_broker_down(ctx: ModuleContext) -> bool:
@@ -49,34 +48,35 @@ def _apply_users(ctx: ModuleContext) -> Object:
         run.raise_if_restore_unfinished()
         members = read_members(ctx, must_be_healthy=False)
         passwords = _read_passwords(ctx, declaration.users)
-        stored = {user.name: user for user in members.mqtt.list_users() if user.tenant == TENANT}
-        plan = plan_users(passwords, stored, read_superuser_names(members), declaration.remove_undeclared)
-
-        def store(mqtt: MqttClient, name: str) -> None:
-            salt, exists = secrets.token_hex(16), name in stored
-            is_superuser = exists and stored[name].is_superuser
-            mqtt.store_user(
-                User(TENANT, name, hash_password(passwords[name], salt), salt, is_superuser), exists
-            )
-
-        lines, raft_group = plan.describe(), members.spec.profile.kv_raft_group
+        store, is_declared = read_user_store(members), declaration.remove_undeclared
+        plan = plan_users(passwords, store.corrected, read_superuser_names(members), is_declared)
+        desired = build_desired_users(
+            plan, passwords, store.corrected, int(ctx.kube.now()), lambda: secrets.token_hex(16)
+        )
+        revoked = list_revoked_users(passwords, store.stored, desired)
+        lines = [*store.describe_corrections(), *plan.describe()]
         if lines:
-            members = read_members(ctx)  # a member that is down could miss too many writes
-        if run.announce_plan(lines):
+            read_members(ctx)  # a member that is down could miss too many writes
+        lines += store.describe_ledger(desired, is_declared)
+
+        restart_lines = disconnect.describe_restart(ctx, members, revoked)
+        if run.announce_plan(lines + restart_lines):
             with report_changed_on_error(changed=True):
-                write_all(members, run.waiter, raft_group, store, plan.created + plan.updated)
-                write_all(members, run.waiter, raft_group, MqttClient.delete_user, plan.removed)
-    return _build_result(ctx, plan)
+                store.write_ledger(run, desired, is_declared)
+                store.write_users(run, desired, revoked)
+                restart_lines = disconnect.finish_restart(run, members, restart_lines)
+    return _build_result(ctx, plan, lines + restart_lines, bool(restart_lines))
 
 
-def _build_result(ctx: ModuleContext, plan: UserPlan) -> Object:
-    lines = plan.describe()
+def _build_result(ctx: ModuleContext, plan: UserPlan, lines: list[str], restarts: bool = False) -> Object:
+    verb = "would restart" if ctx.check_mode else "was restarted"
+    note = f" The broker {verb}, to disconnect clients with old credentials." if restarts else ""
     return {
         "changed": bool(lines),
         "state": "planned" if ctx.check_mode else "done",
         "plan": lines,
-        "summary": plan.summarize(),
-        "diff": [plan.build_diff()] if lines else [],
+        "summary": plan.summarize() + note,
+        "diff": [plan.build_diff()] if plan.describe() else [],
         **plan._asdict(),
     }
 

@@ -69,6 +69,7 @@ def run_until_killed(cluster: Cluster, module: str, kill_points: t.Iterable[str]
 
     :param kill_points: the writes after which earlier runs were killed. This run continues past them.
     :param options: the module's options, and optionally ``kill_kinds`` in place of ``KILL_KINDS``.
+        ``kill_before`` names a function in ``module_utils`` at whose start the run is killed.
     """
     params = {"namespace": cluster.namespace, **QUIET_OPTIONS, **options}
     result = subprocess.run(
@@ -87,6 +88,12 @@ def run_until_killed(cluster: Cluster, module: str, kill_points: t.Iterable[str]
     return result.stdout.strip()
 
 
+def kill_self(point: str) -> None:
+    """Print where the run ends, and kill this process."""
+    print(point, flush=True)
+    os.kill(os.getpid(), signal.SIGKILL)
+
+
 @contextlib.contextmanager
 def kill_after_new_write(kill_points: t.Container[str], kinds: t.Container[str] = ()) -> t.Iterator[None]:
     """Kill this process with SIGKILL once the API server accepts a write that is not in ``kill_points``."""
@@ -99,8 +106,7 @@ def kill_after_new_write(kill_points: t.Container[str], kinds: t.Container[str] 
 
     def kill_if_new(write: str) -> None:
         if write not in kill_points:
-            print(write, flush=True)
-            os.kill(os.getpid(), signal.SIGKILL)
+            kill_self(write)
 
     def patched_step(operation: StepwiseOperation, action: t.Any, state: t.Any) -> bool:
         wrote = original_step(operation, action, state)
@@ -156,6 +162,9 @@ def main(name: str, params_json: str, *kill_points: str) -> None:
     }
     params = json.loads(params_json)
     kinds = params.pop("kill_kinds", KILL_KINDS.get(name, ()))
+    if function := params.pop("kill_before", ""):
+        path = f"ansible_collections.{COLLECTION}.plugins.module_utils.{function}"
+        mock.patch(path, lambda *_args, **_options: kill_self(function)).start()
     ctx = ModuleContext({**defaults, **params}, False)
     with mock.patch.object(module, "run") as run_mock:
         module.main()

@@ -6,8 +6,12 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.listeners import (
     expose_option,
     exposure,
+    services,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import certificate_rules
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
+    broker_service,
+    certificate_rules,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
     BrokerSettings,
 )
@@ -19,8 +23,22 @@ NEW_SETTINGS, APP_SOURCES = BrokerSettings("broker", service_type="NodePort"), [
 MOVED_WEBSOCKET = "[mqtt_runtime.server]\nwebsocket_port = {}\n"
 
 
-def apply_expose_option(settings=NEW_SETTINGS, **option):
-    return exposure.apply_option(settings, expose_option.parse_expose_option(option), {})
+def apply_expose_option(settings=NEW_SETTINGS, service_type="", **option):
+    return exposure.apply_option(settings, expose_option.parse_expose_option(option), {}, service_type)
+
+
+def build_single_service(service_type, *ports):
+    """Return the settings of a broker with one Service, as release 0.6.0 exposed it."""
+    entries = [{"port": port, "targetPort": port} for port in ports]
+    if service_type != "ClusterIP":
+        entries = [each | {"nodePort": 30000 + each["port"] % 1000} for each in entries]
+    return BrokerSettings("broker", service_type=service_type, service={"ports": entries})
+
+
+def list_ports(settings):
+    """Return the external and the internal port numbers."""
+    lists = exposure.list_external_ports(settings), exposure.list_internal_ports(settings)
+    return tuple(sorted(port["port"] for port in ports) for ports in lists)
 
 
 def build_rule(*ports, sources=()):
@@ -36,6 +54,10 @@ def build_rule(*ports, sources=()):
         ({"listeners": {"mqtt": False}}, "dictionary"),
         ({"listeners": {"quic": {}}}, "mqtt, mqtts, ws, wss"),
         ({"listeners": {}}, "at least one"),
+        ({"listeners": {"mqtt": {"internal": "yes"}}}, "true or false"),
+        ({"listeners": {"mqtt": {"internal": True, "node_port": 30001}}}, "no node port"),
+        ({"listeners": {"mqtt": {"internal": True}}}, "would have no port"),
+        ({"listeners": {"mqtt": {"internal": True, "port": 1885}, "mqtts": {}}}, "cannot both"),
         ({"listener": {}}, "possible keys"),
         ({"annotations": {"a": []}}, "string"),
         ({"source_ranges": "10.0.0.0/8"}, "list"),
@@ -71,12 +93,67 @@ def test_changing_exposed_broker_listeners_updates_network_policy_ports_and_keep
     assert apply_expose_option(settings, listeners=declared) == apply_expose_option(settings) == settings
 
 
-def test_plaintext_listener_causes_a_warning_only_if_exposed_outside_kubernetes():
-    assert "mqtt (port 1883)" in exposure.check_plaintext(NEW_SETTINGS)[0].message
-    assert not exposure.check_plaintext(exposure.limit_to_cluster(NEW_SETTINGS))
-    assert not exposure.check_plaintext(
-        apply_expose_option()._replace(policy={"ingress": [build_rule(1885)]})
-    )
+@pytest.mark.parametrize(
+    "before, declared, external, internal",
+    [
+        (BrokerSettings("broker"), None, [1885], [1883, 1885]),
+        (build_single_service("ClusterIP", 1883, 1885, 8083, 9092), None, [1885], [1883, 1885, 8083, 9092]),
+        (build_single_service("LoadBalancer", 1883, 1885), None, [1885], [1883, 1885]),
+        (build_single_service("LoadBalancer", 1885), None, [1885], [1885]),
+        (build_single_service("LoadBalancer", 1883), None, [1883], [1883]),  # TLS ends in the load balancer
+        (BrokerSettings("broker"), {"mqtt": {}, "mqtts": {}}, [1883, 1885], [1883, 1885]),
+        (BrokerSettings("broker"), {"mqtts": {"port": 8883}}, [8883], [8883]),
+        (BrokerSettings("broker"), {"mqtt": {"internal": True}, "wss": {"port": 443}}, [443], [443, 1883]),
+    ],
+)
+def test_only_tls_and_listed_listeners_leave_kubernetes_and_a_run_without_variables_keeps_them(
+    before, declared, external, internal
+):
+    settings = apply_expose_option(before, "LoadBalancer", listeners=declared)
+    assert list_ports(settings) == (external, internal)
+    assert bool(exposure.check_plaintext(settings)) == (1883 in external)
+    assert apply_expose_option(settings) == exposure.confine_plaintext(settings) == settings
+    closed = apply_expose_option(settings, "ClusterIP")
+    assert list_ports(closed) == list_ports(exposure.limit_to_cluster(settings)) == ([], internal)
+    assert not exposure.check_plaintext(closed) and not closed.service["annotations"]
+
+
+def test_a_listed_plaintext_listener_of_an_earlier_release_keeps_its_node_port():
+    before = build_single_service("NodePort", 1883, 1885)
+    settings = apply_expose_option(before, listeners={"mqtt": {}, "mqtts": {}})
+    assert [port["nodePort"] for port in exposure.list_external_ports(settings)] == [30883, 30885]
+
+
+def test_a_broker_with_only_plaintext_is_not_exposed_unless_that_listener_is_listed():
+    with pytest.raises(BadInput, match="would have no port"):
+        apply_expose_option(build_single_service("ClusterIP", 1883), "NodePort")
+
+
+@pytest.mark.parametrize(
+    "current, ports, desired, has_external, names",
+    [
+        ("ClusterIP", (1883, 1885), "ClusterIP", False, ("broker", "")),
+        ("ClusterIP", (1883, 1885), "LoadBalancer", False, ("broker", "broker-external")),
+        ("NodePort", (1883, 1885), "NodePort", False, ("broker", "broker-external")),
+        ("NodePort", (1883, 1885), "LoadBalancer", False, ("broker", "broker-external")),
+        ("NodePort", (1885,), "NodePort", False, ("broker", "broker")),
+        ("NodePort", (1885,), "NodePort", True, ("broker", "broker-external")),
+        ("LoadBalancer", (1883, 1885), "LoadBalancer", False, ("broker-internal", "broker")),
+        ("LoadBalancer", (1885,), "LoadBalancer", False, ("broker", "broker")),
+    ],
+)
+def test_pods_keep_the_brokers_name_unless_a_load_balancer_has_it(
+    current, ports, desired, has_external, names
+):
+    settings = apply_expose_option(build_single_service(current, *ports), desired)
+    assert services.choose_names(settings, current, has_external) == names
+
+
+@pytest.mark.parametrize("internal", [None, [1], [{"port": "1"}]])
+def test_a_backup_with_malformed_internal_ports_has_no_usable_service(internal):
+    fields = {"ports": [], "annotations": {}, "labels": {}}
+    assert broker_service.are_valid_fields(fields)
+    assert not broker_service.are_valid_fields(fields | {broker_service.INTERNAL_PORTS: internal})
 
 
 @pytest.mark.parametrize(
