@@ -24,7 +24,6 @@ from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..trial.image_check import list_running_images
 from ..trial.run import ImageTrial
 from ..volumes.broker_pvc_act import describe_missing_guard, read_view
-from ..volumes.reclaim_policy import is_retain_requested
 from . import findings, plan
 from .config import list_undeclared_settings
 from .listeners import exposure
@@ -39,7 +38,7 @@ from .runtime.pod import require_broker
 from .runtime.precautions import Precautions, plan_precautions
 from .storage.growth import plan_growth
 from .storage.growth_rules import get_known_size
-from .storage.volume import VolumePlan, plan_volume, raise_if_terminating
+from .storage.volume import VolumePlan, plan_reclaim_policy, plan_volume, raise_if_terminating
 from .summary import describe_connection, label_steps
 from .users.login import plan_login
 from .users.revocation import explain_restart
@@ -84,6 +83,8 @@ def deploy_broker(
     desired = Broker(changes[-1].dry_run_result, None)
     revoked = [*login.revoked, *(users.outdated if ctx.check_mode else ())]
     restart_cause = explain_restart(members, current, revoked)
+    is_repair = is_restore or (current is not None and not current.is_ready)
+    reclaim_lines = plan_reclaim_policy(ctx, members, volume, desired, is_repair)
     must_restart = bool(volume.describe() or restart_cause) or growth.needs_restart or retention.needs_script
     pod_plan = resize.plan_pod(ctx, current, desired, may_resize and not must_restart)
     needs_start = must_restart or pod_plan.needs_start
@@ -99,7 +100,6 @@ def deploy_broker(
     trial_lines: list[str] = []
     if needs_start and not is_restore:
         members, trial_lines = try_image(run, members, current, desired, retention.seconds)
-    retains_new_volume = volume.is_empty and is_retain_requested(members.statefulset)
     stored_copy = certificate_copy.read_copy(members.mqtt)
     new_copy = stored_copy.update(find_tls_secret(ctx, desired, changes), ctx.params.get("include_secrets"))
     lines = [
@@ -118,7 +118,7 @@ def deploy_broker(
         *describe_missing_guard(ctx, members.statefulset),
         *services.describe(),
         *(f"{each.action} {each.desired['kind']} {each.desired['metadata']['name']}" for each in differing),
-        *(["give the broker's volume the reclaim policy Retain"] if retains_new_volume else ()),
+        *reclaim_lines,
         *pod_plan.lines,
         *(_describe_pod_change(current, needs_start) if current else ()),
     ]
