@@ -21,6 +21,7 @@ from ..server.retention import DEFAULT_SECONDS, UNLIMITED_SECONDS
 
 MQTT_PORTS = {each.name: each.default_port for each in (MQTT, MQTTS)}
 ENGINE_PORT = defaults.ENGINE_PORT_WITHOUT_TABLE
+DEFAULT_AMQP_PORT = 5672
 DAY_SECONDS = 86400
 # A key of the configuration -> the key of the broker's Secret that has its value as a TOML string.
 SECRET_KEY_BY_PATH = {
@@ -33,6 +34,9 @@ _DEFAULTS = {
     "runtime.server_worker_threads": 16,  # with one thread for each core, the server hangs on small nodes
     "mqtt_runtime.broker_worker_threads": 16,
     "admin.username": "admin",
+    # These listeners cannot be turned off, and serve the MQTT topics.
+    "kafka_runtime.sasl.enabled": True,
+    "nats_runtime.auth_required": True,
     "mqtt_runtime.auth.durable_sessions_enable": True,
     # This also applies to MQTT 5 clients that ask for no expiry, whose sessions would pile up in a week.
     "mqtt_runtime.protocol.default_session_expiry_interval": DAY_SECONDS,
@@ -106,6 +110,12 @@ def render_trial_config(profile: Profile, text: str, password: str) -> str:
         if (config.get_by_dotted_path(tables, defaults.TOPIC_REPLICAS_KEY) or 0) > 1:
             values[defaults.TOPIC_REPLICAS_KEY] = 1
         return toml.render(_set_values(tables, values))
+
+
+def list_unauthenticated_ports(profile: Profile, text: str) -> tuple[int, ...]:
+    """Return the ports of gRPC, the storage engine and AMQP, which serve a client that has not logged in."""
+    amqp_port = config.get_by_dotted_path(toml.parse(text), "amqp_runtime.tcp_port") or DEFAULT_AMQP_PORT
+    return profile.grpc_port, ENGINE_PORT, amqp_port
 
 
 def list_missing_defaults(text: str) -> list[str]:
