@@ -6,6 +6,9 @@ pc_namespace: robustmq
 pc_image: ghcr.io/robustmq/robustmq:v0.4.11
 pc_profile: v0_4  # the server generation: RobustMQ 0.4
 
+# Many laptop clusters enforce no NetworkPolicy. Every pod can then read all data, so remove this line on a shared cluster.
+pc_network_policy: false
+
 # Small requests, so that all pods fit next to Kubernetes' own. A server that runs for days needs the defaults.
 pc_resources:
   requests: {cpu: 100m, memory: 256Mi}

@@ -11,7 +11,7 @@ metadata:
 rules:
   - {apiGroups: [apps], resources: [statefulsets], verbs: [create, patch, delete]}
   - {apiGroups: [""], resources: [pods], verbs: [delete]}
-  - {apiGroups: [""], resources: [pods], verbs: [create]} # optional: tests new settings on a trial server
+  - {apiGroups: [""], resources: [pods], verbs: [create]} # tests the NetworkPolicy, and new settings on a trial server
   - {apiGroups: [""], resources: [pods, pods/resize], verbs: [patch]} # optional: changes CPU and memory without a restart
   - {apiGroups: [""], resources: [services, configmaps], verbs: [get, create, patch, delete]}
   - {apiGroups: [""], resources: [secrets], verbs: [get, create, patch]}

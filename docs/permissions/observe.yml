@@ -19,7 +19,7 @@ items:
       - {apiGroups: [""], resources: [configmaps], verbs: [get]} # checks that the members' ConfigMaps exist
       - {apiGroups: [""], resources: [persistentvolumeclaims, events], verbs: [list]}
       - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list]}
-      - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get]} # optional: shows which labels a broker needs
+      - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, list]}
       - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list]}
   - apiVersion: rbac.authorization.k8s.io/v1
     kind: ClusterRole

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
 # Optional, in addition to observe.yml. Bind the ClusterRole to the account.
-# status uses it for pc_what_if, and for warnings about the spread of members and about NetworkPolicies.
+# status uses it for pc_what_if, and for warnings about the spread of members.
 # After a total loss, restore uses it to spread the new volumes across zones.
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -11,4 +11,3 @@ metadata:
   name: placement-center-placement
 rules:
   - {apiGroups: [""], resources: [nodes], verbs: [list]}
-  - {apiGroups: [apps], resources: [daemonsets], verbs: [list]} # only for the warning policies_unenforced

@@ -29,7 +29,7 @@ options:
       - V(auto) detects the profile of an existing cluster from an annotation on the StatefulSet, from the
         members' command, or from the backup manifest. For a first deployment, it uses the image name, and the
         task fails if that name is ambiguous.
-      - V(contract) is for the default image, and for other C(placement-center) images except v0.1.x. This
+      - V(contract) is for C(placement-center) images except v0.1.x. This
         server has the health endpoints C(/health/ready) and C(/health/alive) on port 1227. The name refers to
         the interface (the contract) that this collection's documentation specifies, not to a RobustMQ
         release.

@@ -11,10 +11,10 @@ short_description: Report how the loss of a node or zone would affect a placemen
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (!UNKNOWN)
 description:
-  - Warns about members that share a node or a zone, and about NetworkPolicies that no network plugin appears
-    to enforce. These warnings do not make the cluster unhealthy. Changes nothing.
-  - If the account may not list nodes or DaemonSets, the module skips the checks that need them. O(what_if)
-    requires permission to list nodes.
+  - Warns about members that share a node or a zone, and about a NetworkPolicy whose current rules have not
+    passed the test of a deployment. These warnings do not make the cluster unhealthy. Changes nothing.
+  - If the account may not list nodes, the module skips the checks that need them. O(what_if) requires
+    permission to list nodes.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster

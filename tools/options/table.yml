@@ -50,14 +50,12 @@ variables:
         - roles: [statefulset]
           description: >-
             The server image, with a digest or a tag other than latest. By default, an existing cluster keeps its image and a new
-            cluster uses robustmq/placement-center:0.3.0.
+            cluster uses ghcr.io/robustmq/robustmq:v0.4.11.
         - roles: [upgrade]
           default: ""
           description: The new image. Empty keeps the current image.
-      page_description: >-
-        The server image, with a digest or a tag other than ``latest``. Always set it for a new cluster, because RobustMQ does
-        not publish the default image.
-      page_default: the current image, or ``robustmq/placement-center:0.3.0`` for a new cluster
+      page_description: The server image, with a digest or a tag other than ``latest``.
+      page_default: the current image, or ``ghcr.io/robustmq/robustmq:v0.4.11`` for a new cluster
     pc_profile:
       roles: [backup, broker, config, drain, drill, evidence, expand, fence, gather, hibernate, history, monitoring, preflight,
               recover, replace_member, report, restart, restore, rollback, scale, statefulset, status, upgrade, wake]
@@ -70,7 +68,7 @@ variables:
         - roles: [config]
           description: >-
             The server generation. C(auto) reads it from the cluster, or for a new cluster from the play's C(statefulset_image).
-            Without a known image, it is C(contract).
+            Without a known image, it is C(v0_4).
       page_description: >-
         The generation of the RobustMQ server: ``contract``, ``v0_1`` or ``v0_4``. ``auto`` reads it from the cluster, or from
         the image name on a first deployment. See :doc:`profiles`.
@@ -205,7 +203,7 @@ variables:
       option: parameters
       type: dict
       description: Parameters of the StorageClass. The default is gp3 with 3000 IOPS and 125 MiB/s on EBS, and no parameters elsewhere.
-      page_description: Parameters of the StorageClass.
+      page_description: Parameters of the StorageClass. A new EBS StorageClass is encrypted, unless you set ``encrypted``.
       page_default: gp3 with 3000 IOPS and 125 MiB/s on EBS, and no parameters elsewhere
     pc_storage_require_driver:
       roles: [storage]
@@ -395,7 +393,9 @@ variables:
       differences:
         - roles: [statefulset]
           default: true
-          description: Create a NetworkPolicy that admits only the members, the clients and the API server.
+          description: >-
+            Create a NetworkPolicy that admits only the members, the clients and the API server, and test that it works. False accepts
+            that every pod can read and change all data.
           if_unset: null
     pc_clients:
       roles: [statefulset]

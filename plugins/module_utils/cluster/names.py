@@ -56,6 +56,8 @@ DECLARED_FIELDS_ANNOTATION = f"{KEY_PREFIX}declared-fields"
 LEFTOVER_FIELDS_ANNOTATION = f"{KEY_PREFIX}leftover-fields"
 TRIAL_ANNOTATION_PREFIX = f"{KEY_PREFIX}trial-"  # followed by the checksum of an image trial's result
 BOOTSTRAP_ANNOTATION = f"{KEY_PREFIX}bootstrap"  # during the first start: the final number of members
+# A digest of the NetworkPolicy rules that have passed the test in ``deploy/enforcement``, or "off".
+NETWORK_TEST_ANNOTATION = f"{KEY_PREFIX}network-test"
 # The ordinal that has raft id 1, if it differs from the profile's.
 FIRST_ORDINAL_ANNOTATION = f"{KEY_PREFIX}first-ordinal"
 # On a PVC: the UID of its first pod. No server ran on the volume before that pod.
@@ -511,7 +513,7 @@ def read_unfinished_replacement(annotations: t.Mapping[str, str]) -> Replacement
 # The profile (server generation) of a StatefulSet. An annotation or the container command identifies it.
 
 AUTO_PROFILE = "auto"  # option value: detect the profile from the StatefulSet
-DEFAULT_PROFILE = "contract"  # for a new StatefulSet, and for one whose profile cannot be detected
+DEFAULT_PROFILE = "contract"  # for a missing StatefulSet, and for one whose profile cannot be detected
 MAX_SHOWN_ANNOTATION_CHARS = 40  # anyone may have written the annotation, so messages truncate it
 
 
@@ -543,8 +545,8 @@ def get_profile_for_image(image: str) -> Profile:
         return PROFILES[name]
     hint = (
         "Name the server version in ``pc_profile`` (module option ``profile``). Use ``pc_profile=v0_4`` for"
-        " RobustMQ 0.4, ``pc_profile=v0_1`` for RobustMQ 0.1, or ``pc_profile=contract`` for this"
-        " collection's default image and for servers that behave like it."
+        " RobustMQ 0.4, ``pc_profile=v0_1`` for RobustMQ 0.1, or ``pc_profile=contract`` for"
+        " servers that behave like robustmq/placement-center:0.3.0."
     )
     text = f"Cannot detect which server the image {image} contains: its name or tag is not a known one."
     raise Refused("profile_unknown", text, hint)

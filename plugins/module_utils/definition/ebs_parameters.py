@@ -21,6 +21,7 @@ AUTO_MODE_DRIVER = "ebs.csi.eks.amazonaws.com"
 ALL_EBS_PROVISIONERS = (*EBS_PROVISIONERS, AUTO_MODE_DRIVER)
 
 DEFAULT_PARAMETERS = {"type": "gp3", "iops": "3000", "throughput": "125"}
+ENCRYPTION_KEY = "encrypted"
 VOLUME_TYPES = {"gp2", "gp3", "io1", "io2", "st1", "sc1", "standard"}
 BOOLEAN_NAMES = {
     *("allowAutoIOPSIncreaseOnModify", "allowAutoIOPSPerGBIncrease", "blockAttachUntilInitialized"),

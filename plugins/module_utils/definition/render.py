@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Build the Kubernetes objects of a cluster as plain dictionaries.
 
-With default options, the objects match the ``contract`` profile's reference manifests field by field.
+With the profile ``contract`` and default options, the objects match its reference manifests field by field.
 """
 
 from __future__ import annotations

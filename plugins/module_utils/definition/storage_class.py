@@ -51,6 +51,19 @@ def get_csi_driver(provisioner: str) -> str:
     return EBS_DRIVER if provisioner == IN_TREE_PROVISIONER else provisioner
 
 
+def encrypt_by_default(desired: Object, current: Object | None) -> Object:
+    """Return an EBS StorageClass with encryption, unless the user has decided, or the class exists without it.
+
+    :param current: the existing StorageClass, whose parameters are immutable.
+    """
+    key = ebs_parameters.ENCRYPTION_KEY
+    if desired["provisioner"] not in ALL_EBS_PROVISIONERS or key in _normalize_parameters(desired):
+        return desired
+    if current is not None and _normalize_parameters(current).get(key) != "true":
+        return desired
+    return replace_parameters(desired, {**desired.get("parameters", {}), key: "true"})
+
+
 def keep_existing_parameters(
     desired: Object, current: Object | None, options: Options, is_in_use: bool
 ) -> Object:

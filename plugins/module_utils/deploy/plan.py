@@ -99,6 +99,10 @@ class DeployFacts:
         """Whether the pod template is written directly, because no cluster runs yet."""
         return not self.orphaned_pods and (self.statefulset is None or self.is_first_start_unfinished)
 
+    def has_no_data(self, cluster: ClusterSpec) -> bool:
+        """Return whether no server has run on the cluster's volumes."""
+        return self.server_never_ran or not (self.statefulset or self.list_reusable_pvcs(cluster))
+
     def list_member_pvcs(self, cluster: ClusterSpec) -> list[Object]:
         """Return the member PVCs that exist."""
         return [self.pvcs[name] for name in cluster.pvcs if name in self.pvcs]

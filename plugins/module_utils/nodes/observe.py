@@ -13,7 +13,7 @@ from ..cluster.model import Observation, Reason
 from ..cluster.related_objects import get_value_unless_failed
 from ..errors import PcError, call_or_return_failure
 from ..k8s.client import Kube
-from . import network_policies, outage
+from . import outage
 from .drain import NodeLayout
 
 
@@ -57,26 +57,12 @@ def read_node_layout_without_volumes(kube: Kube, statefulset: Object) -> NodeLay
     with contextlib.suppress(PcError):
         names = {pod["spec"].get("nodeName") for pod in pods.values()} - {None}
         nodes = {name: node for name in sorted(names) if (node := node_search.read_node(kube, name))}
-        if not nodes:  # any node shows whether this is k3s, which enforces NetworkPolicies
-            nodes = _index_nodes_by_name(next(node_search.iter_node_pages(kube, first_page_size=1)))
         if outage.has_soft_spread_and_separate_nodes(NodeLayout(nodes, pods, {}), statefulset):
             request = node_search.PodToPlace(statefulset["spec"]["template"])
             nodes = node_search.find_schedulable_nodes(
                 kube, request, nodes, statefulset["spec"]["replicas"] + 1
             )
     return NodeLayout(nodes, pods, {})
-
-
-def check_network_policy_enforcement(kube: Kube, nodes: t.Iterable[Object]) -> list[Reason]:
-    """Return a warning if no network plugin seems to enforce NetworkPolicies.
-
-    The list is empty if one does, or if the DaemonSets cannot be listed to find out.
-    """
-    daemon_sets = get_value_unless_failed(call_or_return_failure(Reason, kube.list_objects, "DaemonSet"))
-    warning = (
-        network_policies.warn_if_policies_not_enforced(daemon_sets.items, nodes) if daemon_sets else None
-    )
-    return [warning] if warning else []
 
 
 def _read_member_pods(kube: Kube, statefulset: Object) -> t.Mapping[int, Object]:

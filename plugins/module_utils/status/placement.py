@@ -11,6 +11,8 @@ from ..cluster import report
 from ..cluster.evaluation import evaluate_health
 from ..cluster.shard_survey import read_shards_with_offsets
 from ..context import ModuleContext
+from ..deploy.enforcement.rules import warn_if_test_is_due
+from ..deploy.enforcement.run import read_member_ports
 from ..k8s.client import require_statefulset
 from ..nodes import observe, outage
 from ..operation.restart_costs import read_restart_costs
@@ -26,7 +28,7 @@ def report_member_placement(ctx: ModuleContext) -> dict[str, t.Any]:
     layout = observe.read_node_layout_without_volumes(ctx.kube, statefulset)
     concerns = (
         *outage.find_placement_warnings(layout, statefulset),
-        *observe.check_network_policy_enforcement(ctx.kube, layout.nodes.values()),
+        *warn_if_test_is_due(read_member_ports(ctx, ctx.choose_server_profile(statefulset), statefulset)),
     )
     outages, election_ms = _simulate_outages(ctx, statefulset) if ctx.params["what_if"] else ([], 0)
 

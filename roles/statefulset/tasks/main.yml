@@ -47,6 +47,7 @@
         allow_unknown_version: "{{ upgrade_allow_unknown_version | default(omit) }}"
         stage: true
         wait_timeout: 0  # the members of a new cluster are started below, where a failure leaves evidence
+        wait_patience: "{{ statefulset_wait_patience | default(omit) }}"
         record_claims: true  # a claim in the place of a recorded one is accepted before health is asked for
       vars:
         # In check mode, the roles storage and config have not written their objects, so this plan includes them.

@@ -149,6 +149,8 @@ class Cluster:
 
     def play(self, playbook: str, *flags: str, quick: bool = True, **variables: t.Any) -> PlaybookResult:
         """Run a playbook of the collection with these variables. ``quick`` adds ``QUICK_VARIABLES``."""
+        if playbook in ("deploy", "recover") and not variables.keys() & {"pc_image", "pc_profile"}:
+            variables |= self._choose_profile_for_new_cluster(variables.get("pc_name", NAME))
         extra_vars = {"pc_namespace": self.namespace, **(QUICK_VARIABLES if quick else {}), **variables}
         run = self.run_ansible(
             ["ansible-playbook", f"{COLLECTION}.{playbook}", "-e", json.dumps(extra_vars), *flags]
@@ -158,6 +160,11 @@ class Cluster:
             with open(path, "a", encoding="utf-8") as log:
                 log.write(f"{playbook}\n")
         return run
+
+    def _choose_profile_for_new_cluster(self, name: str) -> Object:
+        """Return the variable that a new cluster needs to get the profile contract, which is not the default."""
+        is_needed = self.profile == "contract" and not self.find("statefulset", name)
+        return {"pc_profile": "contract"} if is_needed else {}
 
     def play_successfully(self, playbook: str, *flags: str, **variables: t.Any) -> PlaybookResult:
         """Run a playbook and assert that it succeeds."""

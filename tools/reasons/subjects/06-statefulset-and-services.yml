@@ -75,10 +75,15 @@ codes:
       A pod is briefly missing from the Service's endpoints after it starts. If this persists, compare the Service's selector with the pod's labels.
   policies_unenforced:
     meaning: |
-      Warning. The collection found no network plugin that is known to enforce NetworkPolicies. It looks for such plugins by the names of their
-      DaemonSets (see :doc:`network`). Without such a plugin, any pod can write to the members, and a restore cannot block clients.
+      A test pod that is not a client has connected to a port without authentication, or the members' NetworkPolicy is missing. The network plugin
+      enforces no NetworkPolicies, or another policy admits that pod (see :doc:`network`).
 
-      *To confirm:* Try to connect to a member's port 1228 from a pod that is not an allowed client.
+      ``deploy`` and ``broker`` fail. They only warn if they have started stopped members or a stopped broker.
     hint: >-
-      Use a network plugin that enforces NetworkPolicies. The collection recognizes such plugins only by name, so no action is needed if you know that yours
-      enforces them.
+      Turn on the enforcement of NetworkPolicies, and make sure that no other policy admits all pods to the members or the broker.
+  policy_untested:
+    meaning: |
+      It is not known whether the NetworkPolicy protects the ports without authentication (see :doc:`network`). For ``deploy`` and ``broker``, the test
+      could not run, and the message says why. From ``status``, this is a warning that the current policies have not passed a test.
+    hint: >-
+      Run the ``deploy`` playbook, which tests the NetworkPolicy.

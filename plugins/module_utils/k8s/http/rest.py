@@ -36,7 +36,6 @@ API_RESOURCE_BY_KIND: dict[str, tuple[str, str, bool]] = {
     "ControllerRevision": ("apis/apps/v1", "controllerrevisions", True),
     "CronJob": ("apis/batch/v1", "cronjobs", True),
     "CSIDriver": ("apis/storage.k8s.io/v1", "csidrivers", False),
-    "DaemonSet": ("apis/apps/v1", "daemonsets", False),  # always listed across all namespaces
     "Deployment": ("apis/apps/v1", "deployments", True),
     "Endpoints": ("api/v1", "endpoints", True),
     "EndpointSlice": ("apis/discovery.k8s.io/v1", "endpointslices", True),

@@ -1,0 +1,53 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""When ``deploy`` tests the members' NetworkPolicy, and when a failed test only warns."""
+
+from __future__ import annotations
+
+from ...cluster import names
+from ...context import ModuleContext
+from ..plan import DeployFacts
+from . import rules, run
+
+
+def check_after_writes(ctx: ModuleContext, facts: DeployFacts) -> list[str]:
+    """Record the option ``network_policy``, test a running cluster, and return the lines for the plan.
+
+    A repair must not fail for this reason. So nothing is tested while a member is down, and a failed test only
+    warns if the members have just been started on their earlier volumes.
+
+    :raises Refused: the members' ports are open, or the test could not run.
+    """
+    options, before = ctx.params["statefulset"], facts.statefulset
+    if not options and not ctx.params["record_claims"]:
+        return []
+    if options and not options["network_policy"]:
+        is_changed = run.record(ctx, ctx.name, rules.OPEN_NETWORK)
+        return ["accept that every pod can reach the members"] if is_changed else []
+    if options and facts.is_first_start:
+        return [run.describe_test(ctx.name)] if ctx.check_mode else []
+    if (
+        options
+        and before
+        and names.get_annotation(before, names.NETWORK_TEST_ANNOTATION) == rules.OPEN_NETWORK
+    ):
+        run.record(ctx, ctx.name, None)
+        if ctx.check_mode:
+            return [run.describe_test(ctx.name)]
+
+    members = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
+    if not members or (options and not _was_running(facts)):
+        return []
+    is_established = before and (
+        ctx.params["adopt"] or names.get_annotation(before, names.PVC_RECORD_ANNOTATION)
+    )
+    with run.only_warn(ctx, is_repair=not (options and is_established)):
+        return run.check_members(ctx, ctx.choose_server_profile(members), members)
+    return []
+
+
+def _was_running(facts: DeployFacts) -> bool:
+    before = facts.statefulset
+    if not before or facts.needs_bootstrap or facts.is_scaled_in or facts.restoring_backup_id:
+        return False
+    return bool(before["status"].get("readyReplicas") == before["spec"]["replicas"])
