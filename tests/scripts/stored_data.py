@@ -20,11 +20,14 @@ from collections.abc import Iterator
 from typing import Any
 
 from tests.integration.support.cluster import NAME, XFS, Cluster, Object
+from tests.integration.support.members.differences import leave_a_session_on_one_member
 from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.members.messages import Messages
 from tests.integration.support.playbooks import backup_runs
 from tests.integration.support.playbooks.releases import RELEASES, install_release
 from tests.real.support.broker import POD, ManagedBroker
+from tests.real.support.members import RealCluster
+from tests.real.support.servers import REFERENCE_SERVER
 
 KEY_PREFIX = "placement-center.robustmq.io/"
 KINDS = (
@@ -64,6 +67,7 @@ STEPS: dict[str, tuple[str, Object]] = {
     "expand": ("expand", {"pc_storage_size": "2Gi", "pc_measure": False}),
     "restic": ("backup", {"pc_allow_small": True, **backup_runs.RESTIC}),
     "many_files": ("backup", {"pc_allow_small": True}),
+    "members_differ": ("backup", {"pc_allow_small": True}),  # stores a backup, and then fails
     "restart": ("restart", {}),
     "fence": ("fence", {"pc_ordinal": 2}),
     "unfence": ("fence", {"pc_ordinal": 2, "pc_fence": False}),
@@ -169,6 +173,8 @@ def prepare_step(cluster: Cluster, step: str) -> None:
             Messages(cluster).publish(topics=3, replicas=2)
     if step == "restic":
         backup_runs.create_repository(cluster)
+    if step == "members_differ":
+        leave_a_session_on_one_member(RealCluster.for_server(REFERENCE_SERVER, cluster.namespace), "meter-7")
     if step == "many_files":
         for data_dir in (find_data_dir(cluster, ordinal) for ordinal in cluster.ordinals):
             for number in range(MANY_FILES):
@@ -197,7 +203,7 @@ def record_step(cluster: Cluster, release_folder: pathlib.Path, step: str) -> No
         if step == "monitoring":
             variables["pc_monitoring_dest"] = scratch
         run = cluster.play(playbook, quick=playbook in ("deploy", "broker"), **variables)
-    if run.exit_code:
+    if bool(run.exit_code) != (step == "members_differ"):
         raise SystemExit(f"{run.output}\nStep {step} failed.")
     save_step(folder, step, objects)
 

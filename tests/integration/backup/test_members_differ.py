@@ -6,9 +6,8 @@ import pytest
 
 from tests.integration.broker.conftest import members
 from tests.integration.broker.support import assert_messages_kept, deploy_with_messages, restore, run_status
-from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import broker_records
-from tests.integration.support.members.faults import set_fault
+from tests.integration.support.members.differences import KEEPER, leave_a_session_on_one_member
 from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.backup_runs import (
     create_backup,
@@ -17,7 +16,6 @@ from tests.integration.support.playbooks.backup_runs import (
     read_verified_manifest,
     run_backup,
 )
-from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.integration.support.playbooks.replace_runs import run_replace
 from tests.integration.support.playbooks.restore_runs import run_restore
 from tests.integration.support.services.s3 import S3
@@ -25,19 +23,6 @@ from tests.support.messages import mentions
 
 __all__ = ["members"]
 pytestmark = pytest.mark.long
-KEEPER = 3  # the only member that keeps the live session
-
-
-def leave_a_session_on_one_member(members, client):
-    """Make two members delete a live session. Their clocks jump by two days for that."""
-    leader = read_member_ip(members, members.wait_for_leaders()["data_0"])
-    broker_records.purge_raft_log(leader)
-    broker_records.store_offline_sessions(leader, [client], broker_records.DAY_SECONDS)
-    for ordinal in (1, 2):
-        set_fault(members, ordinal, "clock_ahead", "--value", str(2 * broker_records.DAY_SECONDS))
-    wait_until(lambda: broker_records.count_sessions(members, client), lambda counts: counts == [0, 0, 1])
-    for ordinal in (1, 2):
-        set_fault(members, ordinal, "clear", "all")
 
 
 def list_backups(members):

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What 0.4.0 and 0.5.0 added loads: pod scripts, the broker's listeners, Service and size, and trials."""
+"""What 0.4.0 to 0.6.0 added loads: pod scripts, the broker's listeners, Service and size, and trials."""
 
 import copy
 
@@ -29,10 +29,10 @@ from tests.compatibility.recordings import (
     load_newest_receipt,
     read_keys,
 )
-from tests.integration.support.playbooks.releases import FIFTH, SIXTH
+from tests.integration.support.playbooks.releases import FIFTH, SEVENTH, SIXTH
 
-RELEASE_0_4, RELEASE_0_5 = f"{FIFTH}/v0_4", f"{SIXTH}/v0_4"
-each_release = pytest.mark.parametrize("release", [RELEASE_0_4, RELEASE_0_5])
+RELEASE_0_4, RELEASE_0_5, RELEASE_0_6 = (f"{commit}/v0_4" for commit in (FIFTH, SIXTH, SEVENTH))
+each_release = pytest.mark.parametrize("release", [RELEASE_0_4, RELEASE_0_5, RELEASE_0_6])
 
 
 def read_settings(release):
