@@ -7,7 +7,7 @@ import json
 import typing as t
 
 from testbed.api import ApiClient
-from testbed.settings import BRIDGE_ADDRESS, DNS_SERVICE_IP, PAUSE_IMAGE
+from testbed.settings import BRIDGE_ADDRESS, DNS_SERVICE_IP
 
 _RBAC_API_GROUP = "rbac.authorization.k8s.io"
 
@@ -69,22 +69,3 @@ def apply_objects(api: ApiClient) -> None:
     ]
     for path, manifest in objects:
         api.apply(path, json.dumps(manifest))
-
-
-def apply_kube_router_placeholder(api: ApiClient) -> None:
-    """Apply a placeholder kube-router DaemonSet, by which clients detect that kube-router is installed.
-
-    The DaemonSet's pods are idle. The real firewall runs outside them, as a daemon on each node.
-    """
-    labels = {"k8s-app": "kube-router"}
-    pod = {"hostNetwork": True, "containers": [{"name": "idle", "image": PAUSE_IMAGE}]}
-    manifest = {
-        "apiVersion": "apps/v1",
-        "kind": "DaemonSet",
-        "metadata": {"name": "kube-router"},
-        "spec": {
-            "selector": {"matchLabels": labels},
-            "template": {"metadata": {"labels": labels}, "spec": pod},
-        },
-    }
-    api.apply("/apis/apps/v1/namespaces/kube-system/daemonsets/kube-router", json.dumps(manifest))

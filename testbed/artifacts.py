@@ -134,10 +134,10 @@ DEFAULT_ARTIFACTS = (
     _define_crds("snapshot-crds", "csi", _CRDS_SCRIPT),
     RCLONE,
     Artifact("pause", "builds/pause", "."),
+    Artifact("policies", "builds/nodes", "./policies"),
 )
 # Only a multi-node cluster needs these binaries.
 MULTI_NODE_ARTIFACTS = (
-    Artifact("policies", "builds/nodes", "./policies"),
     Artifact("registry", "builds/nodes", "./registry"),
     _define_csi_sidecar("csi-attacher", "external-attacher/v4", "builds/nodes"),
 )

@@ -126,7 +126,7 @@ def ensure_running(node_count: int = 1, version: str | None = None) -> None:
             cleanup.tear_down()
             _create_cluster(binaries, nodes)
             paths.FINGERPRINT_FILE.write_text(json.dumps({"fingerprint": desired_fingerprint}))
-        for cluster_node in set(nodes) - {HOST_NODE}:
+        for cluster_node in nodes:
             start_daemon(node.build_firewall_daemon(cluster_node, binaries["policies"]))
         _import_images(binaries)  # the kubelet deletes images when the disk is full
     log_progress(f"Kubernetes {kubernetes.read_version(binaries['kube'])} is running")
@@ -233,8 +233,6 @@ def _create_cluster(binaries: Binaries, nodes: Sequence[Node]) -> None:
         api = _start_control_plane(kube)
         image_import.result()
     addons.apply_objects(api)
-    if multi_node:
-        addons.apply_kube_router_placeholder(api)
     volumes.apply_objects(api, binaries, multi_node)
     for daemon in list_daemons(binaries, nodes):
         start_daemon(daemon)

@@ -42,7 +42,7 @@ class Release:
     entrypoint: str = f"/{_MEMBER_BINARY_PATH}"
     user: str = ""
     fault: str = ""
-    has_shell: bool = False
+    has_shell: bool = True
 
 
 PUSHGATEWAY_IMAGE = "docker.io/prom/pushgateway:v1.11.3"

@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The pod network: one host bridge that connects either the pods or, in a multi-node cluster, the nodes."""
+"""The pod network: each node routes its pods' packets, and one bridge on the host connects the nodes."""
 
 import json
+import re
 import shutil
 import socket
 from collections.abc import Sequence
@@ -11,11 +12,14 @@ from pathlib import Path
 
 from testbed.processes import run_command
 from testbed.progress import CommandError
-from testbed.settings import BRIDGE_ADDRESS, BRIDGE_NAME, FIRST_POD_ADDRESS, SERVICE_SUBNET
+from testbed.settings import BRIDGE_ADDRESS, BRIDGE_NAME, CLUSTER_SUBNET, FIRST_POD_ADDRESS, SERVICE_SUBNET
 from testbed.topology import HOST_NODE, Node
 
-# Only traffic that stays on the bridge is accepted. The comment marks the rule as the testbed's.
-_FORWARD_RULE = f"FORWARD -i {BRIDGE_NAME} -o {BRIDGE_NAME} -m comment --comment {BRIDGE_NAME} -j ACCEPT"
+# Only traffic within the testbed is accepted. The comment marks the rule as the testbed's.
+_FORWARD_RULE = (
+    f"FORWARD -s {CLUSTER_SUBNET} -d {CLUSTER_SUBNET} -m comment --comment {BRIDGE_NAME} -j ACCEPT"
+)
+_FIREWALL_NAME_PATTERN = re.compile(r"KUBE-(ROUTER|POD-FW|NWPLCY|SRC|DST)-|--mark 0x20000/0x20000 -j ACCEPT")
 
 
 def has_link(link: str) -> bool:
@@ -48,7 +52,8 @@ def create(nodes: Sequence[Node]) -> None:
         Path(f"/proc/sys/net/ipv4/conf/{interface}/send_redirects").write_text("0")
     rules = _list_forward_rules()
     if "-P FORWARD DROP" in rules and f"-A {_FORWARD_RULE}" not in rules:  # Docker sets this policy
-        run_command(["iptables", "--wait", "--insert", *_FORWARD_RULE.split()])
+        # The rule is last, so that NetworkPolicies come first.
+        run_command(["iptables", "--wait", "--append", *_FORWARD_RULE.split()])
 
 
 def _list_forward_rules() -> list[str]:
@@ -69,16 +74,12 @@ def _format_mac_address(node: Node) -> str:
 def write_cni_config(node: Node) -> None:
     """Write the CNI configuration for the node's containerd.
 
-    In a multi-node cluster every packet is routed, so that it passes the nodes' firewalls and keeps its
-    source address.
+    Every packet is routed, so that it passes the node's firewall and keeps its source address.
     """
-    plugin: dict[str, object] = {"type": "ptp"}
     addresses = {"subnet": node.pod_subnet}
     if node == HOST_NODE:
-        # Hairpin mode lets a pod reach itself through its Service.
-        plugin = {"type": "bridge", "bridge": BRIDGE_NAME, "hairpinMode": True}
         addresses |= {"rangeStart": FIRST_POD_ADDRESS, "gateway": BRIDGE_ADDRESS}
-    plugin["ipam"] = {
+    ipam = {
         "type": "host-local",
         "dataDir": str(node.run_dir / "cni"),
         "ranges": [[addresses]],
@@ -87,7 +88,7 @@ def write_cni_config(node: Node) -> None:
 
     folder = node.run_dir / "cni.d"
     folder.mkdir(exist_ok=True)
-    config = {"cniVersion": "1.0.0", "name": BRIDGE_NAME, "plugins": [plugin]}
+    config = {"cniVersion": "1.0.0", "name": BRIDGE_NAME, "plugins": [{"type": "ptp", "ipam": ipam}]}
     (folder / "10-testbed.conflist").write_text(json.dumps(config, indent=2))
 
 
@@ -131,6 +132,7 @@ def remove() -> None:
             _remove_link(link["ifname"])
         _remove_link(BRIDGE_NAME)
     _remove_kube_proxy_tables()
+    _remove_firewall()
     if f"-A {_FORWARD_RULE}" in _list_forward_rules():
         run_command(["iptables", "--wait", "--delete", *_FORWARD_RULE.split()])
     for result in Path("/var/lib/cni/results").glob(f"{BRIDGE_NAME}-*"):
@@ -144,6 +146,20 @@ def _remove_link(name: str) -> None:
     except CommandError:
         if has_link(name):
             raise
+
+
+def _remove_firewall() -> None:
+    """Delete the host's chains and IP sets for NetworkPolicies, unless they belong to another cluster."""
+    if not any("KUBE-ROUTER-FORWARD" in rule for rule in _list_forward_rules()):
+        return
+    saved = run_command(["iptables-save", "--table", "filter"])
+    if SERVICE_SUBNET not in saved:
+        return
+    kept = [line for line in saved.splitlines() if not _FIREWALL_NAME_PATTERN.search(line)]
+    run_command(["iptables-restore", "--wait"], "\n".join([*kept, ""]).encode())
+    for name in run_command(["ipset", "list", "-name"]).split():
+        if _FIREWALL_NAME_PATTERN.match(name):
+            run_command(["ipset", "destroy", name])
 
 
 def _remove_kube_proxy_tables() -> None:

@@ -20,7 +20,7 @@ from testbed.settings import (
     REGISTRY_ADDRESS,
     SERVICE_SUBNET,
 )
-from testbed.topology import HOST_NODE, Node
+from testbed.topology import Node
 
 _FIRST_MINOR_WITH_POD_LOGS_DIR = 30
 _LENIENT_KUBELET_CONFIG = """\
@@ -100,16 +100,10 @@ registerNode: true
 
 
 def _render_kube_proxy_config(node: Node) -> str:
-    """Return the kube-proxy configuration.
-
-    A single-node cluster masquerades every connection through a Service. Its pods share one bridge, so a
-    direct reply would carry the pod's address instead of the Service's address.
-    """
     return f"""\
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
 mode: nftables
-nftables: {{masqueradeAll: {str(node == HOST_NODE).lower()}}}
 clientConnection: {{kubeconfig: {paths.SYSTEM_KUBECONFIG}}}
 clusterCIDR: {node.pod_subnet}
 hostnameOverride: {node.name}

@@ -21,6 +21,7 @@ CGROUP = "pc-testbed"
 # These ranges avoid Docker (172.17), kubeadm's usual 10.96 and 10.244, k3s (10.42, 10.43) and minikube.
 BRIDGE_ADDRESS = "10.231.0.1"
 POD_SUBNET = "10.231.0.0/24"
+CLUSTER_SUBNET = "10.231.0.0/16"  # contains the nodes and the pods of every node
 FIRST_POD_ADDRESS = "10.231.0.10"
 SERVICE_SUBNET = "10.232.0.0/16"
 DNS_SERVICE_IP = "10.232.0.10"

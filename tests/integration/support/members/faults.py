@@ -13,7 +13,6 @@ import signal
 import subprocess
 import typing as t
 
-from testbed.settings import BRIDGE_NAME
 from tests.integration.support import eventually
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.members.member_processes import (
@@ -134,12 +133,11 @@ def _filter_packets(cluster: Cluster, pods: t.Iterable[str], **chains: str) -> t
 def _match_node_packets(node_ip: str) -> str:
     """Return an nftables expression for the packets that the node sends, such as the API server's.
 
-    A pod's packets through a Service also arrive from the node's IP address. They differ in their MAC address
-    if the kernel bridges them, and in their TTL if it routes them.
+    A pod that reaches itself through a Service also gets packets from the node's IP address. Those are routed,
+    so their TTL is lower.
     """
-    mac = pathlib.Path(f"/sys/class/net/{BRIDGE_NAME}/address").read_text().strip()
     ttl = int(pathlib.Path("/proc/sys/net/ipv4/ip_default_ttl").read_text())
-    return f"ether saddr {mac} ip saddr {node_ip} ip ttl {ttl}"
+    return f"ip saddr {node_ip} ip ttl {ttl}"
 
 
 def isolate_members(
