@@ -6,7 +6,6 @@
 # Apply with -n NAMESPACE, and bind the Role and the ClusterRole to the account.
 # The namespace must exist. To let deploy create it, also grant create, patch and delete on namespaces. deploy uses delete to remove its new
 # namespace if a precondition check fails.
-# If you also grant create on pods, deploy checks the pods of a new StatefulSet with a server-side dry run.
 ---
 apiVersion: v1
 kind: List
@@ -17,6 +16,7 @@ items:
       name: placement-center-deploy
     rules:
       - {apiGroups: [apps], resources: [statefulsets], verbs: [get, create, patch, delete]}
+      - {apiGroups: [""], resources: [pods], verbs: [create]} # tests the NetworkPolicy
       - {apiGroups: [""], resources: [pods], verbs: [delete]} # a pod stuck on a broken template, and pods left by a deleted StatefulSet
       - {apiGroups: [""], resources: [pods], verbs: [patch]} # permits a new member's start on an empty volume
       - {apiGroups: [""], resources: [services], verbs: [get, create, patch, delete]}

@@ -3,5 +3,3 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Deploy members that can have a broker
   ansible.builtin.import_playbook: robustmq.placement_center.deploy
-  vars:
-    pc_image: ghcr.io/robustmq/robustmq:v0.4.11

@@ -4,5 +4,3 @@
 # Runs the playbook as a user would.
 - name: Deploy
   ansible.builtin.import_playbook: robustmq.placement_center.deploy
-  vars:
-    pc_image: ghcr.io/robustmq/robustmq:v0.4.11

@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Deploy
   ansible.builtin.import_playbook: robustmq.placement_center.deploy
+  vars:
+    pc_image: robustmq/placement-center:0.3.0
 
 - name: Stop the members
   ansible.builtin.import_playbook: robustmq.placement_center.hibernate

@@ -4,4 +4,5 @@
 - name: Deploy one member
   ansible.builtin.import_playbook: robustmq.placement_center.deploy
   vars:
+    pc_image: robustmq/placement-center:0.3.0
     pc_replicas: 1

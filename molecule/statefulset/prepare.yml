@@ -12,3 +12,4 @@
     - role: robustmq.placement_center.config
       vars:
         config_namespace: "{{ scenario_namespace }}"
+        config_profile: contract

@@ -29,7 +29,8 @@ options:
         default: ""
       parameters:
         description: Parameters of the StorageClass. For an EBS provisioner, the default is gp3 with 3000 IOPS
-          and 125 MiB/s. Other provisioners get no parameters by default.
+          and 125 MiB/s, and a new class is encrypted unless you set C(encrypted). Other provisioners get no
+          parameters by default.
         type: dict
       expandable:
         description: Whether the StorageClass allows PVCs to be expanded.
@@ -102,7 +103,8 @@ options:
       image:
         description:
           - Container image of the members, with a digest or a tag other than C(latest). If unset, an existing
-            cluster keeps its image, and a new cluster gets C(robustmq/placement-center:0.3.0).
+            cluster keeps its image, and a new cluster gets C(ghcr.io/robustmq/robustmq:v0.4.11). With a
+            profile other than V(v0_4), the default is C(robustmq/placement-center:0.3.0).
           - If the cluster's PVCs exist without a StatefulSet, the image must be compatible with the image
             that wrote their data. The module rejects an older image, and an image that skips releases. In
             this case you must set the option, unless the default image wrote the data.
@@ -196,8 +198,9 @@ options:
         default: true
       network_policy:
         description: Whether to create a NetworkPolicy that admits only the other members,
-          O(statefulset.clients), O(statefulset.http_clients) and the API server. V(false) deletes the
-          NetworkPolicy that an earlier deployment created.
+          O(statefulset.clients), O(statefulset.http_clients) and the API server. The module tests the policy
+          with a temporary pod, and fails if the policy has no effect. V(false) accepts an open network, and
+          deletes the NetworkPolicy that an earlier deployment created.
         type: bool
         default: true
       clients:

@@ -279,8 +279,11 @@ HINT_BY_CODE = {
         " the Service's selector with the pod's labels."
     ),
     "policies_unenforced": (
-        "Use a network plugin that enforces NetworkPolicies. The collection recognizes such plugins only "
-        "by name, so no action is needed if you know that yours enforces them."
+        "Turn on the enforcement of NetworkPolicies, and make sure that no other policy admits all pods "
+        "to the members or the broker."
+    ),
+    "policy_untested": (
+        "Run the ``deploy`` playbook, which tests the NetworkPolicy."
     ),
     "node_not_ready": (
         "Check the node. A member on a node that is not Ready may be down even if its pod still shows as "

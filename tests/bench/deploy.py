@@ -24,6 +24,7 @@ KUBECTL_NAMESPACE = "bench-kubectl"
 PROBES = {"preset": "basic", "readiness": {"initialDelaySeconds": 5, "periodSeconds": 2}}
 RESOURCES = {"requests": {"cpu": "20m", "memory": "32Mi"}, "limits": {"cpu": "1000m", "memory": "256Mi"}}
 DEPLOY_VARIABLES = {
+    "pc_image": "robustmq/placement-center:0.3.0",
     "pc_probes": PROBES,
     "pc_resources": RESOURCES,
     "pc_storage_size": "1Gi",

@@ -17,16 +17,17 @@ from ..cluster.sizing import MEMBER
 from ..errors import BadInput
 from ..k8s.option_validation import validate_pinned_image
 from ..server.profiles import Profile
+from ..server.versions import detect_profile_from_image
 
 _DNS_LABEL_PATTERN = re.compile(r"[a-z0-9]([-a-z0-9]*[a-z0-9])?")
 # A label value has at most 63 characters, and the controller appends a dash and a 10-character revision hash.
 MAX_CLUSTER_NAME_LENGTH = 52
 
 DEFAULT_REPLICAS = 3  # for a new cluster
-DEFAULT_IMAGE = "robustmq/placement-center:0.3.0"  # for a new cluster
+DEFAULT_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"  # for a new cluster
 DEFAULT_STORAGE_CLASS = "ssd"
 DEFAULT_STORAGE_SIZE = MEMBER.volume_size  # for a new cluster
-PUBLISHED_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
+CONTRACT_IMAGE = "robustmq/placement-center:0.3.0"  # the default for the other profiles; it is not published
 
 STORAGE_SPEC: dict[str, t.Any] = {
     "name": {"type": "str", "default": DEFAULT_STORAGE_CLASS},
@@ -167,17 +168,13 @@ def get_server_image(params: Options) -> str:
     return str((params["statefulset"] or params["config"] or {}).get("image") or "")
 
 
-def is_default_image(value: str) -> bool:
-    """Return whether this is the default image, with or without the ``docker.io/`` prefix."""
-    return value.removeprefix("docker.io/") == DEFAULT_IMAGE
-
-
-def apply_default_image(sts_options: t.MutableMapping[str, t.Any] | None) -> bool:
-    """Set the ``image`` option to the default image if the user left it unset.
+def apply_default_image(sts_options: t.MutableMapping[str, t.Any] | None, profile: Profile) -> bool:
+    """Set the ``image`` option to the profile's default image if the user left it unset.
 
     Return False if the default was applied, and True otherwise.
     """
     if not sts_options or sts_options["image"]:
         return True
-    sts_options["image"] = DEFAULT_IMAGE
+    is_published = profile.name == detect_profile_from_image(DEFAULT_IMAGE)
+    sts_options["image"] = DEFAULT_IMAGE if is_published else CONTRACT_IMAGE
     return False

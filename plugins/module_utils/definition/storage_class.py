@@ -52,7 +52,7 @@ def get_csi_driver(provisioner: str) -> str:
 
 
 def encrypt_by_default(desired: Object, current: Object | None) -> Object:
-    """Return an EBS StorageClass with encryption, unless the user has decided, or the class exists without it.
+    """Return an EBS StorageClass with encryption, unless the user has decided or it exists without.
 
     :param current: the existing StorageClass, whose parameters are immutable.
     """

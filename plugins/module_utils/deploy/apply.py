@@ -30,7 +30,7 @@ from ..definition import config as deploy_config
 from ..definition.changes import ObjectChange, is_externally_created
 from ..definition.preserved_settings import ActiveConfigs
 from ..definition.settings import ClusterSpec
-from ..definition.storage_class import keep_existing_parameters
+from ..definition.storage_class import encrypt_by_default, keep_existing_parameters
 from ..errors import Forbidden, Refused, raise_first
 from ..k8s.api_server_peers import ApiServerSource, parse_configured_sources
 from ..k8s.client import Kube
@@ -198,7 +198,9 @@ def build_desired_objects(cluster: ClusterSpec, params: Options, facts: DeployFa
 
     if storage:
         provisioner = plan.choose_provisioner(storage["provisioner"], facts)
-        desired_class = render.build_storage_class(storage, provisioner)
+        desired_class = encrypt_by_default(
+            render.build_storage_class(storage, provisioner), facts.storage_class
+        )
         objects.append(
             keep_existing_parameters(
                 desired_class, facts.storage_class, storage, facts.statefulset is not None
@@ -233,8 +235,11 @@ def build_desired_objects(cluster: ClusterSpec, params: Options, facts: DeployFa
     _name, files = config_plan.resolve_mounted_config(cluster, params, facts)
     objects += admin_credentials.build_required_secrets(cluster, facts.admin_secret, files)
     statefulset = _build_desired_statefulset(cluster, params, facts)
-    is_new = facts.server_never_ran or not (facts.statefulset or facts.list_reusable_pvcs(cluster))
-    if is_new and facts.admin_secret and admin_credentials.has_mqtt_password(statefulset["spec"]["template"]):
+    if (
+        facts.has_no_data(cluster)
+        and facts.admin_secret
+        and admin_credentials.has_mqtt_password(statefulset["spec"]["template"])
+    ):
         objects.append(admin_credentials.build_first_mqtt_secret(cluster, facts.admin_secret))
     return [*objects, statefulset]
 

@@ -42,7 +42,6 @@ from ..k8s.lookups import drop_node_size_error_if_autoscaled
 from ..k8s.openshift import wait_for_uid_range
 from ..k8s.tested_versions import warn_if_kubernetes_too_old
 from ..nodes import capacity_check
-from ..nodes.observe import check_network_policy_enforcement
 from ..operation import resize_rules
 from ..operation.message_watch import warn_before_stopping
 from ..operation.run_context import RunContext, lift_block_of_killed_run
@@ -62,6 +61,8 @@ from . import (
     prune,
     volume_safety,
 )
+from .enforcement import deploy_steps as enforcement_steps
+from .enforcement import run as enforcement
 from .startup import bootstrap, bootstrap_run, member_startup
 
 MEMBER_RETURN_SECONDS = 90.0  # for a member that a killed run left stopped to start and catch up
@@ -139,7 +140,11 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
         result["warnings"] += [
             f"{each.code}: {each.message}" for each in schedules.warn_about_suspended_schedules(ctx)
         ]
-    return {**result, "changed": result["changed"] or started}
+    with report_changed_on_error(result["changed"] or started):
+        network_steps = enforcement_steps.check_after_writes(ctx, deploy_plan.facts)
+    if ctx.check_mode and network_steps:
+        result["summary"] += f" A real run would {network_steps[0]}."
+    return {**result, "changed": result["changed"] or started or bool(network_steps)}
 
 
 def _describe_update(ctx: ModuleContext, current: Object, planned: Object, objects: list[Object]) -> str:
@@ -195,7 +200,7 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
     """
     params, sts_options = ctx.params, ctx.params["statefulset"]
     cluster = member_startup.resolve_cluster_spec(ctx)
-    is_image_specified = settings.apply_default_image(sts_options)
+    is_image_specified = settings.apply_default_image(sts_options, cluster.profile)
     must_choose_class = class_choice.fill_in_class_names(params)
     render.validate_options(cluster, params, is_image_specified)
     # A deployment defines the object defaults itself and does not inherit them from the StatefulSet.
@@ -298,9 +303,10 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
     apply.apply_pvc_finalizer_changes(ctx.kube, deploy_plan.pvc_guard_changes)
     staged_change = deploy_plan.deferred_template_change
     changes = [change for change in deploy_plan.changes if change is not staged_change]
-    sts_changes = [change for change in changes if change.desired["kind"] == "StatefulSet"]
+    # These come last, so that a new cluster stores no password before its NetworkPolicy is known to work.
+    last_changes = [change for change in changes if change.desired["kind"] in ("Secret", "StatefulSet")]
     apply_changes(
-        ctx.kube, [change for change in changes if change not in sts_changes], deploy_plan.force_conflicts
+        ctx.kube, [change for change in changes if change not in last_changes], deploy_plan.force_conflicts
     )
     for obj in deploy_plan.disabled_objects:
         ctx.kube.delete(obj)
@@ -315,10 +321,10 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
         bootstrap_run.make_config_map_mutable(
             ctx.kube, cluster, name, files, bootstrap.get_replicas_to_resume_with(facts.statefulset)
         )
-    if sts_changes and facts.is_first_start:  # for a running cluster, staging the template does this
-        _test_image_and_write_statefulset(ctx, deploy_plan, sts_changes[0])
+    if sts_options and facts.is_first_start:  # for a running cluster, staging the template tests the image
+        _test_and_write_first_statefulset(ctx, deploy_plan, last_changes)
     else:
-        apply_changes(ctx.kube, sts_changes, deploy_plan.force_conflicts)
+        apply_changes(ctx.kube, last_changes, deploy_plan.force_conflicts)
     if staged_change:
         message_placement.prepare_switch(ctx, cluster, staged_change)
     if (
@@ -348,13 +354,20 @@ def _test_first_image(ctx: ModuleContext, deploy_plan: DeployPlan, change: Objec
     return trial.facts
 
 
-def _test_image_and_write_statefulset(
-    ctx: ModuleContext, deploy_plan: DeployPlan, change: ObjectChange
+def _test_and_write_first_statefulset(
+    ctx: ModuleContext, deploy_plan: DeployPlan, changes: list[ObjectChange]
 ) -> None:
+    """Test the image and the NetworkPolicy, and then write the Secrets and the StatefulSet."""
+    cluster, change = deploy_plan.cluster, deploy_plan.statefulset_change
     facts = _test_first_image(ctx, deploy_plan, change)
     current = change.current["spec"]["template"] if change.current else None
     deploy_plan.warnings += script_setup.remove_if_unusable(ctx, facts, change.desired, current)
-    apply_changes(ctx.kube, [change], deploy_plan.force_conflicts)
+    enforcement.delete_leftovers(ctx)
+    is_tested = ctx.params["statefulset"]["network_policy"] and deploy_plan.facts.has_no_data(cluster)
+    digest = is_tested and enforcement.check_before_first_start(ctx, cluster.profile, change.desired)
+    apply_changes(ctx.kube, changes, deploy_plan.force_conflicts)
+    if digest:
+        enforcement.record(ctx, ctx.name, digest)
     if facts.records:
         save_records(ctx, facts, require_statefulset(ctx.kube, ctx.namespace, ctx.name))
 
@@ -421,11 +434,6 @@ def _finish_deployment_and_build_result(
     )
     if ctx.check_mode and sts_options and params["record_claims"]:
         annotated_pvcs += apply.list_pvcs_not_yet_created(cluster, facts)
-
-    creates_network_policy = sts_options and sts_options["network_policy"] and facts.statefulset is None
-    enforcement_warnings = (
-        check_network_policy_enforcement(ctx.kube, facts.nodes or ()) if creates_network_policy else []
-    )
 
     changes = deploy_plan.changes + [
         change for change in deploy_plan.pvc_guard_changes if change.action != "unchanged"
@@ -503,7 +511,6 @@ def _finish_deployment_and_build_result(
             *apply.list_default_credentials_warnings(cluster, params, facts),
             *pvc_record.format_unrecorded_pvc_warnings(pvc_record_result),
             *plan.list_unused_pvc_warnings(cluster, facts),
-            *sizing.format_warnings(enforcement_warnings),
         ],
     }
 

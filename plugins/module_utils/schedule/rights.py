@@ -63,7 +63,7 @@ def build_namespace_rules(
         _build_rule("apps", "statefulsets", "get"),
         _build_rule("apps", "controllerrevisions", "list"),
         _build_rule("", "configmaps", "get list"),
-        _build_rule(NETWORKING, "networkpolicies", "get"),
+        _build_rule(NETWORKING, "networkpolicies", "get list"),
         _build_rule(COORDINATION, "leases", "get"),
     ]
     if playbook == "status":

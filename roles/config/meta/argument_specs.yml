@@ -21,7 +21,7 @@ argument_specs:
       config_profile:
         description: >-
           The server generation. C(auto) reads it from the cluster, or for a new cluster from the play's C(statefulset_image).
-          Without a known image, it is C(contract).
+          Without a known image, it is C(v0_4).
         type: str
         default: auto
       config_replicas:

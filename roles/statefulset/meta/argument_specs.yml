@@ -22,7 +22,7 @@ argument_specs:
       statefulset_image:
         description: >-
           The server image, with a digest or a tag other than latest. By default, an existing cluster keeps its image and a new
-          cluster uses robustmq/placement-center:0.3.0.
+          cluster uses ghcr.io/robustmq/robustmq:v0.4.11.
         type: str
       statefulset_profile:
         description: >-
@@ -110,7 +110,9 @@ argument_specs:
         type: bool
         version_added: 0.3.0
       statefulset_network_policy:
-        description: Create a NetworkPolicy that admits only the members, the clients and the API server.
+        description: >-
+          Create a NetworkPolicy that admits only the members, the clients and the API server, and test that it works. False accepts
+          that every pod can read and change all data.
         type: bool
         default: true
       statefulset_clients:

@@ -162,7 +162,7 @@ class Cluster:
         return run
 
     def _choose_profile_for_new_cluster(self, name: str) -> Object:
-        """Return the variable that a new cluster needs to get the profile contract, which is not the default."""
+        """Return the variable with which a new cluster gets the profile contract, if it is to have that."""
         is_needed = self.profile == "contract" and not self.find("statefulset", name)
         return {"pc_profile": "contract"} if is_needed else {}
 

@@ -13,8 +13,8 @@ from . import rules, run
 def check_after_writes(ctx: ModuleContext, facts: DeployFacts) -> list[str]:
     """Record the option ``network_policy``, test a running cluster, and return the lines for the plan.
 
-    A repair must not fail for this reason. So nothing is tested while a member is down, and a failed test only
-    warns if the members have just been started on their earlier volumes.
+    A repair must not fail for this reason. So nothing is tested while a member is down, and a failed test
+    only warns if the members have just been started on their earlier volumes.
 
     :raises Refused: the members' ports are open, or the test could not run.
     """

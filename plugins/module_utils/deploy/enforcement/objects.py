@@ -97,7 +97,7 @@ def build_client(
     hosts: t.Sequence[str],
     ports: t.Sequence[int],
 ) -> Object:
-    """Return a pod that waits until it reaches the first port of every host, and then until it reaches none."""
+    """Return a pod that waits until it reaches each host's first port, and then until it reaches no port."""
     image = profile.find_template_container(members)["image"]
     pod = _build_pod(policy, members, profile, CLIENT_ROLE, {"name": BLOCKED, "image": image})
     pod["metadata"]["labels"][RUN_LABEL] = run_id
@@ -120,7 +120,7 @@ def build_client(
 def build_policies(client: Object, statefulset: Object) -> tuple[Object, Object]:
     """Return the policy that lets the created client reach the servers, and the one that admits it to them.
 
-    The first one stays for the whole test, so that another team's egress rules cannot be what blocks the client.
+    The first one stays for the whole test, so that no egress rule can be what blocks the client.
     """
     metadata, servers = client["metadata"], statefulset["spec"]["selector"]
     selector = {"matchLabels": {RUN_LABEL: metadata["labels"][RUN_LABEL]}}

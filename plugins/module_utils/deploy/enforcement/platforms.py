@@ -15,7 +15,8 @@ _ADVICE_BY_MARKER = {
     "-eks-": "On EKS, set enableNetworkPolicy to true in the configuration of the add-on vpc-cni.",
     "-gke.": (
         "On GKE, run ``gcloud container clusters update CLUSTER --update-addons=NetworkPolicy=ENABLED``, and"
-        " then ``gcloud container clusters update CLUSTER --enable-network-policy``, which recreates the nodes."
+        " then ``gcloud container clusters update CLUSTER --enable-network-policy``, which recreates the"
+        " nodes."
     ),
     "kubernetes.azure.com/": (
         "On AKS, run ``az aks update --resource-group GROUP --name CLUSTER --network-policy calico``, which"

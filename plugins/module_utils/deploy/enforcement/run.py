@@ -262,8 +262,9 @@ class _Test:
     def _build_open_error(self, tested: GuardedPorts, client: Object, server: Object) -> Refused:
         ports = " or ".join(map(str, tested.ports))
         text = (
-            f"The pods of StatefulSet {tested.name} are not protected: a pod that is not a client connected to"
-            f" port {ports}. RobustMQ asks for no password there, so such a pod can read and change all data."
+            f"The pods of StatefulSet {tested.name} are not protected: a pod that is not a client connected"
+            f" to port {ports}. RobustMQ asks for no password there, so such a pod can read and change all"
+            " data."
         )
         if admitting := ", ".join(tested.list_admitting_policies(client)):
             advice = f"NetworkPolicy {admitting} admits that pod. Exclude these ports or these pods there."

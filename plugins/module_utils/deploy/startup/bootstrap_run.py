@@ -12,7 +12,7 @@ from ...aliases import Object
 from ...cluster import evaluation, names, report, volume_guard
 from ...cluster.model import Health, Observation, Reason, StatefulSetView
 from ...context import ModuleContext
-from ...definition import render, settings
+from ...definition import render
 from ...definition.preserved_settings import ConfigFiles
 from ...definition.settings import ClusterSpec
 from ...errors import Conflict, PcError, Refused, Unreachable, retry_on_conflict
@@ -33,13 +33,6 @@ BOOTSTRAP_SPEC: dict[str, t.Any] = {
 }
 FIRST_POD_SECONDS = 3.0  # for the controller to create the first pod
 JOIN_STALL_SECONDS = 10.0  # a join that makes no progress for this long was interrupted
-# The default image is not published, so further pull attempts rarely help.
-DEFAULT_IMAGE_PULL_TIMEOUT_SECONDS = 5.0
-PUBLISHED_IMAGE_HINT = (
-    f"RobustMQ does not publish the default image {settings.DEFAULT_IMAGE}. You do not need to destroy the"
-    " cluster. To deploy a published image, run the playbook again with"
-    f" ``-e pc_image={settings.PUBLISHED_IMAGE}``."
-)
 START_OVER_HINT = (
     "This cluster never finished its first start. To discard its volumes and start again, run the"
     " ``destroy`` playbook with ``pc_destroy_claims=true``, then the ``deploy`` playbook."
@@ -171,17 +164,12 @@ class BootstrapRunner:
         """
         ctx, params = self._ctx, self._ctx.params
         is_stuck = StuckDetector[BootstrapState](params["wait_patience"], _get_stuck_reason_code)
-        is_default_image_stuck = StuckDetector[BootstrapState](
-            DEFAULT_IMAGE_PULL_TIMEOUT_SECONDS, _get_reason_code_if_default_image_fails
-        )
         outcome = wait_until_stable(
             self._observe_and_act,
             is_good=lambda state: state.action is None,
             stable_seconds=0,
             timeout_seconds=params["wait_timeout"],
-            should_give_up=lambda state, seconds: (
-                is_stuck(state, seconds) | is_default_image_stuck(state, seconds)
-            ),
+            should_give_up=is_stuck,
             clock=Clock(
                 pause=lambda seconds: ctx.kube.wait_for_change(
                     "Pod", ctx.namespace, self._pods_resource_version, seconds
@@ -281,17 +269,6 @@ def _get_reason_code_if_join_unfinished(state: BootstrapState) -> str:
     return "voter_missing" if isinstance(state.action, FinishJoin) else ""
 
 
-def _get_reason_code_if_default_image_fails(state: BootstrapState) -> str:
-    """Return ``pod_image`` if the default image cannot be pulled, else an empty string."""
-    sts = state.observation.sts
-    is_default = sts is not None and settings.is_default_image(sts.image)
-    return (
-        "pod_image"
-        if is_default and evaluation.find_persistent_problem_code(state.health) == "pod_image"
-        else ""
-    )
-
-
 def _build_bootstrap_error(state: BootstrapState, elapsed_seconds: float) -> Refused:
     """Return the error for a failed bootstrap, with the same result keys that ``pc_health`` returns."""
     observation, health, action = state
@@ -304,9 +281,7 @@ def _build_bootstrap_error(state: BootstrapState, elapsed_seconds: float) -> Ref
     )
 
     hint = reason.format_hint()
-    if _get_reason_code_if_default_image_fails(state):
-        hint = PUBLISHED_IMAGE_HINT
-    elif reason.code in ("join_blocked", "split_brain"):
+    if reason.code in ("join_blocked", "split_brain"):
         hint = START_OVER_HINT
     elif reason.code == volume_guard.BLOCKED_CODE:
         hint = EMPTY_VOLUME_HINT

@@ -90,8 +90,8 @@ def choose_desired_profile(statefulset: Object | None, requested_profile: str, i
     """
     if statefulset is None:
         return (
-            names.get_profile_for_image(image)
-            if image and requested_profile == AUTO_PROFILE
+            names.get_profile_for_image(image or settings.DEFAULT_IMAGE)
+            if requested_profile == AUTO_PROFILE
             else names.choose_profile(None, requested_profile)
         )
     if requested_profile != AUTO_PROFILE:

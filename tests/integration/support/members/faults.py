@@ -133,8 +133,8 @@ def _filter_packets(cluster: Cluster, pods: t.Iterable[str], **chains: str) -> t
 def _match_node_packets(node_ip: str) -> str:
     """Return an nftables expression for the packets that the node sends, such as the API server's.
 
-    A pod that reaches itself through a Service also gets packets from the node's IP address. Those are routed,
-    so their TTL is lower.
+    A pod that reaches itself through a Service also gets packets from the node's IP address. Those are
+    routed, so their TTL is lower.
     """
     ttl = int(pathlib.Path("/proc/sys/net/ipv4/ip_default_ttl").read_text())
     return f"ip saddr {node_ip} ip ttl {ttl}"

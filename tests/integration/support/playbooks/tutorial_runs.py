@@ -24,7 +24,7 @@ EXAMPLE_BACKUP_ID = "20261125-080910-405c"
 NAMESPACE_PATTERN = re.compile(r'(-n |namespace:? "?| for )robustmq\b')
 PORT_FORWARD_PATTERN = re.compile(r"(kubectl port-forward .*) (\d+)")
 # The page explains that one warning, which is true of the single-node test cluster.
-WARNING_PATTERN = re.compile(r"^ *\[?warning\]?:(?! +policies_unenforced).*", re.IGNORECASE | re.MULTILINE)
+WARNING_PATTERN = re.compile(r"^ *\[?warning\]?:.*", re.IGNORECASE | re.MULTILINE)
 TIMEOUT_SECONDS = 900
 
 

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Change or reject the pods of a namespace with admission policies."""
+"""Change or reject the pods and NetworkPolicies of a namespace with admission policies."""
 
 from __future__ import annotations
 
@@ -33,6 +33,37 @@ def mutate_new_pods(
         "matchConditions": [{"name": "condition", "expression": condition}],
         "mutations": [mutation],
     }
+    with _apply_mutating_policy(namespace, policy):
+        yield
+
+
+@contextlib.contextmanager
+def keep_deleted_network_policies(namespace: str, name_suffix: str) -> t.Iterator[None]:
+    """Give new NetworkPolicies with such a name a finalizer, so that they stay in effect when deleted."""
+    rule = {
+        "apiGroups": ["networking.k8s.io"],
+        "apiVersions": ["v1"],
+        "operations": ["CREATE"],
+        "resources": ["networkpolicies"],
+    }
+    policy = {
+        "reinvocationPolicy": "Never",
+        "matchConstraints": {**_match_pods(namespace, "CREATE", "pods"), "resourceRules": [rule]},
+        "matchConditions": [
+            {"name": "name", "expression": f"object.metadata.name.endsWith('{name_suffix}')"}
+        ],
+        "mutations": [
+            build_json_patch(
+                'JSONPatch{op: "add", path: "/metadata/finalizers", value: ["test.example/kept"]}'
+            )
+        ],
+    }
+    with _apply_mutating_policy(namespace, policy):
+        yield
+
+
+@contextlib.contextmanager
+def _apply_mutating_policy(namespace: str, policy: Object) -> t.Iterator[None]:
     version = "v1" if "MutatingAdmissionPolicy" in kubectl("get", "--raw", f"/apis/{GROUP}/v1") else "v1beta1"
     with _apply_policy(namespace, "MutatingAdmissionPolicy", version, policy, {}):
         yield
