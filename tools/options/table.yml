@@ -205,6 +205,19 @@ variables:
       description: Parameters of the StorageClass. The default is gp3 with 3000 IOPS and 125 MiB/s on EBS, and no parameters elsewhere.
       page_description: Parameters of the StorageClass. A new EBS StorageClass is encrypted, unless you set ``encrypted``.
       page_default: gp3 with 3000 IOPS and 125 MiB/s on EBS, and no parameters elsewhere
+    pc_storage_reclaim_policy:
+      roles: [statefulset, storage]
+      option: reclaim_policy
+      type: str
+      description: >-
+        With Retain, the members' and the broker's volumes outlive their PVCs and the namespace, on any StorageClass. With Delete,
+        every volume keeps the reclaim policy that it has.
+      differences:
+        - roles: [storage]
+          description: What happens to a volume when its PVC is deleted, C(Retain) or C(Delete).
+      page_description: >-
+        With ``Retain``, the members' and the broker's volumes outlive their PVCs and the namespace, on any StorageClass. With
+        ``Delete``, every volume keeps the reclaim policy that it has, and a new StorageClass gets ``Delete`` (:doc:`deploy`).
     pc_storage_require_driver:
       roles: [storage]
       option: require_driver
@@ -1568,9 +1581,6 @@ roles:
         description: Whether PVCs can be expanded.
         type: bool
         default: true
-      reclaim_policy:
-        description: What happens to a volume when its PVC is deleted, C(Retain) or C(Delete).
-        type: str
       binding_mode:
         description: The volume binding mode, which decides when a volume is provisioned. One of C(WaitForFirstConsumer) or C(Immediate).
         type: str

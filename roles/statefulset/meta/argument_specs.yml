@@ -47,6 +47,11 @@ argument_specs:
           A probe preset (tcp, basic, tuned, update, quick or raft), or a dictionary with the keys preset, readiness and liveness.
           Without a preset, a new v0_4 cluster gets raft, and an existing one keeps raft or quick. Every other cluster gets tuned.
         type: raw
+      statefulset_reclaim_policy:
+        description: >-
+          With Retain, the members' and the broker's volumes outlive their PVCs and the namespace, on any StorageClass. With Delete,
+          every volume keeps the reclaim policy that it has.
+        type: str
       statefulset_resources:
         description: >-
           Resource requests and limits. The default is requests of 500m and 512Mi, and limits of 1000m and 1Gi. A new v0_4 cluster

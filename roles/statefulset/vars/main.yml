@@ -8,6 +8,7 @@ statefulset_options:
   storage_class: "{{ statefulset_storage_class }}"
   storage_size: "{{ statefulset_storage_size | default(omit) }}"
   probes: "{{ statefulset_probes | default(omit) }}"
+  reclaim_policy: "{{ statefulset_reclaim_policy | default(omit) }}"
   resources: "{{ statefulset_resources | default(omit) }}"
   env: "{{ statefulset_env }}"
   admin_secret: "{{ statefulset_admin_secret }}"

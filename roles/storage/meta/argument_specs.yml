@@ -22,6 +22,9 @@ argument_specs:
       storage_parameters:
         description: Parameters of the StorageClass. The default is gp3 with 3000 IOPS and 125 MiB/s on EBS, and no parameters elsewhere.
         type: dict
+      storage_reclaim_policy:
+        description: What happens to a volume when its PVC is deleted, C(Retain) or C(Delete).
+        type: str
       storage_require_driver:
         description: Fail if the cluster has no CSIDriver object for the provisioner.
         type: bool
@@ -34,9 +37,6 @@ argument_specs:
         description: Whether PVCs can be expanded.
         type: bool
         default: true
-      storage_reclaim_policy:
-        description: What happens to a volume when its PVC is deleted, C(Retain) or C(Delete).
-        type: str
       storage_binding_mode:
         description: The volume binding mode, which decides when a volume is provisioned. One of C(WaitForFirstConsumer) or C(Immediate).
         type: str

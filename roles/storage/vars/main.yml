@@ -7,7 +7,7 @@ storage_options:
   # make reference writes the remaining options of pc_apply.storage.
   provisioner: "{{ storage_provisioner }}"
   parameters: "{{ storage_parameters | default(omit) }}"
+  reclaim_policy: "{{ storage_reclaim_policy | default(omit) }}"
   require_driver: "{{ storage_require_driver }}"
   expandable: "{{ storage_expandable }}"
-  reclaim_policy: "{{ storage_reclaim_policy | default(omit) }}"
   binding_mode: "{{ storage_binding_mode | default(omit) }}"
