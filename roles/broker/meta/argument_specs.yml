@@ -48,8 +48,8 @@ argument_specs:
         type: str
       broker_service_type:
         description: >-
-          Type of the clients' Service, C(ClusterIP), C(NodePort) or C(LoadBalancer). If unset, the Service keeps its type, and
-          a new one has C(ClusterIP).
+          C(NodePort) and C(LoadBalancer) expose the broker with a further Service, which has only the TLS listeners unless you
+          list another. If unset, the type stays, and a new broker has C(ClusterIP).
         type: str
       broker_users:
         description: >-
@@ -61,8 +61,8 @@ argument_specs:
       broker_expose:
         description: >-
           The Service's C(listeners), C(annotations) and C(source_ranges). C(listeners) maps any of C(mqtt), C(mqtts), C(ws) and
-          C(wss) to an optional C(port) and C(node_port), and closes the other listeners. An unset key keeps its current value.
-          A new broker exposes C(mqtt) and C(mqtts).
+          C(wss) to an optional C(port) and C(node_port), and closes the other listeners. A listener whose key C(internal) is true
+          is only for pods. An unset key keeps its current value. A new broker has C(mqtt) for pods, and C(mqtts).
         type: dict
         version_added: 0.4.0
       broker_resources:
