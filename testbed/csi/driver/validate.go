@@ -26,7 +26,7 @@ var minCapacity = map[string]int64{ext4: 16 * mib, xfs: 300 * mib}
 // ignoredParameters are accepted but have no effect. They are the EBS type and speed parameters,
 // which do not apply to a file, and the names that the sidecars add with --extra-create-metadata.
 var ignoredParameters = []string{
-	"type", "iops", "throughput",
+	"type", "iops", "throughput", "encrypted",
 	"csi.storage.k8s.io/pvc/name", "csi.storage.k8s.io/pvc/namespace", "csi.storage.k8s.io/pv/name",
 	"csi.storage.k8s.io/volumesnapshot/name", "csi.storage.k8s.io/volumesnapshot/namespace", "csi.storage.k8s.io/volumesnapshotcontent/name",
 }
