@@ -148,6 +148,8 @@ IO_FILES = {
     "definition.new_pod_check",
     "deploy.apply",
     "deploy.convergence",
+    "deploy.enforcement.deploy_steps",
+    "deploy.enforcement.run",
     "destroy.cluster_objects",
     "destroy.destroy",
     "definition.manual_scaling",

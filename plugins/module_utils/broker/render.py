@@ -72,7 +72,7 @@ class BrokerObjects:
         return self._build("v1", "Service", f"{self.settings.name}-headless", spec=spec)
 
     def build_network_policy(self, is_egress_restricted: bool) -> Object:
-        """Return the policy that opens only MQTT. The other ports, such as Kafka's, need no credentials."""
+        """Return the policy that opens only MQTT. Some of the other ports need no credentials."""
         peers = [{"podSelector": self.members["spec"]["selector"]}]
         pod_ports = parse_pod_ports(self.settings.config)
         ports = [

@@ -13,6 +13,7 @@ from ..cluster.managed_broker import Broker, find_managed_broker, read_broker, r
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..definition import active_config, node_address, restart_protection
+from ..deploy.enforcement import run as enforcement
 from ..errors import BadInput, Refused, report_changed_on_error
 from ..k8s.option_validation import validate_resources
 from ..nodes import power_off
@@ -20,7 +21,7 @@ from ..operation.run_context import RunContext
 from ..server.pod_scripts import LOST_WRITES, get_scripts
 from ..server.retention import DEFAULT_SECONDS
 from . import findings, plan, removal
-from .config import find_missing_defaults
+from .config import find_missing_defaults, list_unauthenticated_ports
 from .deployment import deploy_broker, find_tls_secret, try_image
 from .members import Members, read_members
 from .messages import shared_subscriptions
@@ -77,9 +78,23 @@ def _deploy(run: RunContext, members: Members) -> Object:
         ):
             sizing.reject_limit_below_idle_use(sizing.BROKER, members.spec.profile, resources)
         settings = settings._replace(resources=resources)
-    return deploy_broker(
-        run, members, settings, params["config"], params["adopt"], parse_size(ctx, "storage_size")
-    )
+    size, is_repair = parse_size(ctx, "storage_size"), _is_repair(ctx)
+    tests = [] if broker else enforcement.check_members(ctx, members.spec.profile, members.statefulset)
+    result = deploy_broker(run, members, settings, params["config"], params["adopt"], size)
+    with report_changed_on_error(changed=bool(result["plan"])), enforcement.only_warn(ctx, is_repair):
+        tests += _test_network_policies(ctx, members, name, has_tested_members=broker is None)
+    summary = label_steps(ctx, tests) if ctx.check_mode else []
+    return {**result, "plan": result["plan"] + tests, "summary": result["summary"] + summary}
+
+
+def _test_network_policies(
+    ctx: ModuleContext, members: Members, name: str, has_tested_members: bool
+) -> list[str]:
+    """Test the policies whose rules have changed, and return the lines for the plan."""
+    profile = members.spec.profile
+    lines = [] if has_tested_members else enforcement.check_members(ctx, profile, members.statefulset)
+    ports = list_unauthenticated_ports(profile, read_settings(ctx.kube, ctx.namespace, name).config)
+    return lines + enforcement.check_broker(ctx, profile, members.statefulset, name, ports)
 
 
 def _is_repair(ctx: ModuleContext) -> bool:
