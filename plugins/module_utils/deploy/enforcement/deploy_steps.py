@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from ...cluster import names
 from ...context import ModuleContext
+from ...k8s.objects import get_annotations
 from ..plan import DeployFacts
 from . import rules, run
 
@@ -26,11 +27,7 @@ def check_after_writes(ctx: ModuleContext, facts: DeployFacts) -> list[str]:
         return ["accept that every pod can reach the members"] if is_changed else []
     if options and facts.is_first_start:
         return [run.describe_test(ctx.name)] if ctx.check_mode else []
-    if (
-        options
-        and before
-        and names.get_annotation(before, names.NETWORK_TEST_ANNOTATION) == rules.OPEN_NETWORK
-    ):
+    if options and rules.get_record(before) == rules.OPEN_NETWORK:
         run.record(ctx, ctx.name, None)
         if ctx.check_mode:
             return [run.describe_test(ctx.name)]
@@ -38,9 +35,7 @@ def check_after_writes(ctx: ModuleContext, facts: DeployFacts) -> list[str]:
     members = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
     if not members or (options and not _was_running(facts)):
         return []
-    is_established = before and (
-        ctx.params["adopt"] or names.get_annotation(before, names.PVC_RECORD_ANNOTATION)
-    )
+    is_established = ctx.params["adopt"] or names.PVC_RECORD_ANNOTATION in get_annotations(before)
     with run.only_warn(ctx, is_repair=not (options and is_established)):
         return run.check_members(ctx, ctx.choose_server_profile(members), members)
     return []

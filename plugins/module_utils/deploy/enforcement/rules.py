@@ -13,12 +13,18 @@ from ...aliases import Object
 from ...cluster import names
 from ...cluster.model import Reason
 from ...definition import network
+from ...k8s.objects import get_annotations
 from ...k8s.selectors import matches_selector
 from ...server.profiles import Profile
 
 # Instead of a digest in the StatefulSet's annotation: the user has turned the NetworkPolicy off.
 OPEN_NETWORK = "off"
 CLIENT_ROLE, TARGET_ROLE = "network-client", "network-target"
+
+
+def get_record(statefulset: Object | None) -> str | None:
+    """Return the digest of the rules that have passed the test, or ``OPEN_NETWORK``, or else None."""
+    return get_annotations(statefulset).get(names.NETWORK_TEST_ANNOTATION)
 
 
 @dataclass(frozen=True)
@@ -50,8 +56,7 @@ class GuardedPorts:
     @property
     def is_test_due(self) -> bool:
         """Whether today's rules have not passed a test, and the user has not accepted an open network."""
-        recorded = names.get_annotation(self.statefulset, names.NETWORK_TEST_ANNOTATION)
-        return recorded not in (OPEN_NETWORK, self.digest)
+        return get_record(self.statefulset) not in (OPEN_NETWORK, self.digest)
 
     def list_admitting_policies(self, pod: Object) -> list[str]:
         """Return the names of the policies that admit this pod of the namespace by its labels."""

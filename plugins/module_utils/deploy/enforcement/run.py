@@ -70,7 +70,7 @@ def check_broker(
     ctx: ModuleContext, profile: Profile, members: Object, name: str, ports: tuple[int, ...]
 ) -> list[str]:
     """Do the same as ``check_members`` for the broker with this name."""
-    if names.get_annotation(members, names.NETWORK_TEST_ANNOTATION) == rules.OPEN_NETWORK:
+    if rules.get_record(members) == rules.OPEN_NETWORK:
         return []
     broker = ctx.kube.get("StatefulSet", name, ctx.namespace)
     if broker is None:  # only in check mode
@@ -87,7 +87,7 @@ def describe_test(name: str) -> str:
 def record(ctx: ModuleContext, name: str, value: str | None) -> bool:
     """Set or remove the result of the test on a StatefulSet. Return whether that is a change."""
     statefulset = ctx.kube.get("StatefulSet", name, ctx.namespace)
-    if not statefulset or names.get_annotation(statefulset, names.NETWORK_TEST_ANNOTATION) == (value or ""):
+    if not statefulset or rules.get_record(statefulset) == value:
         return False
     metadata = {"uid": statefulset["metadata"]["uid"], "annotations": {names.NETWORK_TEST_ANNOTATION: value}}
     ctx.kube.merge_patch("StatefulSet", ctx.namespace, name, {"metadata": metadata}, ctx.check_mode)
