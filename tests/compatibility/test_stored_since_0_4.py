@@ -97,13 +97,15 @@ def test_volume_size_read_from_a_stored_broker_is_the_new_size_after_an_expansio
     assert list(map(growth_rules.get_known_size, statefulsets)) == ["1Gi", "1500Mi"]
 
 
-@each_release
-def test_backup_manifest_loads_with_every_volume_and_the_broker_service_settings(release):
+@pytest.mark.parametrize(
+    "release, copies", [(RELEASE_0_4, [1, 2, 3]), (RELEASE_0_5, [1, 2, 3]), (RELEASE_0_6, [3, 3, 3])]
+)
+def test_backup_manifest_loads_with_every_volume_and_the_broker_service_settings(release, copies):
     manifest, _row = load_manifest(release, "backup")
     sources = [
         manifests.find_volume_for_member(manifest, each)["source"]["ordinal"] for each in (1, 2, 3, 101)
     ]
-    assert sources == [1, 2, 3, 101] and manifests.read_session_cutoff(manifest) == 0
+    assert sources == [*copies, 101] and manifests.read_session_cutoff(manifest) == 0
     assert manifests.read_broker_settings(manifest) == read_settings(release)
 
 

@@ -26,7 +26,7 @@ from ansible_collections.robustmq.placement_center.plugins.doc_fragments import 
 from ansible_collections.robustmq.placement_center.plugins.module_utils import connection, context, reasons
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import mover_output
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import (
-    PUBLISHED_IMAGE,
+    DEFAULT_IMAGE,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import pod_diagnosis
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import (
@@ -141,7 +141,7 @@ def test_example_play_in_the_statefulset_role_readme_equals_the_play_that_molecu
     (text,) = YAML_EXAMPLE_PATTERN.findall((ROOT / "roles/statefulset/README.md").read_text())
     (play,) = yaml.safe_load(text)
     assert [play] == load_yaml(ROOT / "molecule/own_play/converge.yml")
-    assert play["vars"] == {"statefulset_image": PUBLISHED_IMAGE}
+    assert play["vars"] == {"statefulset_image": DEFAULT_IMAGE}
     assert play["roles"] == [
         {"role": f"robustmq.placement_center.{role}"} for role in ("storage", "config", "statefulset")
     ]

@@ -13,10 +13,9 @@ ROOT = pathlib.Path(__file__).parents[2]
 TEXTS = ("README.md", "roles/*/README.md", "plugins/*/*.py", "docs/**/*.rst", "docs/**/*.md", "docs/**/*.yml")
 SERVER_IMAGE = re.compile(r"(?:[\w.-]+/)*robustmq/(?:robustmq|placement-center):[\w.-]*\w")
 PUBLISHED_IMAGES = {f"ghcr.io/robustmq/robustmq:v0.4.{patch}" for patch in range(12)}
-# The default image is not published. A text may name it only to say that it is the default.
+# The profile contract's image is not published. A text may name it only to say that it is that default.
 DEFAULT_MENTION = re.compile(
-    r"(?:the default,|The default ``pc_image``,|new cluster (?:uses|gets)|the current image, or)"
-    r" (?:C\(|`+)?robustmq/placement-center:0\.3\.0"
+    r"(?:default image,|the default is) (?:C\(|`+)?robustmq/placement-center:0\.3\.0"
 )
 
 

@@ -26,7 +26,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from ..contract import ADDED, CONTRACT_CLASS, CONTRACT_SET, overlay
 
 DEFAULTS = {name: spec.get("default") for name, spec in settings.STATEFULSET_SPEC.items()}
-settings.apply_default_image(DEFAULTS)
+settings.apply_default_image(DEFAULTS, PROFILES["contract"])
 STORAGE = {name: spec.get("default") for name, spec in settings.STORAGE_SPEC.items()}
 
 

@@ -75,6 +75,23 @@ def test_storage_class_uses_the_eks_auto_mode_driver_only_if_it_is_the_only_ebs_
     assert (built["provisioner"], built["parameters"]) == (expected, DEFAULT_PARAMETERS)
 
 
+@pytest.mark.parametrize(
+    "driver, given, existing, expected",
+    [
+        (EBS_DRIVER, None, None, {**DEFAULT_PARAMETERS, "encrypted": "true"}),
+        (AUTO_MODE_DRIVER, {"type": "gp2"}, None, {"type": "gp2", "encrypted": "true"}),
+        (EBS_DRIVER, {"Encrypted": False}, None, {"Encrypted": "false"}),
+        (EBS_DRIVER, None, DEFAULT_PARAMETERS, DEFAULT_PARAMETERS),
+        (EBS_DRIVER, {}, {"encrypted": "true"}, {"encrypted": "true"}),
+        ("example.com", {"thin": "yes"}, None, {"thin": "yes"}),
+    ],
+)
+def test_only_a_new_ebs_storage_class_is_encrypted_by_default(driver, given, existing, expected):
+    desired = render.build_storage_class({**OPTIONS, "parameters": given}, driver)
+    current = existing and {**desired, "parameters": existing}
+    assert storage_class.encrypt_by_default(desired, current)["parameters"] == expected
+
+
 def check_existing(driver: str, existing: Object, given: Object | None, is_in_use: bool) -> list[Refused]:
     options = {**OPTIONS, "parameters": given}
     desired = render.build_storage_class(options, driver)

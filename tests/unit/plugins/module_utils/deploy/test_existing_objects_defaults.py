@@ -14,6 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import (
     OPENSHIFT_UID_RANGE_ANNOTATION,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_annotations
 
 NEWER_IMAGE = "robustmq/placement-center:0.4.0"
@@ -51,7 +52,7 @@ def test_deploy_keeps_the_running_image_when_no_image_is_set(
     given: str | None, stateful_set: dict[str, t.Any] | None, expected: str
 ) -> None:
     options = {"image": given}
-    if not settings.apply_default_image(options):
+    if not settings.apply_default_image(options, PROFILES["v0_4"]):
         existing_objects.keep_current_image(options, stateful_set, "server")
     assert options["image"] == expected
 

@@ -40,7 +40,7 @@ DIGEST = "@sha256:" + "a" * 64
 @pytest.mark.parametrize(
     "image, expected",
     [
-        ("", "contract"),
+        ("", "v0_4"),
         (PUBLISHED_IMAGE, "v0_4"),
         (PUBLISHED_IMAGE + DIGEST, "v0_4"),
         ("ghcr.io/robustmq/robustmq" + DIGEST, "v0_4"),

@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.m
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.runtime import lifecycle
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.managed_broker import Broker
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import (
-    PUBLISHED_IMAGE,
+    DEFAULT_IMAGE,
     ClusterSpec,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
@@ -23,7 +23,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.wait imp
 FAILURE = Refused("unknown_fact", "The call failed.")
 STATEFULSET = {
     "metadata": {"name": "broker", "namespace": "mq", "uid": "1"},
-    "spec": {"template": {"spec": {"containers": [{"name": "broker", "image": PUBLISHED_IMAGE}]}}},
+    "spec": {"template": {"spec": {"containers": [{"name": "broker", "image": DEFAULT_IMAGE}]}}},
 }
 
 
