@@ -5,13 +5,19 @@
 #
 # Kubernetes replaces a deleted PVC with an empty one. A broker on that volume would acknowledge messages that
 # subscribers then skip. A member would vote without its data, or bootstrap a second cluster.
-# The permit is a path that exists only for a start that is meant to be empty.
+# The permit is a file with any content. A member's file is empty until a playbook has seen the new pod.
 
 data=$1 permit=$2
 shift 2
 
-for file in "$permit" "$data"/*; do
-  [[ -e $file && $file != */lost+found ]] && exec "$@"
+while [[ ! -s $permit ]]; do
+  for file in "$data"/*; do
+    [[ -e $file && $file != */lost+found ]] && exec "$@"
+  done
+  if [[ ! -e $permit ]] || ((SECONDS >= 15)); then
+    echo "volume guard: the server does not start, because its volume is empty. Run the status playbook."
+    exit 78
+  fi
+  sleep 0.2
 done
-echo "volume guard: the server does not start, because its volume is empty. Run the status playbook."
-exit 78
+exec "$@"

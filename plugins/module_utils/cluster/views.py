@@ -193,10 +193,9 @@ def parse_pod(pod: Object, container_name: str) -> Pod:
     container_status = get_container_status(pod, container["name"])
     ready = "Ready" in get_true_condition_types(pod)
     problem_code, message = pod_diagnosis.diagnose_pod(pod, container_status, ready)
-    is_guarded, has_permit = volume_guard.is_guarded(container), volume_guard.has_permit(pod)
-    if is_guarded and volume_guard.has_refused_start(container_status):
-        blocked = volume_guard.BLOCKED_CODE, volume_guard.BLOCKED_MESSAGE
-        problem_code, message = ("", "waiting for the kubelet to start it again") if has_permit else blocked
+    is_guarded = volume_guard.is_guarded(container)
+    if is_guarded and not ready and volume_guard.is_blocked(pod, container_status):
+        problem_code, message = volume_guard.BLOCKED_CODE, volume_guard.BLOCKED_MESSAGE
     return Pod(
         name=metadata["name"],
         uid=metadata["uid"],
@@ -224,7 +223,7 @@ def parse_pod(pod: Object, container_name: str) -> Pod:
         stop_delay_seconds=_parse_stop_delay_seconds(container),
         has_log_hold=LOG_HOLD in get_scripts(container),
         has_volume_guard=is_guarded,
-        may_start_empty=has_permit,
+        may_start_empty=volume_guard.has_permit(pod),
     )
 
 

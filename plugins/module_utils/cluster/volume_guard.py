@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The members' volume guard, which keeps a server from starting on an empty volume. Pure.
 
-The permit for an empty start is an annotation on one pod, which reaches ``volume-guard.sh`` through an
-environment variable. Kubernetes deletes a PVC only when its pod is gone, and the next pod has no permit. So a
-permit that a killed run has left never applies to a recreated PVC.
+The permit for an empty start is an annotation on one pod, which ``volume-guard.sh`` reads as a file.
+Kubernetes deletes a PVC only when its pod is gone, and the next pod has no permit. So a permit that a killed
+run has left never applies to a recreated PVC.
 """
 
 from __future__ import annotations
@@ -18,8 +18,7 @@ from ..server.profiles import Profile
 from .names import KEY_PREFIX
 
 PERMIT_ANNOTATION = f"{KEY_PREFIX}allow-empty-volume"
-PERMIT_VALUE = "/"  # the script accepts any path that exists
-PERMIT_VARIABLE = "EMPTY_VOLUME_PERMIT"
+_VOLUME, _FILE = "volume-guard", "permit"
 BLOCKED_CODE = "volume_empty"
 BLOCKED_MESSAGE = "its volume is empty, and no playbook has asked for a new member"
 
@@ -30,33 +29,38 @@ def is_supported(profile: Profile) -> bool:
 
 
 def build_words(profile: Profile) -> list[str]:
-    """Return the words that run the guard. The container also needs ``build_variable``."""
-    return pod_scripts.build_words(pod_scripts.VOLUME_GUARD, profile.data_dir, f"$({PERMIT_VARIABLE})")
+    """Return the words that run the guard. The pod also needs ``add_permit_volume``."""
+    return pod_scripts.build_words(pod_scripts.VOLUME_GUARD, profile.data_dir, f"/{_VOLUME}/{_FILE}")
 
 
-def build_variable() -> Object:
-    """Return the environment variable with the permit. The kubelet reads it at each start of a container."""
+def add_permit_volume(spec: Object, container: Object) -> None:
+    """Mount the annotation as a file, which the kubelet updates as soon as the pod changes."""
     field = {"apiVersion": "v1", "fieldPath": f"metadata.annotations['{PERMIT_ANNOTATION}']"}
-    return {"name": PERMIT_VARIABLE, "valueFrom": {"fieldRef": field}}
+    volume = {"name": _VOLUME, "downwardAPI": {"items": [{"path": _FILE, "fieldRef": field}]}}
+    spec["volumes"] = [*spec.get("volumes", ()), volume]
+    mount = {"name": _VOLUME, "mountPath": f"/{_VOLUME}", "readOnly": True}
+    container["volumeMounts"] = [*container.get("volumeMounts", ()), mount]
 
 
-def has_variable(container: t.Mapping[str, t.Any]) -> bool:
-    """Return whether a member's container has the permit's variable. The broker's permit is a file."""
-    return any(each["name"] == PERMIT_VARIABLE for each in container.get("env") or ())
+def has_permit_volume(container: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a container mounts a member's permit. The broker's permit is in its ConfigMap."""
+    return any(each["name"] == _VOLUME for each in container.get("volumeMounts") or ())
 
 
 def is_guarded(container: t.Mapping[str, t.Any]) -> bool:
     """Return whether a container runs the members' guard."""
-    return has_variable(container) and pod_scripts.VOLUME_GUARD in pod_scripts.get_scripts(container)
+    return has_permit_volume(container) and pod_scripts.VOLUME_GUARD in pod_scripts.get_scripts(container)
 
 
 def has_permit(pod: Object) -> bool:
-    """Return whether a pod may start on an empty volume."""
-    return get_annotations(pod).get(PERMIT_ANNOTATION) == PERMIT_VALUE
+    """Return whether a pod may start on an empty volume. A withdrawn permit has an empty value."""
+    return bool(get_annotations(pod).get(PERMIT_ANNOTATION))
 
 
-def has_refused_start(container_status: Object) -> bool:
-    """Return whether the guard has ended the container's latest start."""
+def is_blocked(pod: Object, container_status: Object) -> bool:
+    """Return whether the guard keeps the server of a pod that is not Ready from starting."""
     state = container_status.get("state", {})
-    latest = container_status.get("lastState", {}) if "waiting" in state else state
-    return bool(latest.get("terminated", {}).get("exitCode") == pod_scripts.EMPTY_VOLUME_EXIT_CODE)
+    # After a refusal, a running container is the guard's next wait, unless a permit has come in between.
+    is_retrying = "waiting" in state or ("running" in state and PERMIT_ANNOTATION not in get_annotations(pod))
+    ended = (container_status.get("lastState", {}) if is_retrying else state).get("terminated", {})
+    return ended.get("exitCode") == pod_scripts.EMPTY_VOLUME_EXIT_CODE and not has_permit(pod)

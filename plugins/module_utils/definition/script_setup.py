@@ -66,9 +66,9 @@ def choose_scripts(
     if wanted[LOG_HOLD] is None:  # with messages on the broker, clients keep writing while a member is down
         is_switching = wanted[ENGINE_ROLE] and not obstacles[ENGINE_ROLE] and ENGINE_ROLE not in current
         wanted[LOG_HOLD] = (LOG_HOLD in current or is_switching) if current_spec else not obstacles[LOG_HOLD]
-    # The permit's variable stays in the template after an image has failed to run the guard.
+    # The permit's volume stays in the template after an image has failed to run the guard.
     has_failed = (
-        volume_guard.has_variable(container)
+        volume_guard.has_permit_volume(container)
         and container["image"] == options["image"]
         and not any((*wanted.values(), *pod_scripts.list_names(container)))
     )
@@ -95,8 +95,8 @@ def add_to_pod_spec(profile: Profile, spec: Object, names: list[str], current_sp
             ENGINE_ROLE: pod_scripts.build_words(ENGINE_ROLE, profile.grpc_port),
         }
     pod_scripts.set_scripts(server, {name: scripts[name] for name in names})
-    if VOLUME_GUARD in names or volume_guard.has_variable(current):
-        server["env"] = [*server.get("env", ()), volume_guard.build_variable()]
+    if VOLUME_GUARD in names or volume_guard.has_permit_volume(current):
+        volume_guard.add_permit_volume(spec, server)
 
 
 def remove_if_unusable(

@@ -10,9 +10,6 @@ from ..cluster.model import Member, Pod
 from ..cluster.volume_guard import BLOCKED_CODE
 from .steps import WriteAction
 
-# From this many restarts on, the kubelet's back-off takes longer than starting a new pod.
-LONG_BACKOFF_RESTARTS = 2
-
 
 @dataclass(frozen=True)
 class PermitAction(WriteAction):
@@ -33,12 +30,12 @@ class WithdrawPermit(PermitAction):
 
 @dataclass(frozen=True)
 class RecreateBlockedPod(PermitAction):
-    """Delete a pod that the guard has blocked for a while. Its successor gets the permit."""
+    """Delete a blocked pod, whose back-off can last minutes. Its successor gets the permit."""
 
 
 def is_blocked(member: Member | None) -> bool:
     """Return whether the guard keeps the member from starting."""
-    return bool(member and member.pod and member.pod.problem_code == BLOCKED_CODE)
+    return bool(member and member.pod and member.pod.problem_code == BLOCKED_CODE and not member.raft)
 
 
 def decide_permit(member: Member, may_start_empty: bool) -> PermitAction | None:
@@ -49,8 +46,8 @@ def decide_permit(member: Member, may_start_empty: bool) -> PermitAction | None:
     needs_permit = may_start_empty and not (member.raft or pod.ready)
     if pod.may_start_empty:
         return None if needs_permit else WithdrawPermit("withdrawing the permit for an empty volume", pod)
-    if not needs_permit or pod.container_running:
+    if not needs_permit:
         return None
-    if is_blocked(member) and pod.restart_count >= LONG_BACKOFF_RESTARTS:
+    if is_blocked(member):
         return RecreateBlockedPod("recreating the pod, which has waited for the permit to start", pod)
     return GrantPermit("permitting the member's start on an empty volume", pod)

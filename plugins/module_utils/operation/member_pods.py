@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from ..cluster import views
 from ..cluster.model import Pod
 from ..cluster.observe import Observer
-from ..cluster.volume_guard import PERMIT_ANNOTATION, PERMIT_VALUE
+from ..cluster.volume_guard import PERMIT_ANNOTATION
 from ..errors import Conflict, PcError, TimedOut, Unreachable
 from ..k8s.client import Kube, require_statefulset
 from ..wait import describe_wait, poll_until_timeout
@@ -31,7 +31,7 @@ def change_permit(kube: Kube, namespace: str, action: PermitAction) -> None:
     if isinstance(action, RecreateBlockedPod):
         kube.delete({"kind": "Pod", "metadata": metadata})
         return
-    annotations = {PERMIT_ANNOTATION: PERMIT_VALUE if isinstance(action, GrantPermit) else None}
+    annotations = {PERMIT_ANNOTATION: "true" if isinstance(action, GrantPermit) else ""}
     patch = {"metadata": metadata | {"annotations": annotations}}
     try:
         kube.merge_patch("Pod", namespace, action.pod.name, patch)

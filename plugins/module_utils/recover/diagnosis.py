@@ -236,7 +236,9 @@ def _detect_volume_loss_from_raft_status(state: StepState, member: Member, membe
     the side that lists all members as voters counts as the original cluster.
     """
     reasons = state.health.reasons
-    if any(reason.code in EMPTY_VOLUME_CODES and reason.member == member.ordinal for reason in reasons):
+    if empty_start.is_blocked(member) or any(
+        reason.code == "member_empty" and reason.member == member.ordinal for reason in reasons
+    ):
         return "the member's volume is empty"
 
     def lists_every_member_as_voter(candidate: Member) -> bool:

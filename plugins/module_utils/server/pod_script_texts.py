@@ -1002,11 +1002,17 @@ exec "$@"
     "volume-guard.sh": r"""
 data=$1 permit=$2
 shift 2
-for file in "$permit" "$data"/*; do
+while [[ ! -s $permit ]]; do
+for file in "$data"/*; do
 [[ -e $file && $file != */lost+found ]] && exec "$@"
 done
+if [[ ! -e $permit ]] || ((SECONDS >= 15)); then
 echo "volume guard: the server does not start, because its volume is empty. Run the status playbook."
 exit 78
+fi
+sleep 0.2
+done
+exec "$@"
 """,
     "volume-state.sh": r"""
 explain_unwritable_volume() {

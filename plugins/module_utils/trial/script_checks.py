@@ -120,7 +120,7 @@ def _build_member_fields(profile: Profile, member_id: int, scripts: t.Collection
 
 def _build_broker_fields(profile: Profile, scripts: t.Collection[str]) -> Object:
     arguments = list_cache_script_arguments(profile)
-    guard = build_words(VOLUME_GUARD, profile.data_dir, profile.config_dir)  # any existing path is a permit
+    guard = build_words(VOLUME_GUARD, profile.data_dir, SHELL)  # any file with content is a permit
     lost_writes = build_words(LOST_WRITES, *arguments, profile.data_dir) if LOST_WRITES in scripts else []
     return {
         "command": [

@@ -116,8 +116,7 @@ def test_first_deployment_continues_after_its_pod_has_waited_for_a_permit(cluste
     wait_until(lambda: all(2 in voters for voters in members.read_voters(1).values()), seconds=120)
     members.scale(3)  # as if the run had been killed before the next permit
     wait_until_blocked(members, 3)
-    wait_until(lambda: list_pod_restarts(members)[2][1] >= 2, seconds=120)
 
     members.play_successfully("deploy")
     assert_member_count(members, 3)
-    assert not list_permitted_pods(members)
+    assert not list_permitted_pods(members) and not any(count for _uid, count in list_pod_restarts(members))

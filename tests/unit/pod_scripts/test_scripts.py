@@ -128,18 +128,29 @@ def test_pod_script_finds_no_registered_node_in_an_empty_truncated_or_malformed_
         ([], False),
         (["data/lost+found"], False),
         (["data/lost+found", "data/_rocksdb"], True),
-        (["permit"], True),
     ],
 )
-def test_broker_starts_only_if_its_volume_has_data_or_a_permit_file_allows_an_empty_volume(
-    tmp_path, paths, starts
-):
+def test_server_without_a_permit_starts_only_if_its_volume_has_data(tmp_path, paths, starts):
     for path in ("data", *paths):
         (tmp_path / path).mkdir()
     words = pod_scripts.build_words(pod_scripts.VOLUME_GUARD, tmp_path / "data", tmp_path / "permit")
     run = subprocess.run([*words, "touch", tmp_path / "started"], check=False)
     assert (tmp_path / "started").exists() == starts
     assert run.returncode == (0 if starts else pod_scripts.EMPTY_VOLUME_EXIT_CODE)
+
+
+def test_member_on_an_empty_volume_waits_a_while_for_its_permit(tmp_path):
+    permit = tmp_path / ".permit"
+    permit.touch()
+    command = [*pod_scripts.build_words(pod_scripts.VOLUME_GUARD, tmp_path, permit), "true"]
+    almost_over = {"PATH": "/usr/bin:/bin", "SECONDS": "14"}
+    assert subprocess.call(command, env=almost_over) == pod_scripts.EMPTY_VOLUME_EXIT_CODE
+
+    with subprocess.Popen(command) as guard:
+        with pytest.raises(subprocess.TimeoutExpired):
+            guard.wait(0.5)
+        permit.write_text("true")
+        assert guard.wait(10) == 0
 
 
 def test_server_starts_even_if_the_script_that_delays_raft_log_purges_fails_to_start(tmp_path):

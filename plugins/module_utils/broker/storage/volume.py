@@ -223,11 +223,11 @@ def record_use(ctx: ModuleContext, name: str) -> None:
 
 
 def _set_permit(ctx: ModuleContext, name: str, is_allowed: bool) -> None:
-    config_map = ctx.kube.get("ConfigMap", name, ctx.namespace)
-    if config_map and (PERMIT_FILE in config_map.get("data", {})) != is_allowed:
+    config_map, value = ctx.kube.get("ConfigMap", name, ctx.namespace), "true" if is_allowed else None
+    if config_map and config_map.get("data", {}).get(PERMIT_FILE) != value:
         patch = {
             "metadata": {"uid": config_map["metadata"]["uid"]},
-            "data": {PERMIT_FILE: "" if is_allowed else None},
+            "data": {PERMIT_FILE: value},
         }
         ctx.kube.merge_patch("ConfigMap", ctx.namespace, name, patch)
 

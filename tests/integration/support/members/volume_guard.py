@@ -13,11 +13,11 @@ PERMIT = "placement-center.robustmq.io/allow-empty-volume"
 def list_permitted_pods(cluster: Cluster) -> list[str]:
     """Return the names of the pods that may start on an empty volume."""
     pods = (pod["metadata"] for pod in cluster.get("pods")["items"])
-    return [each["name"] for each in pods if PERMIT in each.get("annotations", {})]
+    return [each["name"] for each in pods if each.get("annotations", {}).get(PERMIT)]
 
 
 def wait_until_blocked(cluster: Cluster, ordinal: int) -> None:
-    """Wait until the guard has ended two starts of the member's pod, which then stays down for a while."""
+    """Wait until the guard has refused to start the member's server."""
 
     def is_blocked() -> bool:
         pod = cluster.find("pod", f"{NAME}-{ordinal}")
@@ -30,4 +30,4 @@ def wait_until_blocked(cluster: Cluster, ordinal: int) -> None:
 def let_start_empty(cluster: Cluster, ordinal: int) -> None:
     """Let a member's new pod start on an empty volume, as in a cluster that has no guard."""
     wait_until(lambda: cluster.find("pod", f"{NAME}-{ordinal}"), seconds=90, pause=0.1)
-    kubectl("annotate", "--overwrite", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace, f"{PERMIT}=/")
+    kubectl("annotate", "--overwrite", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace, f"{PERMIT}=true")

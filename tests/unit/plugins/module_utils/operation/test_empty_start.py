@@ -34,6 +34,7 @@ REFUSED = {"terminated": {"exitCode": 78}}
 BACKOFF = {"waiting": {"reason": "CrashLoopBackOff"}}
 STATUSES = {
     "new": {},
+    "waits": {"state": {"running": {}}},
     "refused": {"state": REFUSED},
     "in back-off": {"state": BACKOFF, "lastState": REFUSED, "restartCount": 2},
     "running": {"state": {"running": {}}, "lastState": REFUSED, "restartCount": 1},
@@ -42,10 +43,11 @@ STATUSES = {
 HEALTHY = load_recorded_observation("two-of-three-joined").members[:2]
 
 
-def build_member(status, has_permit=False, ordinal=1, is_guarded=True):
+def build_member(status, permit=None, ordinal=1, is_guarded=True):
     container = {"name": V0_4.container_name, "image": "server", "command": volume_guard.build_words(V0_4)}
-    container["env"] = [volume_guard.build_variable()] if is_guarded else []
-    annotations = {volume_guard.PERMIT_ANNOTATION: volume_guard.PERMIT_VALUE} if has_permit else {}
+    if is_guarded:
+        volume_guard.add_permit_volume({}, container)
+    annotations = {} if permit is None else {volume_guard.PERMIT_ANNOTATION: permit}
     pod = {
         "metadata": {"name": f"pc-{ordinal}", "uid": "uid", "annotations": annotations},
         "spec": {"containers": [container]},
@@ -56,8 +58,9 @@ def build_member(status, has_permit=False, ordinal=1, is_guarded=True):
 
 @pytest.mark.parametrize("status", STATUSES)
 def test_member_is_blocked_only_if_the_guard_ended_its_latest_start_and_it_has_no_permit(status):
-    assert is_blocked(build_member(status)) == (status in ("refused", "in back-off"))
-    assert not is_blocked(build_member(status, has_permit=True))
+    assert is_blocked(build_member(status)) == (status in ("refused", "in back-off", "running"))
+    assert is_blocked(build_member(status, permit="")) == (status in ("refused", "in back-off"))
+    assert not is_blocked(build_member(status, permit="true"))
     assert not is_blocked(build_member(status, is_guarded=False))  # such as the broker
 
 
@@ -65,14 +68,14 @@ def test_member_is_blocked_only_if_the_guard_ended_its_latest_start_and_it_has_n
     "member, may_start_empty, expected",
     [
         (build_member("new"), True, GrantPermit),
-        (build_member("refused"), True, GrantPermit),
+        (build_member("waits"), True, GrantPermit),
         (build_member("in back-off"), True, RecreateBlockedPod),
-        (build_member("running"), True, None),
+        (build_member("running"), True, RecreateBlockedPod),
         (build_member("new", is_guarded=False), True, None),
         (build_member("in back-off"), False, None),
-        (build_member("in back-off", has_permit=True), True, None),
-        (build_member("new", has_permit=True), False, WithdrawPermit),
-        (replace(build_member("running", has_permit=True), raft=HEALTHY[0].raft), True, WithdrawPermit),
+        (build_member("in back-off", permit="true"), True, None),
+        (build_member("new", permit="true"), False, WithdrawPermit),
+        (replace(build_member("running", permit="true"), raft=HEALTHY[0].raft), True, WithdrawPermit),
     ],
 )
 def test_permit_lasts_only_until_the_server_answers(member, may_start_empty, expected):
@@ -86,7 +89,7 @@ def test_permit_lasts_only_until_the_server_answers(member, may_start_empty, exp
         ([build_member("new")], False, True),
         ([build_member("refused")], True, False),
         ([HEALTHY[0], build_member("refused", ordinal=2)], True, False),
-        ([*HEALTHY, build_member("refused", ordinal=3)], True, True),
+        ([*HEALTHY, build_member("new", ordinal=3)], True, True),
         ([build_member("refused"), HEALTHY[1]], False, False),
     ],
     ids=["new", "first lost its data", "second lost its data", "a majority has the data", "not the newest"],
@@ -99,4 +102,4 @@ def test_bootstrap_permits_only_the_newest_member_and_never_replaces_an_earlier_
     sts = replace(observation.sts, annotations={bootstrap.REUSED_PVCS_ANNOTATION: reused})
     observation = replace(observation, sts=sts)
     action = bootstrap.decide_next_action(observation, evaluation.evaluate_health(observation, LIMITS), 3)
-    assert isinstance(action, GrantPermit) == is_granted
+    assert isinstance(action, GrantPermit | RecreateBlockedPod) == is_granted
