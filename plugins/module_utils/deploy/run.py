@@ -305,9 +305,8 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
     changes = [change for change in deploy_plan.changes if change is not staged_change]
     # These come last, so that a new cluster stores no password before its NetworkPolicy is known to work.
     last_changes = [change for change in changes if change.desired["kind"] in ("Secret", "StatefulSet")]
-    apply_changes(
-        ctx.kube, [change for change in changes if change not in last_changes], deploy_plan.force_conflicts
-    )
+    first_changes = [change for change in changes if change not in last_changes]
+    apply_changes(ctx.kube, first_changes, deploy_plan.force_conflicts)
     for obj in deploy_plan.disabled_objects:
         ctx.kube.delete(obj)
     cluster, facts, sts_options = deploy_plan.cluster, deploy_plan.facts, ctx.params["statefulset"]
@@ -322,7 +321,8 @@ def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
             ctx.kube, cluster, name, files, bootstrap.get_replicas_to_resume_with(facts.statefulset)
         )
     if sts_options and facts.is_first_start:  # for a running cluster, staging the template tests the image
-        _test_and_write_first_statefulset(ctx, deploy_plan, last_changes)
+        with report_changed_on_error(any(each.action != "unchanged" for each in first_changes)):
+            _test_and_write_first_statefulset(ctx, deploy_plan, last_changes)
     else:
         apply_changes(ctx.kube, last_changes, deploy_plan.force_conflicts)
     if staged_change:

@@ -27,7 +27,7 @@ from ...operation.pending_pods import has_ended
 from ...reasons import get_rule
 from ...server.profiles import Profile
 from ...timing import STEP_TIMEOUT_SECONDS, STUCK_TIMEOUT_SECONDS
-from ...wait import StuckDetector, describe_wait, poll_until_timeout
+from ...wait import StuckDetector, Waiter, describe_wait
 from . import objects, platforms, rules
 from .rules import GuardedPorts
 
@@ -203,8 +203,9 @@ class _Test:
 
     def _poll(self, pod: Object, seconds: float) -> t.Iterator[tuple[Object, dict[str, Object]]]:
         """Yield the pod's current state, and all pods of the namespace by UID."""
-        attempts = poll_until_timeout(seconds, POLL_SECONDS)
-        for listed in helper_pods.poll_pods(self.ctx.kube, self.ctx.namespace, attempts):
+        waiter = Waiter(seconds)
+        attempts = waiter.poll(POLL_SECONDS)
+        for listed in helper_pods.poll_pods(self.ctx.kube, self.ctx.namespace, attempts, retry=waiter.retry):
             describe_wait(f"Pod {pod['metadata']['name']} tests the NetworkPolicy.", self.ctx.namespace)
             pods = {each["metadata"]["uid"]: each for each in listed}
             if pod["metadata"]["uid"] not in pods:
