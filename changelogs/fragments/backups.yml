@@ -27,3 +27,4 @@ bugfixes:
     restore - after a total loss, the broker gets its earlier certificate from a snapshot or restic backup, also if ``deploy`` and
     ``broker`` have run first. A certificate that you have supplied or replaced stays.
   - broker - after the namespace was lost and the members have returned on their volumes, the broker gets its earlier certificate.
+  - restore - a snapshot backup could not be restored after a second loss of the namespace (``snapshot_failed``).

@@ -107,9 +107,9 @@ class VolumeSnapshotClient:
     ) -> ReadySnapshot:
         """Create a VolumeSnapshot and a VolumeSnapshotContent for a snapshot in the storage backend.
 
-        Objects that already exist are reused.
+        The unbound VolumeSnapshotContent of an interrupted import is reused.
         """
-        content_name = f"{self.namespace}-{name}"
+        content_name = self._choose_name_for_import(name)
         spec: Object = {
             "deletionPolicy": "Retain",
             "driver": driver,
@@ -134,6 +134,19 @@ class VolumeSnapshotClient:
                 {"apiVersion": SNAPSHOT_API_VERSION, "kind": "VolumeSnapshot", "metadata": meta, "spec": spec}
             )
         return self.wait_until_ready(name, labels)
+
+    def _choose_name_for_import(self, name: str) -> str:
+        """Return the name of a VolumeSnapshotContent that is missing or can still be bound.
+
+        The content of an earlier import stays bound to its VolumeSnapshot after the namespace is lost again.
+        """
+        content_name, number = f"{self.namespace}-{name}", 1
+        while content := self.kube.get("VolumeSnapshotContent", content_name):
+            if not content["spec"]["volumeSnapshotRef"].get("uid"):
+                break
+            number += 1
+            content_name = f"{self.namespace}-{name}-{number}"
+        return content_name
 
     def wait_until_ready(self, name: str, labels: t.Mapping[str, str]) -> ReadySnapshot:
         """Wait until a VolumeSnapshot is ready to use, then set its deletion policy to Retain.
