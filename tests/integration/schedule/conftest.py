@@ -6,7 +6,10 @@ from __future__ import annotations
 
 import pytest
 
+from tests.integration.log_hold.conftest import members
 from tests.integration.support.cluster import kubectl
+
+__all__ = ["members"]
 
 
 @pytest.fixture

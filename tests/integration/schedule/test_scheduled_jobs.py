@@ -15,6 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     LAST_RUN_ANNOTATION_PREFIX,
 )
 
+from testbed import execution_environment
 from tests.integration.broker.support import delete_namespace_and_volumes, restore
 from tests.integration.support.access.operator_account import POLICY_DENIAL, run_kubectl_as, write_kubeconfig
 from tests.integration.support.cluster import NAME, kubectl
@@ -254,16 +255,25 @@ def test_scheduled_jobs_probe_mqtt_and_include_the_broker_in_the_backup(cluster,
     path = f"/api/v1/namespaces/{cluster.namespace}/services/{NAME}-metrics:metrics/proxy/metrics"
     assert re.search(r"(?m)^placement_center_messages_flow\S* 1$", kubectl("get", "--raw", path))
 
-    check_scheduled_backup_has_a_certificate_that_no_playbook_has_seen(cluster)
 
-
-def check_scheduled_backup_has_a_certificate_that_no_playbook_has_seen(cluster):
+@pytest.mark.long
+def test_scheduled_backup_brings_a_renewed_certificate_into_a_new_deployment(members, drill_namespace):
+    """No playbook has seen the renewed certificate, and the schedules are older than the broker."""
+    members.ordinals = (1,)
+    members.play_successfully("deploy", pc_replicas=1)
+    image = execution_environment.load_image()
+    create_schedules(members, image, "backup", "drill", pc_drill_namespace=drill_namespace)
+    members.play_successfully("broker")
     renewed = {key: value for key, value in create_tls_data().items() if key.startswith("tls.")}
-    apply_secret(cluster, "broker-tls", **renewed)
-    wait_for_success(cluster, start_job(cluster, "backup"))
-    backup_id = cluster.run_module("pc_backup_info")["newest"]["id"]
-    delete_namespace_and_volumes(cluster)
-    policy = f"placement-center-schedule.{cluster.namespace}.{NAME}"
+    apply_secret(members, "broker-tls", **renewed)
+    assert "secrets_omitted" not in wait_for_success(members, start_job(members, "backup"))
+    assert "passed the restore test" in wait_for_success(members, start_job(members, "drill"))
+    backup_id = members.run_module("pc_backup_info")["newest"]["id"]
+
+    delete_namespace_and_volumes(members)
+    policy = f"placement-center-schedule.{members.namespace}.{NAME}"
     wait_until(lambda: not kubectl("get", "validatingadmissionpolicy", policy, "--ignore-not-found"))
-    restore(cluster, backup_id, pc_accept_unsigned=True)
-    assert read_secret(cluster, "broker-tls") == renewed
+    members.play_successfully("deploy", pc_replicas=1)
+    members.play_successfully("broker")
+    restore(members, backup_id, pc_accept_unsigned=True)
+    assert read_secret(members, "broker-tls") == renewed
