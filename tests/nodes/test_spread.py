@@ -30,7 +30,7 @@ def test_after_a_node_is_added_deploy_changes_nothing_and_status_suggests_a_hard
     second_run = cluster.play("deploy")
     assert (second_run.exit_code, second_run.changed) == (0, 0), second_run.output
     report = run_status(cluster, pc_what_if="node-1,zone-b,zone-c")
-    assert "spread_possible" in report and "policies_unenforced" not in report
+    assert "spread_possible" in report and "policy_untested" not in report
     assert report.count(Phrase.WRITES_CONTINUE) == report.count(Phrase.NEEDS_ANOTHER_NODE) == 2
     assert Phrase.NEEDS_ELECTION in report
     assert any(mentions(line, "node-1", Phrase.CAN_MOVE_TO + SPARE_NODE) for line in report.splitlines())

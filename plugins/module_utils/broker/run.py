@@ -83,8 +83,7 @@ def _deploy(run: RunContext, members: Members) -> Object:
     result = deploy_broker(run, members, settings, params["config"], params["adopt"], size)
     with report_changed_on_error(changed=bool(result["plan"])), enforcement.only_warn(ctx, is_repair):
         tests += _test_network_policies(ctx, members, name, has_tested_members=broker is None)
-    summary = label_steps(ctx, tests) if ctx.check_mode else []
-    return {**result, "plan": result["plan"] + tests, "summary": result["summary"] + summary}
+    return {**result, "summary": result["summary"] + (label_steps(ctx, tests) if ctx.check_mode else [])}
 
 
 def _test_network_policies(

@@ -137,6 +137,7 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
             else None,
         }
         result["changed"] |= record_volume_choices(ctx.kube, ctx.namespace, ctx.name, choices, ctx.check_mode)
+        result["changed"] |= enforcement_steps.record_choice(ctx)
         result["warnings"] += [
             f"{each.code}: {each.message}" for each in schedules.warn_about_suspended_schedules(ctx)
         ]
@@ -144,7 +145,7 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
         network_steps = enforcement_steps.check_after_writes(ctx, deploy_plan.facts)
     if ctx.check_mode and network_steps:
         result["summary"] += f" A real run would {network_steps[0]}."
-    return {**result, "changed": result["changed"] or started or bool(network_steps)}
+    return {**result, "changed": result["changed"] or started}
 
 
 def _describe_update(ctx: ModuleContext, current: Object, planned: Object, objects: list[Object]) -> str:

@@ -67,7 +67,9 @@ def test_volume_guard_blocks_the_broker_on_a_new_volume_until_its_messages_are_d
 
 def test_image_without_bash_gets_warnings_and_playbooks_still_detect_a_new_broker_volume(cluster):
     members = RealCluster.for_server(REFERENCE_SERVER, cluster.namespace)
-    output = members.play_successfully("deploy", pc_image=f"{REFERENCE_SERVER.image}-distroless").output
+    output = members.play_successfully(
+        "deploy", pc_image=f"{REFERENCE_SERVER.image}-distroless", pc_network_policy=False
+    ).output
     assert "messages_on_members" in output and "lacks Bash" in members.play_successfully("broker").output
     volume = delete_pvc_and_pod(members)
     ManagedBroker(members).wait_until_ready()

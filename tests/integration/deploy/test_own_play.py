@@ -117,7 +117,9 @@ def check_protections_are_present(objects: dict[str, Object]) -> None:
 def test_pc_apply_rejects_a_config_map_for_another_robustmq_version_until_the_play_sets_the_image(
     members, class_name
 ):
-    assert members.run_module("pc_apply", profile="auto", storage={"name": class_name}, config={})["changed"]
+    assert members.run_module("pc_apply", profile="contract", storage={"name": class_name}, config={})[
+        "changed"
+    ]
     statefulset = {"image": members.server.image, "storage_class": class_name}
     failure = members.run_module("pc_apply", profile="auto", statefulset=statefulset)
     assert failure["reason"] == "config_missing" and "statefulset_image" in failure["hint"]

@@ -9,7 +9,6 @@ import time
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
-from tests.integration.support.members import shell_image
 
 SHORT_WAITS: Object = {"pc_stable_seconds": 1, "pc_step_timeout": 120}
 
@@ -30,7 +29,7 @@ def read_stop_settings(cluster: Cluster) -> Object:
 def test_pre_stop_hook_stops_a_server_that_ignores_sigterm_until_the_user_turns_the_hook_off(
     cluster: Cluster,
 ) -> None:
-    variables: Object = {"pc_profile": "v0_1", "pc_image": shell_image.load_shell_image()}
+    variables: Object = {"pc_profile": "v0_1", "pc_image": "robustmq/placement-center:0.1.28"}
     assert cluster.play("deploy", **variables).exit_code == 0
     assert read_stop_settings(cluster) == {
         "grace": 30,

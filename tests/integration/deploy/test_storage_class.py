@@ -82,9 +82,6 @@ def test_upgrade_guide_corrects_the_storage_class_of_a_running_cluster_without_a
         return {pod["metadata"]["uid"] for pod in cluster.get("pod")["items"]}
 
     cluster.env = releases.install_release("a44cf7e2", tmp_path)
-    # The test driver rejects the parameter, so the volumes are created before the class gets it.
-    assert cluster.play("deploy", pc_storage_class=class_name).exit_code == 0
-    kubectl("delete", "storageclass", class_name)
     play("deploy")
     cluster.env = {}
     pods = read_pod_uids()

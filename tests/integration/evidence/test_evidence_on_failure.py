@@ -54,7 +54,11 @@ def test_a_failed_deploy_upgrade_or_rollback_collects_a_support_bundle(
 
 def check_failed_first_deployment(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     run = cluster.play(
-        "deploy", pc_image=BROKEN_IMAGE, pc_evidence_dest=str(tmp_path / "first"), **SHORT_TIMEOUTS
+        "deploy",
+        pc_image=BROKEN_IMAGE,
+        pc_evidence_dest=str(tmp_path / "first"),
+        pc_network_policy=False,  # its test would fail before a member exists
+        **SHORT_TIMEOUTS,
     )
     (archive,) = list_archives(tmp_path / "first")
     assert get_final_error(run).startswith(run.failure()["msg"]) and get_final_error(run).endswith(

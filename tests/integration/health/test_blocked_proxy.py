@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Playbooks while the API server's packets to the members are blocked, with and without port-forwards.
 
-One node enforces no NetworkPolicy, so packet filters in the members' pods stand in for the policy.
+No NetworkPolicy blocks a pod's own node, so packet filters in the members' pods stand in for the policy.
 """
 
 from __future__ import annotations

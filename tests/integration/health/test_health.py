@@ -78,8 +78,11 @@ def test_deploy_stops_waiting_early_with_pod_crashing_and_the_exit_code_when_a_m
 def test_deploy_stops_waiting_early_with_pod_image_and_names_the_image_when_the_image_does_not_exist(
     cluster: Cluster,
 ) -> None:
-    failure = cluster.play("deploy", pc_image="robustmq/placement-center:9.9.9").failure()
-    assert failure["reason"] == "pod_image" and "9.9.9" in failure["msg"]
+    for is_tested in (True, False):  # the NetworkPolicy's test is the first to need the image
+        failure = cluster.play(
+            "deploy", pc_image="robustmq/placement-center:9.9.9", pc_network_policy=is_tested
+        ).failure()
+        assert failure["reason"] == "pod_image" and "9.9.9" in failure["msg"]
     assert failure["waited_seconds"] < QUICK_VARIABLES["pc_step_timeout"]
 
 

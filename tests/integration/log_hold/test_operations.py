@@ -7,6 +7,7 @@ from __future__ import annotations
 import os
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
 
 from testbed import images
 from tests.integration.membership.support import REAL_SERVER
@@ -45,9 +46,10 @@ def test_enabling_pc_log_hold_on_an_existing_cluster_lets_upgrade_and_fence_lose
     # An account that cannot create pods deploys without the hold, unless the image has its published name.
     image = f"mirror.testbed/robustmq:{members.server.tag}"
     images.run_ctr("images", "tag", "--force", members.server.image, image)
-    account = operator("observe", "deploy", "administrator", "member-services", "api-server")
+    roles = ("observe", "deploy", "administrator", "member-services", "api-server")
+    account = operator(*roles, without=Permission("create", "pods"))
     run = members.play_successfully(
-        "deploy", pc_log_hold=True, pc_image=image, pc_kubeconfig=account.kubeconfig
+        "deploy", pc_log_hold=True, pc_image=image, pc_kubeconfig=account.kubeconfig, pc_network_policy=False
     )
     assert "could not be tested" in run.output and not has_log_hold(members)
 
@@ -114,9 +116,12 @@ def test_pc_log_hold_is_skipped_with_a_warning_for_an_image_without_bash_or_an_u
 ):
     members = RealCluster.for_server(REFERENCE_SERVER, cluster.namespace)
     distroless = {"pc_log_hold": True, "pc_image": f"{REFERENCE_SERVER.image}-distroless"}
+    failure = members.play("deploy", **distroless).failure()
+    assert failure["reason"] == "policy_untested" and "Bash" in failure["msg"]
+    distroless["pc_network_policy"] = False
     assert "lacks Bash" in members.play_successfully("deploy", **distroless).output
     assert not has_log_hold(members) and members.play_successfully("deploy", **distroless).changed == 0
-    members.play_successfully("deploy", pc_log_hold=True)
+    members.play_successfully("deploy", pc_log_hold=True, pc_network_policy=False)
     assert has_log_hold(members)
     assert "log_not_held" in members.play_successfully("upgrade", pc_image=REFERENCE_SERVER.next).output
     assert not has_log_hold(members)

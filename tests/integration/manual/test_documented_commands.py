@@ -17,14 +17,13 @@ from tests.integration.support.services.monitoring import install_operator_crds
 from tests.support.documented import PAGES, find_playbook_commands
 
 IMAGE = "pc_image=robustmq/placement-center"
-PUBLISHED_IMAGE = "pc_image=ghcr.io/robustmq/robustmq:v0.4.11"  # another server, so it gets its own namespace
+
 EXAMPLE = "20261125-080910-405c"  # the ID of a backup that does not exist here
 # Each command with the reason code that it fails with, or "" if it succeeds as documented.
 ORDERED_COMMANDS: list[tuple[str, str]] = [
     # The Secret does not exist here, so nothing is changed.
     ("deploy -e pc_profile=v0_4 -e pc_admin_secret=my-login", "admin_secret_missing"),
-    (f"deploy -e {PUBLISHED_IMAGE} --check --diff", ""),
-    (f"deploy -e {PUBLISHED_IMAGE}", ""),
+    ("deploy --check --diff", ""),
     ("deploy", ""),
     ("deploy -e @cluster.yml", ""),
     # This cluster's profile has no member Services. test_address_migration.py runs the switch on v0_4.
@@ -175,17 +174,9 @@ def drill_namespace(cluster: Cluster) -> t.Iterator[str]:
     kubectl("delete", "namespace", name, "--wait=false")
 
 
-@pytest.fixture
-def published_image_cluster(cluster: Cluster) -> t.Iterator[Cluster]:
-    other = Cluster(f"{cluster.namespace}-published")
-    yield other
-    other.remove()
-
-
 @pytest.mark.long
 def test_every_documented_playbook_command_succeeds_or_fails_with_the_expected_reason(
     cluster: Cluster,
-    published_image_cluster: Cluster,
     drill_namespace: str,
     class_name: str,
     tmp_path: pathlib.Path,
@@ -213,9 +204,7 @@ def test_every_documented_playbook_command_succeeds_or_fails_with_the_expected_r
             argument.replace("/var/tmp", str(tmp_path)).replace("robustmq-drill", drill_namespace)
             for argument in arguments
         ]
-        run = (published_image_cluster if PUBLISHED_IMAGE in line else cluster).play(
-            playbook, *arguments, **{**XFS, **size_variables}
-        )
+        run = cluster.play(playbook, *arguments, **{**XFS, **size_variables})
         print(f"{line}: {run.exit_code}")
         assert (run.failure()["reason"] if run.exit_code else "") == code, f"{line}\n{run.output}"
         if playbook == "expand" and "--check" not in documented_arguments:

@@ -76,7 +76,9 @@ def test_upgrade_delays_its_first_restart_until_a_high_write_rate_ends_and_print
 def test_waiting_deploy_reports_a_failing_probe_and_waiting_destroy_reports_a_finalizer(cluster, cleanup):
     probes = build_probes(httpGet={"path": "/", "port": 9})
     deploy = PlaybookProcess(
-        cluster, "deploy", {**QUICK_VARIABLES, "pc_probes": probes, "pc_step_timeout": 120}
+        cluster,
+        "deploy",
+        {**QUICK_VARIABLES, "pc_profile": "contract", "pc_probes": probes, "pc_step_timeout": 120},
     )
     cleanup.callback(deploy.kill)
     follow_until_line(deploy, f"- Pod {NAME}-0", "Readiness probe failed", "refused", count=2)

@@ -21,7 +21,6 @@ from tests.integration.support.access.operator_account import POLICY_DENIAL, run
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.login import apply_secret, read_secret
-from tests.integration.support.members.shell_image import load_shell_image
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster
 from tests.integration.support.services.mesh import inject_sidecars
 from tests.integration.support.services.monitoring import load_image_without_collection, load_schedule_images
@@ -213,7 +212,7 @@ def test_status_reports_why_a_scheduled_job_failed(cluster, stateful_set):
     wait_for_warning(cluster, "exceeded its deadline of 5 s")
 
     for image, cause in (
-        (load_shell_image(), "does not contain ansible-playbook"),
+        ("robustmq/placement-center:0.1.28", "does not contain ansible-playbook"),
         (load_image_without_collection(), "does not contain the collection"),
     ):
         create_schedules(cluster, image, "backup")

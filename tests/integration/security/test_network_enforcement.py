@@ -106,7 +106,7 @@ def test_rejected_test_pod_fails_the_first_deploy_and_a_killed_test_is_repeated(
     assert ADMISSION in run_until_killed(
         members, "pc_apply", kill_points, record_claims=True, kill_kinds=["NetworkPolicy"]
     )
-    assert members.play_successfully("deploy").changed
+    assert "testing that NetworkPolicy" in members.play_successfully("deploy").output
     assert list_names(members, "networkpolicy") == [NAME]
     assert list_names(members, "pod") == [f"{NAME}-{ordinal}" for ordinal in members.ordinals]
 

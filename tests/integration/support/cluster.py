@@ -42,7 +42,7 @@ QUICK_VARIABLES: Object = {
 # Growing a mounted ext4 file system needs CAP_SYS_RESOURCE. Growing XFS only needs root.
 XFS = {
     "pc_storage_class": "ssd-xfs",
-    "pc_storage_parameters": {"type": "gp3", "csi.storage.k8s.io/fstype": "xfs"},
+    "pc_storage_parameters": {"type": "gp3", "encrypted": "true", "csi.storage.k8s.io/fstype": "xfs"},
 }
 
 # For each server generation: the profile, an image, and the number of raft groups.
@@ -149,8 +149,8 @@ class Cluster:
 
     def play(self, playbook: str, *flags: str, quick: bool = True, **variables: t.Any) -> PlaybookResult:
         """Run a playbook of the collection with these variables. ``quick`` adds ``QUICK_VARIABLES``."""
-        if playbook in ("deploy", "recover") and not variables.keys() & {"pc_image", "pc_profile"}:
-            variables |= self._choose_profile_for_new_cluster(variables.get("pc_name", NAME))
+        if playbook in ("deploy", "recover"):
+            variables = self._choose_deployment_defaults(variables) | variables
         extra_vars = {"pc_namespace": self.namespace, **(QUICK_VARIABLES if quick else {}), **variables}
         run = self.run_ansible(
             ["ansible-playbook", f"{COLLECTION}.{playbook}", "-e", json.dumps(extra_vars), *flags]
@@ -161,10 +161,24 @@ class Cluster:
                 log.write(f"{playbook}\n")
         return run
 
-    def _choose_profile_for_new_cluster(self, name: str) -> Object:
-        """Return the variable with which a new cluster gets the profile contract, if it is to have that."""
-        is_needed = self.profile == "contract" and not self.find("statefulset", name)
-        return {"pc_profile": "contract"} if is_needed else {}
+    def _choose_deployment_defaults(self, variables: Object) -> Object:
+        """Return the variables that give a new cluster its profile, and an earlier release the shared class."""
+        defaults: Object = {}
+        is_named = variables.keys() & {"pc_image", "pc_profile"}
+        if (
+            self.profile == "contract"
+            and not is_named
+            and not self.find("statefulset", variables.get("pc_name", NAME))
+        ):
+            defaults["pc_profile"] = "contract"
+        if "ANSIBLE_COLLECTIONS_PATH" in self.env and "pc_storage_class" not in variables:
+            defaults["pc_storage_parameters"] = {
+                "type": "gp3",
+                "iops": "3000",
+                "throughput": "125",
+                "encrypted": "true",
+            }
+        return defaults
 
     def play_successfully(self, playbook: str, *flags: str, **variables: t.Any) -> PlaybookResult:
         """Run a playbook and assert that it succeeds."""

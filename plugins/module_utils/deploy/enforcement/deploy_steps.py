@@ -11,8 +11,16 @@ from ..plan import DeployFacts
 from . import rules, run
 
 
+def record_choice(ctx: ModuleContext) -> bool:
+    """Record for the ``broker`` playbook whether the user accepts an open network. Return if that is new."""
+    if not ctx.params["statefulset"]["network_policy"]:
+        return run.record(ctx, ctx.name, rules.OPEN_NETWORK)
+    members = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
+    return rules.get_record(members) == rules.OPEN_NETWORK and run.record(ctx, ctx.name, None)
+
+
 def check_after_writes(ctx: ModuleContext, facts: DeployFacts) -> list[str]:
-    """Record the option ``network_policy``, test a running cluster, and return the lines for the plan.
+    """Test a running cluster if that is due, and return the lines for the plan.
 
     A repair must not fail for this reason. So nothing is tested while a member is down, and a failed test
     only warns if the members have just been started on their earlier volumes.
@@ -20,18 +28,14 @@ def check_after_writes(ctx: ModuleContext, facts: DeployFacts) -> list[str]:
     :raises Refused: the members' ports are open, or the test could not run.
     """
     options, before = ctx.params["statefulset"], facts.statefulset
-    if not options and not ctx.params["record_claims"]:
+    if not (options["network_policy"] if options else ctx.params["record_claims"]):
         return []
-    if options and not options["network_policy"]:
-        is_changed = run.record(ctx, ctx.name, rules.OPEN_NETWORK)
-        return ["accept that every pod can reach the members"] if is_changed else []
-    if options and facts.is_first_start:
-        return [run.describe_test(ctx.name)] if ctx.check_mode else []
-    if options and rules.get_record(before) == rules.OPEN_NETWORK:
-        run.record(ctx, ctx.name, None)
-        if ctx.check_mode:
-            return [run.describe_test(ctx.name)]
-
+    if (
+        options
+        and ctx.check_mode
+        and (facts.is_first_start or rules.get_record(before) == rules.OPEN_NETWORK)
+    ):
+        return [run.describe_test(ctx.name)]
     members = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
     if not members or (options and not _was_running(facts)):
         return []

@@ -6,6 +6,7 @@ The pod must connect while a temporary policy admits it, and must be blocked onc
 the admission changes in between, so neither a closed port nor a pod without a network can pass the test.
 
 A pass is recorded on the StatefulSet, so the test runs again only after a rule for these ports has changed.
+Like any other check, a test does not count as a change.
 """
 
 from __future__ import annotations

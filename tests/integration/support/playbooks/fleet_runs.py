@@ -18,6 +18,7 @@ from tests.integration.support.playbooks.upgrade_runs import IMAGE_PREFIX
 FORKS = 8
 TINY_CLUSTER_VARIABLES: Object = {
     **QUICK_VARIABLES,
+    "pc_profile": "contract",
     "pc_resources": {
         "requests": {"cpu": "5m", "memory": "16Mi"},
         "limits": {"cpu": "1000m", "memory": "256Mi"},
