@@ -17,6 +17,7 @@ from tests.integration.support.members import faults, unplanned
 from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.members.messages import Messages, call_grpc
 from tests.integration.support.members.raw_grpc import SERVICE
+from tests.integration.support.members.volume_guard import deploy_and_expect_new_guard
 from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.real.support.broker import POD, ManagedBroker
@@ -109,7 +110,8 @@ def test_enabling_pc_messages_on_broker_on_an_old_cluster_under_load_disconnects
     broker = deploy_with_messages(members)
     members.env, pods = {}, read_pod_uids(members)
     members.play_successfully("broker")  # saves the working settings, and reserves shared subscriptions
-    assert members.play_successfully("deploy").changed == 0 and read_pod_uids(members) == pods
+    assert read_pod_uids(members) == pods
+    deploy_and_expect_new_guard(members)
     assert "pc_messages_on_broker=true" in run_status(members)["output"]
     assert "3.1.1" in members.play_successfully("deploy", "--check", pc_messages_on_broker=True).output
 

@@ -11,6 +11,7 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import unplanned
 from tests.integration.support.members.messages import Messages
 from tests.integration.support.members.topic_records import create_topic_without_shard
+from tests.integration.support.members.volume_guard import deploy_and_expect_new_guard
 from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.real.support import script_stress
@@ -61,8 +62,9 @@ def test_broker_of_release_0_5_0_gets_the_new_scripts_only_at_the_restart_that_s
     members.env = releases.install_release(releases.SIXTH, tmp_path)
     broker = deploy_with_messages(members)
     members.env, pods = {}, read_pod_uids(members)
-    assert members.play_successfully("deploy").changed == members.play_successfully("broker").changed == 0
+    members.play_successfully("broker")  # records the users and the certificate
     assert read_pod_uids(members) == pods
+    deploy_and_expect_new_guard(members)
     assert "pc_broker_action=restart" in break_topic(members, broker)["output"]
     members.play_successfully("restart", pc_ordinal=3, pc_write_probe=False)  # the topic blocks no operation
 

@@ -17,6 +17,7 @@ from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.members.raw_grpc import put_key
 from tests.integration.support.members.unplanned import expect_restart, read_container, wait_for_probe_message
+from tests.integration.support.members.volume_guard import deploy_and_expect_new_guard
 from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.real.support.broker import POD, ManagedBroker
@@ -135,7 +136,8 @@ def test_one_deploy_lets_the_broker_of_an_old_cluster_keep_sessions_through_an_e
     broker = ManagedBroker.deploy(members)
     members.env, pods = {}, read_pod_uids(members)
     members.play_successfully("broker")  # saves the working settings, and reserves shared subscriptions
-    assert members.play_successfully("deploy").changed == 0 and read_pod_uids(members) == pods
+    assert read_pod_uids(members) == pods
+    deploy_and_expect_new_guard(members)
 
     host = read_member_ip(members, 1)
     broker_records.create_session(host, "offline")

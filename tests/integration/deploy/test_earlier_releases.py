@@ -12,6 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 
 from tests.integration.broker.support import can_log_in
 from tests.integration.support.cluster import NAME
+from tests.integration.support.members.volume_guard import deploy_and_expect_new_guard
 from tests.integration.support.playbooks import backup_runs, releases, restore_runs, upgrade_runs
 from tests.real.support.broker import ManagedBroker
 from tests.real.support.mqtt import Credentials
@@ -34,8 +35,7 @@ def test_cluster_and_backup_of_an_earlier_release_allow_deploy_restore_upgrade_a
 
     assert "policy_untested" in cluster.play("status").output
     assert "test that NetworkPolicy" in cluster.play_successfully("deploy", "--check").output
-    cluster.play_successfully("deploy")
-    assert cluster.play_successfully("deploy").changed == 0
+    deploy_and_expect_new_guard(cluster)
 
     run = restore_runs.run_restore(cluster, backup_id)
     assert run.exit_code == 0 and restore_runs.read_journal(cluster)["ended"] == "done", run.output
@@ -82,7 +82,7 @@ def test_broker_deployed_by_an_earlier_release_keeps_its_users_and_settings(clus
 
 
 @pytest.mark.parametrize("release", [releases.FIRST])
-def test_cluster_of_the_first_collection_release_keeps_its_pods_if_the_variables_are_unchanged(
+def test_cluster_of_the_first_collection_release_gets_the_volume_guard_and_keeps_its_credentials(
     cluster, release, tmp_path
 ):
     v0_4 = {"pc_profile": "v0_4", "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"}
@@ -90,8 +90,8 @@ def test_cluster_of_the_first_collection_release_keeps_its_pods_if_the_variables
     v0_4["pc_config"] = {"log": {"log_path": "/robustmq/data/logs", "log_config": "/dev/null"}}
     cluster.env |= releases.install_release(release, tmp_path)
     cluster.play_successfully("deploy", **v0_4)
-    revision = cluster.get("statefulset", NAME)["status"]["updateRevision"]
 
     del cluster.env["ANSIBLE_COLLECTIONS_PATH"]
+    cluster.ordinals = (1, 2, 3)
+    deploy_and_expect_new_guard(cluster, **v0_4)
     assert "publicly known" in cluster.play_successfully("deploy", **v0_4).output
-    assert cluster.get("statefulset", NAME)["status"]["updateRevision"] == revision

@@ -163,7 +163,7 @@ def test_shared_folder_is_reported_and_neither_deleted_nor_reused(members):
     assert "folder_shared" not in run_status(members)["output"]
 
     volumes = list(read_bound_pv_names(members).values())
-    kubectl("patch", "pv", *volumes, "-p", '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}')
+    kubectl("annotate", "pv", *volumes, "placement-center.robustmq.io/original-reclaim-policy-")
     members.play_successfully("destroy", pc_confirm=NAME, pc_destroy_claims=True)
     assert members.play("deploy", **use_class(BY_NAME_CLASS)).failure()["reason"] == "folder_shared"
     assert delete_kept(members, *volumes).exit_code == 0

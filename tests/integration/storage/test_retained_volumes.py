@@ -66,13 +66,14 @@ def test_runbook_brings_back_members_broker_and_backups_after_the_namespace_is_d
     volumes = wait_until(lambda: read_volumes(members), lambda found: len(found) == 5)
     wait_until(lambda: list_policies(members), lambda policies: policies == ["Retain"] * 5)
 
+    certificate = members.get("secret", "broker-tls")["data"]["tls.crt"]
     kubectl("delete", "namespace", members.namespace)
     assert members.play("deploy", **ON_LOCAL_PATH).failure()["reason"] == "volumes_left"
     runbook = open_runbook(members, tmp_path)
     runbook.edit_variables_file(**ON_LOCAL_PATH, **BROKER_SIZE)
     runbook.run("deleted-namespace")
     assert_messages_kept(broker)
-    assert can_log_in(broker, DOOR)
+    assert can_log_in(broker, DOOR) and members.get("secret", "broker-tls")["data"]["tls.crt"] == certificate
 
     (tmp_path / "repository-pvc.yml").write_text(REPOSITORY_PVC)
     assert volumes["repository"] in runbook.run("deleted-repository", {"VOLUME": volumes["repository"]})

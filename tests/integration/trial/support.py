@@ -14,7 +14,7 @@ from tests.real.support.broker import POD
 from tests.real.support.members import RealCluster
 
 TRIAL_LINE = "trial of image {}: "
-MEMBER_SCRIPTS = {"log-hold", "engine-role", "member-ready", "member-alive"}
+MEMBER_SCRIPTS = {"volume-guard", "log-hold", "engine-role", "member-ready", "member-alive"}
 BROKER_SCRIPTS = {
     "volume-guard",
     "message-retention",

@@ -8,6 +8,7 @@ import pytest
 
 from tests.integration.membership.support import REAL_SERVER
 from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.volume_guard import deploy_and_expect_new_guard
 from tests.integration.support.playbooks import releases
 from tests.real.support.broker import POD, Broker
 from tests.real.support.members import RealCluster
@@ -30,7 +31,7 @@ def test_enabling_per_member_services_loses_no_mqtt5_message_and_the_next_upgrad
     broker = Broker.install(members, tmp_path)
     broker_uid = members.get("pod", POD)["metadata"]["uid"]
     members.env = {}
-    assert members.play_successfully("deploy").changed == 0
+    deploy_and_expect_new_guard(members)
 
     with (
         Sensors(broker.address, broker.superuser, SENSOR_COUNT, device_seed=None) as sensors,

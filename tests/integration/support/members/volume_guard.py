@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
 
@@ -31,3 +33,19 @@ def let_start_empty(cluster: Cluster, ordinal: int) -> None:
     """Let a member's new pod start on an empty volume, as in a cluster that has no guard."""
     wait_until(lambda: cluster.find("pod", f"{NAME}-{ordinal}"), seconds=90, pause=0.1)
     kubectl("annotate", "--overwrite", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace, f"{PERMIT}=true")
+
+
+def is_guarded(cluster: Cluster) -> bool:
+    """Return whether every member's pod runs the guard."""
+    pods = (cluster.get("pod", f"{NAME}-{ordinal}") for ordinal in cluster.ordinals)
+    return all("volume-guard" in pod["spec"]["containers"][0]["command"] for pod in pods)
+
+
+def deploy_and_expect_new_guard(cluster: Cluster, **variables: t.Any) -> None:
+    """Deploy an earlier release's cluster: the members restart once, as planned, and the broker does not."""
+    broker_uid = cluster.find("pod", "broker-101").get("metadata", {}).get("uid")
+    plan = cluster.play_successfully("deploy", "--check", **variables).last_result("pc_apply")
+    assert "volume-guard" in plan["template"]["spec"]["containers"][0]["command"] and not is_guarded(cluster)
+    cluster.play_successfully("deploy", **variables)
+    assert is_guarded(cluster) and cluster.play_successfully("deploy", **variables).changed == 0
+    assert cluster.find("pod", "broker-101").get("metadata", {}).get("uid") == broker_uid
