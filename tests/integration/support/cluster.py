@@ -162,7 +162,7 @@ class Cluster:
         return run
 
     def _choose_deployment_defaults(self, variables: Object) -> Object:
-        """Return the variables that give a new cluster its profile, and an earlier release the shared class."""
+        """Return the variables that give a new cluster its profile, and an earlier release the class ssd."""
         defaults: Object = {}
         is_named = variables.keys() & {"pc_image", "pc_profile"}
         if (
