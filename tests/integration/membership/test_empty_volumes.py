@@ -100,11 +100,6 @@ def test_permit_of_a_killed_run_covers_no_other_volume_and_is_withdrawn_by_the_n
     rerun_until_complete(members, "pc_replace_member", **options)
     assert_marker_is_kept(members)
 
-    writes = rerun_until_complete(members, "pc_scale", replicas=5, **KILLED_RUN_OPTIONS)
-    assert {"GrantPermit", "WithdrawPermit"} <= {write.partition(":")[0] for write in writes}
-    members.ordinals = (1, 2, 3, 4, 5)
-    assert_marker_is_kept(members)
-
 
 def test_first_deployment_continues_after_its_pod_has_waited_for_a_permit(cluster):
     members = RealCluster.for_server(REAL_SERVER or REFERENCE_SERVER, cluster.namespace)

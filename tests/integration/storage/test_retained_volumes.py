@@ -9,15 +9,17 @@ import re
 import pytest
 
 from tests.integration.broker.support import assert_messages_kept, can_log_in, publish_messages
-from tests.integration.membership.support import open_runbook, run_successfully
+from tests.integration.membership.support import KILLED_RUN_OPTIONS, open_runbook, run_successfully
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
+from tests.integration.support.members.volume_guard import list_permitted_pods
 from tests.integration.support.playbooks.backup_runs import (
     PASSWORD,
     RESTIC,
     apply_restic_secret,
     create_backup,
 )
+from tests.integration.support.playbooks.killed_runs import run_until_killed
 from tests.integration.support.services.local_path import LOCAL_PATH_CLASS, install_local_path
 from tests.real.support.broker import ManagedBroker
 from tests.real.support.mqtt import Credentials
@@ -86,11 +88,18 @@ def test_runbook_brings_back_members_broker_and_backups_after_the_namespace_is_d
     assert read_volumes(members) == {"repository": volumes["repository"]}
 
 
-def test_volumes_of_new_and_replaced_members_are_retained(members):
-    members.play_successfully("deploy", **ON_LOCAL_PATH)
+def test_new_and_replaced_members_start_empty_and_their_volumes_are_retained(members):
+    """Without snapshots and the log hold, no volume can be copied."""
+    members.play_successfully("deploy", pc_replicas=1, pc_log_hold=False, **ON_LOCAL_PATH)
+    writes = []
+    while not list_permitted_pods(members):
+        writes.append(run_until_killed(members, "pc_scale", writes, replicas=3, **KILLED_RUN_OPTIONS))
+        assert writes[-1], f"scaling ended without a permit: {writes}"
+    run_successfully(members, "scale", pc_replicas=3)
+    assert list_policies(members) == ["Retain"] * 3 and not list_permitted_pods(members)
+
     run_successfully(members, "replace_member", pc_ordinal=3, pc_discard=f"{NAME}-3")
-    run_successfully(members, "scale", pc_replicas=5)
-    assert list_policies(members) == ["Retain"] * 6
+    assert list_policies(members) == ["Retain"] * 4 and not list_permitted_pods(members)
 
 
 def test_account_that_may_not_patch_volumes_gets_an_error_whose_advice_works(members, operator):
