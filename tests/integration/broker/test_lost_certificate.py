@@ -18,6 +18,11 @@ from .support import create_key_file, delete_namespace_and_volumes, restore
 pytestmark = pytest.mark.long
 
 
+def deploy_one_member(members):
+    members.ordinals = (1,)
+    members.play_successfully("deploy", pc_replicas=1)
+
+
 def back_up(members, watch, **variables):
     """Return the backup's ID and its warnings about Secrets."""
     run = members.play_successfully("backup", "-vvv", **variables)
@@ -29,7 +34,7 @@ def back_up(members, watch, **variables):
 def test_snapshot_backup_brings_back_the_certificate_after_the_namespace_is_lost(members, operator, tmp_path):
     account, key_file = operator("observe", "backup"), create_key_file(tmp_path)
     with LeakWatch(members.namespace, tmp_path) as watch:
-        members.play_successfully("deploy")
+        deploy_one_member(members)
         watch.outputs.append(members.play_successfully("broker", "-vvv", "--diff").output)
         check_broker_recovers_lost_secrets_from_the_members(members)
         device = OfflineDevice(members)
@@ -42,7 +47,7 @@ def test_snapshot_backup_brings_back_the_certificate_after_the_namespace_is_lost
         device.assert_gets_its_messages()
 
         delete_namespace_and_volumes(members)
-        members.play_successfully("deploy")
+        deploy_one_member(members)
         ManagedBroker.deploy(members)
         assert read_mounted_tls_data(members) != device.tls_data
         watch.outputs.append(restore(members, backup_id, **key_file).output)
@@ -67,7 +72,7 @@ def check_broker_recovers_lost_secrets_from_the_members(members):
 def test_restore_does_not_bring_back_a_replaced_certificate(members, operator, tmp_path):
     account = operator("observe", "backup")
     with LeakWatch(members.namespace, tmp_path) as watch:
-        members.play_successfully("deploy")
+        deploy_one_member(members)
         ManagedBroker.deploy(members)
         first = read_mounted_tls_data(members)
         backup_id, _warnings = back_up(members, watch)
