@@ -64,13 +64,11 @@ def build_target(policy: Object, members: Object, profile: Profile) -> Object:
         profile.config_file: toml.render(config | profile.build_log_config_section()),
         **render_logger_config(profile, "error"),
     }
-    server = profile.find_template_container(members)
+    server, env = profile.find_template_container(members), {**sizing.ALLOCATOR_ENV, **profile.env}
     container = {
         **{key: server[key] for key in ("name", "image", "ports", "resources")},
         "command": profile.build_command(),
-        "env": [
-            {"name": name, "value": value} for name, value in (sizing.ALLOCATOR_ENV | profile.env).items()
-        ],
+        "env": [{"name": name, "value": value} for name, value in env.items()],
         "volumeMounts": [
             {"name": "config", "mountPath": profile.config_dir},
             {"name": "data", "mountPath": profile.data_dir},

@@ -88,8 +88,8 @@ class GuardedPorts:
             return False
         if "port" not in entry:
             return True
-        first = number_by_name.get(entry["port"], 0) if isinstance(entry["port"], str) else entry["port"]
-        return any(first <= port <= entry.get("endPort", first) for port in self.ports)
+        first = int(number_by_name.get(entry["port"], 0) if isinstance(entry["port"], str) else entry["port"])
+        return any(first <= port <= int(entry.get("endPort", first)) for port in self.ports)
 
 
 def _is_selected(peer: Object, pod: Object) -> bool:
