@@ -8,7 +8,7 @@ breaking_changes:
     you run ``broker``. Scripts that read the address or the node ports must read ``broker-external``.
   - >-
     broker - the next run closes plaintext outside Kubernetes on a broker that is already exposed, unless that run lists the listener or the Service has no
-    TLS port. Nothing restarts, and ``--check`` shows the change. The other node ports move to ``broker-external`` and keep their numbers. A load balancer
+    TLS port. That needs no restart, and ``--check`` shows the change. The other node ports move to ``broker-external`` and keep their numbers. A load balancer
     stays with the Service ``broker`` and keeps its address, so pods that use port 1883 must then connect to the new Service ``broker-internal``.
   - >-
     broker, pc_mqtt_users - removing a user or replacing a password, also the superuser's, restarts the broker if a client may be connected as that user.
