@@ -112,7 +112,11 @@ def test_scheduled_jobs_cannot_touch_volumes_or_snapshots_of_another_team(
 def test_schedule_grants_nothing_if_it_cannot_create_the_admission_policy(cluster, operator):
     right = Permission("create", "validatingadmissionpolicybindings", "admissionregistration.k8s.io", True)
     account = operator("observe", "backup", "schedule", without=right)
-    cluster.play_successfully("deploy", pc_replicas=1)
+    labels = {"app": "robustmq"}
+    template = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": NAME, "image": IMAGE}]}}
+    spec = {"replicas": 0, "selector": {"matchLabels": labels}, "template": template}
+    statefulset = {"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": NAME}, "spec": spec}
+    kubectl("create", "-n", cluster.namespace, "-f", "-", text=json.dumps(statefulset))
     options = {"schedules": {"backup": NEVER}, "image": IMAGE, "kubeconfig": account.kubeconfig}
     result = cluster.run_module("pc_schedule", **options)
     assert (result["reason"], right.resource in result["msg"]) == ("forbidden", True), result
