@@ -59,7 +59,10 @@ def _refer_to(owner: Object, api_version: str, kind: str) -> Object:
 
 def build_target(policy: Object, members: Object, profile: Profile) -> Object:
     """Return an empty server with the members' labels, which stands in for them before their first start."""
-    config = profile.build_base_config("network-test", {1: f"127.0.0.1:{profile.grpc_port}"})
+    # A server that is not given its raft id finds its host name among the peers.
+    hostname = f"{members['metadata']['name']}-{profile.first_ordinal}"
+    host = "127.0.0.1" if profile.node_id_env_var else hostname
+    config = profile.build_base_config("network-test", {1: f"{host}:{profile.grpc_port}"})
     files = {
         profile.config_file: toml.render(config | profile.build_log_config_section()),
         **render_logger_config(profile, "error"),
@@ -80,7 +83,7 @@ def build_target(policy: Object, members: Object, profile: Profile) -> Object:
     pod["metadata"]["annotations"] |= files
     items = [{"path": name, "fieldRef": {"fieldPath": f"metadata.annotations['{name}']"}} for name in files]
     pod["spec"] |= {
-        "hostname": f"{members['metadata']['name']}-{profile.first_ordinal}",  # gives the server raft id 1
+        "hostname": hostname,
         "readinessGates": [{"conditionType": RUN_LABEL}],  # never met, so that no Service sends it clients
         "volumes": [{"name": "config", "downwardAPI": {"items": items}}, {"name": "data", "emptyDir": {}}],
     }
