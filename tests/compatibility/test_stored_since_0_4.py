@@ -5,7 +5,7 @@
 import copy
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.listeners import exposure
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.storage import growth_rules
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
@@ -105,7 +105,8 @@ def test_backup_manifest_loads_with_every_volume_and_the_broker_service_settings
     sources = [
         manifests.find_volume_for_member(manifest, each)["source"]["ordinal"] for each in (1, 2, 3, 101)
     ]
-    assert sources == [*copies, 101] and manifests.read_session_cutoff(manifest) == 0
+    assert sources == [*copies, 101]
+    assert bool(manifests.read_session_cutoff(manifest)) is (release == RELEASE_0_6)
     assert manifests.read_broker_settings(manifest) == read_settings(release)
 
 
@@ -142,6 +143,18 @@ def test_unfinished_member_replacement_loads_with_the_consent_to_discard_message
     *unfinished, finished = map(names.parse_replacement_annotation, versions)
     assert {(each.ordinal, each.discard_messages) for each in unfinished} == {(3, True)}
     assert finished.phase == names.PHASE_DONE
+
+
+@pytest.mark.parametrize("step, schema", [("backup", 3), ("restic", 3), ("members_differ", 5)])
+def test_every_kind_of_manifest_of_release_0_6_0_has_a_valid_signature_and_a_copy_for_each_member(
+    step, schema
+):
+    config_map = load(RELEASE_0_6, step, "ConfigMap")[-1]
+    backup_id = config_map["metadata"]["name"].removeprefix(f"{NAME}-b-")
+    stored = manifests.parse_stored_backup(config_map["data"], backup_id, "cluster")
+    row = catalog.build_backup_row(stored, read_keys(RELEASE_0_6), now=0)
+    assert (stored.manifest["schema"], row["reason"]) == (schema, "members_differed" if schema == 5 else "")
+    assert all(manifests.find_volume_for_member(stored.manifest, each)["files"] for each in (1, 2, 3))
 
 
 def test_trial_records_of_release_0_5_0_are_intact_and_passed():

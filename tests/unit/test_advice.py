@@ -57,6 +57,7 @@ KUBECTL = {
     ("logs", "{}"): True,
     ("port-forward", "service/{}"): True,
     ("patch", "pv"): False,
+    ("create", "configmap"): True,
     ("patch", "secret"): True,
     ("patch", "storageclass"): False,
     ("rollout", "history"): True,
@@ -88,7 +89,7 @@ EXTERNAL_NAMES = {
 }
 PROGRAMS = (
     *("ansible-vault", "curl", "date", "dos2unix", "echo", "kubeadm", "kubectl", "ls", "openssl", "printf"),
-    *("ansible-galaxy", "base64", "restic", "sed"),
+    *("ansible-galaxy", "base64", "restic", "sed", "az", "gcloud", "minikube"),
 )
 # Quoted texts whose name is filled in at run time, so that it cannot be checked here.
 DYNAMIC_NAMES = {PLACEHOLDER, f"pc_{PLACEHOLDER}", f'{PLACEHOLDER}: ""'}

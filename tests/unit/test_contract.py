@@ -290,9 +290,9 @@ def test_documented_observe_and_evidence_roles_grant_exactly_the_required_permis
         Permission("get", "storageclasses", "storage.k8s.io", True),
         Permission("list", "volumesnapshotclasses", "snapshot.storage.k8s.io", True),
     }
-    for_brokers = Permission("get", "networkpolicies", "networking.k8s.io")
+    for_policies = {Permission(verb, "networkpolicies", "networking.k8s.io") for verb in ("get", "list")}
     assert (
         read_granted_permissions("observe")
-        == {*HEALTH_PERMISSIONS, *HISTORY_PERMISSIONS, for_brokers} | for_pvcs
+        == {*HEALTH_PERMISSIONS, *HISTORY_PERMISSIONS, *for_policies} | for_pvcs
     )
     assert read_granted_permissions("evidence") == set(EVIDENCE_PERMISSIONS)

@@ -28,6 +28,7 @@ RANKED = [
     "two_of_one_id",
     "wrong_id",
     "member_held",
+    "volume_empty",
     "claim_lost",
     "no_leader",
     "quorum_stale",
@@ -55,7 +56,7 @@ CODES = {
         "policy_stale proxy_blocked "
         "pod_cannot_be_created pod_unschedulable pod_image pod_config pod_crashing content_missing"
         " content_surplus content_stale filled_by_snapshot claim_unknown founded_apart service_missing"
-        " snapshot_unfinished asleep scale_unfinished member_fenced"
+        " snapshot_unfinished asleep scale_unfinished member_fenced volume_empty"
     ),
     "blocks_backup": (
         "policy_stale proxy_blocked "
@@ -69,7 +70,7 @@ CODES = {
     "founded_apart join_blocked member_leads split_brain too_few_voters woke_behind",
     "unsafe_for_writes": (
         "volume_full free_space_unknown claim_missing claim_lost claim_pending content_missing"
-        " content_surplus content_stale filled_by_snapshot claim_unknown"
+        " content_surplus content_stale filled_by_snapshot claim_unknown volume_empty"
     ),
     "volume_intact": "pod_image pod_config starting",
     "fixed_by_expansion": "claim_size resize_pending resize_failed",
