@@ -148,7 +148,7 @@ def survives_long_run() -> bool:
     server = clients.import_server() if os.environ.get("SERVER") else REFERENCE_SERVER
     cluster = RealCluster.for_server(server, f"chaos-mqtt-{time.strftime('%H%M%S')}")
     cluster.play_successfully("deploy", quick=False, pc_storage_size="1Gi")
-    expose = {"listeners": {"mqtt": {}, "mqtts": {}}}
+    expose: dict[str, object] = {"listeners": {"mqtt": {}, "mqtts": {}}}
     cluster.play_successfully(
         "broker", quick=False, pc_broker_service_type="NodePort", pc_broker_expose=expose
     )

@@ -65,7 +65,7 @@ def deploy_cluster(
         folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
         cluster.env = releases.install_release(releases.FOURTH, folder)
     cluster.play_successfully("deploy", quick=False, **variables)
-    expose = {"listeners": {"mqtt": {}, "mqtts": {}}}
+    expose: dict[str, object] = {"listeners": {"mqtt": {}, "mqtts": {}}}
     cluster.play_successfully(
         "broker", quick=False, pc_broker_service_type="NodePort", pc_broker_expose=expose
     )

@@ -81,7 +81,7 @@ def test_deploy_with_default_variables_creates_exactly_the_specified_statefulset
     storage_class.pop("metadata")
     expected_class = {k: v for k, v in CONTRACT_CLASS.items() if k != "metadata"} | {
         "parameters": {**CONTRACT_CLASS["parameters"], "encrypted": "true"},
-        "volumeBindingMode": "WaitForFirstConsumer"
+        "volumeBindingMode": "WaitForFirstConsumer",
     }
     assert list(find_differences("class", expected_class, storage_class)) == []
     for pvc in cluster.get("pvc")["items"]:

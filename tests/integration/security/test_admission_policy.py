@@ -53,7 +53,9 @@ def test_admission_policy_limits_cluster_wide_permissions_to_the_listed_namespac
         assert "patched" in patch(own_pv, RECLAIM_DELETE)
 
     assert POLICY_DENIAL in create(another_team.OTHER_NAMESPACE) and "created" in create(own_namespace)
-    kubectl("create", "-f", "-", text=json.dumps(another_team.build_snapshot_content(f"theirs-{own_namespace}")))
+    kubectl(
+        "create", "-f", "-", text=json.dumps(another_team.build_snapshot_content(f"theirs-{own_namespace}"))
+    )
     try:
         assert POLICY_DENIAL in run_kubectl(
             "delete", "volumesnapshotcontent", f"theirs-{own_namespace}-x", DRY_RUN

@@ -6,11 +6,12 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import broker_records
 from tests.integration.support.members.faults import set_fault
 from tests.integration.support.playbooks.health_cases import read_member_ip
+from tests.real.support.members import RealCluster
 
 KEEPER = 3  # the only member that keeps the live session
 
 
-def leave_a_session_on_one_member(members, client):
+def leave_a_session_on_one_member(members: RealCluster, client: str) -> None:
     """Make two members delete a live session. Their clocks jump by two days for that."""
     leader = read_member_ip(members, members.wait_for_leaders()["data_0"])
     broker_records.purge_raft_log(leader)
