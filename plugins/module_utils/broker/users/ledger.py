@@ -63,7 +63,7 @@ def update_ledger(ledger: Ledger, stored: Users, desired: Users, is_declared: bo
     """
     times = [user.created_at for user in (*stored.values(), *desired.values()) if user.created_at]
     since = min([*times, ledger.since] if _is_same_cluster(ledger, stored) else times, default=0)
-    # The users of an earlier cluster are missing, but nobody has removed them. A restore can bring them back.
+    # The users of an earlier cluster are missing, but no run has removed them. A restore can bring them back.
     earlier = {name: user for name, user in ledger.users.items() if 0 < user.created_at < since}
     users = dict(desired) if is_declared else earlier | dict(desired)
     removed = [user for name, user in (*ledger.users.items(), *stored.items()) if name not in users]

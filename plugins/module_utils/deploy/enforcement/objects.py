@@ -21,7 +21,7 @@ from .rules import CLIENT_ROLE, TARGET_ROLE
 
 DEADLINE_SECONDS = 1200  # ends the pods of a killed run
 CONNECTS, BLOCKED = "connects", "blocked"  # the client's containers, which run in this order
-RUN_LABEL = f"{KEY_PREFIX}network-test"  # tells the client of this test from any other pod
+RUN_LABEL = f"{KEY_PREFIX}network-test"  # identifies the client of one test
 
 # The arguments are addresses in the form HOST/PORT.
 _TRY = """\
