@@ -35,6 +35,7 @@ ORDERED_COMMANDS: list[tuple[str, str]] = [
     ("deploy -e pc_adopt=true", ""),
     # This cluster's profile has no brokers. The tests in the folder broker run these commands on v0_4.
     ("broker", "other_profile"),
+    ("broker -e @cluster.yml", "other_profile"),
     ("broker -e pc_node_off=node-2", "set_missing"),
     ("broker -e pc_broker_message_retention=36h", "other_profile"),
     *(
