@@ -29,7 +29,8 @@ def read_engine_ports(cluster: Cluster) -> list[int]:
 
 
 def read_server_config(cluster: Cluster) -> Object:
-    (volume,) = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"]
+    volumes = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"]
+    (volume,) = [each for each in volumes if "configMap" in each]
     return tomllib.loads(cluster.get("configmap", volume["configMap"]["name"])["data"]["server.toml"])
 
 

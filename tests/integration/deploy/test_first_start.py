@@ -48,7 +48,7 @@ def assert_bootstrap_complete(cluster: Cluster, ordinals: t.Iterable[int]) -> No
         BOOTSTRAP_ANNOTATION not in statefulset["metadata"]["annotations"]
         and statefulset["spec"]["replicas"] == 3
     )
-    (volume,) = statefulset["spec"]["template"]["spec"]["volumes"]
+    (volume,) = [each for each in statefulset["spec"]["template"]["spec"]["volumes"] if "configMap" in each]
     mounted = cluster.get("configmap", volume["configMap"]["name"])
     assert mounted["immutable"] and mounted["data"] == cluster.get("configmap", f"{NAME}-config")["data"]
     assert all(read_voters(cluster, ordinal) == {1, 2, 3} for ordinal in ordinals)

@@ -105,7 +105,8 @@ def check_manual_scaling_is_undone(members: RealCluster) -> None:
 
 def add_fourth_member_to_mounted_config(cluster: Cluster) -> None:
     """Edit the configuration by hand, because a server does not start unless its own id is listed."""
-    (volume,) = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"]
+    volumes = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"]
+    (volume,) = [each for each in volumes if "configMap" in each]
     config = cluster.get("configmap", volume["configMap"]["name"])
     config["data"]["server.toml"], count = re.subn(
         rf'"?3"? = "{NAME}-3(\.[^"]+)"', rf'\g<0>, 4 = "{NAME}-4\1"', config["data"]["server.toml"]
