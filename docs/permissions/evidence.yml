@@ -11,5 +11,4 @@ metadata:
 rules:
   - {apiGroups: [""], resources: [pods, pods/log], verbs: [get]}
   - {apiGroups: [""], resources: [services, configmaps], verbs: [list]}
-  - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list]}
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [list]}

@@ -14,6 +14,5 @@ EVIDENCE_PERMISSIONS = (
     Permission("get", "pods/log"),
     Permission("list", "services"),
     Permission("list", "configmaps"),
-    Permission("list", "networkpolicies", "networking.k8s.io"),
     Permission("list", "leases", "coordination.k8s.io"),
 )
