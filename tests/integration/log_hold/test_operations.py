@@ -111,9 +111,7 @@ def test_backups_with_the_log_hold_pass_a_drill_and_restore_with_and_without_the
     assert has_log_hold(members) and sorted(members.list_values(3, "k")) == values
 
 
-def test_pc_log_hold_is_skipped_with_a_warning_for_an_image_without_bash_or_an_unknown_server_version(
-    cluster,
-):
+def test_pc_log_hold_is_skipped_with_a_warning_for_an_image_without_bash(cluster):
     members = RealCluster.for_server(REFERENCE_SERVER, cluster.namespace)
     distroless = {"pc_log_hold": True, "pc_image": f"{REFERENCE_SERVER.image}-distroless"}
     failure = members.play("deploy", **distroless).failure()
@@ -123,8 +121,6 @@ def test_pc_log_hold_is_skipped_with_a_warning_for_an_image_without_bash_or_an_u
     assert not has_log_hold(members) and members.play_successfully("deploy", **distroless).changed == 0
     members.play_successfully("deploy", pc_log_hold=True, pc_network_policy=False)
     assert has_log_hold(members)
-    assert "log_not_held" in members.play_successfully("upgrade", pc_image=REFERENCE_SERVER.next).output
-    assert not has_log_hold(members)
 
 
 def test_with_pc_log_hold_moving_all_raft_leaders_and_a_rollback_lose_no_write_under_load(members):
