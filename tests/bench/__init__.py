@@ -1,9 +1,3 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Benchmarks against equivalent manual commands (`make bench`), and a random fault test (`make chaos`)."""
-
-import os
-import sys
-
-# Some of the tests' helpers import the collection by the name that Ansible gives it.
-sys.path[:0] = filter(None, os.environ.get("ANSIBLE_COLLECTIONS_PATH", "").split(os.pathsep))
