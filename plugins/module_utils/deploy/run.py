@@ -40,6 +40,7 @@ from ..errors import Forbidden, raise_first, report_changed_on_error
 from ..k8s.client import require_statefulset
 from ..k8s.lookups import drop_node_size_error_if_autoscaled
 from ..k8s.openshift import wait_for_uid_range
+from ..k8s.statefulset_patch import set_annotations
 from ..k8s.tested_versions import warn_if_kubernetes_too_old
 from ..nodes import capacity_check
 from ..operation import resize_rules
@@ -49,7 +50,6 @@ from ..server.shards import has_message_storage
 from ..trial.records import save_records
 from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act, reclaim_policy
 from ..volumes.pvc_record import PvcRecordUpdateResult
-from ..volumes.pvc_writes import record_volume_choices
 from . import (
     apply,
     class_choice,
@@ -136,7 +136,7 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
             if volume_safety.is_delete_requested(ctx.params)
             else None,
         }
-        result["changed"] |= record_volume_choices(ctx.kube, ctx.namespace, ctx.name, choices, ctx.check_mode)
+        result["changed"] |= set_annotations(ctx.kube, ctx.namespace, ctx.name, choices, ctx.check_mode)
         result["changed"] |= enforcement_steps.record_choice(ctx)
         result["warnings"] += [
             f"{each.code}: {each.message}" for each in schedules.warn_about_suspended_schedules(ctx)

@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
+import typing as t
 from functools import partial
 
 from ..aliases import Object
 from ..errors import Refused
 from .client import Kube
+from .objects import get_annotations
 from .preconditions import write_unless_edited
 
 
@@ -34,6 +36,20 @@ def patch_without_restart(kube: Kube, statefulset: Object, patch: Object) -> Obj
         )
         raise Refused("template_changed", message, hint)
     return kube.merge_patch(*patch_args)
+
+
+def set_annotations(
+    kube: Kube, namespace: str, name: str, annotations: t.Mapping[str, str | None], dry_run: bool
+) -> bool:
+    """Annotate a StatefulSet if it exists, and return whether that is a change. None removes a key."""
+    statefulset = kube.get("StatefulSet", name, namespace)
+    if not statefulset or all(
+        get_annotations(statefulset).get(key) == annotations[key] for key in annotations
+    ):
+        return False
+    metadata = {"uid": statefulset["metadata"]["uid"], "annotations": dict(annotations)}
+    kube.merge_patch("StatefulSet", namespace, name, {"metadata": metadata}, dry_run)
+    return True
 
 
 def patch_unless_edited(kube: Kube, statefulset: Object, patch: Object, dry_run: bool = False) -> Object:

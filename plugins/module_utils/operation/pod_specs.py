@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import copy
 import typing as t
 
 from ..aliases import Object
@@ -11,6 +12,7 @@ from ..cluster.model import Pod
 from ..cluster.names import POD_INDEX_LABEL, POD_NAME_LABEL, ROLE_LABEL, SEED_LABEL, format_pvc_name
 from ..cluster.object_defaults import HELPER_POD_REQUESTS
 from ..cluster.scheduling import REQUIRED_AFFINITY_FIELD
+from ..k8s.objects import DISABLED_DNS_SETTINGS
 from ..k8s.selectors import matches_selector
 from ..server.profiles import Profile
 
@@ -73,10 +75,10 @@ def build_member_pod(statefulset: Object, template: Object, revision: str, ordin
     }
 
 
-def build_owner_reference(statefulset: Object) -> Object:
-    """Return an ownerReference that has Kubernetes delete an object together with the StatefulSet."""
-    metadata = statefulset["metadata"]
-    return {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": metadata["name"], "uid": metadata["uid"]}
+def build_owner_reference(owner: Object, api_version: str = "apps/v1", kind: str = "StatefulSet") -> Object:
+    """Return an ownerReference that has Kubernetes delete an object together with its owner."""
+    metadata = owner["metadata"]
+    return {"apiVersion": api_version, "kind": kind, "name": metadata["name"], "uid": metadata["uid"]}
 
 
 def disable_mesh_injection(metadata: Object) -> Object:
@@ -154,6 +156,17 @@ def build_short_lived_pod_spec(
         "containers": [
             {**version_command_fields, **container_fields, **_extract_security_context(server_container)}
         ],
+    }
+
+
+def build_isolated_pod_spec(
+    statefulset: Object, profile: Profile, container_fields: Object, deadline_seconds: int
+) -> Object:
+    """Return the spec of a short-lived pod that has no DNS, and that runs where a member could."""
+    return {
+        **build_short_lived_pod_spec(statefulset, profile, container_fields, "", deadline_seconds),
+        **extract_inherited_fields(statefulset["spec"]["template"]["spec"]),
+        **copy.deepcopy(DISABLED_DNS_SETTINGS),
     }
 
 

@@ -4,14 +4,11 @@
 
 from __future__ import annotations
 
-import copy
-
 from ..aliases import Object
 from ..cluster.broker_names import CONTAINER
 from ..cluster.names import ROLE_LABEL, SEED_LABEL, TRIAL_ROLE
 from ..cluster.server_exit import LOG_IN_STATUS
 from ..cluster.server_files import TLS_DIR, ServerFiles, encode
-from ..k8s.objects import DISABLED_DNS_SETTINGS
 from ..operation import pod_specs
 from ..server import toml
 from ..server.profiles import Profile
@@ -43,9 +40,7 @@ def build_pod(
         **fields,
     }
     spec = {
-        **pod_specs.build_short_lived_pod_spec(members, profile, container, "", DEADLINE_SECONDS),
-        **pod_specs.extract_inherited_fields(members["spec"]["template"]["spec"]),
-        **copy.deepcopy(DISABLED_DNS_SETTINGS),
+        **pod_specs.build_isolated_pod_spec(members, profile, container, DEADLINE_SECONDS),
         "volumes": [
             {"name": "files", "secret": {"secretName": name}},
             {"name": "data", **(volume or {"emptyDir": {}})},
@@ -63,7 +58,7 @@ def build_dependents(
 
     :param has_peers: the trial servers may connect to each other. All other traffic is denied.
     """
-    owner = {"apiVersion": "v1", "kind": "Pod", **{key: pod["metadata"][key] for key in ("name", "uid")}}
+    owner = pod_specs.build_owner_reference(pod, "v1", "Pod")
     metadata = {"name": owner["name"], "namespace": pod["metadata"]["namespace"], "ownerReferences": [owner]}
     labels = {key: pod["metadata"]["labels"][key] for key in (SEED_LABEL, ROLE_LABEL)}
     trial_pods = {"podSelector": {"matchLabels": labels}}

@@ -12,7 +12,7 @@ from ..cluster import names
 from ..cluster.pvc_holders import check_deletable
 from ..errors import Conflict, Refused, retry_on_conflict
 from ..k8s.client import Kube, require_statefulset
-from ..k8s.objects import get_annotations, get_desired_ordinals, get_owner_uids
+from ..k8s.objects import get_desired_ordinals, get_owner_uids
 from ..k8s.storage.pvc_deletion import discard_volume_being_provisioned
 from ..wait import describe_wait, poll_until_timeout
 from . import data_annotations
@@ -148,21 +148,6 @@ def _list_statefulset_pvcs(kube: Kube, statefulset: Object) -> list[Object]:
     metadata = statefulset["metadata"]
     namespace_pvcs = kube.list_objects(PVC_KIND, metadata["namespace"]).items
     return names.filter_cluster_pvcs(namespace_pvcs, metadata["name"], statefulset, ())
-
-
-def record_volume_choices(
-    kube: Kube, namespace: str, name: str, choices: t.Mapping[str, str | None], dry_run: bool
-) -> bool:
-    """Record on the StatefulSet how other playbooks treat new volumes. Return whether that is a change.
-
-    :param choices: annotations. None removes an annotation.
-    """
-    statefulset = kube.get("StatefulSet", name, namespace)
-    if not statefulset or all(get_annotations(statefulset).get(key) == choices[key] for key in choices):
-        return False
-    patch = {"uid": statefulset["metadata"]["uid"], "annotations": dict(choices)}
-    kube.merge_patch("StatefulSet", namespace, name, {"metadata": patch}, dry_run)
-    return True
 
 
 def guard_new_pvcs(kube: Kube, namespace: str, name: str) -> None:

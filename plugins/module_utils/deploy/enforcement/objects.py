@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import copy
 import typing as t
 
 from ...aliases import Object
@@ -12,7 +11,6 @@ from ...cluster import sizing
 from ...cluster.names import KEY_PREFIX
 from ...cluster.server_exit import LOG_IN_STATUS
 from ...definition.config import render_logger_config
-from ...k8s.objects import DISABLED_DNS_SETTINGS
 from ...operation import pod_specs
 from ...server import toml
 from ...server.pod_scripts import SHELL
@@ -37,24 +35,14 @@ def _build_pod(owner: Object, statefulset: Object, profile: Profile, role: str, 
 
     :param owner: a NetworkPolicy. Amazon's network plugin may ignore a pod without an owner.
     """
-    spec = {
-        **pod_specs.build_short_lived_pod_spec(statefulset, profile, container, "", DEADLINE_SECONDS),
-        **pod_specs.extract_inherited_fields(statefulset["spec"]["template"]["spec"]),
-        **copy.deepcopy(DISABLED_DNS_SETTINGS),
-    }
+    spec = pod_specs.build_isolated_pod_spec(statefulset, profile, container, DEADLINE_SECONDS)
     metadata = pod_specs.build_helper_metadata(statefulset["metadata"]["name"], role)
     metadata["labels"]["istio.io/dataplane-mode"] = "none"  # Istio's node proxy accepts every connection
     pod = pod_specs.build_helper_pod(statefulset, metadata, spec)
-    pod["metadata"]["ownerReferences"] = [_refer_to(owner, "networking.k8s.io/v1", "NetworkPolicy")]
+    pod["metadata"]["ownerReferences"] = [
+        pod_specs.build_owner_reference(owner, "networking.k8s.io/v1", "NetworkPolicy")
+    ]
     return pod
-
-
-def _refer_to(owner: Object, api_version: str, kind: str) -> Object:
-    return {
-        "apiVersion": api_version,
-        "kind": kind,
-        **{key: owner["metadata"][key] for key in ("name", "uid")},
-    }
 
 
 def build_target(policy: Object, members: Object, profile: Profile) -> Object:
@@ -134,7 +122,7 @@ def build_policies(client: Object, statefulset: Object) -> tuple[Object, Object]
                 "name": f"{statefulset['metadata']['name']}-test-{direction.lower()}",
                 "namespace": metadata["namespace"],
                 "labels": metadata["labels"],
-                "ownerReferences": [_refer_to(client, "v1", "Pod")],
+                "ownerReferences": [pod_specs.build_owner_reference(client, "v1", "Pod")],
             },
             "spec": {"policyTypes": [direction], **spec},
         }

@@ -23,6 +23,7 @@ from ...context import ModuleContext
 from ...errors import Forbidden, InvalidObject, PcError, Refused, end_sentence
 from ...k8s.client import require_statefulset
 from ...k8s.objects import get_container_status, get_exit_code
+from ...k8s.statefulset_patch import set_annotations
 from ...operation import helper_pods, pod_specs
 from ...operation.pending_pods import has_ended
 from ...reasons import get_rule
@@ -87,12 +88,8 @@ def describe_test(name: str) -> str:
 
 def record(ctx: ModuleContext, name: str, value: str | None) -> bool:
     """Set or remove the result of the test on a StatefulSet. Return whether that is a change."""
-    statefulset = ctx.kube.get("StatefulSet", name, ctx.namespace)
-    if not statefulset or rules.get_record(statefulset) == value:
-        return False
-    metadata = {"uid": statefulset["metadata"]["uid"], "annotations": {names.NETWORK_TEST_ANNOTATION: value}}
-    ctx.kube.merge_patch("StatefulSet", ctx.namespace, name, {"metadata": metadata}, ctx.check_mode)
-    return True
+    annotations = {names.NETWORK_TEST_ANNOTATION: value}
+    return set_annotations(ctx.kube, ctx.namespace, name, annotations, ctx.check_mode)
 
 
 def delete_leftovers(ctx: ModuleContext) -> None:
