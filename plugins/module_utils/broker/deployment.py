@@ -140,6 +140,8 @@ def deploy_broker(
                     apply_changes(ctx.kube, differing, force=True)
                     volume.carry_out(ctx)
                     login.carry_out(run, members)
+                    if login.revoked:  # the new password stays, even if the start fails and is undone
+                        record_users(run, members)
                 lifecycle.start(run, members, prepared)
             else:
                 if current and pod_plan.is_in_place:
