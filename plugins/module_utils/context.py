@@ -13,15 +13,14 @@ from .aliases import Object
 from .cluster.defaults_injector import DefaultsInjector
 from .cluster.names import AUTO_PROFILE, choose_profile
 from .cluster.object_defaults import LABELS_SPEC
-from .cluster.observe import Observer
-from .cluster.raft import HealthLimits
 from .connection import create_kube_client
-from .errors import PcError
+from .errors import PcError, Refused
 from .k8s.client import Kube
 from .k8s.http.pod_routes import PodRoutes
 from .k8s.login.auth import read_connection_settings
 from .progress import Progress
 from .server.profiles import PROFILES, Profile
+from .wait import Waiter
 
 CLUSTER_SPEC: dict[str, t.Any] = {
     "namespace": {"type": "str", "default": "robustmq"},
@@ -31,9 +30,32 @@ CLUSTER_SPEC: dict[str, t.Any] = {
 }
 
 
+class Lock(t.Protocol):
+    """What an operation's code may do with its lock. ``ClusterLock`` implements this."""
+
+    operation: str  # the name that the Lease and the receipt show
+
+    @property
+    def is_held(self) -> bool:
+        """Whether the operation has the Lease and may write."""
+
+    @property
+    def loss_description(self) -> str:
+        """How the operation lost the Lease; empty if the Lease is not lost."""
+
+    def take(self) -> None:
+        """Take the Lease, unless the operation already has it."""
+
+    def on_release(self, undo: t.Callable[[], object]) -> None:
+        """Call ``undo`` when the operation ends, before the Lease is released."""
+
+    def annotate_on_release(self, annotations: t.Mapping[str, str]) -> None:
+        """Add annotations to the Lease when it is released. Do nothing if the Lease was not taken."""
+
+
 @dataclass(frozen=True)
 class ModuleContext:
-    """A module's parameters, with the API client and other helpers that are created on first use."""
+    """Everything that a module's code works with: parameters, API client, progress log, waiter and lock."""
 
     params: dict[str, t.Any]
     check_mode: bool
@@ -41,6 +63,8 @@ class ModuleContext:
     warnings: list[str] = field(default_factory=list)  # from steps that several operations share
     # The broker's failed writes during each procedure of this module run; None if a count is unknown.
     failed_write_counts: list[int | None] = field(default_factory=list)
+    # The locks of the running operations, innermost last: one operation may run another as a step.
+    locks: list[Lock] = field(default_factory=list)
 
     @property
     def namespace(self) -> str:
@@ -64,6 +88,10 @@ class ModuleContext:
     def progress(self) -> Progress:
         """The writer for progress lines."""
         return Progress(self.params.get("progress_file"), self.check_mode)
+
+    def log(self, line: str) -> None:
+        """Write one progress line."""
+        self.progress.log(line)
 
     @cached_property
     def kube(self) -> Kube:
@@ -112,19 +140,55 @@ class ModuleContext:
         """Return the server profile for a StatefulSet that was already read."""
         return choose_profile(statefulset, self.params["profile"])
 
-    def create_observer(self, profile: Profile | None = None, **settings: t.Any) -> Observer:
-        """Return an Observer, which reads the current state of the cluster.
+    @property
+    def lock(self) -> Lock:
+        """The lock of the operation that is running. Only code inside an operation may use it."""
+        return self.locks[-1]
 
-        The observer reads the volumes' free space only if the caller passes ``measure=True``.
+    @property
+    def has_lease(self) -> bool:
+        """Whether the running operation has the Lease and may write."""
+        return bool(self.locks) and self.lock.is_held
+
+    def take_lease(self) -> None:
+        """Take the Lease, unless the running operation already has it.
+
+        :raises Refused: another operation has the Lease, or a restore is unfinished.
         """
-        settings.setdefault("measure", False)
-        return Observer(self.kube, self.namespace, self.name, profile or self.profile, **settings)
+        self.lock.take()
 
-    def build_health_limits(self, profile: Profile | None = None) -> HealthLimits:
-        """Return the thresholds for health checks, from the options ``max_lag`` and ``min_free_percent``.
+    def announce_plan(self, lines: list[str]) -> bool:
+        """Show the plan. If it is to be carried out, take the Lease and return True."""
+        self.progress.log_changes([f"plan: {line}" for line in lines])
+        if not lines or self.check_mode:
+            return False
+        self.take_lease()
+        return True
 
-        A module that lacks one of these options gets the default threshold.
-        """
-        max_lag = self.params.get("max_lag", HealthLimits.max_lag)
-        min_free_percent = self.params.get("min_free_percent") or 0
-        return HealthLimits(max_lag, (profile or self.profile).quorum_ack_stale_ms, min_free_percent)
+    @cached_property
+    def waiter(self) -> Waiter:
+        """The polling helper. It times out after ``step_timeout``, and aborts a wait if the run must stop."""
+        return Waiter(self.params["step_timeout"], self.raise_if_run_must_stop)
+
+    @property
+    def lease_loss_description(self) -> str:
+        """Who took the Lease from this run, or how else the run lost it; empty if the Lease is not lost."""
+        return self.lock.loss_description if self.locks else ""
+
+    def find_reason_to_stop(self) -> Refused | None:
+        """Return an error if this run has lost its Lease or the playbook has ended, and otherwise None."""
+        if self.lease_loss_description:
+            return Refused(
+                "lease_lost",
+                "This run lost its Lease (the lock on the cluster): another operation took the Lease, or this"
+                " run could not renew the Lease.",
+            )
+        if self.progress.abandoned:
+            return Refused("abandoned", "The ansible-playbook process that started this run has ended.")
+        return None
+
+    def raise_if_run_must_stop(self) -> None:
+        """Raise Refused if this run has lost its Lease or the playbook has ended."""
+        if error := self.find_reason_to_stop():
+            subject = f"The {self.lock.operation} operation" if self.locks else "The module"
+            raise Refused(error.reason, f"{subject} stopped: {error}")

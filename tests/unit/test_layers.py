@@ -28,7 +28,7 @@ LAYERS = [
     "cluster spelling",
     "connection",
     "context",
-    "wait_reminder",
+    "wait_reminder observers",
     "module",
     "operation evidence",
     "volumes report nodes",
@@ -213,6 +213,7 @@ IO_FILES = {
     "monitoring.run",
     "monitoring.selection_run",
     "nodes.observe",
+    "observers",
     "operation.clients.broker_lookup",
     "operation.clients.mqtt_connection",
     "operation.clients.pod_stream",
@@ -228,7 +229,7 @@ IO_FILES = {
     "operation.receipts_and_events",
     "operation.reconcile",
     "operation.restart_costs",
-    "operation.run_context",
+    "operation.lock",
     "operation.runner",
     "operation.service_removal",
     "operation.stepwise",
@@ -449,14 +450,12 @@ def test_only_compat_py_imports_datetime_utc_which_older_pythons_do_not_have() -
 @pytest.mark.parametrize(
     "call, caller",
     [
-        ("Lease", "operation.run_context"),
+        ("Lease", "operation.lock"),
         ("ReconcileLoop", "operation.runner"),
         ("receipts_and_events.save_receipt", "operation.runner"),
     ],
 )
-def test_only_run_context_py_takes_the_lease_and_only_runner_py_runs_the_loop_and_saves_the_receipt(
-    call, caller
-):
+def test_only_lock_py_takes_the_lease_and_only_runner_py_runs_the_loop_and_saves_the_receipt(call, caller):
     def has_call(path):
         text = path.read_text()
         nodes = ast.walk(ast.parse(text)) if call.rpartition(".")[2] in text else ()

@@ -25,14 +25,15 @@ from ..cluster.content import (
 from ..cluster.held_logs import describe_for_plan
 from ..cluster.model import Observation
 from ..cluster.names import COLD_REPLICAS_ANNOTATION
+from ..context import ModuleContext
 from ..copies.commit_index import LogIndexByGroup
 from ..errors import Conflict, PcError, Refused, TimedOut, Unreachable, end_sentence
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.statefulset_patch import patch_without_restart
 from ..operation import downtime_estimates
+from ..operation.lock import block_evictions
 from ..operation.restart_costs import read_replay_ms
-from ..operation.run_context import RunContext
 from ..untrusted import parse_non_negative_int
 from ..wait import Waiter, describe_wait, wait_scope
 from .source_member import ObservationWithHealth, RaftMonitor
@@ -145,7 +146,7 @@ def compute_max_log_growth(earlier: LogIndexByGroup, current: LogIndexByGroup) -
 
 
 @contextlib.contextmanager
-def block_evictions_until_healthy(run: RunContext, raft_monitor: RaftMonitor) -> t.Iterator[None]:
+def block_evictions_until_healthy(ctx: ModuleContext, raft_monitor: RaftMonitor) -> t.Iterator[None]:
     """Block evictions during a ``with`` block that stops a member, and until the member has rejoined.
 
     The PodDisruptionBudget would allow an eviction while the StatefulSet is scaled down. It would also
@@ -153,7 +154,7 @@ def block_evictions_until_healthy(run: RunContext, raft_monitor: RaftMonitor) ->
 
     :raises TimedOut: the block succeeded, but the cluster did not become healthy.
     """
-    with run.block_evictions():
+    with block_evictions(ctx):
         try:
             yield
         except PcError as error:

@@ -18,7 +18,7 @@ from ..k8s.storage import locations
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import get_claim_ref, patch_pv_after_owner_check
 from ..operation.lease_rules import format_kubernetes_microtime
-from ..operation.run_context import RunContext
+from ..operation.lock import ClusterLock, raise_if_restore_unfinished
 from ..operation.stepwise import is_operation_confirmed
 from ..volumes.kept import list_latest_kept_volumes
 from ..volumes.kept_reader import read_cluster_volumes
@@ -52,8 +52,8 @@ def list_or_delete_kept_storage(ctx: ModuleContext) -> Object:
         return {"changed": False, "removed": [], **_KeptStorage(ctx, options).describe()}
 
     is_confirmed = is_operation_confirmed(ctx) and not ctx.check_mode
-    with RunContext(ctx, "delete") as run:
-        run.raise_if_restore_unfinished()  # its rollback needs the kept volumes
+    with ClusterLock(ctx, "delete"):
+        raise_if_restore_unfinished(ctx)  # its rollback needs the kept volumes
         storage = _KeptStorage(ctx, options)
         found = [name for name in requested if name in storage.backups or name in storage.volumes]
         raise_first(list(storage.check_deletion(requested)))
@@ -91,7 +91,7 @@ def list_or_delete_kept_storage(ctx: ModuleContext) -> Object:
             )
             return {**result, "changed": ctx.check_mode, "state": "planned", "summary": summary}
         if ctx.kube.exists("Namespace", ctx.namespace, ""):
-            run.take_lease()
+            ctx.take_lease()
         with report_changed_on_error(changed=True):
             storage.delete(found)
     return {**result, "removed": found, "summary": f"Deleted {', '.join(found)}."}

@@ -21,9 +21,10 @@ from ..errors import PcError, Refused, end_sentence, raise_first
 from ..k8s.client import require_statefulset
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.storage.snapshots import VolumeSnapshotClient
+from ..observers import build_health_limits, create_observer
 from ..operation.last_runs import run_and_record_result
+from ..operation.lock import ClusterLock, block_evictions, raise_if_restore_unfinished
 from ..operation.message_watch import warn_before_stopping
-from ..operation.run_context import RunContext
 from ..reasons import get_rule
 from ..redact import sanitize_line
 from ..server.calls import KeyValueClient
@@ -71,7 +72,7 @@ MAX_NAMED_CONNECTORS = 50  # in the manifest
 
 
 def create_backup(
-    run: RunContext,
+    ctx: ModuleContext,
     backup_run: BackupRun,
     signing_keys: SigningKeys,
     existing: t.Sequence[StoredBackup],
@@ -112,7 +113,7 @@ def create_backup(
         else {}
     )
     if backup_run.options.source == "cold":
-        with block_evictions_until_healthy(run, backup_run.raft_monitor):
+        with block_evictions_until_healthy(ctx, backup_run.raft_monitor):
             captured = capture_volumes(backup_run, previous_bytes)
     else:
         captured = capture_volumes(backup_run, previous_bytes)
@@ -208,7 +209,7 @@ def _read_volume_sizes_by_ordinal(previous_manifest: Object, ordinals: range) ->
 
 
 def build_backup_run(
-    run: RunContext,
+    ctx: ModuleContext,
     options: BackupOptions,
     store: BackupStore,
     signing_keys: SigningKeys | None,
@@ -219,15 +220,14 @@ def build_backup_run(
     :param disk_sync_seconds: the longest time that writes need to reach the disk before a snapshot; 0 skips
         the disk sync.
     """
-    ctx = run.ctx
     clock_offset = ctx.kube.clock_offset_seconds()
     backup_id = generate_backup_id(time.time() + clock_offset)
     pod_spec = require_statefulset(ctx.kube, ctx.namespace, ctx.name)["spec"]["template"]["spec"]
     mover = build_data_mover_config(ctx, manifests.build_backup_labels(ctx.name, backup_id), pod_spec)
-    observer = ctx.create_observer(records_installs=not ctx.check_mode)
+    observer = create_observer(ctx, records_installs=not ctx.check_mode)
     if options.difference:  # the check of a copy may have found what no routine comparison looks for
         observer = replace(observer, content=COMPARE_FULL)
-    raft_monitor = RaftMonitor(observer, ctx.build_health_limits(), options, run.log, run.waiter)
+    raft_monitor = RaftMonitor(observer, build_health_limits(ctx), options, ctx.log, ctx.waiter)
     if not options.should_verify and has_message_storage(ctx.profile):
         # If no server opens the copies, only syncing the disks ensures that they form one cluster.
         disk_sync_seconds = options.max_unsynced_seconds(ctx.profile)
@@ -239,12 +239,12 @@ def build_backup_run(
             raft_monitor, session_cutoff=compute_session_cutoff(ctx.kube.now() + USUAL_BACKUP_SECONDS)
         ),
         options=options,
-        runner=JobRunner(ctx.kube, mover, run.log, run.waiter),
-        snapshots=VolumeSnapshotClient(ctx.kube, ctx.namespace, run.waiter, run.log),
-        scaler=ColdBackupScaler(ctx.kube, ctx.namespace, ctx.name, run.log, run.waiter),
+        runner=JobRunner(ctx.kube, mover, ctx.log, ctx.waiter),
+        snapshots=VolumeSnapshotClient(ctx.kube, ctx.namespace, ctx.waiter, ctx.log),
+        scaler=ColdBackupScaler(ctx.kube, ctx.namespace, ctx.name, ctx.log, ctx.waiter),
         kv_client=KeyValueClient(ctx.kube, ctx.namespace, ctx.profile),
-        log=run.log,
-        waiter=run.waiter,
+        log=ctx.log,
+        waiter=ctx.waiter,
         id=backup_id,
         signing_keys=signing_keys,
         clock_offset_seconds=clock_offset,
@@ -300,7 +300,7 @@ def build_check_mode_result(backup_run: BackupRun, main_member: Member) -> Objec
     }
 
 
-def back_up_and_apply_retention(run: RunContext, backup_run: BackupRun, base_result: Object) -> Object:
+def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_result: Object) -> Object:
     """Create a backup, delete expired backups, and return the module result.
 
     :param base_result: the result keys that were determined before the backup started.
@@ -314,14 +314,14 @@ def back_up_and_apply_retention(run: RunContext, backup_run: BackupRun, base_res
     signing_keys = backup_run.signing_keys
     backup_run.warnings += catalog.warn_about_legacy_signatures(existing, signing_keys)
     try:
-        manifest = create_backup(run, backup_run, signing_keys, existing, is_key_new)
+        manifest = create_backup(ctx, backup_run, signing_keys, existing, is_key_new)
     except PcError as exc:
         exc.partial_result["changed"] = True
         raise
     finally:
         backup_run.delete_temporary_objects()
         if repository := backup_run.runner.mover.parse_pvc_repository():  # a Job has now bound the PVC
-            retention = retain_repositories(run.kube, run.ctx.namespace, repository[:1], dry_run=False)
+            retention = retain_repositories(ctx.kube, ctx.namespace, repository[:1], dry_run=False)
             backup_run.warnings += retention.warnings
 
     warnings = [*gaps.list_message_loss_warnings(manifest), *warn_about_snapshots_on_nodes(manifest)]
@@ -373,8 +373,8 @@ def run_backup(ctx: ModuleContext) -> dict[str, t.Any]:
     parse_options(ctx.params)  # bad input needs no request
     chosen = choose_method_without_snapshots(ctx, ctx.params)
     options = parse_options({**ctx.params, **chosen})
-    with RunContext(ctx, "backup", stops_members=options.source == "cold") as run:
-        result = run_and_record_result(run, lambda: _clean_up_and_back_up(run, options))
+    with ClusterLock(ctx, "backup", stops_members=options.source == "cold"):
+        result = run_and_record_result(ctx, lambda: _clean_up_and_back_up(ctx, options))
     return {**result, "summary": f"{result['summary']} {WITHOUT_SNAPSHOTS_TEXT}"} if chosen else result
 
 
@@ -389,46 +389,45 @@ def _list_deletable_leftovers(store: BackupStore, signing_keys: SigningKeys | No
     return leftovers if others == leftovers or store.kube.is_allowed(*permission) else others
 
 
-def _clean_up_and_back_up(run: RunContext, options: BackupOptions) -> dict[str, t.Any]:
+def _clean_up_and_back_up(ctx: ModuleContext, options: BackupOptions) -> dict[str, t.Any]:
     """Clean up after interrupted runs, check the preconditions, create a backup and return the result."""
-    ctx = run.ctx
     store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
     # Read the keys first, so that the cleanup never deletes a signed backup.
     signing_keys = store.read_signing_keys(options.signing_key_file)
 
-    run.raise_if_restore_unfinished()
-    backup_run = build_backup_run(run, options, store, signing_keys)
+    raise_if_restore_unfinished(ctx)
+    backup_run = build_backup_run(ctx, options, store, signing_keys)
     backup_run.method.check_storage_access(backup_run.runner)
     leftovers = _list_deletable_leftovers(store, signing_keys)
     had_stopped_member = backup_run.scaler.has_stopped_member()
     if (leftovers or had_stopped_member) and not ctx.check_mode:
-        run.take_lease()
+        ctx.take_lease()
         # List again: another run may have finished its backup before this run took the Lease.
         leftovers = _list_deletable_leftovers(store, signing_keys)
         backup_run.snapshots.delete_objects_and_their_data(leftovers)
         if had_stopped_member or backup_run.scaler.has_stopped_member():
-            with run.block_evictions():
+            with block_evictions(ctx):
                 if backup_run.scaler.restart_stopped_member():
                     backup_run.raft_monitor.wait_until_healthy()
 
     cleaned = [f"{obj['kind']}/{obj['metadata']['name']}" for obj in leftovers]
     try:
-        return _check_and_back_up(run, backup_run, cleaned)
+        return _check_and_back_up(ctx, backup_run, cleaned)
     except Refused as error:
         if not differences.is_caused_by_difference(error, backup_run.has_differing_members):
             raise
-        raise _back_up_differing_members(run, backup_run, cleaned, error) from error
+        raise _back_up_differing_members(ctx, backup_run, cleaned, error) from error
 
 
-def _check_and_back_up(run: RunContext, first_run: BackupRun, cleaned: list[str]) -> dict[str, t.Any]:
+def _check_and_back_up(ctx: ModuleContext, first_run: BackupRun, cleaned: list[str]) -> dict[str, t.Any]:
     """Check the preconditions and create a backup, or return its plan in check mode."""
-    ctx, options = run.ctx, first_run.options
+    options = first_run.options
 
     def attempt_backup(disk_sync_seconds: int) -> dict[str, t.Any]:
         backup_run = first_run
         if disk_sync_seconds:
             backup_run = build_backup_run(
-                run, options, first_run.store, first_run.signing_keys, disk_sync_seconds
+                ctx, options, first_run.store, first_run.signing_keys, disk_sync_seconds
             )
         refusals, member = backup_run.check_preconditions()
         raise_first(refusals)
@@ -445,22 +444,22 @@ def _check_and_back_up(run: RunContext, first_run: BackupRun, cleaned: list[str]
         if ctx.check_mode and member:
             preview = build_check_mode_result(backup_run, member)
             return {"changed": True, "state": "planned", **result, **preview}
-        run.take_lease()
-        return back_up_and_apply_retention(run, backup_run, result)
+        ctx.take_lease()
+        return back_up_and_apply_retention(ctx, backup_run, result)
 
-    return retry_after_disk_sync(attempt_backup, options.max_unsynced_seconds(ctx.profile), run.log)
+    return retry_after_disk_sync(attempt_backup, options.max_unsynced_seconds(ctx.profile), ctx.log)
 
 
 def _back_up_differing_members(
-    run: RunContext, failed_run: BackupRun, cleaned: list[str], refusal: Refused
+    ctx: ModuleContext, failed_run: BackupRun, cleaned: list[str], refusal: Refused
 ) -> Refused:
     """Copy every volume although the members differ, and return the error with which the run still fails."""
     message = end_sentence(str(refusal))
     options = failed_run.options.accept_difference(message)
-    run.log(f"copying every volume as it is, because an ordinary backup is not possible: {message}")
+    ctx.log(f"copying every volume as it is, because an ordinary backup is not possible: {message}")
     try:
         keys = failed_run.store.read_signing_keys(options.signing_key_file)
-        result = _check_and_back_up(run, build_backup_run(run, options, failed_run.store, keys), cleaned)
+        result = _check_and_back_up(ctx, build_backup_run(ctx, options, failed_run.store, keys), cleaned)
     except PcError as error:
         if get_rule(error.reason).control_lost:
             raise
@@ -469,7 +468,7 @@ def _back_up_differing_members(
     else:
         outcome = (
             "Without check mode, the playbook copies every volume as it is, and then fails."
-            if run.ctx.check_mode
+            if ctx.check_mode
             else f"Backup {result['id']} has the volumes as they are. It does not count as a usable backup,"
             " and is restored only by its ID."
         )

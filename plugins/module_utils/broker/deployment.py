@@ -19,7 +19,6 @@ from ..definition.writes import apply_changes
 from ..errors import raise_first, report_changed_on_error
 from ..nodes import capacity_check
 from ..nodes.placeholders import check_requests_fit_on_a_node
-from ..operation.run_context import RunContext
 from ..server.mqtt_records import PUBLISHED_LOGIN
 from ..trial.image_check import list_running_images
 from ..trial.run import ImageTrial
@@ -46,7 +45,7 @@ from .users.user_store import read_user_store, record_users
 
 
 def deploy_broker(
-    run: RunContext,
+    ctx: ModuleContext,
     members: Members,
     settings: BrokerSettings,
     overrides: Options,
@@ -60,9 +59,9 @@ def deploy_broker(
     :param is_restore: there are no variables for the broker, and no running broker to protect.
     :param may_resize: new resources may be applied to the running pod.
     """
-    ctx, name = run.ctx, settings.name
+    name = settings.name
     users = read_user_store(members)
-    corrections = users.correct(run)  # first, because the superuser's plan depends on the stored users
+    corrections = users.correct(ctx)  # first, because the superuser's plan depends on the stored users
     current = read_broker(ctx.kube, ctx.namespace, name)
     login = plan_login(members)
     if any(user.username == PUBLISHED_LOGIN.username for user in login.users_to_set):
@@ -99,7 +98,7 @@ def deploy_broker(
     fit = lifecycle.check_new_pod(ctx, current if needs_start else None, desired, objects)
     trial_lines: list[str] = []
     if needs_start and not is_restore:
-        members, trial_lines = try_image(run, members, current, desired, retention.seconds)
+        members, trial_lines = try_image(ctx, members, current, desired, retention.seconds)
     stored_copy = certificate_copy.read_copy(members.mqtt)
     new_copy = stored_copy.update(find_tls_secret(ctx, desired, changes), ctx.params.get("include_secrets"))
     lines = [
@@ -122,41 +121,41 @@ def deploy_broker(
         *pod_plan.lines,
         *(_describe_pod_change(current, needs_start) if current else ()),
     ]
-    if run.announce_plan(lines):
-        if current and pod_plan.is_in_place and not resize.resize_pod(run, current, desired):
-            return deploy_broker(run, members, settings, overrides, adopt, size, is_restore, may_resize=False)
-        prepared = lifecycle.prepare_start(run, members, desired, volume) if needs_start else None
-        fit.carry_out(run)
-        precautions.carry_out(run, members, has_bash=bool(prepared and prepared.scripts))
+    if ctx.announce_plan(lines):
+        if current and pod_plan.is_in_place and not resize.resize_pod(ctx, current, desired):
+            return deploy_broker(ctx, members, settings, overrides, adopt, size, is_restore, may_resize=False)
+        prepared = lifecycle.prepare_start(ctx, members, desired, volume) if needs_start else None
+        fit.carry_out(ctx)
+        precautions.carry_out(ctx, members, has_bash=bool(prepared and prepared.scripts))
         with report_changed_on_error(changed=True):
-            roles.carry_out(run, members)
-            shared_subscriptions.reserve_for_new_broker(run, members)
+            roles.carry_out(ctx, members)
+            shared_subscriptions.reserve_for_new_broker(ctx, members)
             services.carry_out(members)  # before the broker stops, because a dry run accepts any node port
             # The password changes after the StatefulSet is written, because a revocation annotates it.
             if prepared:
-                growth.grow_before_start(run)
+                growth.grow_before_start(ctx)
                 _keep_stopped(changes[-1], volume)
-                with lifecycle.scale_up_on_error(run, members, prepared):
+                with lifecycle.scale_up_on_error(ctx, members, prepared):
                     apply_changes(ctx.kube, differing, force=True)
                     volume.carry_out(ctx)
-                    login.carry_out(run, members)
+                    login.carry_out(ctx, members)
                     if login.revoked:  # the new password stays, even if the start fails and is undone
-                        record_users(run, members)
-                lifecycle.start(run, members, prepared)
+                        record_users(ctx, members)
+                lifecycle.start(ctx, members, prepared)
             else:
                 if current and pod_plan.is_in_place:
-                    resize.write_objects(run, current, changes)
+                    resize.write_objects(ctx, current, changes)
                 else:
                     apply_changes(ctx.kube, differing, force=True)
-                login.carry_out(run, members)
-                if login.revoked and require_broker(run, name).is_restart_due:  # a client has come meanwhile
+                login.carry_out(ctx, members)
+                if login.revoked and require_broker(ctx, name).is_restart_due:  # a client has come meanwhile
                     lines.append(lifecycle.describe_restart(name))
-                lifecycle.finish_start(run, members, name)
-            record_users(run, members)
+                lifecycle.finish_start(ctx, members, name)
+            record_users(ctx, members)
             retention.carry_out(members)
             # Only now, because the broker may reject a new certificate.
             certificate_copy.replace_copy(members.mqtt, stored_copy, new_copy)
-            lines += growth.finish(run)
+            lines += growth.finish(ctx)
 
     lines = corrections + lines
     warnings = services.list_warnings(ctx.check_mode) + _check_sizes(ctx, members, desired, size, needs_start)
@@ -183,7 +182,7 @@ def _choose_image(ctx: ModuleContext, members: Members, current: Broker | None) 
 
 
 def try_image(
-    run: RunContext, members: Members, current: Broker | None, desired: Broker, retention_seconds: int
+    ctx: ModuleContext, members: Members, current: Broker | None, desired: Broker, retention_seconds: int
 ) -> tuple[Members, list[str]]:
     """Test the image of a broker that is to start. Return the members with the result, and the plan lines."""
     image, running = desired.container["image"], {}
@@ -194,7 +193,7 @@ def try_image(
         running = list_running_images(filter(None, [current.pod]), broker_names.CONTAINER) or {old: old}
     if not members.image_facts.list_trials(image, running):
         return members, []
-    trial = ImageTrial(run, members.image_facts, members.statefulset, image, running)
+    trial = ImageTrial(ctx, members.image_facts, members.statefulset, image, running)
     protections = list_broker_protections(current, retention_seconds)
     statefulset, lines = approve_image(trial, members.statefulset, protections)
     return members._replace(statefulset=statefulset), lines

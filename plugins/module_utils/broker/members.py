@@ -15,6 +15,7 @@ from ..context import ModuleContext
 from ..definition.settings import ClusterSpec
 from ..errors import Refused
 from ..k8s.client import require_statefulset
+from ..observers import build_health_limits, create_observer
 from ..server.mqtt_calls import MqttClient
 from ..server.shards import has_message_storage
 from ..timing import STUCK_TIMEOUT_SECONDS
@@ -69,10 +70,10 @@ def read_members(ctx: ModuleContext, must_be_healthy: bool = True) -> Members:
             "This collection manages a broker only for RobustMQ 0.4. For this cluster, run the broker from"
             " your own Kubernetes manifests.",
         )
-    observer = ctx.create_observer(profile)
+    observer = create_observer(ctx, profile)
     for _attempt in poll_until_timeout(STUCK_TIMEOUT_SECONDS, 1.0):
         observation = observer.observe()
-        health = evaluation.evaluate_health(observation, ctx.build_health_limits(profile))
+        health = evaluation.evaluate_health(observation, build_health_limits(ctx, profile))
         accepts_writes = health.groups and all(group.writes_possible for group in health.groups)
         if health.healthy or (accepts_writes and not must_be_healthy):
             return build_members(observer, observation, statefulset)

@@ -14,7 +14,6 @@ from ..context import ModuleContext
 from ..errors import Forbidden, Refused
 from ..operation.clients import broker_pod
 from ..operation.pod_termination import wait_until_pods_are_gone
-from ..operation.run_context import RunContext
 from ..server import shards
 from ..server.shard_calls import read_shards
 from ..server.shards import RegisteredBroker
@@ -62,14 +61,14 @@ def delete_objects(ctx: ModuleContext, objects: list[Object], waiter: Waiter) ->
             wait_until_pods_are_gone(ctx.kube, obj, waiter)
 
 
-def remove_brokers(run: RunContext, members: Members) -> list[str]:
+def remove_brokers(ctx: ModuleContext, members: Members) -> list[str]:
     """Unregister the brokers that ``discard_messages`` names, and return the plan.
 
     The managed broker is deleted first. Any other broker must already be stopped.
 
     :raises Refused: the option names no broker, or names one that still runs.
     """
-    ctx, registered = run.ctx, members.mqtt.list_brokers()
+    registered = members.mqtt.list_brokers()
     named = set(filter(None, map(str.strip, ctx.params["discard_messages"])))
     objects = [*find_objects(ctx), *find_pvcs(ctx)]
     is_valid = named and all(name.removeprefix("broker-").isdecimal() and "-" in name for name in named)
@@ -105,10 +104,10 @@ def remove_brokers(run: RunContext, members: Members) -> list[str]:
         ),
         *undo.lines,
     ]
-    if run.announce_plan(plan):
-        delete_objects(ctx, objects, run.waiter)
+    if ctx.announce_plan(plan):
+        delete_objects(ctx, objects, ctx.waiter)
         topics.unregister_with_topics(members, {each.id for each in leaving})
-        undo.carry_out(run, members)  # last, because the members' script acts while a broker is registered
+        undo.carry_out(ctx, members)  # last, because the members' script acts while a broker is registered
     return plan
 
 

@@ -17,7 +17,7 @@ from ..deploy.enforcement import run as enforcement
 from ..errors import BadInput, Refused, report_changed_on_error
 from ..k8s.option_validation import validate_resources
 from ..nodes import power_off
-from ..operation.run_context import RunContext
+from ..operation.lock import ClusterLock, raise_if_restore_unfinished
 from ..server.pod_scripts import LOST_WRITES, get_scripts
 from ..server.retention import DEFAULT_SECONDS
 from . import findings, plan, removal
@@ -40,13 +40,13 @@ UNREAD_VARIABLES_NOTE = "The declared MQTT users and the broker's settings were 
 
 def run_action(ctx: ModuleContext) -> Object:
     """Carry out the option ``action``, and return the module's result."""
-    with RunContext(ctx, "broker") as run:
-        run.raise_if_restore_unfinished()
+    with ClusterLock(ctx, "broker"):
+        raise_if_restore_unfinished(ctx)
         if ctx.params["node_off"]:
-            result, members = _leave_dead_node(run, ctx.params["node_off"])
+            result, members = _leave_dead_node(ctx, ctx.params["node_off"])
         else:
             members = read_members(ctx, must_be_healthy=not _is_repair(ctx))
-            result = ACTIONS[ctx.params["action"]](run, members)
+            result = ACTIONS[ctx.params["action"]](ctx, members)
         return {
             "changed": bool(result["plan"]),
             "state": "planned" if ctx.check_mode else "done",
@@ -55,8 +55,8 @@ def run_action(ctx: ModuleContext) -> Object:
         }
 
 
-def _deploy(run: RunContext, members: Members) -> Object:
-    ctx, params = run.ctx, run.ctx.params
+def _deploy(ctx: ModuleContext, members: Members) -> Object:
+    params = ctx.params
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
     name = broker.name if broker else _choose_name(ctx, members)
     plan.check_no_other_broker(members, name)
@@ -80,7 +80,7 @@ def _deploy(run: RunContext, members: Members) -> Object:
         settings = settings._replace(resources=resources)
     size, is_repair = parse_size(ctx, "storage_size"), _is_repair(ctx)
     tests = [] if broker else enforcement.check_members(ctx, members.spec.profile, members.statefulset)
-    result = deploy_broker(run, members, settings, params["config"], params["adopt"], size)
+    result = deploy_broker(ctx, members, settings, params["config"], params["adopt"], size)
     with report_changed_on_error(changed=bool(result["plan"])), enforcement.only_warn(ctx, is_repair):
         tests += _test_network_policies(ctx, members, name, has_tested_members=broker is None)
     return {**result, "summary": result["summary"] + (label_steps(ctx, tests) if ctx.check_mode else [])}
@@ -119,16 +119,15 @@ def _require_managed_broker(ctx: ModuleContext) -> Broker:
     return broker
 
 
-def _move_topics(run: RunContext, members: Members) -> Object:
-    lines = move_topics(run, members, _require_managed_broker(run.ctx))
-    return {"plan": lines, "summary": label_steps(run.ctx, lines) or ["There is no topic to move."]}
+def _move_topics(ctx: ModuleContext, members: Members) -> Object:
+    lines = move_topics(ctx, members, _require_managed_broker(ctx))
+    return {"plan": lines, "summary": label_steps(ctx, lines) or ["There is no topic to move."]}
 
 
-def _restart(run: RunContext, members: Members) -> Object:
-    ctx = run.ctx
+def _restart(ctx: ModuleContext, members: Members) -> Object:
     broker = _require_managed_broker(ctx)
     if ctx.check_mode:
-        lifecycle.prepare_start(run, members, broker)
+        lifecycle.prepare_start(ctx, members, broker)
     files = last_working.read_files(ctx, broker)
     if broker.is_ready:  # otherwise a failed start returns to the last working certificate
         certificate.check_secret(
@@ -136,7 +135,7 @@ def _restart(run: RunContext, members: Members) -> Object:
         )
     precautions = plan_precautions(ctx, broker, broker, files, needs_start=True)
     fit = lifecycle.check_new_pod(ctx, broker, broker)
-    members, trial_lines = try_image(run, members, broker, broker, DEFAULT_SECONDS)
+    members, trial_lines = try_image(ctx, members, broker, broker, DEFAULT_SECONDS)
     finding = findings.check_offsets(members, broker) if broker.is_ready else None
     skips_messages = finding is not None and finding.code != "unknown_fact"
     lines = [
@@ -147,51 +146,51 @@ def _restart(run: RunContext, members: Members) -> Object:
         lifecycle.describe_restart(broker.name),
         *shared_subscriptions.describe_repair(ctx, members),
     ]
-    if run.announce_plan(lines):
-        precautions.carry_out(run, members, has_bash=bool(get_scripts(broker.container)))
+    if ctx.announce_plan(lines):
+        precautions.carry_out(ctx, members, has_bash=bool(get_scripts(broker.container)))
         if skips_messages:
             lifecycle.request_offset_check(ctx.kube, broker)
-        lifecycle.restart(run, members, broker)
+        lifecycle.restart(ctx, members, broker)
     return {"plan": lines, "summary": [*label_steps(ctx, lines), UNREAD_VARIABLES_NOTE]}
 
 
-def _leave_dead_node(run: RunContext, node: str) -> tuple[Object, Members]:
+def _leave_dead_node(ctx: ModuleContext, node: str) -> tuple[Object, Members]:
     """Start the broker on another node, and return the result and the members.
 
     The members are read last, because the taint also frees those on the same node.
     """
-    ctx, started_at = run.ctx, time.monotonic()
+    started_at = time.monotonic()
     if ctx.params["action"] not in ("deploy", "restart"):
         hint = "Unset ``pc_node_off`` or ``pc_broker_action``."
         raise BadInput("node_off", node, f"the action {ctx.params['action']} does not use it.", hint)
     broker = _require_managed_broker(ctx)
-    lines = dead_node.plan_release(run, broker, node)
+    lines = dead_node.plan_release(ctx, broker, node)
     has_lost_power = bool(lines)
     if lines or broker.is_restart_due or not (broker.is_ready and broker.has_subscriptions):
         lines.append(f"start pod {broker_names.get_pod_name(broker.name)}")
-    if is_real := run.announce_plan(lines):
+    if is_real := ctx.announce_plan(lines):
         if has_lost_power and LOST_WRITES not in get_scripts(broker.container):
             lifecycle.request_offset_check(ctx.kube, broker)
-        dead_node.taint_node(run, broker, node, started_at)
+        dead_node.taint_node(ctx, broker, node, started_at)
     with report_changed_on_error(changed=is_real):
         if is_real:
-            dead_node.remove_pod(run, broker.name, node)
+            dead_node.remove_pod(ctx, broker.name, node)
         members = read_members(ctx, must_be_healthy=False)
         broker = _require_managed_broker(ctx)
         volume = plan_volume(ctx, members, broker.name, broker)
         lines += volume.describe()
         if is_real and (volume.describe() or broker.is_restart_due or broker.needs_offset_check):
-            lifecycle.restart(run, members, broker, volume)
+            lifecycle.restart(ctx, members, broker, volume)
         elif is_real:
-            lifecycle.finish_start(run, members, broker.name)
+            lifecycle.finish_start(ctx, members, broker.name)
     notes = [UNREAD_VARIABLES_NOTE, power_off.describe_taint_removal(node)]
     if len(members.mqtt.pods) < members.spec.replicas:
         notes.append("A member is down too. The ``status`` playbook says how to repair it.")
     return {"plan": lines, "summary": [*label_steps(ctx, lines), *notes]}, members
 
 
-def _add_probes(run: RunContext, members: Members) -> Object:
-    ctx, template = run.ctx, members.statefulset["spec"]["template"]
+def _add_probes(ctx: ModuleContext, members: Members) -> Object:
+    template = members.statefulset["spec"]["template"]
     unchanged: Object = {"plan": [], "summary": []}
     if not restart_protection.is_broker_restart_needed(ctx, members.image_facts, template):
         return unchanged
@@ -203,27 +202,27 @@ def _add_probes(run: RunContext, members: Members) -> Object:
         return unchanged
     settings = read_settings(ctx.kube, ctx.namespace, _require_managed_broker(ctx).name)
     missing = find_missing_defaults(settings.config)  # without these, a member's outage stalls clients
-    return deploy_broker(run, members, settings, missing) if missing else _restart(run, members)
+    return deploy_broker(ctx, members, settings, missing) if missing else _restart(ctx, members)
 
 
-def _replace_password(run: RunContext, members: Members) -> Object:
-    ctx, users = run.ctx, read_user_store(members)
-    corrections = users.correct(run)
+def _replace_password(ctx: ModuleContext, members: Members) -> Object:
+    users = read_user_store(members)
+    corrections = users.correct(ctx)
     login = plan_login(members, replace_published=True)
     lines = [*login.describe(), *users.describe_ledger(users.corrected, is_due=bool(login.users_to_set))]
     restart_lines = disconnect.describe_restart(ctx, members, login.revoked)
-    if run.announce_plan(lines + restart_lines):
+    if ctx.announce_plan(lines + restart_lines):
         with report_changed_on_error(changed=True):
-            login.carry_out(run, members)
-            record_users(run, members)
-            restart_lines = disconnect.finish_restart(run, members, restart_lines)
+            login.carry_out(ctx, members)
+            record_users(ctx, members)
+            restart_lines = disconnect.finish_restart(ctx, members, restart_lines)
     summary = [*label_steps(ctx, restart_lines), *describe_login(ctx, login.login.username)]
     return {"plan": [*corrections, *lines, *restart_lines], "summary": summary}
 
 
-def _remove(run: RunContext, members: Members) -> Object:
-    lines = removal.remove_brokers(run, members)
-    return {"plan": lines, "summary": label_steps(run.ctx, lines) or ["No such broker exists."]}
+def _remove(ctx: ModuleContext, members: Members) -> Object:
+    lines = removal.remove_brokers(ctx, members)
+    return {"plan": lines, "summary": label_steps(ctx, lines) or ["No such broker exists."]}
 
 
 def _list_warnings(members: Members) -> list[Reason]:
@@ -236,7 +235,7 @@ def _list_warnings(members: Members) -> list[Reason]:
     ]
 
 
-ACTIONS: t.Mapping[str, t.Callable[[RunContext, Members], Object]] = {
+ACTIONS: t.Mapping[str, t.Callable[[ModuleContext, Members], Object]] = {
     "deploy": _deploy,
     "restart": _restart,
     "add_probes": _add_probes,

@@ -11,7 +11,8 @@ from ..cluster import names, views
 from ..cluster.object_defaults import OBJECT_DEFAULTS_SPEC
 from ..context import ModuleContext
 from ..errors import BadInput
-from ..operation.run_context import WAIT_SPEC, RunContext
+from ..observers import create_operation_observer
+from ..operation.runner import WAIT_SPEC
 from ..untrusted import parse_non_negative_int
 from ..volumes.observe import StorageObserver
 from .live_clone import LiveFileCopier
@@ -46,9 +47,8 @@ def parse_discard_messages_option(ctx: ModuleContext, pods: t.Sequence[str] | No
     return frozenset(ordinals)
 
 
-def build_volume_copier(run: RunContext, statefulset: Object | None) -> VolumeCopier:
+def build_volume_copier(ctx: ModuleContext, statefulset: Object | None) -> VolumeCopier:
     """Return the volume copier that fits the storage and the module options."""
-    ctx = run.ctx
     mover = build_rclone_config(
         ctx, {names.SEED_LABEL: ctx.name}, statefulset["spec"]["template"]["spec"] if statefulset else {}
     )
@@ -60,4 +60,6 @@ def build_volume_copier(run: RunContext, statefulset: Object | None) -> VolumeCo
         and StorageObserver(ctx.kube, ctx.namespace, ctx.name).is_sure_of_no_snapshot_class()
     )
     copier = LiveFileCopier if copies_live_files else VolumeCopier
-    return copier(run.kube, run.observer, ctx.params["snapshot_class"], run.log, run.waiter, mover)
+    return copier(
+        ctx.kube, create_operation_observer(ctx), ctx.params["snapshot_class"], ctx.log, ctx.waiter, mover
+    )

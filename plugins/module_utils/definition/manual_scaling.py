@@ -12,6 +12,7 @@ from ..cluster.model import Health, Observation
 from ..cluster.observe import COMPARE_OFF
 from ..context import ModuleContext
 from ..errors import Forbidden
+from ..observers import build_health_limits, create_observer
 from ..volumes import member_count
 from ..volumes.member_count import ManualScaling
 
@@ -34,8 +35,8 @@ def detect_manual_scaling(
             return None
         if observed is None:
             profile = ctx.choose_server_profile(statefulset)
-            observation = ctx.create_observer(profile, content=COMPARE_OFF).observe()
-            observed = observation, evaluate_health(observation, ctx.build_health_limits(profile))
+            observation = create_observer(ctx, profile, content=COMPARE_OFF).observe()
+            observed = observation, evaluate_health(observation, build_health_limits(ctx, profile))
     except Forbidden:
         return None
     return member_count.find_manual_scaling(statefulset, pvcs, *observed)

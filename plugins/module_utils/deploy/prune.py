@@ -14,7 +14,7 @@ from ..definition.settings import ClusterSpec
 from ..errors import Conflict, Forbidden, Refused
 from ..k8s.client import Kube
 from ..k8s.pod_references import KindAndName
-from ..operation.run_context import run_with_lease
+from ..operation.lock import hold_lease
 
 
 def find_unused_config_copies(
@@ -74,7 +74,7 @@ def delete_unused_config_copies(
 
     deleted = []
     try:
-        with run_with_lease(ctx, "prune", lease_wait_seconds=0.0):
+        with hold_lease(ctx, "prune", lease_wait_seconds=0.0):
             for obj in find_unused_config_copies(kube, cluster, pending_template, current):
                 kube.delete(obj)
                 deleted.append(obj)

@@ -43,9 +43,10 @@ from ..k8s.openshift import wait_for_uid_range
 from ..k8s.statefulset_patch import set_annotations
 from ..k8s.tested_versions import warn_if_kubernetes_too_old
 from ..nodes import capacity_check
+from ..observers import create_observer
 from ..operation import resize_rules
+from ..operation.lock import ClusterLock, lift_block_of_killed_run
 from ..operation.message_watch import warn_before_stopping
-from ..operation.run_context import RunContext, lift_block_of_killed_run
 from ..server.shards import has_message_storage
 from ..trial.records import save_records
 from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act, reclaim_policy
@@ -108,7 +109,7 @@ def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
     elif ctx.params["statefulset"] and deploy_plan.facts.is_first_start:
         _test_first_image(ctx, deploy_plan, deploy_plan.statefulset_change)
     elif deploy_plan.deferred_template_change and has_message_storage(deploy_plan.cluster.profile):
-        warn_before_stopping(ctx, ctx.create_observer().observe())  # a real run warns when it stages
+        warn_before_stopping(ctx, create_observer(ctx).observe())  # a real run warns when it stages
     revive_actions = _replace_stuck_pods_and_undo_scale_in(ctx, deploy_plan)
     with report_changed_on_error(
         bool(revive_actions or deploy_plan.disabled_objects)
@@ -348,10 +349,10 @@ def _test_first_image(ctx: ModuleContext, deploy_plan: DeployPlan, change: Objec
     from ..trial.run import ImageTrial
 
     is_recovery = bool(deploy_plan.facts.list_reusable_pvcs(cluster))  # the image has written those volumes
-    with RunContext(ctx, "deploy") as run:
-        trial = ImageTrial(run, facts, change.desired, image)
+    with ClusterLock(ctx, "deploy"):
+        trial = ImageTrial(ctx, facts, change.desired, image)
         for line in trial.carry_out(is_required=not (ctx.params["allow_unknown_version"] or is_recovery)):
-            run.log(f"plan: {line}")
+            ctx.log(f"plan: {line}")
     return trial.facts
 
 
@@ -581,7 +582,8 @@ def _record_pvcs_in_annotations(
             [],
             [],
         )
-    observer = ctx.create_observer(
+    observer = create_observer(
+        ctx,
         ctx.choose_server_profile(None),
         content=COMPARE_IF_LOG_PURGED,
         profile_of=ctx.choose_server_profile,

@@ -11,7 +11,7 @@ from ..broker import removal
 from ..context import ModuleContext
 from ..definition import schedules
 from ..errors import BadInput, Forbidden
-from ..operation.run_context import RunContext
+from ..operation.lock import ClusterLock, raise_if_restore_unfinished
 from ..schedule.cluster_rights import revoke_cluster_rights
 from ..wait import Waiter
 from . import cluster_objects
@@ -38,13 +38,13 @@ def destroy_cluster(ctx: ModuleContext) -> dict[str, t.Any]:
             "To destroy the cluster, set ``pc_confirm`` to its name. Add --check to see only the plan.",
             "not_confirmed",
         )
-    with RunContext(ctx, "destroy") as run:
-        run.raise_if_restore_unfinished()
+    with ClusterLock(ctx, "destroy"):
+        raise_if_restore_unfinished(ctx)
         resources = cluster_objects.find_cluster_resources(ctx.kube, ctx.namespace, ctx.name)
         warnings = []
         if not ctx.check_mode and (resources.objects or resources.temporary_copies):
             try:
-                run.take_lease()
+                ctx.take_lease()
             except Forbidden:  # the Role of an earlier release has no permissions on Leases
                 warnings.append(NO_LEASE_WARNING)
             # Read again, because the previous owner of the Lease may have changed the cluster.

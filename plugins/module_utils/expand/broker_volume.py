@@ -13,7 +13,7 @@ from ..broker.storage.volume import check_not_lost
 from ..cluster.managed_broker import find_managed_broker
 from ..context import ModuleContext
 from ..errors import Forbidden, Refused, raise_first, report_changed_on_error
-from ..operation.run_context import RunContext
+from ..operation.lock import ClusterLock, raise_if_restore_unfinished
 
 
 def plan_broker_growth(ctx: ModuleContext) -> GrowthPlan | None:
@@ -59,17 +59,17 @@ def grow_broker_volume(ctx: ModuleContext, growth: GrowthPlan | None, result: Ob
 def _carry_out(ctx: ModuleContext, growth: GrowthPlan) -> list[str]:
     restarts = growth.needs_restart and ctx.params["restart"]
     lines = [*growth.lines, *([lifecycle.describe_restart(growth.name)] if restarts else [])]
-    with RunContext(ctx, "expand") as run:
+    with ClusterLock(ctx, "expand"):
         if lines:
-            run.raise_if_restore_unfinished()
+            raise_if_restore_unfinished(ctx)
         if restarts:
-            broker = require_broker(run, growth.name)
+            broker = require_broker(ctx, growth.name)
             lifecycle.check_new_pod(ctx, broker, broker).describe()
-        if run.announce_plan(lines):
+        if ctx.announce_plan(lines):
             with report_changed_on_error(changed=True):
                 if restarts:
-                    growth.grow_before_start(run)
+                    growth.grow_before_start(ctx)
                     members = read_members(ctx, must_be_healthy=False)
-                    lifecycle.restart(run, members, require_broker(run, growth.name))
-                lines += growth.finish(run, ctx.params["restart"])
+                    lifecycle.restart(ctx, members, require_broker(ctx, growth.name))
+                lines += growth.finish(ctx, ctx.params["restart"])
     return lines

@@ -23,8 +23,9 @@ from ..errors import (
 )
 from ..k8s import option_validation
 from ..k8s.quantities import parse_quantity
+from ..observers import build_health_limits, create_observer
+from ..operation.lock import ClusterLock
 from ..operation.reconcile import LoopResult
-from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from ..timing import read_timing_options
 from ..upgrade.run import restart_one_member
@@ -100,7 +101,7 @@ class _ExpandProcedure(Procedure[ExpandState]):
     final_keys = ("claims",)
 
     def __init__(self, ctx: ModuleContext, options: ExpandOptions, subject: str) -> None:
-        super().__init__(RunContext(ctx, "expand"))
+        super().__init__(ClusterLock(ctx, "expand"))
         self._ctx = ctx
         self._options = options
         self._subject = subject
@@ -114,10 +115,10 @@ class _ExpandProcedure(Procedure[ExpandState]):
 
         It reads the server profile from the StatefulSet, so a deleted StatefulSet must be recreated first.
         """
-        ctx, run = self._ctx, self.run
+        ctx = self._ctx
         storage = StorageObserver(ctx.kube, ctx.namespace, ctx.name)
-        observer, limits = ctx.create_observer(), ctx.build_health_limits()
-        return VolumeExpansion(ctx.kube, storage, observer, limits, self._options, run.log, run.waiter)
+        observer, limits = create_observer(ctx), build_health_limits(ctx)
+        return VolumeExpansion(ctx.kube, storage, observer, limits, self._options, ctx.log, ctx.waiter)
 
     def plan(self) -> Plan:
         """Return the plan, based on comparing the PVCs with the requested size.
@@ -129,7 +130,7 @@ class _ExpandProcedure(Procedure[ExpandState]):
         for _attempt in poll_until_timeout(POD_ADOPTION_TIMEOUT_SECONDS if self.changed else 0.0, 1.0):
             describe_wait("The recreated StatefulSet has not adopted its pods yet.")
             state = self._expansion.observe_once(ExpandHistory(), False)
-            quotas = self.run.kube.list_objects("ResourceQuota", self._ctx.namespace).items
+            quotas = self.ctx.kube.list_objects("ResourceQuota", self._ctx.namespace).items
             self._refusals = plan.check_preconditions(state, options, quotas)
             if not self._refusals:
                 break
@@ -154,14 +155,14 @@ class _ExpandProcedure(Procedure[ExpandState]):
 
         In check mode, change nothing and return True if a killed run left its saved StatefulSet definition.
         """
-        ctx, run = self._ctx, self.run
+        ctx = self._ctx
         if act.find_recreation_configmap(ctx.kube, ctx.namespace, ctx.name) is None:
             return False
         if ctx.check_mode:
             return True
-        run.take_lease()
+        ctx.take_lease()
         self.changed = act.finish_statefulset_recreation(
-            ctx.kube, ctx.namespace, ctx.name, run.log, run.waiter
+            ctx.kube, ctx.namespace, ctx.name, ctx.log, ctx.waiter
         )
         return self.changed
 
@@ -187,7 +188,7 @@ class _ExpandProcedure(Procedure[ExpandState]):
     def follow_up(self, loop_result: LoopResult[ExpandState]) -> None:
         """Record on the StatefulSet which PVC each member uses. If that fails, only add a warning."""
         if loop_result.write_count:
-            observer = self._ctx.create_observer(content=COMPARE_IF_LOG_PURGED)
+            observer = create_observer(self._ctx, content=COMPARE_IF_LOG_PURGED)
             recorded = call_or_return_failure(
                 Reason, pvc_record_act.record_pvcs_on_statefulset, observer, False
             )

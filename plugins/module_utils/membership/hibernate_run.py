@@ -51,7 +51,7 @@ class HibernateOperation(StepwiseOperation):
         if broker := find_managed_broker(self.ctx.kube, self.ctx.namespace, self.ctx.name):
             if broker.pod:
                 raise_if_terminating(self.ctx, broker.name)
-            lifecycle.stop(self.ctx.kube, broker, self.run_context.waiter)
+            lifecycle.stop(self.ctx.kube, broker, self.ctx.waiter)
 
     def choose_next_action(self, state: StepState) -> Action:
         """Return the next action to hibernate the cluster."""
@@ -84,11 +84,11 @@ class WakeOperation(StepwiseOperation):
     def prepare_writes(self, state: StepState) -> None:
         """Check the volumes and repair the DNS names, in case another tool has restored the namespace."""
         if not state.sts.replicas and (restored := hibernate.list_members_on_restored_volumes(state)):
-            check_restored_volumes(self.run_context, state, restored)
+            check_restored_volumes(self.ctx, state, restored)
         ctx = self.ctx
         if hibernation := hibernate.find_active_hibernation(state):
             repair = AddressRepair(ctx.kube, ctx.namespace, ctx.name, len(hibernation.ordinals), ctx.profile)
-            repair.apply(state.statefulset, self.run_context.log)
+            repair.apply(state.statefulset, self.ctx.log)
 
     def read_extra_kubernetes_objects(self, state: StepState) -> t.Iterator[Object | None]:
         """Read the NetworkPolicy, which blocks clients while the members start."""

@@ -11,18 +11,19 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import names
+from ..context import ModuleContext
 from ..copies.verification import CopyContents, VolumeCopyVerifier
 from ..definition import config
 from ..errors import Refused, TimedOut, end_sentence
 from ..k8s.storage.snapshots import VolumeSnapshotClient
-from ..operation.run_context import RunContext
+from ..observers import create_operation_observer
 from ..operation.state_annotations import HibernationRecord
 from ..operation.steps import PVC_KIND, StepState
 from ..wait import describe_wait
 from . import hibernate
 
 
-def check_restored_volumes(run: RunContext, state: StepState, ordinals: t.Iterable[int]) -> None:
+def check_restored_volumes(ctx: ModuleContext, state: StepState, ordinals: t.Iterable[int]) -> None:
     """Open each volume with an isolated server, and compare its raft logs with the hibernation's record.
 
     :raises Refused: a volume cannot be opened, or is missing entries.
@@ -30,8 +31,8 @@ def check_restored_volumes(run: RunContext, state: StepState, ordinals: t.Iterab
     record = t.cast(HibernationRecord, hibernate.read_hibernation_record(state))
     try:
         for ordinal in ordinals:
-            _delete_temporary_objects(run)
-            contents = _inspect_volume(run, state, ordinal)
+            _delete_temporary_objects(ctx)
+            contents = _inspect_volume(ctx, state, ordinal)
             for group, index in record.applied[ordinal - record.first].items():
                 view = contents.raft.get(group)
                 if (
@@ -44,22 +45,22 @@ def check_restored_volumes(run: RunContext, state: StepState, ordinals: t.Iterab
                         f"The restored volume of member {ordinal} does not have the {index} entries that raft"
                         f" group {group} had before hibernation. No member was started.",
                     )
-            run.log(f"{state.get_pod_name(ordinal)}  the restored volume has every raft entry")
+            ctx.log(f"{state.get_pod_name(ordinal)}  the restored volume has every raft entry")
     finally:
-        _delete_temporary_objects(run)
+        _delete_temporary_objects(ctx)
 
 
-def _inspect_volume(run: RunContext, state: StepState, ordinal: int) -> CopyContents:
+def _inspect_volume(ctx: ModuleContext, state: StepState, ordinal: int) -> CopyContents:
     pvc, pvc_name = t.cast(Object, state.find_pvc(ordinal)), state.sts.pvc_name(ordinal)
     name, labels = f"{state.sts.name}-seed-{ordinal}", {names.SEED_LABEL: state.sts.name}
     # The member's own pod must bind an unbound PVC, or all volumes could end up in one zone.
     if pvc["spec"].get("dataSource") and not pvc["spec"].get("volumeName"):
         metadata = {"generateName": f"{name}-", "namespace": state.namespace, "labels": labels}
         copy = {"apiVersion": "v1", "kind": PVC_KIND, "metadata": metadata, "spec": pvc["spec"]}
-        pvc_name = run.kube.create(copy)["metadata"]["name"]
-    config_map = run.kube.get("ConfigMap", state.sts.config_map, state.namespace) or {}
+        pvc_name = ctx.kube.create(copy)["metadata"]["name"]
+    config_map = ctx.kube.get("ConfigMap", state.sts.config_map, state.namespace) or {}
     groups = {"": {"nodes": config.parse_peer_addresses(state.profile, config_map)}}
-    contents = VolumeCopyVerifier(run.observer, labels, run.waiter).inspect_copy(
+    contents = VolumeCopyVerifier(create_operation_observer(ctx), labels, ctx.waiter).inspect_copy(
         state.statefulset, ordinal, pvc_name, name, groups
     )
     if isinstance(contents, str):
@@ -69,21 +70,20 @@ def _inspect_volume(run: RunContext, state: StepState, ordinal: int) -> CopyCont
     return contents
 
 
-def _delete_temporary_objects(run: RunContext) -> None:
+def _delete_temporary_objects(ctx: ModuleContext) -> None:
     """Delete the test server and its PVC, also those of a killed run, and wait until they are gone."""
-    ctx = run.ctx
-    for _attempt in run.waiter.poll(1.0):
+    for _attempt in ctx.waiter.poll(1.0):
         objects = [
             obj
             for kind in ("Pod", PVC_KIND)
-            for obj in run.kube.list_objects(kind, ctx.namespace, f"{names.SEED_LABEL}={ctx.name}").items
+            for obj in ctx.kube.list_objects(kind, ctx.namespace, f"{names.SEED_LABEL}={ctx.name}").items
             if names.is_volume_clone_object(obj, ctx.name)
         ]
         if not objects:
             return
         text = f"{objects[0]['kind']} {objects[0]['metadata']['name']} is still being deleted."
         describe_wait(text)
-        client = VolumeSnapshotClient(run.kube, ctx.namespace, run.waiter)
+        client = VolumeSnapshotClient(ctx.kube, ctx.namespace, ctx.waiter)
         client.delete_objects_and_their_data(obj for obj in objects if not names.is_terminating(obj))
     raise TimedOut(
         text,

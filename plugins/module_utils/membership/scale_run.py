@@ -182,7 +182,7 @@ class ScaleOperation(StepwiseOperation):
         return not clone_errors or (has_empty_snapshots and is_log_purged)
 
     def _build_volume_copier(self, state: StepState) -> VolumeCopier:
-        return build_volume_copier(self.run_context, state.statefulset)
+        return build_volume_copier(self.ctx, state.statefulset)
 
     def _build_storage_speed(self, state: StepState) -> StorageSpeed | None:
         """Return the reader and writer of the storage timings; None if no volume will or can be cloned."""
@@ -201,13 +201,13 @@ class ScaleOperation(StepwiseOperation):
             or not copy_estimates.can_seed_become_outdated(state.observation, state.stability.write_rate)
         ):
             return False
-        self.run_context.take_lease()
+        self.ctx.take_lease()
         self.scale_options = self.scale_options._replace(copy_timings=speed.measure(state))
         return True
 
     def prepare_writes(self, state: StepState) -> None:
         """Create the Services that new members need."""
-        self._address_repair.apply(state.statefulset, self.run_context.log)
+        self._address_repair.apply(state.statefulset, self.ctx.log)
 
     def read_extra_kubernetes_objects(self, state: StepState) -> t.Iterator[Object | None]:
         """Read the server's ConfigMap, and the PersistentVolumes of the member that is joining or leaving."""
@@ -344,7 +344,7 @@ class ScaleOperation(StepwiseOperation):
                 client.put(pods, log_hold.REQUEST_KEY, "until=0")
 
         client.put(pods, log_hold.REQUEST_KEY, f"until={self.ctx.kube.now() + log_hold.REQUEST_SECONDS:.0f}")
-        self.run_context.callback(end_hold)
+        self.ctx.lock.on_release(end_hold)
 
     def _save_cloned_volume_name(self, record: state_annotations.ScalingRecord, volume_name: str) -> None:
         """Store the cloned volume's name in the StatefulSet annotation that tracks the progress of scaling.
@@ -354,7 +354,7 @@ class ScaleOperation(StepwiseOperation):
         :raises Conflict: that annotation has changed in the meantime.
         """
         ctx = self.ctx
-        self.run_context.waiter.check()
+        self.ctx.waiter.check()
         statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
         if (
             state_annotations.read_record_from_annotation(

@@ -21,7 +21,6 @@ from ..errors import Forbidden, InvalidObject, Refused, end_sentence, raise_firs
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.lookups import drop_node_size_error_if_autoscaled, has_node_autoscaler
 from ..operation import helper_pods, pod_specs
-from ..operation.run_context import RunContext
 from ..wait import Waiter, describe_wait
 from . import fit
 from .fit import Placeholder, Successor
@@ -86,24 +85,24 @@ class FitCheck:
             raise_first(self._check_a_node_matches(self._moving))
         return [PLAN_LINE] if self._is_needed else []
 
-    def carry_out(self, run: RunContext) -> None:
+    def carry_out(self, ctx: ModuleContext) -> None:
         """Raise Refused unless every new pod has a node. Take the Lease if that needs a placeholder."""
         moving = list(self._moving)
         if not self._is_needed:
             return
-        run.take_lease()
+        ctx.take_lease()
         try:
             for successors in self._staying.values():
                 placeholder = fit.plan_growth_in_place(successors)
-                if placeholder and self._explain_unscheduled(run, placeholder, wait_seconds=0):
+                if placeholder and self._explain_unscheduled(ctx, placeholder, wait_seconds=0):
                     moving += successors
             for each in moving:
-                if cause := self._explain_unscheduled(run, fit.plan_move(each), AUTOSCALER_REACTION_SECONDS):
+                if cause := self._explain_unscheduled(ctx, fit.plan_move(each), AUTOSCALER_REACTION_SECONDS):
                     raise self._build_error(each, end_sentence(cause))
         except (Forbidden, InvalidObject) as error:  # an older Role, a quota or a policy
             self._ctx.warnings.append(f"unknown_fact: The nodes' free capacity was not checked. {error}")
         finally:
-            helper_pods.delete_trial_pods(run.kube, self._ctx.namespace, self._ctx.name)
+            helper_pods.delete_trial_pods(ctx.kube, self._ctx.namespace, self._ctx.name)
         raise_first(self._check_a_node_matches(moving))  # spread rules do not apply to a placeholder
 
     def _can_stay(self, successor: Successor) -> bool:
@@ -128,11 +127,11 @@ class FitCheck:
                     refusals.append(self._build_error(each, fit.explain_missing_node(each)))
         return refusals
 
-    def _explain_unscheduled(self, run: RunContext, placeholder: Placeholder, wait_seconds: float) -> str:
+    def _explain_unscheduled(self, ctx: ModuleContext, placeholder: Placeholder, wait_seconds: float) -> str:
         """Return the scheduler's objection; empty if the placeholder got a node, which it then keeps."""
         ctx = self._ctx
         pod, started_at, cause = self._create_pod(placeholder), time.monotonic(), ""
-        attempts = Waiter(NODE_SCALE_UP_TIMEOUT_SECONDS, run.raise_if_run_must_stop).poll(POLL_SECONDS)
+        attempts = Waiter(NODE_SCALE_UP_TIMEOUT_SECONDS, ctx.raise_if_run_must_stop).poll(POLL_SECONDS)
         for found in helper_pods.poll_pods(ctx.kube, ctx.namespace, attempts, pod["metadata"]["name"]):
             describe_wait(f"No node has capacity for the new pod {placeholder.pod_names[0]} yet. {cause}")
             pod = found[0] if found else pod

@@ -10,7 +10,7 @@ Read these files first, in this order:
 1. ``runner``: one run, from its plan to its result.
 2. ``reconcile``: the observe, decide, act loop.
 3. ``model``: the ``Wait`` and ``Hold`` actions, timeouts and stability tracking.
-4. ``run_context`` and ``lease``: the Lease that lets only one operation change a cluster at a time.
+4. ``lock`` and ``lease``: the Lease that lets only one operation change a cluster at a time.
 5. ``steps`` and ``stepwise``: the base of operations whose actions are single writes, such as scaling.
 
 A receipt (``receipt``) is the stored record of one run. The write probe (``write_probe``) measures how a run

@@ -15,21 +15,21 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.names import LAST_RUN_ANNOTATION_PREFIX, get_last_run_lease_name
+from ..context import ModuleContext
 from ..errors import PcError, retry_on_conflict
 from .lease_rules import format_kubernetes_microtime
-from .run_context import RunContext
 
 
-def run_and_record_result(run: RunContext, work: t.Callable[[], Object]) -> Object:
+def run_and_record_result(ctx: ModuleContext, work: t.Callable[[], Object]) -> Object:
     """Call ``work``, record how it ended, and return its result. Check mode records nothing."""
-    if run.ctx.check_mode:
+    if ctx.check_mode:
         return work()
     try:
         result = work()
     except PcError as error:
-        _record(run, error.reason)
+        _record(ctx, error.reason)
         raise
-    _record(run, _explain_why_result_is_no_protection(result))
+    _record(ctx, _explain_why_result_is_no_protection(result))
     return result
 
 
@@ -40,15 +40,15 @@ def _explain_why_result_is_no_protection(result: Object) -> str:
     return "backup_unverified" if result.get("level") == 0 else ""
 
 
-def _record(run: RunContext, reason: str) -> None:
+def _record(ctx: ModuleContext, reason: str) -> None:
     """Store the result if the API server allows it. An empty ``reason`` means success."""
-    kube, namespace = run.kube, run.ctx.namespace
-    name = get_last_run_lease_name(run.ctx.name, run.operation)
+    kube, namespace = ctx.kube, ctx.namespace
+    name = get_last_run_lease_name(ctx.name, ctx.lock.operation)
     with contextlib.suppress(PcError):  # the result of the operation itself matters more
         now = kube.now()
         record = {"ended": int(now), "reason": reason, "credentials_expire": kube.read_credential_expiry()}
-        annotations = {LAST_RUN_ANNOTATION_PREFIX + run.operation: json.dumps(record)}
-        run.annotate_lease_on_release(annotations)
+        annotations = {LAST_RUN_ANNOTATION_PREFIX + ctx.lock.operation: json.dumps(record)}
+        ctx.lock.annotate_on_release(annotations)
 
         def publish() -> None:
             if lease := kube.get("Lease", name, namespace):

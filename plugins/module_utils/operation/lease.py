@@ -59,24 +59,6 @@ def check_for_unfinished_restore(kube: Kube, namespace: str, name: str, operatio
     return [Refused("restore_unfinished", text, get_hint("restore_unfinished", backup_id=backup_id))]
 
 
-class LeaseHolder(t.Protocol):
-    """The Lease interface that the reconcile loop uses."""
-
-    @property
-    def lease_loss_description(self) -> str:
-        """Text that says who took the Lease from this run, or how else the run lost it.
-
-        The text is empty if the run has not lost the Lease.
-        """
-
-    def take_lease(self) -> None:
-        """Take the Lease, unless this run already has it."""
-
-    @property
-    def has_lease(self) -> bool:
-        """Whether this run has the Lease and may write."""
-
-
 RENEW_INTERVAL_SECONDS = 5.0
 # A write that starts while the Lease is held must finish before another run can take the Lease. The
 # five-second margin is the time allowed for one request.

@@ -8,7 +8,6 @@ import typing as t
 from datetime import datetime
 
 from ..aliases import Object
-from ..cluster.model import Reason
 from ..compat import UTC
 
 LEASE_DURATION_SECONDS = 15  # a holder that has not renewed for this long counts as dead
@@ -112,19 +111,3 @@ def _get_timestamp_age_seconds(lease: Object, field: str, now: float) -> float |
     except ValueError:
         return None
     return now - timestamp.replace(tzinfo=UTC).timestamp()
-
-
-def find_reason_to_abort(is_lease_intact: bool, is_abandoned: bool) -> Reason | None:
-    """Return the reason why this run must stop, or None if it may continue.
-
-    A run must stop if it has lost the Lease, or if its ansible-playbook process has ended.
-    """
-    if not is_lease_intact:
-        return Reason(
-            "lease_lost",
-            "This run lost its Lease (the lock on the cluster): another operation took the Lease, or this run"
-            " could not renew the Lease.",
-        )
-    if is_abandoned:
-        return Reason("abandoned", "The ansible-playbook process that started this run has ended.")
-    return None

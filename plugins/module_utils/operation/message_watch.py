@@ -16,6 +16,7 @@ from ..cluster.shard_loss import rank_members_for_listing_shards
 from ..cluster.shard_survey import read_shard_placement
 from ..context import ModuleContext
 from ..errors import PcError
+from ..observers import create_observer
 from ..server.mqtt_calls import MqttClient
 from ..server.profiles import PROFILES, Profile
 from ..server.shard_calls import read_broker_hosts, read_shards
@@ -40,7 +41,7 @@ def warn_before_stopping(
     }
     with contextlib.suppress(PcError):
         if pod_by_id and _read_hosts(ctx, observation):
-            placement = read_shard_placement(ctx.create_observer(), observation)
+            placement = read_shard_placement(create_observer(ctx), observation)
             _warn(ctx, message_risk.check_members_to_stop(placement.shards if placement else (), pod_by_id))
 
 

@@ -20,11 +20,11 @@ import time
 import typing as t
 from dataclasses import dataclass
 
+from ..cluster.model import Reason
+from ..context import ModuleContext
 from ..errors import ApiServerFailing, Conflict, PcError, Unauthorized, Unreachable
 from ..timing import Timing
 from ..wait import describe_wait_by_reasons, format_api_outage, observe_or_sleep_on_outage, wait_scope
-from .lease import LeaseHolder
-from .lease_rules import find_reason_to_abort
 from .model import Hold, Wait
 
 # If taking the Lease takes longer than this, the loop observes again. That happens when a killed run's Lease
@@ -119,17 +119,6 @@ class LoopListener(t.Protocol[S_contra]):
         """Handle an iteration before its action runs. If the action is a write, the Lease is already held."""
 
 
-class ProgressLogger(t.Protocol):
-    """The destination of an operation's progress lines."""
-
-    def log(self, line: str) -> None:
-        """Write one progress line."""
-
-    @property
-    def abandoned(self) -> bool:
-        """Whether the ansible-playbook process has stopped waiting for this run's result."""
-
-
 @dataclass(frozen=True)
 class LoopResult(t.Generic[S]):
     """The outcome of a loop: its last action and the state on which that action was decided."""
@@ -154,15 +143,13 @@ class ReconcileLoop(t.Generic[S]):
     def __init__(
         self,
         operation: Operation[S],
-        lease: LeaseHolder,
-        progress: ProgressLogger,
+        ctx: ModuleContext,
         listeners: t.Sequence[LoopListener[S]] = (),
     ) -> None:
         self.operation = operation
-        self.lease = lease
-        self.progress = progress
+        self.ctx = ctx
         self.listeners = listeners
-        self.log = progress.log
+        self.log = ctx.log
         self.write_count = 0
         self.rollback_cause: PcError | None = None
         # A ``time.monotonic`` value. An API outage is timed from the end of the last iteration, because one
@@ -237,8 +224,8 @@ class ReconcileLoop(t.Generic[S]):
         action = self.operation.decide(state)
         if isinstance(action, self.operation.final_action_types):
             return action
-        abort_reason = find_reason_to_abort(not self.lease.lease_loss_description, self.progress.abandoned)
-        return Hold.from_reasons(abort_reason) if abort_reason else action
+        error = self.ctx.find_reason_to_stop()
+        return Hold.from_reasons(Reason(error.reason, str(error))) if error else action
 
     def _try_observe(self, previous: Iteration[S] | None) -> S | None:
         """Observe the cluster and return the new state, or None if the API server is unreachable.
@@ -268,12 +255,12 @@ class ReconcileLoop(t.Generic[S]):
         :raises Refused: another operation holds the Lease.
         """
         started_at = time.monotonic()
-        self.lease.take_lease()
+        self.ctx.take_lease()
         return time.monotonic() - started_at > MAX_OBSERVATION_AGE_SECONDS
 
     def _try_write(self, action: t.Any, state: S) -> bool:
         """Carry out the action if it is a write and the Lease is held. Return whether the write succeeded."""
-        if not self._is_write_action(action) or not self.lease.has_lease:
+        if not self._is_write_action(action) or not self.ctx.has_lease:
             return False
         try:
             did_write = self.operation.act(action, state)

@@ -17,13 +17,26 @@ import typing as t
 
 from ..aliases import Object, ReadOnlyDict
 from ..cluster.model import Reason
+from ..cluster.raft import MAX_LAG_SPEC
+from ..context import ModuleContext
 from ..errors import PcError, Refused
+from ..timing import STABLE_SECONDS_SPEC, STEP_TIMEOUT_SPEC, STUCK_TIMEOUT_SPEC
 from . import receipts_and_events
+from .lock import ClusterLock, raise_if_restore_unfinished, read_reasons_to_keep_block
 from .message_watch import FailedWriteWatch
 from .model import Hold
 from .receipt import Receipt
 from .reconcile import LoopListener, LoopResult, Operation, ReconcileLoop, S
-from .run_context import RunContext
+
+# The module options of every operation that waits for members and writes a receipt.
+WAIT_SPEC: dict[str, t.Any] = {
+    **STABLE_SECONDS_SPEC,
+    **STEP_TIMEOUT_SPEC,
+    **STUCK_TIMEOUT_SPEC,
+    **MAX_LAG_SPEC,
+    "receipt_dest": {"type": "path"},
+    "progress_file": {"type": "path"},
+}
 
 
 class Plan(t.NamedTuple):
@@ -61,12 +74,13 @@ class Procedure(abc.ABC, t.Generic[S]):
     # Lease before its first write.
     always_loops = False
 
-    def __init__(self, run: RunContext) -> None:
-        self.run = run
+    def __init__(self, lock: ClusterLock) -> None:
+        self.lock = lock
+        self.ctx = lock.ctx
         self.result: Object = {"receipt_path": "", "concerns": []}  # the return values known so far
         self.changed = False  # set by a procedure that writes outside the loop
         self.watchers: t.Sequence[LoopListener[S]] = ()
-        self.write_watch = FailedWriteWatch(run.ctx)  # a procedure that stops members starts it
+        self.write_watch = FailedWriteWatch(lock.ctx)  # a procedure that stops members starts it
         self.broker_figures: Object = {}  # the receipt's key ``broker``
 
     @abc.abstractmethod
@@ -107,9 +121,9 @@ class Procedure(abc.ABC, t.Generic[S]):
 
     def build_receipt(self, ending: Ending, started_at: float, ended_at: float) -> Receipt:
         """Return the receipt (operation record) for this run. Times are Unix seconds."""
-        ctx = self.run.ctx
+        ctx = self.ctx
         return Receipt(
-            self.run.operation,
+            self.lock.operation,
             ctx.name,
             ctx.namespace,
             started_at,
@@ -137,21 +151,22 @@ def run_procedure(procedure: Procedure[S]) -> Object:
 
     :raises PcError: a precondition failed, the operation stopped, or a request failed.
     """
-    with procedure.run as run:
+    ctx = procedure.ctx
+    with procedure.lock:
         loop: ReconcileLoop[S] | None = None
-        started_at = run.kube.now()
+        started_at = ctx.kube.now()
         procedure.result |= procedure.write_watch.build_result()
         try:
             plan = procedure.plan()
             if plan.has_changes:
-                run.raise_if_restore_unfinished()
+                raise_if_restore_unfinished(ctx)
                 procedure.check()
             if not _prepare_loop(procedure, plan):
-                state = "planned" if run.ctx.check_mode else "done"
+                state = "planned" if ctx.check_mode else "done"
                 return {"changed": plan.has_changes, "state": state, **procedure.result, **plan.result}
 
-            started_at = run.kube.now()
-            loop = ReconcileLoop(procedure.start(), run, run.ctx.progress, procedure.watchers)
+            started_at = ctx.kube.now()
+            loop = ReconcileLoop(procedure.start(), ctx, procedure.watchers)
             loop_result = _run_loop(procedure, loop)
             procedure.update_result(loop_result)
         except PcError as error:
@@ -160,7 +175,7 @@ def run_procedure(procedure: Procedure[S]) -> Object:
                 for key in procedure.final_keys:
                     procedure.result.pop(key, None)
                 ending = Ending("failed", str(error), error.reason)
-                _write_receipt_and_event(procedure, ending, started_at, run.kube.now())
+                _write_receipt_and_event(procedure, ending, started_at, ctx.kube.now())
                 error.partial_result = {
                     **procedure.result,
                     **error.partial_result,
@@ -172,16 +187,16 @@ def run_procedure(procedure: Procedure[S]) -> Object:
 
 def _prepare_loop(procedure: Procedure[S], plan: Plan) -> bool:
     """Take the Lease if it is needed now, and return whether the loop must run."""
-    run = procedure.run
-    if run.ctx.check_mode:
+    ctx = procedure.ctx
+    if ctx.check_mode:
         return False
 
     must_loop = plan.has_changes or procedure.always_loops
     # A run that has nothing else to do takes the Lease only if it can lift a killed run's eviction block.
-    inherits_block = plan.evictions_blocked and (must_loop or not run.read_reasons_to_keep_block())
+    inherits_block = plan.evictions_blocked and (must_loop or not read_reasons_to_keep_block(ctx))
     if inherits_block or (plan.has_changes and not procedure.always_loops):
         procedure.prepare()
-        run.take_lease()
+        ctx.take_lease()
     return must_loop
 
 
@@ -200,7 +215,7 @@ def _finish_run(procedure: Procedure[S], loop_result: LoopResult[S], started_at:
     ending = (
         procedure.describe_stop(action) if isinstance(action, Hold) else procedure.describe_end(loop_result)
     )
-    _write_receipt_and_event(procedure, ending, started_at, loop_result.state.at or procedure.run.kube.now())
+    _write_receipt_and_event(procedure, ending, started_at, loop_result.state.at or procedure.ctx.kube.now())
 
     status = {"changed": procedure.changed, "state": ending.state}
     try:
@@ -224,28 +239,28 @@ def _write_receipt_and_event(
     """
     if not procedure.needs_receipt(ending):
         return
-    ctx = procedure.run.ctx
+    ctx = procedure.ctx
     procedure.broker_figures = procedure.write_watch.finish()
     procedure.result |= procedure.write_watch.build_result()
     receipt = procedure.build_receipt(ending, started_at, ended_at)
     procedure.result["receipt_path"], concerns = receipts_and_events.save_receipt(
         ctx.kube, receipt, ctx.params["receipt_dest"]
     )
-    procedure.add_concerns([*concerns, *_write_event(procedure.run, ending)])
+    procedure.add_concerns([*concerns, *_write_event(procedure.ctx, ending)])
 
 
-def _write_event(run: RunContext, ending: Ending) -> list[Reason]:
+def _write_event(ctx: ModuleContext, ending: Ending) -> list[Reason]:
     """Write the Event on the StatefulSet, and return a warning if that failed."""
     try:
-        statefulset = run.kube.get("StatefulSet", run.ctx.name, run.ctx.namespace)
+        statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
     except PcError as error:
-        return [receipts_and_events.build_warning_for_failed_event(run.ctx.name, str(error))]
+        return [receipts_and_events.build_warning_for_failed_event(ctx.name, str(error))]
     if statefulset is None:
         return []
 
     event_type = "Warning" if ending.code else "Normal"
-    reason = ending.code or ending.event_reason or run.operation
-    warning = receipts_and_events.emit_event(run.kube, statefulset, event_type, reason, ending.summary)
+    reason = ending.code or ending.event_reason or ctx.lock.operation
+    warning = receipts_and_events.emit_event(ctx.kube, statefulset, event_type, reason, ending.summary)
     return [warning] if warning else []
 
 

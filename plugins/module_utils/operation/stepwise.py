@@ -24,16 +24,17 @@ from ..k8s.http import rest
 from ..k8s.statefulset_patch import patch_without_restart
 from ..k8s.storage.pvc_deletion import delete_pvc_and_unused_volume
 from ..k8s.storage.volumes import patch_pv_after_owner_check
+from ..observers import build_health_limits, create_operation_observer
 from ..reasons import get_rule
 from ..server import calls
 from ..server.profiles import Profile
 from ..timing import read_timing_options
 from ..wait import describe_wait_by_reasons, poll_until_timeout
 from . import message_watch, model, pod_specs, steps
+from .lock import ClusterLock, raise_if_restore_unfinished
 from .model import Hold, Stability, Wait
 from .receipt import Receipt
 from .reconcile import Iteration, LoopResult, Operation
-from .run_context import RunContext
 from .runner import Ending, Plan, Procedure, run_procedure
 from .steps import (
     PV_KIND,
@@ -59,7 +60,7 @@ def read_step_options(ctx: ModuleContext) -> StepOptions:
 
     The step timeout is increased if a restarted member of this server version needs longer to reconnect.
     """
-    limits = replace(ctx.build_health_limits(), min_free_percent=0)  # the observer does not measure volumes
+    limits = replace(build_health_limits(ctx), min_free_percent=0)  # the observer does not measure volumes
     timing = StepOptions(limits, **read_timing_options(ctx.params))
     timeout = model.compute_effective_step_timeout(
         timing.step_timeout, ctx.profile.reconnect_seconds, timing.stable_seconds
@@ -134,9 +135,9 @@ class StepwiseOperation(Operation[StepState]):
     def __init__(self, ctx: ModuleContext) -> None:
         self.ctx = ctx
         self.options = read_step_options(ctx)
-        self.run_context = RunContext(ctx, self.operation_name, blocks_evictions=True)
+        self.lock = ClusterLock(ctx, self.operation_name, blocks_evictions=True)
         self.progress = ctx.progress
-        self.observer = self.run_context.observer
+        self.observer = create_operation_observer(ctx)
         self.completed_writes: list[WriteAction] = []
         self._initial_write_rate = content.WriteRate()
         self._last_progress_key = ""
@@ -350,7 +351,7 @@ class _StepwiseProcedure(Procedure[StepState]):
     """The adapter that lets ``run_procedure`` run a ``StepwiseOperation``."""
 
     def __init__(self, operation: StepwiseOperation, initial_state: StepState, idle_summary: str) -> None:
-        super().__init__(operation.run_context)
+        super().__init__(operation.lock)
         self.title = f"the {operation.operation_name} operation"
         self._stepwise_operation = operation
         self._initial_state = initial_state
@@ -362,7 +363,7 @@ class _StepwiseProcedure(Procedure[StepState]):
         The plan is valid only if the preconditions are met, so they are checked even if nothing is left to
         do.
         """
-        self.run.raise_if_restore_unfinished()
+        raise_if_restore_unfinished(self.ctx)
         failed = list(self._stepwise_operation.check_preconditions(self._initial_state))
         if failed and (blocked_proxy := self._initial_state.observation.blocked_proxy):
             # Checks of the members fail because nothing is known about them, so report that cause first.
@@ -376,14 +377,14 @@ class _StepwiseProcedure(Procedure[StepState]):
     def check(self) -> None:
         """Check the Kubernetes user's permissions, take any measurement, then log the plan."""
         raise_first(list(self._find_missing_permissions()))
-        if not self.run.ctx.check_mode and self._stepwise_operation.measure_before_start(self._initial_state):
+        if not self.ctx.check_mode and self._stepwise_operation.measure_before_start(self._initial_state):
             self.plan()
-        self.run.ctx.progress.log_changes([f"plan: {line}" for line in self.result["plan"]])
+        self.ctx.progress.log_changes([f"plan: {line}" for line in self.result["plan"]])
         ordinals = self._stepwise_operation.list_members_to_stop(self._initial_state)
-        message_watch.warn_before_stopping(self.run.ctx, self._initial_state.observation, ordinals)
+        message_watch.warn_before_stopping(self.ctx, self._initial_state.observation, ordinals)
 
     def _find_missing_permissions(self) -> t.Iterator[Refused]:
-        ctx = self.run.ctx
+        ctx = self.ctx
         for verb, kind in self._stepwise_operation.required_permissions:
             group, plural = rest.get_api_group_and_resource(kind)
             if not ctx.kube.is_allowed(verb, group, plural, "" if kind == PV_KIND else ctx.namespace):
@@ -409,7 +410,7 @@ class _StepwiseProcedure(Procedure[StepState]):
         """Return a receipt (operation record) that lists the plan and every completed write."""
         write_descriptions = [write.description for write in self._stepwise_operation.completed_writes]
         facts = {
-            "cluster": self.run.ctx.name,
+            "cluster": self.ctx.name,
             "plan": self.result.get("plan", []),
             "done": write_descriptions,
         }

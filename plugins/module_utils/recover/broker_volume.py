@@ -16,7 +16,7 @@ from ..context import ModuleContext
 from ..errors import Refused, report_changed_on_error, retry_on_conflict
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
-from ..operation.run_context import RunContext, run_with_lease
+from ..operation.lock import ClusterLock, hold_lease
 from ..volumes import pvc_writes
 from ..volumes.broker_pvc_act import plan_pvc_for_volume
 from ..volumes.kept import ClusterVolume, build_replacement_annotation
@@ -47,7 +47,7 @@ def secure_volume(ctx: ModuleContext) -> bool:
     """
     repair = _Repair(ctx, "")
     if repair.rebind and not ctx.check_mode:
-        with run_with_lease(ctx, "recover"):
+        with hold_lease(ctx, "recover"):
             if (repair := _Repair(ctx, "")).rebind:
                 repair.retain_and_record(repair.rebind)
     return bool(repair.rebind or repair.recorded)
@@ -62,14 +62,14 @@ def repair_pvc(ctx: ModuleContext, result: Object, named: ClusterVolume | None =
     lines = [*([f"return to {named.describe()}"] if named else []), *repair.rebind.describe(repair.pvc_name)]
     if repair.broker:
         lines.append(lifecycle.describe_restart(repair.name))
-    with RunContext(ctx, "recover") as run, report_changed_on_error(result["changed"]):
+    with ClusterLock(ctx, "recover"), report_changed_on_error(result["changed"]):
         repair.check(repair.rebind)
         # Read again, now that no other operation can run.
-        if run.announce_plan(lines) and (repair := _Repair(ctx, volume_name)).rebind:
+        if ctx.announce_plan(lines) and (repair := _Repair(ctx, volume_name)).rebind:
             if repair.broker:
                 read_members(ctx, must_be_healthy=False)  # the broker could not start again without them
             with report_changed_on_error(changed=True):
-                repair.carry_out(run, repair.rebind)
+                repair.carry_out(ctx, repair.rebind)
     summary = f"{result['summary']} PVC {repair.pvc_name} was replaced."
     if not repair.broker:
         summary += " Run the broker playbook to start the broker."
@@ -115,23 +115,23 @@ class _Repair:
                 self._ctx.kube, self.broker, {REBIND_ANNOTATION: rebind.new_volume}, {}
             )
 
-    def carry_out(self, run: RunContext, rebind: Rebind) -> None:
+    def carry_out(self, ctx: ModuleContext, rebind: Rebind) -> None:
         """Stop the broker, and replace its PVC."""
         ctx, is_switch = self._ctx, rebind.old_volume != rebind.new_volume
         self.retain_and_record(rebind)
         if self.broker:
-            lifecycle.stop(ctx.kube, self.broker, run.waiter, replaces_data=is_switch)
+            lifecycle.stop(ctx.kube, self.broker, ctx.waiter, replaces_data=is_switch)
         if is_switch and rebind.old_volume:
             now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(ctx.kube.now()))
             annotations = build_replacement_annotation(now, ctx.namespace, self.pvc_name)
             self._patch_volume(rebind.old_volume, {"metadata": {"annotations": annotations}})
             forget_last_restore(ctx)
         if self._pvc:
-            run.waiter.check()
+            ctx.waiter.check()
             pvc_writes.delete_pvc(ctx.kube, self._pvc)
             terminating.wait_for_deletions(ctx, [self._pvc])
         if rebind.new_volume:
-            run.waiter.check()
+            ctx.waiter.check()
             reserve_kept_volume(ctx, rebind.new_volume, self.pvc_name)
             ctx.kube.create(plan_pvc_for_volume(ctx, self.name, rebind.new_volume))
 

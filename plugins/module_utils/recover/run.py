@@ -38,8 +38,9 @@ from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import parse_quantity
 from ..membership import hibernate, peers
 from ..membership.gather_run import run_after_moving_leaders_if_needed
+from ..observers import create_observer
 from ..operation.lease import check_for_unfinished_restore
-from ..operation.run_context import lift_block_of_killed_run
+from ..operation.lock import lift_block_of_killed_run
 from ..operation.steps import PV_KIND, PVC_KIND, Action, StepState
 from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
 from ..replace.run import build_replace_options, replace_member
@@ -163,7 +164,7 @@ def _recover_with_statefulset(ctx: ModuleContext, options: RecoverOptions, may_c
             " If you run your own broker, restart it."
         )
     if result["changed"] and not ctx.check_mode and not result.get("then"):
-        failures = [each.message for each in try_finish_new_pvcs(ctx.create_observer())]
+        failures = [each.message for each in try_finish_new_pvcs(create_observer(ctx))]
         result["concerns"] = [*result.get("concerns", ()), *failures]
     return {**result, "plan": [*plan, *result["plan"]], "changed": result["changed"] or bool(plan)}
 
@@ -188,10 +189,10 @@ def _repair_addresses(ctx: ModuleContext, options: RecoverOptions) -> list[str]:
             " they all contain the same records"
         )
     ]
-    with recovery.run_context as run:
-        if run.announce_plan(plan):
-            repair.apply(statefulset, run.log)
-            for _attempt in run.waiter.poll(1.0):
+    with recovery.lock:
+        if ctx.announce_plan(plan):
+            repair.apply(statefulset, ctx.log)
+            for _attempt in ctx.waiter.poll(1.0):
                 reasons = [
                     each for each in recovery.observe(None).health.reasons if each.code != "claim_unknown"
                 ]
@@ -293,7 +294,7 @@ class Recovery(StepwiseOperation):
             return other_result
 
         if not damage.has_surviving_majority and not self.describe_plan(state):
-            with self.run_context:
+            with self.lock:
                 return self._back_up_best_surviving_volume(state, may_copy)
 
         if damage.has_surviving_majority:
@@ -351,7 +352,7 @@ class Recovery(StepwiseOperation):
 
         Return None, without writing, unless the cluster is healthy and all members have the same records.
         """
-        observer = self.ctx.create_observer(content=COMPARE_IF_LOG_PURGED)
+        observer = create_observer(self.ctx, content=COMPARE_IF_LOG_PURGED)
         record = functools.partial(
             pvc_record_act.record_pvcs_on_statefulset,
             observer,
@@ -373,8 +374,8 @@ class Recovery(StepwiseOperation):
         plan += unrecorded_volumes.offer_earlier_volumes(state, ordinals)
         result = _log_plan_and_build_result(self.ctx, plan, changed=True)
         if not self.ctx.check_mode:
-            with self.run_context as run:
-                run.take_lease()
+            with self.lock:
+                self.ctx.take_lease()
                 if planned.message_loss:
                     self.prepare_writes(state)
                 blockers = record(check_mode=False).blockers
@@ -501,7 +502,7 @@ class Recovery(StepwiseOperation):
         store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
         signing_keys = store.read_signing_keys(options.signing_key_file)
         backup_options = replace(SURVIVOR_BACKUP_OPTIONS, snapshot_class=options.snapshot_class)
-        backup_run = build_backup_run(self.run_context, backup_options, store, signing_keys)
+        backup_run = build_backup_run(self.ctx, backup_options, store, signing_keys)
         examiner = SurvivingVolumeInspector(backup_run, state, peers.read_configured_peers(state))
         for ordinal in candidates:
             examiner.check_volume_and_choose_snapshot_class(ordinal)
@@ -526,7 +527,7 @@ class Recovery(StepwiseOperation):
                 ],
             )
 
-        self.run_context.take_lease()
+        self.ctx.take_lease()
         backup_run.snapshots.delete_objects_and_their_data(store.list_leftover_objects(signing_keys))
         latest_manifest = next(
             (

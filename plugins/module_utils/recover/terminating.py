@@ -18,7 +18,6 @@ from ..errors import Refused, retry_on_conflict
 from ..k8s.namespaces import is_namespace_terminating
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import ClaimRef, make_claim_ref_matcher, patch_pv_after_owner_check
-from ..operation.run_context import RunContext
 from ..operation.steps import PVC_KIND
 from ..wait import describe_wait
 
@@ -67,7 +66,7 @@ def wait_for_deletions(ctx: ModuleContext, pvcs: t.Sequence[Object]) -> None:
     :raises Refused: an object is still Terminating when the step timeout expires.
     """
     code = subject = ""
-    for _attempt in RunContext(ctx, "recover").waiter.poll(POLL_SECONDS):
+    for _attempt in ctx.waiter.poll(POLL_SECONDS):
         describe_wait(f"Namespace {ctx.namespace} or the members' PVCs are still being deleted.")
         if remaining := _list_remaining_pvcs(ctx, pvcs):
             code, subject = "claim_terminating", f"PVC {remaining[0]['metadata']['name']}"

@@ -25,8 +25,9 @@ from ..errors import raise_first, report_changed_on_error, retry_on_conflict
 from ..k8s.client import require_statefulset
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import ClaimRef, get_claim_ref, patch_pv_after_owner_check, reserve_volume_again
+from ..observers import build_health_limits, create_operation_observer
+from ..operation.lock import ClusterLock
 from ..operation.pod_termination import wait_until_pods_are_gone
-from ..operation.run_context import RunContext
 from ..operation.steps import PVC_KIND
 from ..volumes import data_annotations, member_pvcs, pvc_writes
 from ..volumes.broker_pvc_act import plan_pvc_for_volume
@@ -39,10 +40,10 @@ def switch_to_named_volumes(ctx: ModuleContext, volume_names: t.Sequence[str]) -
     """Switch the volumes, except in check mode. Return the plan, which is empty if nothing is left to do."""
     if not volume_names:
         return []
-    with RunContext(ctx, "recover") as run:
-        plan = _VolumeSwitch(run, volume_names).describe()
-        if run.announce_plan(plan):
-            switch = _VolumeSwitch(run, volume_names)  # read again, now that no other operation can run
+    with ClusterLock(ctx, "recover"):
+        plan = _VolumeSwitch(ctx, volume_names).describe()
+        if ctx.announce_plan(plan):
+            switch = _VolumeSwitch(ctx, volume_names)  # read again, now that no other operation can run
             with report_changed_on_error(changed=True):
                 switch.carry_out()
     return plan
@@ -68,8 +69,8 @@ def forget_last_restore(ctx: ModuleContext) -> None:
 class _VolumeSwitch:
     """One reading of the cluster's volumes, and the steps that remain."""
 
-    def __init__(self, run: RunContext, volume_names: t.Sequence[str]) -> None:
-        self._run, self._ctx, ctx = run, run.ctx, run.ctx
+    def __init__(self, ctx: ModuleContext, volume_names: t.Sequence[str]) -> None:
+        self._ctx = ctx
         self._statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
         self._sts = sts = views.parse_statefulset(self._statefulset, ctx.profile)
         self._pvcs = {
@@ -106,13 +107,14 @@ class _VolumeSwitch:
             reasons.append(pvc_findings.build_unfinished_replacement_finding(replacement))
         reasons += self._check_members(chosen)
         raise_first([reason.to_error() for reason in reasons])
-        pvc_writes.check_replaceable(self._run.kube, self._list_old_pvcs())
+        pvc_writes.check_replaceable(self._ctx.kube, self._list_old_pvcs())
 
     def _check_members(self, chosen: t.Container[str]) -> t.Iterator[Reason]:
         """Yield a reason if a pod cannot be stopped, or a member that keeps its volume is not dependable."""
         ctx = self._ctx
         health = evaluate_health(
-            self._run.observer.observe(), replace(ctx.build_health_limits(), min_free_percent=0)
+            create_operation_observer(self._ctx).observe(),
+            replace(build_health_limits(ctx), min_free_percent=0),
         )
         yield from (reason for reason in health.reasons if reason.code == "node_not_ready")
         for ordinal, name in enumerate(self._members, ctx.profile.first_ordinal):
@@ -150,27 +152,27 @@ class _VolumeSwitch:
 
     def carry_out(self) -> None:
         """Keep the current volumes, stop the pods, delete the PVCs and reserve the named volumes."""
-        ctx, kube = self._ctx, self._run.kube
+        ctx, kube = self._ctx, self._ctx.kube
         for volume in self._list_old_volumes():
             self._patch_volume(volume, build_reclaim_policy_patch("Retain"))
         if self._broker:
-            lifecycle.stop(kube, self._broker, self._run.waiter, replaces_data=True)
+            lifecycle.stop(kube, self._broker, self._ctx.waiter, replaces_data=True)
         self._stop_members()
         self._mark_old_volumes()
         forget_last_restore(ctx)
         for pvc in self._list_old_pvcs():
-            self._run.waiter.check()
+            self._ctx.waiter.check()
             pvc_writes.delete_pvc(kube, pvc)
         terminating.wait_for_deletions(ctx, self._list_old_pvcs())
         for pvc_name, volume in self._pending.items():
-            self._run.waiter.check()
+            self._ctx.waiter.check()
             reserve_kept_volume(ctx, volume.name, pvc_name)
             if self._broker and pvc_name not in self._members:
                 kube.create(plan_pvc_for_volume(ctx, self._broker.name, volume.name))
 
     def _patch_volume(self, volume: ClusterVolume, patch: Object) -> None:
         is_own_pvc = get_claim_ref(volume.raw).__eq__
-        retry_on_conflict(lambda: patch_pv_after_owner_check(self._run.kube, volume.name, patch, is_own_pvc))
+        retry_on_conflict(lambda: patch_pv_after_owner_check(self._ctx.kube, volume.name, patch, is_own_pvc))
 
     def _mark_old_volumes(self) -> None:
         ctx, volumes = self._ctx, self._list_old_volumes()
@@ -182,7 +184,7 @@ class _VolumeSwitch:
 
     def _stop_members(self) -> None:
         """Scale to zero, and record the named volumes as the members' own in the same write."""
-        ctx, kube = self._ctx, self._run.kube
+        ctx, kube = self._ctx, self._ctx.kube
         bindings = {
             pvc: pvc_findings.PvcBinding(get_claim_ref(volume.raw).uid, volume.name)
             for pvc, volume in self._pending.items()
@@ -204,4 +206,4 @@ class _VolumeSwitch:
             kube.list_objects("Pod", ctx.namespace).items, self._statefulset
         ).values():
             kube.delete(pod)
-        wait_until_pods_are_gone(kube, self._statefulset, self._run.waiter)
+        wait_until_pods_are_gone(kube, self._statefulset, self._ctx.waiter)

@@ -16,11 +16,12 @@ from ..context import ModuleContext
 from ..k8s.client import require_statefulset
 from ..nodes import power_off
 from ..nodes.observe import read_node_layout
+from ..observers import create_observer
 from ..operation import model
+from ..operation.lock import ClusterLock
 from ..operation.model import Stability, Wait
 from ..operation.receipt import Receipt
 from ..operation.reconcile import Iteration, LoopResult, Operation
-from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from . import dead_node
 from .dead_node import DeadNodeOptions, DeadNodeState, Done, EvictPod, TaintNode
@@ -38,7 +39,7 @@ class NodeEvacuation(Operation[DeadNodeState]):
     def __init__(self, ctx: ModuleContext, options: DeadNodeOptions) -> None:
         self.ctx = ctx
         self.options = options
-        self._observer = ctx.create_observer()
+        self._observer = create_observer(ctx)
         self._last_wait_code = ""
 
     def observe(self, previous: Iteration[DeadNodeState] | None) -> DeadNodeState:
@@ -139,7 +140,7 @@ class _EvacuationProcedure(Procedure[DeadNodeState]):
     def __init__(
         self, evacuation: NodeEvacuation, check_messages: t.Callable[[Observation], list[Object]]
     ) -> None:
-        super().__init__(RunContext(evacuation.ctx, "replace_member", blocks_evictions=True))
+        super().__init__(ClusterLock(evacuation.ctx, "replace_member", blocks_evictions=True))
         self.needs_new_volume = False
         self._evacuation = evacuation
         self._check_message_loss = check_messages
@@ -170,7 +171,7 @@ class _EvacuationProcedure(Procedure[DeadNodeState]):
         warnings = [step["warning"] for step in steps if "warning" in step]
         warnings += dead_node.explain_how_to_keep_volume(state, options)
         for warning in warnings:
-            self.run.log(f"warning: {warning}")
+            self.ctx.log(f"warning: {warning}")
         concerns = [*warnings, self._taint_reminder]
         preview = {"summary": summary, "plan": [*message_steps, *steps], "concerns": concerns}
         return Plan(bool(steps), preview, state.observation.evictions_blocked)
@@ -182,7 +183,7 @@ class _EvacuationProcedure(Procedure[DeadNodeState]):
     def clean_up(self) -> None:
         """Remind the user to remove the taint, if this run changed anything."""
         if self.changed:
-            self.run.log(self._taint_reminder)
+            self.ctx.log(self._taint_reminder)
             self.result["concerns"] = [self._taint_reminder]
 
     def update_result(self, loop_result: LoopResult[DeadNodeState]) -> None:

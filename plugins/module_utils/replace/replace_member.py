@@ -13,6 +13,7 @@ from ..cluster.managed_broker import find_managed_broker, request_restart
 from ..cluster.shard_survey import read_shard_placement
 from ..context import ModuleContext
 from ..errors import BadInput
+from ..observers import create_observer
 from . import seed
 from .run import build_replace_options, replace_member, replace_member_on_dead_node
 
@@ -61,7 +62,7 @@ def run_replacement(ctx: ModuleContext, run_after_moving_leaders: LeaderMover) -
 
 def _may_store_topics(ctx: ModuleContext, ordinal: int) -> bool:
     """Return False only if no shard is assigned to the member. A replacement keeps those assignments."""
-    observer = ctx.create_observer()
+    observer = create_observer(ctx)
     placement = read_shard_placement(observer, observer.observe())
     node_id = ctx.profile.member_id(ordinal)
     return placement is None or any(node_id in shard.replicas for shard in placement.shards)

@@ -21,12 +21,13 @@ from ..copies.seed_options import build_volume_copier, parse_discard_messages_op
 from ..definition.new_pod_check import check_member_restart
 from ..destroy import cluster_objects
 from ..errors import Refused, raise_first, report_changed_on_error
+from ..observers import create_observer, create_operation_observer
 from ..operation import raft_membership
 from ..operation.copy_estimates import NOT_MEASURED_MESSAGE
+from ..operation.lock import ClusterLock
 from ..operation.message_watch import warn_before_stopping
 from ..operation.reconcile import LoopResult
 from ..operation.restart_costs import read_replay_ms
-from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from ..operation.stepwise import read_step_options
 from ..volumes import data_annotations_act
@@ -81,14 +82,14 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
     final_keys = ("kept", "groups")
 
     def __init__(self, ctx: ModuleContext, options: ReplaceOptions, fill_mode: str) -> None:
-        run = RunContext(ctx, "replace_member", blocks_evictions=True)
-        super().__init__(run)
+        super().__init__(ClusterLock(ctx, "replace_member", blocks_evictions=True))
+        self._observer = create_operation_observer(ctx)
         self._ctx = ctx
         self._member_name = f"{ctx.name}-{options.ordinal}"
         self._statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
         options = replace(options, is_file_copy_requested=fill_mode == seed.FILL_FILES)
         self._replacement = VolumeReplacement(
-            ctx.kube, run.observer, build_volume_copier(run, self._statefulset), options, fill_mode
+            ctx.kube, self._observer, build_volume_copier(ctx, self._statefulset), options, fill_mode
         )
         self._message_loss_refusals: list[Refused] = []
         self._earlier_retained_volumes: list[str] = []
@@ -112,7 +113,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
         loss = MessageLoss()
         if steps:
             loss, self._message_loss_refusals = _assess_message_loss(
-                self.run.observer, state.observation, self._options
+                self._observer, state.observation, self._options
             )
         steps = [*message_shards.build_message_loss_plan_steps(loss, statefulset_name), *steps]
 
@@ -120,7 +121,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
             self._ctx, state, self._options
         )
         if volumes and steps:
-            self.run.log(
+            self.ctx.log(
                 f"{self._member_name}  PersistentVolumes that this member used before still exist:"
                 f" {', '.join(volumes)}"
             )
@@ -146,7 +147,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
         raise_first(self._list_failed_preconditions())
         raise_first(self._replacement.dry_run(self._initial_state))
         for line in self.result["concerns"]:
-            self.run.log(line)
+            self.ctx.log(line)
         state, options = self._initial_state, self._options
         stops_source = options.use_seed and write_pause.explain_why_writes_will_pause(state, options)
         warn_before_stopping(self._ctx, state.observation, None if stops_source else [options.ordinal])
@@ -183,7 +184,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
         ) and not self._replacement.dry_run(state)
 
     def _measure_storage_and_plan_again(self) -> None:
-        self.run.take_lease()
+        self.ctx.take_lease()
         self._replacement.measure_storage_speed(self._initial_state)
         self._initial_state = self._replacement.observe_once(self._initial_state.history)
         self._replacement.write_rate = self._initial_state.history.stability.write_rate
@@ -196,7 +197,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
 
     def clean_up(self) -> None:
         """If a healthy member was stopped so that its volume could be copied, let it start again."""
-        if not self.run.lease_loss_description:
+        if not self.ctx.lease_loss_description:
             self._replacement.end_write_pause()
 
     def update_result(self, loop_result: LoopResult[ReplaceState]) -> None:
@@ -218,7 +219,7 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
     def follow_up(self, loop_result: LoopResult[ReplaceState]) -> None:
         """Annotate the new PVC, and fail if another member is still missing records."""
         if loop_result.write_count:
-            self.add_concerns(data_annotations_act.try_finish_new_pvcs(self._ctx.create_observer()))
+            self.add_concerns(data_annotations_act.try_finish_new_pvcs(create_observer(self._ctx)))
         for reason in raft_membership.find_missing_data_on_other_members(
             self._options.ordinal, loop_result.state.observation
         ):
@@ -324,7 +325,7 @@ def replace_member_on_dead_node(
         stable_seconds=options.stable_seconds,
         step_timeout=options.step_timeout,
     )
-    observer = ctx.create_observer()
+    observer = create_observer(ctx)
 
     def check_messages(observation: Observation) -> list[Object]:
         loss, refusals = _assess_message_loss(observer, observation, options)

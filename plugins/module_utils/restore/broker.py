@@ -30,7 +30,7 @@ from ..context import ModuleContext
 from ..definition import admin_credentials
 from ..errors import Forbidden, InvalidObject, PcError, Refused, end_sentence
 from ..k8s.client import require_statefulset
-from ..operation.run_context import RunContext
+from ..observers import create_observer
 from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
 from ..server.retention import DEFAULT_SECONDS
@@ -63,7 +63,7 @@ def complete_journal_entry(ctx: ModuleContext, entry: Object) -> Object:
 
 def _read_current_retention(ctx: ModuleContext) -> int:
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
-    observer = replace(ctx.create_observer(), content=COMPARE_OFF)
+    observer = replace(create_observer(ctx), content=COMPARE_OFF)
     return read_stored_seconds(build_members(observer, observer.observe(), statefulset))
 
 
@@ -102,7 +102,7 @@ def list_plan_lines(ctx: ModuleContext, journal: RestoreJournal, profile: Profil
 
 
 def restore_mqtt_service(
-    run: RunContext,
+    ctx: ModuleContext,
     manifest: Object,
     journal: RestoreJournal,
     certificate: CertificatePlan,
@@ -116,72 +116,71 @@ def restore_mqtt_service(
     :param is_repeated: an earlier run restored the members, which may be stopped by now.
     """
     try:
-        members = read_members(run.ctx, must_be_healthy=False)
+        members = read_members(ctx, must_be_healthy=False)
     except Refused as error:
         if not is_repeated:
             raise
         return [], [Reason(error.reason, str(error))]
-    lines, warnings = restore_certificate(run, members, manifest, certificate)
-    broker = find_managed_broker(run.kube, run.ctx.namespace, run.ctx.name)
+    lines, warnings = restore_certificate(ctx, members, manifest, certificate)
+    broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
     is_unfinished = broker is None or broker.is_restart_due or not is_repeated
-    user_lines, user_warnings = _restore_users(run, members, manifest, broker, is_unfinished)
+    user_lines, user_warnings = _restore_users(ctx, members, manifest, broker, is_unfinished)
     lines, warnings = lines + user_lines, warnings + user_warnings
     try:
-        lines += _restore_login(run, members)
+        lines += _restore_login(ctx, members)
     except Forbidden as error:
-        run.log(f"the MQTT superuser's password was not checked: {error}")
+        ctx.log(f"the MQTT superuser's password was not checked: {error}")
     except Refused as error:  # the broker must start all the same
         warnings.append(Reason(error.reason, f"The MQTT superuser's password was not set. {error}"))
     warnings += findings.check_published_password(members.mqtt)
 
-    ctx, settings = run.ctx, manifests.read_broker_settings(manifest)
+    settings = manifests.read_broker_settings(manifest)
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
     if is_unfinished:
-        lines += _keep_longer_retention(run, members, _get_retention_to_keep(journal))
+        lines += _keep_longer_retention(ctx, members, _get_retention_to_keep(journal))
     if broker:
-        lines += _start_broker(run, members, broker)
+        lines += _start_broker(ctx, members, broker)
     elif settings and ctx.kube.get(
         "PersistentVolumeClaim", broker_names.get_pvc_name(settings.name), ctx.namespace
     ):
         settings = settings._replace(tls_secret=certificate.secret_name)
-        settings, service_warnings = _restore_service(run, members, settings)
+        settings, service_warnings = _restore_service(ctx, members, settings)
         warnings += service_warnings
-        lines += deploy_broker(run, members, settings, {}, is_restore=True)["plan"]
+        lines += deploy_broker(ctx, members, settings, {}, is_restore=True)["plan"]
     return lines, warnings
 
 
 def _restore_users(
-    run: RunContext, members: Members, manifest: Object, broker: Broker | None, is_unfinished: bool
+    ctx: ModuleContext, members: Members, manifest: Object, broker: Broker | None, is_unfinished: bool
 ) -> tuple[list[str], list[Reason]]:
     """Repeat the changes to the MQTT users since the backup. Return the lines and the warnings."""
     backup_time = parse_timestamp(manifest["created"]).timestamp() if is_unfinished else None
     try:
-        return user_store.read_user_store(members, backup_time).correct(run), []
+        return user_store.read_user_store(members, backup_time).correct(ctx), []
     except Forbidden as error:
         if broker:  # it must not start
             raise
         return [], [Reason(error.reason, f"MQTT users that were removed may have returned. {error}")]
 
 
-def _keep_longer_retention(run: RunContext, members: Members, seconds: int) -> list[str]:
+def _keep_longer_retention(ctx: ModuleContext, members: Members, seconds: int) -> list[str]:
     """Undo the return to a shorter retention, under which the broker would delete restored messages."""
     if not seconds:
         return []
     restored_seconds = read_stored_seconds(members)
     plan = RetentionPlan(restored_seconds, max(seconds, restored_seconds))
-    if run.announce_plan(plan.describe()):
+    if ctx.announce_plan(plan.describe()):
         plan.carry_out(members)
     return plan.describe()
 
 
 def _restore_service(
-    run: RunContext, members: Members, saved: BrokerSettings
+    ctx: ModuleContext, members: Members, saved: BrokerSettings
 ) -> tuple[BrokerSettings, list[Reason]]:
     """Recreate a lost external Service if possible. Return the settings to deploy, and the warnings.
 
     An existing Service or NetworkPolicy stays as it is.
     """
-    ctx = run.ctx
     current = read_settings(ctx.kube, ctx.namespace, saved.name)
     settings = saved._replace(policy=current.policy or saved.policy)
     is_external_lost = current.service_type == "ClusterIP" and any(
@@ -200,7 +199,7 @@ def _restore_service(
         settings = exposure.confine_plaintext(settings)
         try:
             services = plan_services(members, settings)
-            if run.announce_plan(services.describe()):
+            if ctx.announce_plan(services.describe()):
                 services.carry_out(members)
         except (InvalidObject, Forbidden) as error:  # a node port is unavailable, or a quota is exhausted
             cause = end_sentence(str(error))
@@ -213,25 +212,25 @@ def _restore_service(
     return exposure.limit_to_cluster(settings), [Reason("service_not_restored", text)]
 
 
-def _start_broker(run: RunContext, members: Members, broker: Broker) -> list[str]:
+def _start_broker(ctx: ModuleContext, members: Members, broker: Broker) -> list[str]:
     if broker.has_subscriptions and not broker.is_restart_due:
         return []
     lines = [f"start pod {broker_names.get_pod_name(broker.name)}"]
-    if run.announce_plan(lines):
+    if ctx.announce_plan(lines):
         if broker.is_restart_due or not broker.is_ready:
-            lifecycle.restart(run, members, broker)
+            lifecycle.restart(ctx, members, broker)
         else:  # Kubernetes has started the broker
-            volume.raise_if_lost(run.ctx, broker)
-            lifecycle.finish_start(run, members, broker.name)
+            volume.raise_if_lost(ctx, broker)
+            lifecycle.finish_start(ctx, members, broker.name)
     return lines
 
 
-def _restore_login(run: RunContext, members: Members) -> list[str]:
+def _restore_login(ctx: ModuleContext, members: Members) -> list[str]:
     """Return the changes. A cluster that never had the Secret does not get one."""
     login = plan_login(members)
     template = members.statefulset["spec"]["template"]
     if login.new_secret and (login.users_to_set or not admin_credentials.has_mqtt_password(template)):
         return []
-    if run.announce_plan(login.describe()):
-        login.carry_out(run, members)
+    if ctx.announce_plan(login.describe()):
+        login.carry_out(ctx, members)
     return login.describe()

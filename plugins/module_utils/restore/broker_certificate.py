@@ -24,7 +24,6 @@ from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..definition.message_placement import read_broker_config
 from ..errors import Forbidden, end_sentence
-from ..operation.run_context import RunContext
 
 
 @dataclass(frozen=True)
@@ -138,23 +137,23 @@ def _check_dates(ctx: ModuleContext, plan: CertificatePlan) -> CertificatePlan:
 
 
 def restore_certificate(
-    run: RunContext, members: Members, manifest: Object, plan: CertificatePlan
+    ctx: ModuleContext, members: Members, manifest: Object, plan: CertificatePlan
 ) -> tuple[list[str], list[Reason]]:
     """Write the Secret if that is due, and update the members' copy. Return the changes and the warnings."""
     if not plan.secret_name:
         return [], []
-    ctx, lines, warnings = run.ctx, [], []
+    lines, warnings = [], []
     stored, secret = certificate_copy.read_copy(members.mqtt), _read_secret(ctx, plan.secret_name)
     data = plan.data or stored.data
     if plan.is_due and data and is_replaceable(secret, str(manifest.get("created"))):
         lines = [f"put the earlier certificate into Secret {plan.secret_name}"]
-        if run.announce_plan(lines):
+        if ctx.announce_plan(lines):
             _write_secret(ctx, members, replace(plan, data=data), secret)
         secret = {"data": data}
         if not plan.data:
             warnings = list(_check_dates(ctx, replace(plan, data=data, warnings=())).warnings)
     desired = stored.update(secret)  # otherwise a replaced certificate would return after the next loss
-    if run.announce_plan(desired.describe_write(stored)):
+    if ctx.announce_plan(desired.describe_write(stored)):
         certificate_copy.replace_copy(members.mqtt, stored, desired)
     return [*lines, *desired.describe_write(stored)], warnings
 

@@ -21,7 +21,7 @@ from ..copies.job_runner import JobRunner
 from ..errors import BadInput, Refused
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.openshift import fit_statefulset_to_namespace
-from ..operation.run_context import RunContext
+from ..observers import build_health_limits
 from ..server.profiles import Profile
 from ..volumes.model import parse_storage_class
 from . import (
@@ -119,7 +119,7 @@ def _build_journal(
 
 
 def run_restore_test(
-    run: RunContext,
+    ctx: ModuleContext,
     scope: DrillObjectFilter,
     profile: Profile,
     manifest: Object,
@@ -133,7 +133,6 @@ def run_restore_test(
     :param choice: the result of ``volume_plan.choose_copies``, which the manifest already follows.
     :param is_low_cpu: the test servers request almost no CPU.
     """
-    ctx = run.ctx
     params = ctx.params
     deleted_leftovers = drill_cleanup.delete_leftover_objects(ctx.kube, scope, params["step_timeout"])
     statefulset = copy.deepcopy(manifest_objects.find_statefulset(manifest) or {})
@@ -144,9 +143,9 @@ def run_restore_test(
         ctx, objects.build_drill_labels(ctx.namespace, ctx.name), manifest, is_restore_test=True
     )
     volume_restorer = VolumeRestorer(
-        ctx.kube, JobRunner(ctx.kube, mover, run.log, run.waiter), manifest, profile, run.log
+        ctx.kube, JobRunner(ctx.kube, mover, ctx.log, ctx.waiter), manifest, profile, ctx.log
     )
-    health_limits = ctx.build_health_limits(profile)
+    health_limits = build_health_limits(ctx, profile)
     tester = RestoreTester(
         ctx.kube,
         profile,
@@ -154,8 +153,8 @@ def run_restore_test(
         journal,
         volume_restorer,
         health_limits,
-        run.log,
-        run.waiter,
+        ctx.log,
+        ctx.waiter,
         params["stable_seconds"],
     )
     sample = fit_statefulset_to_namespace(ctx.kube, statefulset, scope.prepared_namespace or ctx.namespace)

@@ -15,7 +15,7 @@ from ..definition.settings import validate_image
 from ..errors import raise_first
 from ..operation.last_runs import run_and_record_result
 from ..operation.lease import check_for_unfinished_restore
-from ..operation.run_context import RunContext
+from ..operation.lock import ClusterLock
 from . import (
     backup_source,
     drill,
@@ -35,12 +35,11 @@ def run_drill(ctx: ModuleContext) -> dict[str, t.Any]:
     After a successful test, the test cluster is deleted. A signed note that the test passed is then stored
     with the backup.
     """
-    with RunContext(ctx, "drill", lease_scope=get_drill_lease_scope(ctx.name)) as run:
-        return run_and_record_result(run, lambda: _test_backup(run))
+    with ClusterLock(ctx, "drill", lease_scope=get_drill_lease_scope(ctx.name)):
+        return run_and_record_result(ctx, lambda: _test_backup(ctx))
 
 
-def _test_backup(run: RunContext) -> dict[str, t.Any]:
-    ctx = run.ctx
+def _test_backup(ctx: ModuleContext) -> dict[str, t.Any]:
     scope = DrillObjectFilter(ctx.namespace, ctx.name, ctx.params["scratch"])
     image = ctx.params.get("next_image")
     upgrade = f" and an upgrade to image {validate_image(image)}" if image else ""
@@ -83,8 +82,8 @@ def _test_backup(run: RunContext) -> dict[str, t.Any]:
         )
         return {"changed": True, "state": "planned", "proven": "", "cleaned": leftovers, **result}
     started_at = time.monotonic()
-    run.take_lease()
-    result |= drill.run_restore_test(run, scope, profile, manifest, choice, is_low_cpu)
+    ctx.take_lease()
+    result |= drill.run_restore_test(ctx, scope, profile, manifest, choice, is_low_cpu)
     if manifests.has_differing_members(backup.manifest):
         result["proven"] = ""  # it says nothing about the usable backups
     elif keys:  # always true here: without a signing key, the backup was rejected above

@@ -24,6 +24,7 @@ from ..k8s.namespaces import read_namespace_uid
 from ..k8s.objects import replace_pod_template
 from ..k8s.openshift import fit_statefulset_to_namespace
 from ..k8s.security import describe_security_context_change
+from ..observers import build_health_limits, create_observer
 from ..operation.steps import PVC_KIND
 from ..progress import Progress
 from ..reasons import get_hint
@@ -505,5 +506,10 @@ def build_restore_observer(ctx: ModuleContext, manifest: Object, signer: Journal
     profile = find_server_profile(ctx, manifest)
     kv_client = KeyValueClient(ctx.kube, ctx.namespace, profile)
     return RestoreObserver(
-        ctx.kube, ctx.create_observer(profile), ctx.build_health_limits(profile), kv_client, manifest, signer
+        ctx.kube,
+        create_observer(ctx, profile),
+        build_health_limits(ctx, profile),
+        kv_client,
+        manifest,
+        signer,
     )

@@ -19,8 +19,9 @@ from ..copies.job_runner import JobRunner
 from ..definition.address_repair import AddressRepair
 from ..errors import Conflict, PcError, Refused, end_sentence, report_changed_on_error
 from ..k8s.lookups import list_api_server_cidrs_if_allowed
+from ..observers import create_observer
+from ..operation.lock import ClusterLock
 from ..operation.reconcile import LoopResult
-from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from ..server.shards import has_message_storage
 from ..timing import read_timing_options
@@ -82,9 +83,9 @@ def restore_cluster(ctx: ModuleContext) -> Object:
     if not is_due or not has_message_storage(find_server_profile(ctx, plan.manifest)):
         return result
     try:
-        with RunContext(ctx, "broker") as run:
+        with ClusterLock(ctx, "broker"):
             lines, warnings = restore_mqtt_service(
-                run, plan.manifest, plan.journal, plan.certificate, plan.is_already_restored
+                ctx, plan.manifest, plan.journal, plan.certificate, plan.is_already_restored
             )
     except PcError as error:
         text = f"The members are restored, but the MQTT service (the broker) could not be restored. {error}"
@@ -109,7 +110,7 @@ class _RestoreProcedure(Procedure[RestoreState]):
     receipt_keys = ("backup", "plan", "lost", "kept", "made")
 
     def __init__(self, ctx: ModuleContext, plan: RestorePlan) -> None:
-        super().__init__(RunContext(ctx, "restore"))
+        super().__init__(ClusterLock(ctx, "restore"))
         self._ctx = ctx
         self._plan = plan
         self._journal = plan.journal
@@ -140,14 +141,14 @@ class _RestoreProcedure(Procedure[RestoreState]):
 
     def prepare(self) -> None:
         """Create the namespace if it no longer exists."""
-        kube, namespace = self.run.kube, self._ctx.namespace
+        kube, namespace = self.ctx.kube, self._ctx.namespace
         if kube.get("Namespace", namespace) is None:
             with contextlib.suppress(Conflict):
                 kube.create({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}})
 
     def start(self) -> RestoreOperation:
         """Return the restore operation, and add a warning if clients cannot be blocked while it runs."""
-        operation = _build_restore_operation(self.run, self._plan)
+        operation = _build_restore_operation(self.ctx, self._plan)
         message = (
             "Clients are not blocked during the restore, because the cluster has no NetworkPolicy. To"
             " create a temporary policy, the playbook needs the API server's addresses, but its Kubernetes"
@@ -218,21 +219,21 @@ class _RestoreProcedure(Procedure[RestoreState]):
             ctx = self._ctx
             self.add_concerns(
                 data_annotations_act.try_finish_new_pvcs(
-                    ctx.create_observer(find_server_profile(ctx, self._plan.manifest))
+                    create_observer(ctx, find_server_profile(ctx, self._plan.manifest))
                 )
             )
 
 
-def _build_restore_operation(run: RunContext, plan: RestorePlan) -> RestoreOperation:
-    ctx, kube, params = run.ctx, run.kube, run.ctx.params
+def _build_restore_operation(ctx: ModuleContext, plan: RestorePlan) -> RestoreOperation:
+    kube, params = ctx.kube, ctx.params
     manifest, journal = plan.manifest, plan.journal
     mover = backup_source.build_mover_config_for_backup(
         ctx, restore_journal.build_restore_labels(ctx.name, journal.backup), manifest
     )
-    job_runner = JobRunner(kube, mover, run.log, run.waiter, adopt_existing_job=True)
+    job_runner = JobRunner(kube, mover, ctx.log, ctx.waiter, adopt_existing_job=True)
     api_server_cidrs = list_api_server_cidrs_if_allowed(kube)
     observer = build_restore_observer(ctx, manifest, plan.signer)
-    volume_restorer = VolumeRestorer(kube, job_runner, manifest, observer.cluster_observer.profile, run.log)
+    volume_restorer = VolumeRestorer(kube, job_runner, manifest, observer.cluster_observer.profile, ctx.log)
 
     options = RestoreRunOptions(
         run_id=journal.run,

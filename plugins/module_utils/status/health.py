@@ -24,6 +24,7 @@ from ..context import ModuleContext
 from ..definition import message_placement, node_address, preserved_settings, restart_protection
 from ..definition.active_config import read_broker_connection_info, read_pod_template_config
 from ..errors import BadInput, PcError, Refused
+from ..observers import create_observer
 from ..redact import sanitize_line
 from ..server.profiles import PROFILES
 from ..server.shards import Shard, has_message_storage
@@ -107,7 +108,8 @@ def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
     _validate_params(params)
     configured_percent = params["min_free_percent"]
     min_free_percent = DEFAULT_MIN_FREE_PERCENT if configured_percent is None else configured_percent
-    observer = ctx.create_observer(
+    observer = create_observer(
+        ctx,
         ctx.choose_server_profile(None),
         measure=min_free_percent > 0,
         content=params["content"],

@@ -15,6 +15,7 @@ from ..deploy.enforcement.rules import warn_if_test_is_due
 from ..deploy.enforcement.run import read_member_ports
 from ..k8s.client import require_statefulset
 from ..nodes import observe, outage
+from ..observers import build_health_limits, create_observer
 from ..operation.restart_costs import read_restart_costs
 from ..redact import sanitize_line
 
@@ -57,9 +58,9 @@ def report_member_placement(ctx: ModuleContext) -> dict[str, t.Any]:
 def _simulate_outages(ctx: ModuleContext, statefulset: Object) -> tuple[list[outage.OutageImpact], int]:
     """Return the impact of each outage in ``what_if``, and the estimated election time in milliseconds."""
     profile = ctx.choose_server_profile(statefulset)
-    observer = ctx.create_observer(profile)
+    observer = create_observer(ctx, profile)
     observation = observer.observe()
-    health = evaluate_health(observation, ctx.build_health_limits(profile))
+    health = evaluate_health(observation, build_health_limits(ctx, profile))
     layout = observe.read_node_layout(ctx.kube, statefulset, observation, ctx.params["what_if"])
     costs = read_restart_costs(
         ctx.kube, ctx.namespace, observation, profile, observation.sts.config_map if observation.sts else ""

@@ -10,9 +10,9 @@ from dataclasses import dataclass, field
 
 from ..aliases import Object
 from ..cluster.image_facts import UPGRADE, ImageFacts, TrialRecord, compute_checksum
+from ..context import ModuleContext
 from ..errors import Forbidden, InvalidObject, Refused, end_sentence
 from ..operation import helper_pods
-from ..operation.run_context import RunContext
 from ..server.pod_script_texts import TEXT_BY_FILE
 from ..server.pod_scripts import LOG_HOLD, LOST_WRITES
 from ..wait import Waiter
@@ -27,7 +27,7 @@ IMAGE_TIMEOUT_SECONDS = 300
 class ImageTrial:
     """The trial of one image. ``facts`` gets its results."""
 
-    run: RunContext
+    ctx: ModuleContext
     facts: ImageFacts
     statefulset: Object  # the members', with the settings for the trial's pods
     image: str
@@ -38,7 +38,7 @@ class ImageTrial:
 
         :param is_required: raise Refused if anything but a missing Role keeps the trial from finishing.
         """
-        ctx, image = self.run.ctx, self.image
+        ctx, image = self.ctx, self.image
         if not self.facts.list_trials(image, self.running_images):
             return []
         self._warn_about_damaged_records()
@@ -47,7 +47,7 @@ class ImageTrial:
         if ctx.check_mode:
             known, self.facts = self.facts, self._assume_passed()
             return [] if known == self.facts else [f"test image {image} in a trial, on temporary pods"]
-        self.run.take_lease()
+        self.ctx.take_lease()
         try:
             self._run_missing_trials()
             return []
@@ -67,7 +67,7 @@ class ImageTrial:
 
     @property
     def _timeout_seconds(self) -> int:
-        return int(self.run.ctx.params.get("image_timeout") or IMAGE_TIMEOUT_SECONDS)
+        return int(self.ctx.params.get("image_timeout") or IMAGE_TIMEOUT_SECONDS)
 
     def _assume_passed(self) -> ImageFacts:
         return self.facts.assume_passed(self.image, self.running_images.keys() - {self.image})
@@ -75,21 +75,19 @@ class ImageTrial:
     def _warn_unless_recorded(self, cause: str) -> list[str]:
         if self._assume_passed() != self.facts:
             warning = rules.format_untried_warning(self.facts, self.image, self.running_images, cause)
-            self.run.ctx.warnings.append(warning)
+            self.ctx.warnings.append(warning)
         return []
 
     def _warn_about_damaged_records(self) -> None:
         patch = self.facts.build_annotation_patch(self.statefulset)
         if keys := sorted(key for key, text in patch.items() if text is None):
-            self.run.log(  # a run that fails returns no warnings
-                f"warning: note_damaged: These annotations of StatefulSet {self.run.ctx.name} are ignored,"
+            self.ctx.log(  # a run that fails returns no warnings
+                f"warning: note_damaged: These annotations of StatefulSet {self.ctx.name} are ignored,"
                 f" because they are not intact records of a trial: {', '.join(keys)}."
             )
 
     def _run_missing_trials(self) -> None:
-        new = inspect_image(
-            self.run.ctx, self.facts.profile, self.statefulset, self.image, self._timeout_seconds
-        )
+        new = inspect_image(self.ctx, self.facts.profile, self.statefulset, self.image, self._timeout_seconds)
         if new.is_missing and self.image not in self.running_images:
             code = "image_unavailable" if self.running_images else "pod_image"
             raise Refused(code, end_sentence(f"Cannot pull image {self.image}: {new.obstacle}"))
@@ -152,18 +150,18 @@ class ImageTrial:
         return rules.confirm_failures(test, self._log_repeat)
 
     def _log_repeat(self, failure: str) -> None:
-        self.run.log(f"trial of image {self.image}: repeating the test on new pods, because {failure}")
+        self.ctx.log(f"trial of image {self.image}: repeating the test on new pods, because {failure}")
 
     def _log_if_passed(self, failures: t.Mapping[str, str], result: str) -> None:
         if not failures:
-            self.run.log(f"trial of image {self.image}: passed, {result}")
+            self.ctx.log(f"trial of image {self.image}: passed, {result}")
 
     @contextlib.contextmanager
     def _create_servers(self, purpose: str) -> t.Iterator[Servers]:
         """Yield a test cluster without servers, and delete its pods afterwards."""
-        ctx = self.run.ctx
-        self.run.log(f"trial of image {self.image}: {purpose}")
-        waiter = Waiter(self._timeout_seconds, self.run.raise_if_run_must_stop)
+        ctx = self.ctx
+        self.ctx.log(f"trial of image {self.image}: {purpose}")
+        waiter = Waiter(self._timeout_seconds, self.ctx.raise_if_run_must_stop)
         try:
             yield Servers(ctx.kube, self.facts.profile, self.statefulset, waiter)
         finally:

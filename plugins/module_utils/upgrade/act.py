@@ -22,13 +22,14 @@ from ..cluster.names import (
 from ..cluster.observe import Observer
 from ..cluster.raft import HealthLimits
 from ..cluster.views import parse_statefulset
+from ..context import ModuleContext
 from ..errors import Conflict, PcError, Unreachable
 from ..k8s.client import Kube
 from ..operation import model
-from ..operation.lease import LeaseHolder
 from ..operation.model import Hold, Stability, Wait
-from ..operation.reconcile import Iteration, LoopListener, Operation, ProgressLogger
+from ..operation.reconcile import Iteration, LoopListener, Operation
 from ..operation.restart_costs import read_downtime_limits
+from ..progress import Progress
 from . import candidates, template
 from .client_gate import ClientGate
 from .client_rules import NO_CLIENT_WAIT
@@ -79,9 +80,9 @@ class RollingUpdate(Operation[UpgradeState]):
     observer: Observer
     limits: HealthLimits
     options: UpgradeOptions
-    lease: LeaseHolder
+    ctx: ModuleContext
     recorder: RollingUpdateListener
-    progress: ProgressLogger
+    progress: Progress
     state_annotation: str = "rolling"  # the value of the StatefulSet's state annotation during the update
     restart_annotation: str = ""  # the value of the restarting annotation until a restart is done
     first_observation: Observation | None = None  # the observation from which the options were derived
@@ -136,7 +137,7 @@ class RollingUpdate(Operation[UpgradeState]):
         return replace(state, pod_obstacles=obstacles, obstructed_seconds=seconds)
 
     def _release_unneeded_volumes(self, observation: Observation) -> None:
-        if self.volume_keeper and self.lease.has_lease:
+        if self.volume_keeper and self.ctx.has_lease:
             self.volume_keeper.release_if_unneeded(observation)
 
     def handle_failed_observation(self, previous: Iteration[UpgradeState]) -> Iteration[UpgradeState]:
@@ -478,8 +479,8 @@ class RollingUpdate(Operation[UpgradeState]):
             ):
                 return  # there was nothing to update
 
-            self.lease.take_lease()
-            if not self.lease.has_lease:
+            self.ctx.take_lease()
+            if not self.ctx.has_lease:
                 return
 
             finished_digest = annotations.get(STAGED_ANNOTATION, "") if state == "done" else ""

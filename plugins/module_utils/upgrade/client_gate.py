@@ -10,10 +10,10 @@ import typing as t
 from ..cluster.model import Health, Observation, Reason
 from ..cluster.names import CLIENTS_FLOWED_ANNOTATION
 from ..cluster.shard_loss import rank_members_for_listing_shards
+from ..context import ModuleContext
 from ..operation.clients.broker_lookup import BrokerLookup
 from ..operation.clients.model import NoBrokerRegistered
 from ..operation.clients.probe import ClientProbe
-from ..operation.run_context import RunContext
 from ..reasons import get_rule
 from ..server.shards import has_message_storage
 from . import client_rules
@@ -28,8 +28,8 @@ POLL_SECONDS = 0.2
 class ClientGate:
     """The client probe of one run. The probe starts only if the run has a member to restart."""
 
-    def __init__(self, run: RunContext, restart_annotation: str, has_write_probe: bool) -> None:
-        self._run = run
+    def __init__(self, ctx: ModuleContext, restart_annotation: str, has_write_probe: bool) -> None:
+        self._ctx = ctx
         self._restart_annotation = restart_annotation
         self.warnings: list[Reason] = []
         # The annotation value that makes later runs of this update wait for clients; empty if they must not.
@@ -46,7 +46,7 @@ class ClientGate:
 
     def check(self, observation: Observation, health: Health, options: UpgradeOptions) -> ClientCheck:
         """Start the probe when it is due, and return what the update must wait for."""
-        sts, profile = observation.sts, self._run.ctx.profile
+        sts, profile = observation.sts, self._ctx.profile
         if sts is None or not options.probes_clients or not has_message_storage(profile):
             return NO_CLIENT_WAIT
         marker = client_rules.build_flow_marker(sts.template_hash, self._restart_annotation)
@@ -92,11 +92,11 @@ class ClientGate:
 
     def measure_final_stall(self) -> None:
         """Wait a limited time for messages to flow, so that a rollback's figures include its last stall."""
-        probe, ctx = self._probe, self._run.ctx
+        probe, ctx = self._probe, self._ctx
         if not probe or not self._has_flowed or not probe.get_status(self._disturbed_at).problem:
             return
-        seconds = min(FINAL_MEASUREMENT_SECONDS, self._run.waiter.timeout_seconds)
-        self._run.log(
+        seconds = min(FINAL_MEASUREMENT_SECONDS, self._ctx.waiter.timeout_seconds)
+        self._ctx.log(
             f"All members are rolled back. Checking that MQTT messages flow, for at most {seconds:.0f} s."
         )
         deadline = time.monotonic() + seconds
@@ -109,7 +109,7 @@ class ClientGate:
 
     def build_summary(self) -> dict[str, t.Any]:
         """Return the receipt's key ``clients``; empty if the profile has no client probe."""
-        if not has_message_storage(self._run.ctx.profile):
+        if not has_message_storage(self._ctx.profile):
             return {}
         problem = self._probe.get_status(self._disturbed_at).problem if self._probe else self._skip_reason
         if self._probe and self._measured_since is not None:
@@ -118,7 +118,7 @@ class ClientGate:
         return {"measured": False, "reason": reason}
 
     def _start_probe(self, observation: Observation, options: UpgradeOptions) -> ClientProbe:
-        ctx = self._run.ctx
+        ctx = self._ctx
         pods = self._list_member_pods(observation)
         self._probe = ClientProbe(
             BrokerLookup(
@@ -133,11 +133,11 @@ class ClientGate:
         if self.flow_marker:  # the previous run may have left clients stalled
             self._measured_since = self._started_at
         self._probe.start()
-        self._run.callback(self._probe.stop)
+        self._ctx.lock.on_release(self._probe.stop)
         return self._probe
 
     def _list_member_pods(self, observation: Observation) -> list[str]:
-        ranked = rank_members_for_listing_shards(observation, self._run.ctx.profile.kv_raft_group)
+        ranked = rank_members_for_listing_shards(observation, self._ctx.profile.kv_raft_group)
         return [member.pod.name for member in ranked if member.pod]
 
     def _record_first_flow(self, probe: ClientProbe) -> None:
@@ -150,7 +150,7 @@ class ClientGate:
                     " because measuring began only after the broken members were repaired."
                 )
         figures = probe.measure(self._measured_since)
-        self._run.log(f"MQTT messages flow through the broker in pod {figures['broker']}.")
+        self._ctx.log(f"MQTT messages flow through the broker in pod {figures['broker']}.")
         if probe.untested_ordinals:
             self._warn_not_measured(
                 "MQTT delays are not measured for topics on member"
@@ -162,5 +162,5 @@ class ClientGate:
         self._add_warning(Reason("clients_not_measured", message))
 
     def _add_warning(self, warning: Reason) -> None:
-        self._run.log(f"warning: {warning.code}: {warning.message}")
+        self._ctx.log(f"warning: {warning.code}: {warning.message}")
         self.warnings.append(warning)

@@ -14,8 +14,8 @@ from ..context import ModuleContext
 from ..errors import Refused, raise_first, report_changed_on_error
 from ..nodes import drain
 from ..nodes.observe import read_node_layout
+from ..operation.lock import ClusterLock
 from ..operation.model import MAX_COUNTED_GAP_SECONDS, Stability
-from ..operation.run_context import RunContext
 from ..progress import Progress
 from . import forecast, restart, restart_steps, stage
 from .decide import UpgradeOptions
@@ -43,19 +43,19 @@ class PreparedDrain(t.NamedTuple):
 
 def drain_nodes(ctx: ModuleContext, node_names: list[str]) -> dict[str, t.Any]:
     """Move the members and then the broker off these nodes, and return the module's result."""
-    with RunContext(ctx, "drain") as run:
-        initial = restart_steps.observe_before_restart(run)
-        prepared = _prepare_drain(run, node_names, initial)
+    with ClusterLock(ctx, "drain"):
+        initial = restart_steps.observe_before_restart(ctx)
+        prepared = _prepare_drain(ctx, node_names, initial)
     result = _run_drain(ctx, node_names, initial, prepared)
     is_finished = ctx.check_mode or result["state"] == "done"
     return move_broker(ctx, node_names, result) if is_finished else result
 
 
 def _prepare_drain(
-    run: RunContext, node_names: list[str], initial: ClusterStateBeforeRestart
+    ctx: ModuleContext, node_names: list[str], initial: ClusterStateBeforeRestart
 ) -> PreparedDrain:
     """Check the drain's preconditions, pull the image on the destinations, and check the write rate."""
-    ctx, observation, health = run.ctx, initial.observation, initial.health
+    observation, health = initial.observation, initial.health
     cordon = ctx.params["cordon"]
     layout = read_node_layout(ctx.kube, initial.statefulset, observation, node_names)
     moves = drain.plan_member_moves(layout, node_names)
@@ -76,10 +76,10 @@ def _prepare_drain(
         return PreparedDrain(layout, moves, restart_plan, options)
     if cordon:
         _cordon_nodes(ctx, layout, node_names, dry_run=True)
-    if not ctx.check_mode and MoveControl(run).finish_interrupted_pause(observation):
+    if not ctx.check_mode and MoveControl(ctx).finish_interrupted_pause(observation):
         observation, health = stage.observe_health_after_transient_problems(ctx, records_installs=True)
 
-    preparation = MovePreparation(run, observation)
+    preparation = MovePreparation(ctx, observation)
     costs = preparation.prepare_moves(initial.statefulset, layout, moves)
     changes = NodeChanges(frozenset(move.ordinal for move in moves), costs=costs)
     options = adapt_options_to_cluster(ctx, observation, replace(options, node_changes=changes))
@@ -97,7 +97,7 @@ def _prepare_drain(
         observation, health = stage.observe_health_after_transient_problems(
             ctx, records_installs=not ctx.check_mode
         )
-    stability, pauses_writes = wait_until_write_rate_allows_drain(run, options, observation, health)
+    stability, pauses_writes = wait_until_write_rate_allows_drain(ctx, options, observation, health)
     notes = [costs.basis]
     if pauses_writes:
         seconds = options.max_write_pause_seconds

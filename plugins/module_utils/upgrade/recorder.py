@@ -9,12 +9,12 @@ import typing as t
 from dataclasses import replace
 
 from ..cluster.model import Health, Observation, Reason
+from ..context import ModuleContext
 from ..errors import call_or_return_failure
 from ..operation import receipt, receipts_and_events
 from ..operation.receipt import Receipt
 from ..operation.reconcile import LoopResult
 from ..operation.restart_costs import read_restart_costs
-from ..operation.run_context import RunContext
 from ..operation.write_probe import INTERVAL_SECONDS, WriteProbe
 from ..volumes.data_annotations import build_pvc_annotations_from_members
 from ..volumes.pvc_writes import write_data_annotations
@@ -30,16 +30,15 @@ class UpgradeRecorder:
     It also runs the write probe, which sends test writes to measure how long writes are blocked.
     """
 
-    def __init__(self, run: RunContext, client_gate: ClientGate) -> None:
-        ctx = self._ctx = run.ctx
-        self._run = run
+    def __init__(self, ctx: ModuleContext, operation: str, client_gate: ClientGate) -> None:
+        self._ctx = ctx
         self._client_gate = client_gate
         self._options = UpgradeOptions()
         self._write_probe: WriteProbe | None = None
         self._warnings: list[Reason] = []
 
         self._receipt = Receipt(
-            operation=f"{run.operation}-{secrets.token_hex(3)}",
+            operation=f"{operation}-{secrets.token_hex(3)}",
             name=ctx.name,
             namespace=ctx.namespace,
             started=ctx.kube.now(),
@@ -193,7 +192,7 @@ class UpgradeRecorder:
                 idle_seconds=max(0.0, 1 / options.probe_writes_per_second - INTERVAL_SECONDS),
             )
             self._write_probe = probe.start()
-            self._run.callback(probe.stop)
+            self._ctx.lock.on_release(probe.stop)
 
     def _emit_step_event(self, observation: Observation, message: str) -> None:
         sts = observation.sts

@@ -9,7 +9,7 @@ import typing as t
 from ..aliases import Options
 from ..context import ModuleContext
 from ..errors import BadInput, raise_first
-from ..operation.run_context import RunContext
+from ..operation.lock import ClusterLock
 from . import restart, restart_steps
 from .drain import drain_nodes
 from .restart_steps import ClusterStateBeforeRestart
@@ -49,8 +49,8 @@ def restart_members(ctx: ModuleContext) -> dict[str, t.Any]:
     request = parse_request(ctx.params)
     if request.node_names:
         return drain_nodes(ctx, request.node_names)
-    with RunContext(ctx, "restart") as run:
-        initial = restart_steps.observe_before_restart(run)
+    with ClusterLock(ctx, "restart"):
+        initial = restart_steps.observe_before_restart(ctx)
     return _run_restart(ctx, request.ordinal, initial)
 
 

@@ -18,7 +18,6 @@ from ..operation.downtime_estimates import RestartCosts
 from ..operation.message_watch import warn_before_stopping
 from ..operation.model import Stability
 from ..operation.restart_costs import read_restart_costs
-from ..operation.run_context import RunContext
 from ..operation.service_removal import forecast_client_stall
 from . import checks, forecast, restart, stage
 from .decide import UpgradeOptions
@@ -37,13 +36,12 @@ class ClusterStateBeforeRestart(t.NamedTuple):
     health: Health
 
 
-def observe_before_restart(run: RunContext) -> ClusterStateBeforeRestart:
+def observe_before_restart(ctx: ModuleContext) -> ClusterStateBeforeRestart:
     """Take the Lease, and then observe, so that an error names a running operation and not its symptoms."""
-    ctx = run.ctx
     validate_timing_options(ctx)
     if not ctx.check_mode:
         require_statefulset(ctx.kube, ctx.namespace, ctx.name)  # a mistyped name gets no Lease
-        run.take_lease()
+        ctx.take_lease()
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
     observation, health = stage.observe_health_after_transient_problems(
         ctx, records_installs=not ctx.check_mode

@@ -15,9 +15,10 @@ from ..definition import active_config, admin_credentials, settings
 from ..definition.changes import iter_changed_paths
 from ..errors import FieldConflict, raise_first
 from ..k8s.client import require_statefulset
+from ..observers import create_observer
 from ..operation.lease import check_for_unfinished_restore
+from ..operation.lock import ClusterLock, hold_lease
 from ..operation.message_watch import warn_before_stopping
-from ..operation.run_context import RunContext, run_with_lease
 from . import stage, storage_format
 from .pull import pre_pull_rollback_image
 from .run import (
@@ -90,7 +91,7 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
     if ctx.check_mode:
         raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
         if staged.changed or history.has_unfinished_rollout(statefulset):
-            warn_before_stopping(ctx, ctx.create_observer().observe())
+            warn_before_stopping(ctx, create_observer(ctx).observe())
         return {
             "changed": staged.changed,
             "state": "planned",
@@ -100,11 +101,11 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
     validate_timing_options(ctx)
     for warning in warnings:  # a rollback that fails returns no warnings
         ctx.progress.log(f"warning: {warning}")
-    with RunContext(ctx, "rollback") as run:
-        fit.carry_out(run)
+    with ClusterLock(ctx, "rollback"):
+        fit.carry_out(ctx)
     if staged.changed:
         log = ctx.progress.log
-        with run_with_lease(ctx, "rollback"):
+        with hold_lease(ctx, "rollback"):
             pre_pull_rollback_image(kube, ctx.profile, staged.patched_statefulset, target_image, pods, log)
             change.open_engine_port(dry_run=False)
             stage.apply_config_maps(kube, rebuilt_config_maps, force=False)

@@ -17,14 +17,15 @@ from ..definition.active_config import close_unused_engine_ports
 from ..definition.new_pod_check import check_member_restart
 from ..errors import BadInput, raise_first
 from ..k8s.client import require_statefulset
+from ..observers import build_health_limits, create_observer, create_operation_observer
 from ..operation import model
+from ..operation.lock import ClusterLock
 from ..operation.message_watch import warn_before_stopping
 from ..operation.model import Hold, Stability
 from ..operation.receipt import Receipt
 from ..operation.reconcile import LoopResult
 from ..operation.restart_costs import read_downtime_limits
-from ..operation.run_context import WAIT_SPEC, RunContext
-from ..operation.runner import Ending, Plan, Procedure, build_stop_error, run_procedure
+from ..operation.runner import WAIT_SPEC, Ending, Plan, Procedure, build_stop_error, run_procedure
 from ..timing import read_timing_options
 from . import checks, stage
 from .act import RollingUpdate
@@ -186,7 +187,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         operation: str,
         restart_plan: RestartPlan,
     ) -> None:
-        super().__init__(RunContext(ctx, operation, blocks_evictions=True))
+        super().__init__(ClusterLock(ctx, operation, blocks_evictions=True))
         self.title = f"the {operation}"
         self.result = {"receipt": {}, "receipt_path": ""}
         self._ctx = ctx
@@ -194,13 +195,15 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         self._running_state = state
         self._restart_plan = restart_plan
         measure = ctx.params["min_free_percent"] > 0
-        self._observer = replace(self.run.observer, measure=measure, restart_pod_uids=restart_plan.pod_uids)
-        self._client_gate = ClientGate(self.run, restart_plan.annotation, ctx.params["write_probe"])
-        self._recorder = UpgradeRecorder(self.run, self._client_gate)
+        self._observer = replace(
+            create_operation_observer(self.ctx), measure=measure, restart_pod_uids=restart_plan.pod_uids
+        )
+        self._client_gate = ClientGate(self.ctx, restart_plan.annotation, ctx.params["write_probe"])
+        self._recorder = UpgradeRecorder(self.ctx, operation, self._client_gate)
         self.watchers = [self._recorder]
         self.initial_stability = Stability()
-        self._move_control = MoveControl(self.run)
-        self._volume_keeper = VolumeKeeper(self.run)
+        self._move_control = MoveControl(self.ctx)
+        self._volume_keeper = VolumeKeeper(self.ctx)
         self._final_state = ""
         self._lost_writes: tuple[Reason, ...] = ()
 
@@ -211,7 +214,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         if not ctx.check_mode:
             return Plan(False, {}, observation.evictions_blocked)
 
-        health = evaluation.evaluate_health(observation, ctx.build_health_limits())
+        health = evaluation.evaluate_health(observation, build_health_limits(ctx))
         options = adapt_options_to_cluster(ctx, observation, self._build_options(observation))
         state = UpgradeState(
             observation, health, update_stability_and_progress(Stability(), observation, health, options)
@@ -242,7 +245,9 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         """Return the rolling update to run, with its options adapted to the cluster."""
         ctx = self._ctx
         observation = self._first_observation
-        if self.run.operation == "rollback" and observation.sts:  # the other operations warn in their plans
+        if (
+            self.ctx.lock.operation == "rollback" and observation.sts
+        ):  # the other operations warn in their plans
             outdated = list_outdated_members(observation, observation.sts)
             warn_before_stopping(
                 ctx, observation, None if self.changed else [each.ordinal for each in outdated]
@@ -253,7 +258,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         if self._move_control.finish_interrupted_pause(observation):
             observation = self._observer.observe()
         options = adapt_options_to_cluster(ctx, observation, self._build_options(observation))
-        self._move_preparation = MovePreparation(self.run, observation)
+        self._move_preparation = MovePreparation(self.ctx, observation)
         if not options.node_changes.moving_ordinals:  # a drain has already prepared its moves
             changes = self._move_preparation.predict_node_changes(may_prepare=not options.is_rollback)
             options = replace(options, node_changes=changes)
@@ -270,9 +275,9 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         self._rolling_update = RollingUpdate(
             ctx.kube,
             self._observer,
-            ctx.build_health_limits(),
+            build_health_limits(ctx),
             options,
-            self.run,
+            self.ctx,
             self._recorder,
             ctx.progress,
             self._running_state,
@@ -288,7 +293,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
 
     def clean_up(self) -> None:
         """Delete the helper pods. Only servers with incomplete raft snapshots need any."""
-        if self.run.has_lease and has_incomplete_snapshots(self._ctx.profile.raft_snapshots):
+        if self.ctx.has_lease and has_incomplete_snapshots(self._ctx.profile.raft_snapshots):
             self._move_control.delete_helper_pods()
             self._volume_keeper.release()
 
@@ -297,7 +302,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
 
         Also annotate the StatefulSet and the PVCs, and check that no test write was lost.
         """
-        had_lease = self.run.has_lease
+        had_lease = self.ctx.has_lease
         self._final_state = self._rolling_update.record_final_state(ended.action)
         if not had_lease:  # a resumed run with no member left to restart has only now taken the Lease
             self.clean_up()
@@ -308,7 +313,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
 
         observation = ended.state.observation
         changes = self._rolling_update.options.node_changes
-        if changes.moving_ordinals and self.run.has_lease:
+        if changes.moving_ordinals and self.ctx.has_lease:
             self._move_preparation.record_completed_moves(changes.costs, observation)
         if self._move_preparation.warnings:
             self.result["warnings"] = self._move_preparation.warnings
@@ -370,7 +375,7 @@ def restart_one_member(ctx: ModuleContext, ordinal: int) -> None:
     default_params = {name: option.get("default") for name, option in ROLLOUT_SPEC.items()}
     ctx = replace(ctx, params=default_params | ctx.params)
     statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
-    observation = ctx.create_observer(records_installs=True).observe()
+    observation = create_observer(ctx, records_installs=True).observe()
     raise_first(
         [
             *check_no_update_in_progress(observation),

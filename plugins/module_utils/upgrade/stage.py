@@ -22,6 +22,7 @@ from ..errors import Refused
 from ..k8s.client import Kube
 from ..k8s.statefulset_patch import patch_unless_edited
 from ..nodes.placeholders import FitCheck, check_requests_fit_on_a_node
+from ..observers import build_health_limits, create_observer
 from ..server import versions
 from ..server.profiles import Profile
 from ..wait import Clock, wait_until_stable
@@ -186,8 +187,8 @@ def observe_health_after_transient_problems(
     ctx: ModuleContext, records_installs: bool
 ) -> tuple[Observation, Health]:
     """Return an observation and its health, after waiting briefly for transient problems to clear."""
-    limits = ctx.build_health_limits()
-    observer = ctx.create_observer(measure=limits.min_free_percent > 0, records_installs=records_installs)
+    limits = build_health_limits(ctx)
+    observer = create_observer(ctx, measure=limits.min_free_percent > 0, records_installs=records_installs)
 
     def observe_health() -> tuple[Observation, Health]:
         observation = observer.observe()

@@ -22,9 +22,9 @@ from ..k8s.client import require_statefulset
 from ..k8s.objects import replace_pod_template
 from ..nodes.placeholders import FitCheck
 from ..operation.lease import check_for_unfinished_restore
+from ..operation.lock import ClusterLock, hold_lease
 from ..operation.message_watch import warn_before_stopping
 from ..operation.restart_costs import read_restart_costs
-from ..operation.run_context import RunContext, run_with_lease
 from ..operation.service_removal import forecast_client_stall
 from ..server.pod_scripts import LOG_HOLD, get_scripts
 from . import checks, member_settings, repair, resize_run, stage
@@ -117,8 +117,8 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
             ctx.progress.log(line)
         warn_before_stopping(ctx, observation)
         if not ctx.check_mode:
-            with run_with_lease(ctx, "stage") as run:
-                fit.carry_out(run)
+            with hold_lease(ctx, "stage"):
+                fit.carry_out(ctx)
                 _pull_image_and_write_template(ctx, request, observation, staged, draft.config_maps, change)
     else:
         plan["notes"] += _prepare_to_resume(ctx, request, draft, observation)
@@ -198,8 +198,8 @@ def _prepare_to_resume(
     lines = fit.describe()
     warn_before_stopping(ctx, observation)
     if not ctx.check_mode:
-        with RunContext(ctx, "stage") as run:
-            fit.carry_out(run)
+        with ClusterLock(ctx, "stage"):
+            fit.carry_out(ctx)
         stage.apply_config_maps(ctx.kube, rebuilt, request.force)
     return lines
 

@@ -13,9 +13,9 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ...cluster.broker_names import BROKER_ID, get_pod_name
+from ...context import ModuleContext
 from ...errors import Refused, Unreachable
 from ...k8s.http.connections import MAX_POOL_CONNECTIONS
-from ...operation.run_context import RunContext
 from ...server import consumer_offsets
 from ...server.calls import LONG_LIST_TIMEOUT_SECONDS
 from ...server.consumer_offsets import Group, Offset
@@ -42,7 +42,7 @@ class Rewind(t.NamedTuple):
     write: GrpcCall
 
 
-def plan_rewinds(run: RunContext, members: Members, pod_by_id: t.Mapping[int, str]) -> list[GrpcCall]:
+def plan_rewinds(ctx: ModuleContext, members: Members, pod_by_id: t.Mapping[int, str]) -> list[GrpcCall]:
     """Return the writes that move each such offset on these nodes to the end of its shard.
 
     The broker must be stopped for the writes, because it caches offsets.
@@ -50,9 +50,9 @@ def plan_rewinds(run: RunContext, members: Members, pod_by_id: t.Mapping[int, st
     :param pod_by_id: the pod that answers for each node.
     :raises Refused: a read has failed repeatedly.
     """
-    for _attempt in run.waiter.poll(1.0, RETRY_SECONDS):
+    for _attempt in ctx.waiter.poll(1.0, RETRY_SECONDS):
         try:
-            return [each.write for each in _find_past_end(members, pod_by_id, run.waiter.check)]
+            return [each.write for each in _find_past_end(members, pod_by_id, ctx.waiter.check)]
         except (Refused, Unreachable, MalformedReply) as error:
             text = f"Cannot check the consumer offsets. {error}"
             describe_wait(text)

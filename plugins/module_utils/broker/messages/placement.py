@@ -7,9 +7,9 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
+from ...context import ModuleContext
 from ...definition.message_placement import has_script
 from ...errors import Refused, Unreachable
-from ...operation.run_context import RunContext
 from ...server import engine_role
 from ...server.engine_role import ROLE, SYSTEM_TOPICS
 from ...server.mqtt_records import TENANT, Topic
@@ -28,13 +28,13 @@ class PlacementPlan(t.NamedTuple):
     empty_topics: t.Sequence[Topic] = ()  # to delete, so that the starting broker creates them on itself
     is_before_first_broker: bool = False
 
-    def carry_out(self, run: RunContext, members: Members) -> None:
+    def carry_out(self, ctx: ModuleContext, members: Members) -> None:
         """Make the changes."""
         for write in self.writes:
             members.mqtt.write(write)
         if self.is_before_first_broker and not members.mqtt.list_brokers():
             topics.delete_topics(members, self.empty_topics)
-            topics.wait_for_deletions(members, run.waiter)  # also for those of a killed run
+            topics.wait_for_deletions(members, ctx.waiter)  # also for those of a killed run
 
 
 def plan_placement(members: Members, is_wanted: bool) -> PlacementPlan:

@@ -18,7 +18,7 @@ from ...cluster.managed_broker import find_managed_broker
 from ...cluster.model import Reason
 from ...context import ModuleContext
 from ...errors import PcError, Refused
-from ...operation.run_context import RunContext
+from ...operation.lock import ClusterLock
 from ...server import shards
 from ...server.mqtt_calls import MqttClient
 from ...server.protocol import GrpcCall
@@ -57,20 +57,20 @@ def describe_repair(ctx: ModuleContext, members: Members) -> list[str]:
     return []
 
 
-def reserve_for_new_broker(run: RunContext, members: Members) -> None:
+def reserve_for_new_broker(ctx: ModuleContext, members: Members) -> None:
     """Create the placeholders before the broker registers, so that the broker gets none of them."""
-    with _warn_on_error(run.ctx):
+    with _warn_on_error(ctx):
         if not members.mqtt.list_brokers():
-            _write(run, members, _build_placeholders(_read_plans(members.mqtt)))
-    run.waiter.check()
+            _write(ctx, members, _build_placeholders(_read_plans(members.mqtt)))
+    ctx.waiter.check()
 
 
-def repair(run: RunContext, members: Members) -> None:
+def repair(ctx: ModuleContext, members: Members) -> None:
     """Assign all shared subscriptions to the registered broker, and reserve the broker for new ones."""
-    with _warn_on_error(run.ctx):
-        if not any(_repair_once(run, members) for _round in range(MAX_ROUNDS)):
+    with _warn_on_error(ctx):
+        if not any(_repair_once(ctx, members) for _round in range(MAX_ROUNDS)):
             raise Refused("share_groups_at_risk", "RobustMQ keeps assigning them to members.")
-    run.waiter.check()
+    ctx.waiter.check()
 
 
 def repair_after_membership_change(ctx: ModuleContext, result: Object) -> Object:
@@ -80,16 +80,16 @@ def repair_after_membership_change(ctx: ModuleContext, result: Object) -> Object
     """
     if result.get("state") not in ("done", "planned") or not shards.has_message_storage(ctx.profile):
         return result
-    with _warn_on_error(ctx), RunContext(ctx, "broker") as run:
+    with _warn_on_error(ctx), ClusterLock(ctx, "broker"):
         if find_managed_broker(ctx.kube, ctx.namespace, ctx.name):
             if ctx.check_mode and result["changed"]:  # the steps depend on the members after the change
-                run.announce_plan([LATER_REPAIR_LINE])
+                ctx.announce_plan([LATER_REPAIR_LINE])
                 return result
             members = read_members(ctx, must_be_healthy=False)
             lines = describe_repair(ctx, members) if members.mqtt.list_brokers() else []
             result = {**result, "changed": result["changed"] or bool(lines)}
-            if run.announce_plan(lines):
-                repair(run, members)
+            if ctx.announce_plan(lines):
+                repair(ctx, members)
     return result
 
 
@@ -103,15 +103,15 @@ def _read_plans(mqtt: MqttClient) -> list[GroupPlan]:
     return plan_groups(groups, subscriptions, nodes, BROKER_ID)
 
 
-def _repair_once(run: RunContext, members: Members) -> bool:
+def _repair_once(ctx: ModuleContext, members: Members) -> bool:
     """Make the next writes. Return True if there were none left."""
     plans = _read_plans(members.mqtt)
     if placeholders := _build_placeholders(plans):
-        _write(run, members, placeholders)
+        _write(ctx, members, placeholders)
         return False
     for plan in plans:
-        _write(run, members, [build_group_request("Delete", plan.tenant, name) for name in plan.to_delete])
-        _write(run, members, [build_group_request("Create", plan.tenant, name) for name in plan.unserved])
+        _write(ctx, members, [build_group_request("Delete", plan.tenant, name) for name in plan.to_delete])
+        _write(ctx, members, [build_group_request("Create", plan.tenant, name) for name in plan.unserved])
     return not any(plan.describe() for plan in plans)
 
 
@@ -123,8 +123,8 @@ def _build_placeholders(plans: list[GroupPlan]) -> list[GrpcCall]:
     ]
 
 
-def _write(run: RunContext, members: Members, calls: list[GrpcCall]) -> None:
-    waiter = dataclasses.replace(run.waiter, timeout_seconds=CATCH_UP_SECONDS)
+def _write(ctx: ModuleContext, members: Members, calls: list[GrpcCall]) -> None:
+    waiter = dataclasses.replace(ctx.waiter, timeout_seconds=CATCH_UP_SECONDS)
     write_all(members, waiter, RAFT_GROUP, MqttClient.write, calls)
 
 

@@ -5,10 +5,10 @@
 from __future__ import annotations
 
 from ...cluster.managed_broker import Broker, request_restart
+from ...context import ModuleContext
 from ...copies.seed_options import parse_discard_messages_option
 from ...definition import message_placement
 from ...errors import Refused, report_changed_on_error
-from ...operation.run_context import RunContext
 from ...server.shards import PROBE_TOPICS, format_topics
 from ..members import Members
 from ..runtime import lifecycle
@@ -16,12 +16,12 @@ from . import placement, retention, topics
 from .placement_findings import OPT_IN_HINT
 
 
-def move_topics(run: RunContext, members: Members, broker: Broker) -> list[str]:
+def move_topics(ctx: ModuleContext, members: Members, broker: Broker) -> list[str]:
     """Delete the topics on the members that ``discard_messages`` names, and return the plan.
 
     :raises Refused: members store topics and none is named, or the topics would return to the members.
     """
-    ctx, profile = run.ctx, members.spec.profile
+    profile = members.spec.profile
     if not message_placement.is_wanted(
         profile, members.statefulset, message_placement.read_broker_config(ctx, broker.name)
     ):
@@ -49,16 +49,16 @@ def move_topics(run: RunContext, members: Members, broker: Broker) -> list[str]:
     if needs_restart := bool(moving or broker.is_restart_due):
         lines += lifecycle.check_new_pod(ctx, broker, broker).describe()
         lines.append(lifecycle.describe_restart(broker.name))
-    if run.announce_plan(lines):
+    if ctx.announce_plan(lines):
         with report_changed_on_error(changed=True):
-            roles.carry_out(run, members)
+            roles.carry_out(ctx, members)
             if needs_restart:
                 # The restart recreates the system topics, and ends the deliveries from the deleted shards.
                 request_restart(ctx.kube, broker)
                 topics.delete_topics(members, moving)
-                topics.wait_for_deletions(members, run.waiter)
+                topics.wait_for_deletions(members, ctx.waiter)
                 retention.create_permanent_topics(members)
-                lifecycle.restart(run, members, broker)
+                lifecycle.restart(ctx, members, broker)
     return lines
 
 

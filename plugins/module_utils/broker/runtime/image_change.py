@@ -32,7 +32,7 @@ def approve_image(
     :param protections: the scripts that the cluster runs, and is to keep.
     :raises Refused: the cluster must not get this image.
     """
-    ctx, image, running = trial.run.ctx, trial.image, trial.running_images
+    ctx, image, running = trial.ctx, trial.image, trial.running_images
     allows_unknown = ctx.params["allow_unknown_version"]
     try:
         lines = trial.carry_out(is_required=not allows_unknown and bool(running.keys() - {image}))

@@ -30,8 +30,8 @@ from ...definition.new_pod_check import NewPodCheck, ServerPods
 from ...errors import Forbidden, PcError, Refused, end_sentence, raise_first, report_changed_on_error
 from ...k8s.client import Kube
 from ...nodes.placeholders import FitCheck
+from ...operation.lock import hold_lease
 from ...operation.pod_termination import wait_until_pods_are_gone
-from ...operation.run_context import RunContext, run_with_lease
 from ...server import pod_scripts
 from ...server.listeners import list_cache_script_arguments
 from ...server.pod_scripts import LOST_WRITES, MESSAGE_RETENTION, VOLUME_GUARD
@@ -100,52 +100,52 @@ def request_offset_check(kube: Kube, broker: Broker) -> None:
 
 
 def prepare_start(
-    run: RunContext, members: Members, broker: Broker, volume_plan: volume.VolumePlan | None = None
+    ctx: ModuleContext, members: Members, broker: Broker, volume_plan: volume.VolumePlan | None = None
 ) -> PreparedStart:
     """Check that the broker can start, and read what its start needs. This leaves the broker as it is.
 
     :param volume_plan: without one, the broker must still have its volume.
     :raises Refused: a check or a read has failed.
     """
-    pod.raise_if_node_is_silent(run.kube, read_broker(run.kube, run.ctx.namespace, broker.name))
-    volume.raise_if_terminating(run.ctx, broker.name)
+    pod.raise_if_node_is_silent(ctx.kube, read_broker(ctx.kube, ctx.namespace, broker.name))
+    volume.raise_if_terminating(ctx, broker.name)
     if volume_plan is None:
-        volume.raise_if_lost(run.ctx, broker)
+        volume.raise_if_lost(ctx, broker)
     pods = {node: name for node, name in members.pod_by_id.items() if name in members.mqtt.pods}
     return PreparedStart(
         broker.name,
-        _choose_scripts(run.ctx, members, broker),
-        plan_rewinds(run, members, pods),
+        _choose_scripts(ctx, members, broker),
+        plan_rewinds(ctx, members, pods),
         volume_plan or volume.VolumePlan(broker.name),
     )
 
 
-def start(run: RunContext, members: Members, prepared: PreparedStart) -> None:
+def start(ctx: ModuleContext, members: Members, prepared: PreparedStart) -> None:
     """Stop the broker if it runs, correct the consumer offsets, and start the broker.
 
     :raises Refused: the broker does not start. If its settings were new, it has its last working ones again.
     """
-    broker, failure = pod.require_broker(run, prepared.name), None
-    with _report_outage_on_error(), scale_up_on_error(run, members, prepared):
-        saved = run.waiter.retry(lambda: last_working.read(run.ctx, broker))
-        files = run.waiter.retry(lambda: last_working.read_files(run.ctx, broker))
+    broker, failure = pod.require_broker(ctx, prepared.name), None
+    with _report_outage_on_error(), scale_up_on_error(ctx, members, prepared):
+        saved = ctx.waiter.retry(lambda: last_working.read(ctx, broker))
+        files = ctx.waiter.retry(lambda: last_working.read_files(ctx, broker))
         fallback = None if saved == (files, broker.template) else saved
-        stop(run.kube, broker, run.waiter)
-        _rewind(run, members, prepared.rewinds)
-        prepared.volume_plan.delete_unusable_pvc(run)
+        stop(ctx.kube, broker, ctx.waiter)
+        _rewind(ctx, members, prepared.rewinds)
+        prepared.volume_plan.delete_unusable_pvc(ctx)
         if prepared.volume_plan.deletes_topics:
             unregister_with_topics(members, {BROKER_ID})
         if prepared.volume_plan.is_empty:
-            wait_for_deletions(members, run.waiter)
+            wait_for_deletions(members, ctx.waiter)
             retention.create_permanent_topics(members)
         try:
-            running = _start_pod(run, members, broker, prepared.scripts, can_undo=bool(fallback))
+            running = _start_pod(ctx, members, broker, prepared.scripts, can_undo=bool(fallback))
         except pod.StartFailed as error:
             if fallback is None:
                 raise
-            running, files, failure = _undo(run, members, broker.name, fallback, error), fallback.files, error
-    last_working.save(run.ctx, running, files)
-    finish_start(run, members, broker.name)
+            running, files, failure = _undo(ctx, members, broker.name, fallback, error), fallback.files, error
+    last_working.save(ctx, running, files)
+    finish_start(ctx, members, broker.name)
     if failure:
         hint = "Correct the variables or the TLS Secret, and run the ``broker`` playbook again."
         raise Refused(
@@ -156,23 +156,23 @@ def start(run: RunContext, members: Members, prepared: PreparedStart) -> None:
         )
 
 
-def finish_start(run: RunContext, members: Members, name: str) -> None:
+def finish_start(ctx: ModuleContext, members: Members, name: str) -> None:
     """Wait for a broker that is already starting, and give it the stored subscriptions."""
-    broker = pod.wait_until_ready(run, name)
-    resize.restore_update_strategy(run, broker)
-    volume.record_use(run.ctx, name)
+    broker = pod.wait_until_ready(ctx, name)
+    resize.restore_update_strategy(ctx, broker)
+    volume.record_use(ctx, name)
     if not broker.has_subscriptions:
-        _announce_subscriptions(run, members, broker)
-    shared_subscriptions.repair(run, members)
+        _announce_subscriptions(ctx, members, broker)
+    shared_subscriptions.repair(ctx, members)
     annotations = {broker_names.SUBSCRIBED_ANNOTATION: broker.process_id, RESTART_ANNOTATION: None}
-    broker_pvc_act.add_guard(run.ctx, members.statefulset)
-    run.ctx.warnings.extend(sizing.format_warnings(retain_volumes(run.kube, members.statefulset).warnings))
-    size = build_size_record(broker_pvc_act.read_view(run.ctx, name))
-    patch_statefulset(run.kube, broker, {**annotations, **size, broker_names.REBIND_ANNOTATION: None}, {})
+    broker_pvc_act.add_guard(ctx, members.statefulset)
+    ctx.warnings.extend(sizing.format_warnings(retain_volumes(ctx.kube, members.statefulset).warnings))
+    size = build_size_record(broker_pvc_act.read_view(ctx, name))
+    patch_statefulset(ctx.kube, broker, {**annotations, **size, broker_names.REBIND_ANNOTATION: None}, {})
 
 
 def restart(
-    run: RunContext, members: Members, broker: Broker, volume_plan: volume.VolumePlan | None = None
+    ctx: ModuleContext, members: Members, broker: Broker, volume_plan: volume.VolumePlan | None = None
 ) -> None:
     """Restart or start the broker with its current settings.
 
@@ -180,23 +180,23 @@ def restart(
     """
     with contextlib.nullcontext() if broker.is_ready else _report_outage_on_error():
         if broker.needs_offset_check:  # the members may have older volumes, with users that were removed
-            read_user_store(members).correct(run)
-        check_new_pod(run.ctx, broker, broker).carry_out(run)
-        prepared = prepare_start(run, members, broker, volume_plan)
-        config = message_placement.read_broker_config(run.ctx, broker.name)
+            read_user_store(members).correct(ctx)
+        check_new_pod(ctx, broker, broker).carry_out(ctx)
+        prepared = prepare_start(ctx, members, broker, volume_plan)
+        config = message_placement.read_broker_config(ctx, broker.name)
         is_wanted = message_placement.is_wanted(members.spec.profile, members.statefulset, config)
         # A restored backup can be older than the cluster's switch.
-        placement.plan_placement(members, is_wanted).carry_out(run, members)
+        placement.plan_placement(members, is_wanted).carry_out(ctx, members)
         if volume_plan:
-            volume_plan.carry_out(run.ctx)
-    start(run, members, prepared)
+            volume_plan.carry_out(ctx)
+    start(ctx, members, prepared)
 
 
-def replace_pod(run: RunContext, members: Members, broker: Broker) -> None:
+def replace_pod(ctx: ModuleContext, members: Members, broker: Broker) -> None:
     """Replace the pod as an eviction does, so that the broker also returns if this run is killed."""
-    request_restart(run.kube, broker)
+    request_restart(ctx.kube, broker)
     with _report_outage_on_error():
-        finish_start(run, members, broker.name)
+        finish_start(ctx, members, broker.name)
 
 
 def finish_restart(ctx: ModuleContext, result: Object) -> Object:
@@ -206,22 +206,22 @@ def finish_restart(ctx: ModuleContext, result: Object) -> Object:
         return result
     line = f"start pod {broker_names.get_pod_name(broker.name)}"
     if not ctx.check_mode:
-        with report_changed_on_error(changed=True), run_with_lease(ctx, "broker") as run:
-            run.log(line)
-            restart(run, read_members(ctx, must_be_healthy=False), broker)
+        with report_changed_on_error(changed=True), hold_lease(ctx, "broker"):
+            ctx.log(line)
+            restart(ctx, read_members(ctx, must_be_healthy=False), broker)
     return {**result, "changed": True, "plan": [*result.get("plan", ()), line]}
 
 
 @contextlib.contextmanager
-def scale_up_on_error(run: RunContext, members: Members, prepared: PreparedStart) -> t.Iterator[None]:
+def scale_up_on_error(ctx: ModuleContext, members: Members, prepared: PreparedStart) -> t.Iterator[None]:
     """Let Kubernetes start the broker if the block fails. The restart stays due for the next run."""
     try:
         yield
     except PcError:
         with contextlib.suppress(PcError):
-            broker = read_broker(run.kube, run.ctx.namespace, prepared.name) if run.has_lease else None
+            broker = read_broker(ctx.kube, ctx.namespace, prepared.name) if ctx.has_lease else None
             if broker and (not broker.statefulset["spec"]["replicas"] or pod.has_closed_ports(broker)):
-                pod.scale_up(run, members, broker, prepared.scripts, admits_clients=True)
+                pod.scale_up(ctx, members, broker, prepared.scripts, admits_clients=True)
         raise
 
 
@@ -237,23 +237,23 @@ def _report_outage_on_error() -> t.Iterator[None]:
 
 
 def _start_pod(
-    run: RunContext, members: Members, broker: Broker, scripts: pod_scripts.Scripts, can_undo: bool
+    ctx: ModuleContext, members: Members, broker: Broker, scripts: pod_scripts.Scripts, can_undo: bool
 ) -> Broker:
     if broker.needs_offset_check:
-        _rewind_to_own_volume(run, members, broker, scripts)
-    pod.scale_up(run, members, broker, scripts, admits_clients=True)
-    return pod.wait_until_ready(run, broker.name, can_undo)
+        _rewind_to_own_volume(ctx, members, broker, scripts)
+    pod.scale_up(ctx, members, broker, scripts, admits_clients=True)
+    return pod.wait_until_ready(ctx, broker.name, can_undo)
 
 
 def _undo(
-    run: RunContext, members: Members, name: str, saved: last_working.LastWorking, failure: Refused
+    ctx: ModuleContext, members: Members, name: str, saved: last_working.LastWorking, failure: Refused
 ) -> Broker:
     """Replace a pod that does not start with one that has the last working settings."""
-    run.log(f"returning to the last working settings and certificate. {failure}")
+    ctx.log(f"returning to the last working settings and certificate. {failure}")
     try:
-        stop(run.kube, pod.require_broker(run, name), run.waiter)
-        broker = last_working.put_back(run.ctx, pod.require_broker(run, name), saved)
-        return _start_pod(run, members, broker, pod_scripts.get_scripts(broker.container), can_undo=False)
+        stop(ctx.kube, pod.require_broker(ctx, name), ctx.waiter)
+        broker = last_working.put_back(ctx, pod.require_broker(ctx, name), saved)
+        return _start_pod(ctx, members, broker, pod_scripts.get_scripts(broker.container), can_undo=False)
     except PcError as error:
         error.args = (f"{failure} The return to the last working settings failed too: {error}",)
         raise
@@ -285,46 +285,46 @@ def _choose_scripts(ctx: ModuleContext, members: Members, broker: Broker) -> pod
 
 
 def _rewind_to_own_volume(
-    run: RunContext, members: Members, broker: Broker, scripts: pod_scripts.Scripts
+    ctx: ModuleContext, members: Members, broker: Broker, scripts: pod_scripts.Scripts
 ) -> None:
     """Correct the offsets of the broker's shards, whose ends only a running broker can report.
 
     Clients stay out, because a client's message would move a shard's end.
     """
     if members.mqtt.list_subscriptions():
-        run.log("starting the broker without clients, to compare its volume with the consumer offsets")
+        ctx.log("starting the broker without clients, to compare its volume with the consumer offsets")
         others = {name: words for name, words in scripts.items() if name != LOST_WRITES}
-        pod.scale_up(run, members, broker, others, admits_clients=False)
-        running, rewinds = pod.wait_until_ready(run, broker.name), []
+        pod.scale_up(ctx, members, broker, others, admits_clients=False)
+        running, rewinds = pod.wait_until_ready(ctx, broker.name), []
         try:
-            rewinds = plan_rewinds(run, members, {BROKER_ID: broker_names.get_pod_name(broker.name)})
+            rewinds = plan_rewinds(ctx, members, {BROKER_ID: broker_names.get_pod_name(broker.name)})
         except (Forbidden, Refused) as error:  # the broker's NetworkPolicy leaves only a port-forward
-            run.waiter.check()
-            run.ctx.warnings.append(
+            ctx.waiter.check()
+            ctx.warnings.append(
                 "unknown_fact: Persistent MQTT sessions may skip new messages."
                 f" {end_sentence(str(error))} Run the status playbook, which also checks the offsets."
                 " Both checks need the Role in docs/permissions/port-forward.yml."
             )
-        stop(run.kube, running, run.waiter)
-        _rewind(run, members, rewinds)
-    patch_statefulset(run.kube, broker, {OFFSETS_ANNOTATION: None}, {})
+        stop(ctx.kube, running, ctx.waiter)
+        _rewind(ctx, members, rewinds)
+    patch_statefulset(ctx.kube, broker, {OFFSETS_ANNOTATION: None}, {})
 
 
-def _rewind(run: RunContext, members: Members, writes: list[GrpcCall]) -> None:
+def _rewind(ctx: ModuleContext, members: Members, writes: list[GrpcCall]) -> None:
     for write in writes:
-        run.waiter.check()
+        ctx.waiter.check()
         members.mqtt.write(write)
     if writes:
-        run.log(f"moved {len(writes)} consumer offset(s) back to the last stored message")
+        ctx.log(f"moved {len(writes)} consumer offset(s) back to the last stored message")
 
 
-def _announce_subscriptions(run: RunContext, members: Members, broker: Broker) -> None:
+def _announce_subscriptions(ctx: ModuleContext, members: Members, broker: Broker) -> None:
     """Send the subscriptions from before the server's start again, because the server does not load them."""
     started_at = datetime.datetime.fromisoformat(views.parse_pod(broker.pod or {}, CONTAINER).started_at)
     count = 0
     for subscription in members.mqtt.list_subscriptions():
-        run.waiter.check()
+        ctx.waiter.check()
         if subscription.created_at <= started_at.timestamp():
             count += members.mqtt.announce(subscription)
     if count:
-        run.log(f"restored {count} subscription(s) of persistent MQTT sessions in the broker")
+        ctx.log(f"restored {count} subscription(s) of persistent MQTT sessions in the broker")

@@ -13,6 +13,7 @@ from ...cluster.broker_names import CONTAINER, RESTART_ANNOTATION
 from ...cluster.managed_broker import Broker, patch_statefulset, read_broker
 from ...cluster.related_objects import add_autoscaler_status
 from ...cluster.server_exit import LOG_IN_STATUS, MEMORY_HINT, explain_exit
+from ...context import ModuleContext
 from ...definition.message_placement import read_broker_config
 from ...errors import Conflict, Refused, end_sentence
 from ...k8s.client import Kube
@@ -21,7 +22,6 @@ from ...k8s.lookups import list_object_events
 from ...nodes.placeholders import AUTOSCALER_REACTION_SECONDS
 from ...operation import helper_pods
 from ...operation.pending_pods import choose_pending_timeout
-from ...operation.run_context import RunContext
 from ...server import listeners
 from ...server.pod_scripts import Scripts, set_scripts
 from ...server.profiles import find_server_container
@@ -43,16 +43,16 @@ class StartFailed(Refused):
     """The broker's pod does not become Ready."""
 
 
-def require_broker(run: RunContext, name: str) -> Broker:
+def require_broker(ctx: ModuleContext, name: str) -> Broker:
     """Return the broker's current state, or raise Refused if its StatefulSet is gone."""
-    broker = run.waiter.retry(lambda: read_broker(run.kube, run.ctx.namespace, name))
+    broker = ctx.waiter.retry(lambda: read_broker(ctx.kube, ctx.namespace, name))
     if broker is None:
         raise Refused("set_missing", f"StatefulSet {name} was deleted.", "Run the ``broker`` playbook.")
     return broker
 
 
 def scale_up(
-    run: RunContext, members: Members, broker: Broker, scripts: Scripts, admits_clients: bool
+    ctx: ModuleContext, members: Members, broker: Broker, scripts: Scripts, admits_clients: bool
 ) -> None:
     """Create the pod of a stopped broker.
 
@@ -64,7 +64,7 @@ def scale_up(
     self_recovery.set_probes(members.image_facts, container, bool(scripts) and admits_clients)
     self_recovery.prepare_for_evictions(template, members.statefulset["spec"]["selector"])
     container.update(LOG_IN_STATUS)
-    overrides = listeners.build_closing_overrides(read_broker_config(run.ctx, broker.name))
+    overrides = listeners.build_closing_overrides(read_broker_config(ctx, broker.name))
     closed = {members.spec.profile.build_env_var_name(key): value for key, value in overrides.items()}
     container["env"] = [each for each in container["env"] if each["name"] not in closed]
     container["env"] += sizing.list_missing_allocator_env(container)
@@ -72,25 +72,25 @@ def scale_up(
         container["env"] += [{"name": name, "value": value} for name, value in closed.items()]
     if probe := container.get("readinessProbe", {}).get("tcpSocket"):
         probe["port"] = "mqtt" if admits_clients else listeners.MQTT.closed_port
-    patch_statefulset(run.kube, broker, {}, {"replicas": 1, "template": template})
+    patch_statefulset(ctx.kube, broker, {}, {"replicas": 1, "template": template})
 
 
-def wait_until_ready(run: RunContext, name: str, can_undo: bool = False) -> Broker:
+def wait_until_ready(ctx: ModuleContext, name: str, can_undo: bool = False) -> Broker:
     """Wait until the broker runs its latest pod template and is Ready.
 
     :param can_undo: the pod has new settings, so it must stay Ready briefly, and a failure counts sooner.
     :raises StartFailed: the broker does not start.
     """
-    kube, namespace, pod_name = run.kube, run.ctx.namespace, broker_names.get_pod_name(name)
+    kube, namespace, pod_name = ctx.kube, ctx.namespace, broker_names.get_pod_name(name)
     started_at = time.monotonic()
-    for _attempt in run.waiter.poll(POLL_SECONDS):
-        broker = require_broker(run, name)
+    for _attempt in ctx.waiter.poll(POLL_SECONDS):
+        broker = require_broker(ctx, name)
         if broker.is_volume_empty:
-            raise_if_lost(run.ctx, broker)
+            raise_if_lost(ctx, broker)
         cause = _replace_or_explain_pod(kube, broker)
         if cause:
             raise_if_node_is_silent(kube, broker)
-        if can_undo and not cause and not _is_stable(run, broker):
+        if can_undo and not cause and not _is_stable(ctx, broker):
             cause = "it did not stay Ready"
         if not cause:
             return broker
@@ -137,12 +137,12 @@ def _raise_if_volume_is_unusable(kube: Kube, broker: Broker) -> None:
         raise reason.to_error()
 
 
-def _is_stable(run: RunContext, broker: Broker) -> bool:
+def _is_stable(ctx: ModuleContext, broker: Broker) -> bool:
     """Watch a Ready broker for a while, and return whether its server has kept running."""
     seconds = SETTLE_SECONDS_AFTER_CRASH if explain_exit(broker.pod or {}) else SETTLE_SECONDS
-    for _attempt in run.waiter.poll(POLL_SECONDS, seconds):
+    for _attempt in ctx.waiter.poll(POLL_SECONDS, seconds):
         describe_wait(f"The broker is Ready, and must stay Ready for {seconds} s.")
-        latest = require_broker(run, broker.name)
+        latest = require_broker(ctx, broker.name)
         if not latest.is_ready or latest.process_id != broker.process_id:
             return False
     return True

@@ -15,7 +15,6 @@ from ...cluster.server_files import ServerFiles
 from ...context import ModuleContext
 from ...errors import Refused
 from ...k8s.pod_diagnosis import OOM_KILLED
-from ...operation.run_context import RunContext
 from ..config import list_changed_settings
 from ..members import Members
 from ..render import compute_digest
@@ -43,14 +42,14 @@ class Precautions(t.NamedTuple):
         }
         return [line for line, files in steps.items() if files]
 
-    def carry_out(self, run: RunContext, members: Members, has_bash: bool) -> None:
+    def carry_out(self, ctx: ModuleContext, members: Members, has_bash: bool) -> None:
         """Take the steps, or raise Refused if the trial server fails."""
         if self.files_to_test and (
-            cause := trial.explain_failed_start(run, members, self.desired, self.files_to_test, has_bash)
+            cause := trial.explain_failed_start(ctx, members, self.desired, self.files_to_test, has_bash)
         ):
             raise self._build_refusal(cause)
         if self.current and self.files_to_save:
-            last_working.save(run.ctx, self.current, self.files_to_save)
+            last_working.save(ctx, self.current, self.files_to_save)
 
     def _build_refusal(self, cause: str) -> Refused:
         outcome = f"in a trial, {cause}. The broker was not changed."

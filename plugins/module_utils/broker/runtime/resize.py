@@ -26,7 +26,6 @@ from ...k8s.preconditions import write_unless_edited
 from ...operation import resize_rules
 from ...operation.pod_resize import cancel_resize, explain_why_pods_cannot_resize, request_resize
 from ...operation.pod_specs import REVISION_LABEL
-from ...operation.run_context import RunContext
 from ...timing import STUCK_TIMEOUT_SECONDS
 from ...wait import describe_wait
 from . import last_working
@@ -59,33 +58,33 @@ def plan_pod(ctx: ModuleContext, current: Broker | None, desired: Broker, may_re
     return PodPlan(is_in_place=True, lines=[line])
 
 
-def resize_pod(run: RunContext, broker: Broker, desired: Broker) -> bool:
+def resize_pod(ctx: ModuleContext, broker: Broker, desired: Broker) -> bool:
     """Give the running server the desired resources. Return False if the kubelet cannot do that."""
     resources = desired.container["resources"]
     deadline = time.monotonic() + STUCK_TIMEOUT_SECONDS
-    for _attempt in run.waiter.poll(POLL_SECONDS):
+    for _attempt in ctx.waiter.poll(POLL_SECONDS):
         describe_wait(f"The kubelet has not resized pod {get_pod_name(broker.name)} yet.")
-        pod = require_broker(run, broker.name).pod
+        pod = require_broker(ctx, broker.name).pod
         if pod is None:
             break
         objection = resize_rules.get_kubelet_objection(pod)
         try:
             if not resize_rules.has_resources(resize_rules.get_server_resources(pod), resources):
-                request_resize(run.ctx, pod, resources)
+                request_resize(ctx, pod, resources)
             elif resize_rules.is_resized(pod, resources):
                 return True
             elif objection and time.monotonic() > deadline:
-                warning = cancel_resize(run.ctx, pod)
-                run.log(f"The kubelet cannot resize the broker in place: {end_sentence(objection)}")
+                warning = cancel_resize(ctx, pod)
+                ctx.log(f"The kubelet cannot resize the broker in place: {end_sentence(objection)}")
                 if warning:
-                    run.log(f"warning: {warning}")
+                    ctx.log(f"warning: {warning}")
                 break
         except Conflict:
             continue
     return False
 
 
-def write_objects(run: RunContext, broker: Broker, changes: list[ObjectChange]) -> None:
+def write_objects(ctx: ModuleContext, broker: Broker, changes: list[ObjectChange]) -> None:
     """Write a resized broker's objects, whose last one is the StatefulSet, and mark the pod as up to date."""
     statefulset = broker.statefulset
     if statefulset["spec"]["updateStrategy"]["type"] != "OnDelete":
@@ -93,13 +92,13 @@ def write_objects(run: RunContext, broker: Broker, changes: list[ObjectChange]) 
             "metadata": {"annotations": {RESIZE_ANNOTATION: ""}},
             "spec": {"updateStrategy": {"type": "OnDelete", "rollingUpdate": None}},
         }
-        write = partial(run.kube.merge_patch, "StatefulSet", run.ctx.namespace, broker.name)
-        statefulset = write_unless_edited(run.kube, statefulset, patch, write)
-    apply_changes(run.kube, [*changes[:-1], replace(changes[-1], current=statefulset)], force=True)
+        write = partial(ctx.kube.merge_patch, "StatefulSet", ctx.namespace, broker.name)
+        statefulset = write_unless_edited(ctx.kube, statefulset, patch, write)
+    apply_changes(ctx.kube, [*changes[:-1], replace(changes[-1], current=statefulset)], force=True)
 
-    for _attempt in run.waiter.poll(POLL_SECONDS):
+    for _attempt in ctx.waiter.poll(POLL_SECONDS):
         describe_wait(f"The controller has not observed the new pod template of StatefulSet {broker.name}.")
-        latest = require_broker(run, broker.name).statefulset
+        latest = require_broker(ctx, broker.name).statefulset
         if latest["status"].get("observedGeneration") == latest["metadata"]["generation"]:
             break
     else:
@@ -109,16 +108,16 @@ def write_objects(run: RunContext, broker: Broker, changes: list[ObjectChange]) 
         )
     labels = {REVISION_LABEL: latest["status"]["updateRevision"]}
     patch = {"metadata": {"uid": (broker.pod or {})["metadata"]["uid"], "labels": labels}}
-    pod = run.kube.merge_patch("Pod", run.ctx.namespace, get_pod_name(broker.name), patch)
-    if saved := last_working.read(run.ctx, broker):  # a failed start must not bring back the old limits
-        last_working.save(run.ctx, Broker(latest, pod), saved.files)
+    pod = ctx.kube.merge_patch("Pod", ctx.namespace, get_pod_name(broker.name), patch)
+    if saved := last_working.read(ctx, broker):  # a failed start must not bring back the old limits
+        last_working.save(ctx, Broker(latest, pod), saved.files)
 
 
-def restore_update_strategy(run: RunContext, broker: Broker) -> None:
+def restore_update_strategy(ctx: ModuleContext, broker: Broker) -> None:
     """End the strategy ``OnDelete`` of a resize. The broker's pod must be up to date."""
     if RESIZE_ANNOTATION in broker.annotations:
         strategy = {"type": "RollingUpdate", "rollingUpdate": {"partition": 0}}
-        patch_statefulset(run.kube, broker, {RESIZE_ANNOTATION: None}, {"updateStrategy": strategy})
+        patch_statefulset(ctx.kube, broker, {RESIZE_ANNOTATION: None}, {"updateStrategy": strategy})
 
 
 def _read_running_template(ctx: ModuleContext, broker: Broker) -> Object | None:

@@ -12,11 +12,11 @@ from ...cluster.broker_names import CONTAINER
 from ...cluster.managed_broker import Broker
 from ...cluster.server_exit import explain_exit
 from ...cluster.server_files import ServerFiles
+from ...context import ModuleContext
 from ...errors import Forbidden, InvalidObject, end_sentence
 from ...k8s.objects import get_container_status, get_true_condition_types
 from ...k8s.quantities import parse_quantity
 from ...operation import helper_pods, pod_specs
-from ...operation.run_context import RunContext
 from ...server.pod_scripts import SHELL
 from ...server.profiles import Profile
 from ...trial import objects
@@ -37,25 +37,25 @@ _CONNECT_COMMAND = (
 
 
 def explain_failed_start(
-    run: RunContext, members: Members, broker: Broker, files: ServerFiles, has_bash: bool
+    ctx: ModuleContext, members: Members, broker: Broker, files: ServerFiles, has_bash: bool
 ) -> str:
     """Return a clause that says why a trial server does not serve; empty if it serves.
 
     If Kubernetes does not run the pod, the result is empty too, and the run gets a warning.
     """
-    kube, profile = run.kube, members.spec.profile
+    kube, profile = ctx.kube, members.spec.profile
     files = replace(files, config=render_trial_config(profile, files.config, secrets.token_hex(32)))
     try:
         pod = kube.create(build_pod(members.statefulset, profile, broker, has_bash))
-        run.log(f"testing the broker's settings and certificate in pod {pod['metadata']['name']}")
+        ctx.log(f"testing the broker's settings and certificate in pod {pod['metadata']['name']}")
         for dependent in objects.build_dependents(pod, profile, files):
             kube.create(dependent)
         pod = helper_pods.wait_for_pod(
-            kube, pod, _is_running, run.waiter.poll(POLL_SECONDS, PENDING_TIMEOUT_SECONDS)
+            kube, pod, _is_running, ctx.waiter.poll(POLL_SECONDS, PENDING_TIMEOUT_SECONDS)
         )
         if _is_running(pod):
             pod = helper_pods.wait_for_pod(
-                kube, pod, _is_serving, run.waiter.poll(POLL_SECONDS, START_TIMEOUT_SECONDS)
+                kube, pod, _is_serving, ctx.waiter.poll(POLL_SECONDS, START_TIMEOUT_SECONDS)
             )
         if _is_serving(pod):
             return ""
@@ -66,8 +66,8 @@ def explain_failed_start(
     except (Forbidden, InvalidObject) as error:
         obstacle = str(error)
     finally:
-        helper_pods.delete_trial_pods(kube, run.ctx.namespace, run.ctx.name)
-    run.ctx.warnings.append(
+        helper_pods.delete_trial_pods(kube, ctx.namespace, ctx.name)
+    ctx.warnings.append(
         "unknown_fact: The broker's new settings and certificate were not tested in advance, because"
         f" the trial server could not run: {end_sentence(obstacle)}"
     )

@@ -22,7 +22,6 @@ from ...k8s.event_messages import format_relevant_event
 from ...k8s.lookups import list_object_events
 from ...k8s.option_validation import validate_size
 from ...k8s.quantities import parse_quantity
-from ...operation.run_context import RunContext
 from ...server.write_failures import read_failed_write_count
 from ...timing import STUCK_TIMEOUT_SECONDS
 from ...volumes import broker_pvc
@@ -47,22 +46,21 @@ class GrowthPlan(t.NamedTuple):
     lines: tuple[str, ...] = ()
     needs_restart: bool = False
 
-    def grow_before_start(self, run: RunContext) -> None:
+    def grow_before_start(self, ctx: ModuleContext) -> None:
         """Grow the volume so far that the broker's next pod finds the new size."""
-        pvc = read_view(run.ctx, self.name) if self.lines else None
+        pvc = read_view(ctx, self.name) if self.lines else None
         if pvc and pvc.phase == "Bound":
-            self._resize(run, lambda _pvc: 0.0)
+            self._resize(ctx, lambda _pvc: 0.0)
 
-    def finish(self, run: RunContext, may_restart: bool = True) -> list[str]:
+    def finish(self, ctx: ModuleContext, may_restart: bool = True) -> list[str]:
         """Grow the mounted volume, and record its size. Return a plan line if that took a restart."""
         if not self.lines:
             return []
-        ctx = run.ctx
-        if not require_broker(run, self.name).statefulset["spec"]["replicas"]:
-            self.grow_before_start(run)
+        if not require_broker(ctx, self.name).statefulset["spec"]["replicas"]:
+            self.grow_before_start(ctx)
             return []
-        pvc = self._resize(run, lambda each: _choose_online_timeout(ctx, each))
-        broker, lines = require_broker(run, self.name), []
+        pvc = self._resize(ctx, lambda each: _choose_online_timeout(ctx, each))
+        broker, lines = require_broker(ctx, self.name), []
         is_offline = growth_rules.get_resize_stage(pvc) is not Resize.DONE
         if is_offline or (_has_grown(broker, pvc) and _needs_restart(ctx, broker, pvc)):
             if not may_restart:
@@ -70,19 +68,18 @@ class GrowthPlan(t.NamedTuple):
                 hint = "Run the ``broker`` playbook with ``pc_broker_action=restart``."
                 raise Refused("resize_offline", text, hint)
             lines.append(lifecycle.describe_restart(self.name))
-            run.log(lines[0])
-            lifecycle.restart(run, read_members(ctx, must_be_healthy=False), broker)
-            pvc = self._resize(run, lambda _pvc: float("inf"))
-        patch_statefulset(run.kube, broker, growth_rules.build_size_record(pvc), {})
+            ctx.log(lines[0])
+            lifecycle.restart(ctx, read_members(ctx, must_be_healthy=False), broker)
+            pvc = self._resize(ctx, lambda _pvc: float("inf"))
+        patch_statefulset(ctx.kube, broker, growth_rules.build_size_record(pvc), {})
         return lines
 
-    def _resize(self, run: RunContext, choose_node_timeout: t.Callable[[Pvc], float]) -> Pvc:
+    def _resize(self, ctx: ModuleContext, choose_node_timeout: t.Callable[[Pvc], float]) -> Pvc:
         """Request the size. Return the PVC once it has grown, or has waited that long for its node."""
-        ctx = run.ctx
         retry_on_conflict(lambda: _request_size(ctx, self._require_pvc(ctx), self.size))
         first_seen: dict[tuple[Resize, str], float] = {}
-        for _attempt in run.waiter.poll(POLL_SECONDS):
-            pvc = run.waiter.retry(lambda: self._require_pvc(ctx))
+        for _attempt in ctx.waiter.poll(POLL_SECONDS):
+            pvc = ctx.waiter.retry(lambda: self._require_pvc(ctx))
             stage, now = growth_rules.get_resize_stage(pvc, ctx.kube.now()), time.monotonic()
             seconds = now - first_seen.setdefault((stage, pvc.resize_status), now)
             if stage is Resize.DONE or (

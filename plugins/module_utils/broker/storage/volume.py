@@ -27,7 +27,6 @@ from ...k8s.storage.volumes import (
     reserve_volume_again,
     try_list_volumes,
 )
-from ...operation.run_context import RunContext
 from ...server.shards import format_topics
 from ...volumes import pvc_writes, reclaim_policy, used_together
 from ...volumes.broker_pvc import report_loss
@@ -74,11 +73,11 @@ class VolumePlan(t.NamedTuple):
                 )
         _set_permit(ctx, self.name, self.is_empty)
 
-    def delete_unusable_pvc(self, run: RunContext) -> None:
+    def delete_unusable_pvc(self, ctx: ModuleContext) -> None:
         """Delete that PVC of the stopped broker, if there is one. Its volume is kept if the Role allows."""
         if self.unusable_pvc is None:
             return
-        kube, pvc = run.kube, ClaimRef(run.ctx.namespace, get_pvc_name(self.name))
+        kube, pvc = ctx.kube, ClaimRef(ctx.namespace, get_pvc_name(self.name))
         now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(kube.now()))
         patch = build_reclaim_policy_patch("Retain") | {
             "metadata": {"annotations": build_replacement_annotation(now, pvc.namespace, pvc.name)}
@@ -89,7 +88,7 @@ class VolumePlan(t.NamedTuple):
                 lambda: patch_pv_after_owner_check(kube, volume, patch, make_claim_ref_matcher(pvc))
             )
         pvc_writes.delete_pvc(kube, self.unusable_pvc)
-        for _attempt in run.waiter.poll(POLL_SECONDS):
+        for _attempt in ctx.waiter.poll(POLL_SECONDS):
             describe_wait(f"PVC {pvc.name} is still being deleted.")
             if read_pvc(kube, pvc.namespace, self.name) is None:
                 return

@@ -8,7 +8,6 @@ import typing as t
 
 from ...cluster.managed_broker import find_managed_broker
 from ...context import ModuleContext
-from ...operation.run_context import RunContext
 from ..members import Members
 from ..runtime import lifecycle
 from .revocation import explain_restart
@@ -24,9 +23,8 @@ def describe_restart(ctx: ModuleContext, members: Members, revoked: t.Collection
     return [f"{lifecycle.describe_restart(broker.name)}, because {cause}"] if cause else []
 
 
-def finish_restart(run: RunContext, members: Members, planned: list[str]) -> list[str]:
+def finish_restart(ctx: ModuleContext, members: Members, planned: list[str]) -> list[str]:
     """Restart the broker if that is due, and return its line. Clients may have come or gone."""
-    ctx = run.ctx
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
     if not (broker and broker.is_restart_due and broker.pod):
         return []
@@ -36,5 +34,5 @@ def finish_restart(run: RunContext, members: Members, planned: list[str]) -> lis
             " then, a connected client can keep using its old credentials."
         )
         return []
-    lifecycle.restart(run, members, broker)
+    lifecycle.restart(ctx, members, broker)
     return planned or [lifecycle.describe_restart(broker.name)]

@@ -9,9 +9,9 @@ import typing as t
 
 from ...aliases import Object
 from ...cluster.broker_names import get_login_secret_name
+from ...context import ModuleContext
 from ...definition import admin_credentials
 from ...errors import Refused
-from ...operation.run_context import RunContext
 from ...server.mqtt_records import PUBLISHED_LOGIN, Login
 from ..members import Members
 from .revocation import revoke
@@ -32,11 +32,11 @@ class LoginPlan(t.NamedTuple):
         lines = [f"create Secret {self.new_secret['metadata']['name']}"] if self.new_secret else []
         return lines + [f"set the password of MQTT user {each.username}" for each in self.users_to_set]
 
-    def carry_out(self, run: RunContext, members: Members) -> None:
+    def carry_out(self, ctx: ModuleContext, members: Members) -> None:
         """Write the Secret first, so that a killed run loses no password. A restart can be due afterwards."""
         if self.new_secret:
             members.mqtt.kube.create(self.new_secret)
-        with revoke(run, members, self.revoked):
+        with revoke(ctx, members, self.revoked):
             for login in self.users_to_set:
                 members.mqtt.set_superuser(login)
 

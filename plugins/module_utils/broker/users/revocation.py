@@ -15,7 +15,7 @@ import typing as t
 
 from ...cluster.broker_names import RESTART_ANNOTATION
 from ...cluster.managed_broker import Broker, find_managed_broker, patch_statefulset, request_restart
-from ...operation.run_context import RunContext
+from ...context import ModuleContext
 from ...server.mqtt_records import TENANT
 from ...server.shards import format_topics
 from ...wait import describe_wait
@@ -38,9 +38,8 @@ def explain_restart(members: Members, broker: Broker | None, names: t.Collection
 
 
 @contextlib.contextmanager
-def revoke(run: RunContext, members: Members, names: t.Collection[str]) -> t.Iterator[None]:
+def revoke(ctx: ModuleContext, members: Members, names: t.Collection[str]) -> t.Iterator[None]:
     """Let the block revoke these users' credentials. Afterwards, a restart is due if it is needed."""
-    ctx = run.ctx
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name) if names else None
     if names and broker is None and members.mqtt.list_brokers():
         ctx.warnings.append(
@@ -52,16 +51,16 @@ def revoke(run: RunContext, members: Members, names: t.Collection[str]) -> t.Ite
         return
     request_restart(ctx.kube, broker)
     yield
-    cause = _wait_for_cache(run, members, broker, names) or explain_restart(members, broker, names)
+    cause = _wait_for_cache(ctx, members, broker, names) or explain_restart(members, broker, names)
     if cause:
-        run.log(f"the broker must restart, because {cause}")
+        ctx.log(f"the broker must restart, because {cause}")
     else:
         patch_statefulset(ctx.kube, broker, {RESTART_ANNOTATION: None}, {})
 
 
-def _wait_for_cache(run: RunContext, members: Members, broker: Broker, names: t.Collection[str]) -> str:
+def _wait_for_cache(ctx: ModuleContext, members: Members, broker: Broker, names: t.Collection[str]) -> str:
     """Wait until the broker has the members' version of these users. Return a clause if it does not."""
-    for _attempt in run.waiter.poll(0.5, CACHE_SECONDS):
+    for _attempt in ctx.waiter.poll(0.5, CACHE_SECONDS):
         stored = {user.name: user.created_at for user in members.mqtt.list_users() if user.tenant == TENANT}
         try:
             cached = read_cached_users(members, broker.name)

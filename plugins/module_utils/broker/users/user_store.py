@@ -11,10 +11,10 @@ from functools import partial
 
 from ...aliases import Object
 from ...cluster.broker_names import get_login_secret_name
+from ...context import ModuleContext
 from ...definition.admin_credentials import build_secret
 from ...errors import Refused, report_changed_on_error
 from ...k8s.preconditions import write_unless_edited
-from ...operation.run_context import RunContext
 from ...server.mqtt_calls import MqttClient
 from ...server.mqtt_records import PUBLISHED_LOGIN, TENANT, User
 from ...server.shards import format_topics
@@ -78,12 +78,12 @@ class UserStore:
         line = f"record the MQTT users in Secret {get_secret_name(self.members.spec.name)}"
         return [line] if is_due or self._encode_ledger(desired, is_declared) else []
 
-    def write_ledger(self, run: RunContext, desired: Users, is_declared: bool = False) -> None:
+    def write_ledger(self, ctx: ModuleContext, desired: Users, is_declared: bool = False) -> None:
         """Record the desired users. This precedes their change, so that a killed run's change is finished."""
-        cluster, kube, data = self.members.spec, run.kube, self._encode_ledger(desired, is_declared)
+        cluster, kube, data = self.members.spec, ctx.kube, self._encode_ledger(desired, is_declared)
         name = get_secret_name(cluster.name)
         if len(data) > MAX_SECRET_BYTES:  # a removal must work all the same
-            run.ctx.warnings.append(
+            ctx.warnings.append(
                 f"unknown_fact: Secret {name} is too small for {len(desired)} MQTT users. A restore brings"
                 " back the users that you remove from now on, until you run the broker playbook again."
             )
@@ -95,7 +95,7 @@ class UserStore:
             else:
                 kube.create(build_secret(cluster, name, {}) | fields)
 
-    def write_users(self, run: RunContext, desired: Users, revoked: t.Collection[str]) -> None:
+    def write_users(self, ctx: ModuleContext, desired: Users, revoked: t.Collection[str]) -> None:
         """Make the members store the desired users. The broker's restart can be due afterwards.
 
         :param revoked: the users whose stored credentials become invalid.
@@ -107,16 +107,16 @@ class UserStore:
         members, raft_group = self.members, self.members.spec.profile.kv_raft_group
         changed = [user for name, user in desired.items() if self.stored.get(name) != user]
         removed = sorted(self.stored.keys() - desired.keys())
-        with revocation.revoke(run, members, revoked):
-            write_all(members, run.waiter, raft_group, MqttClient.delete_user, removed)
-            write_all(members, run.waiter, raft_group, store, changed)
+        with revocation.revoke(ctx, members, revoked):
+            write_all(members, ctx.waiter, raft_group, MqttClient.delete_user, removed)
+            write_all(members, ctx.waiter, raft_group, store, changed)
 
-    def correct(self, run: RunContext) -> list[str]:
+    def correct(self, ctx: ModuleContext) -> list[str]:
         """Make the members store the corrected users, except in check mode. Return the plan lines."""
         lines = self.describe_corrections()
-        if run.announce_plan(lines):
+        if ctx.announce_plan(lines):
             with report_changed_on_error(changed=True):
-                self.write_users(run, self.corrected, self.outdated)
+                self.write_users(ctx, self.corrected, self.outdated)
         return lines
 
     def _encode_ledger(self, desired: Users, is_declared: bool) -> bytes:
@@ -150,7 +150,7 @@ def read_user_store(members: Members, backup_time: float | None = None) -> UserS
     return UserStore(members, secret, ledger, stored, corrected)
 
 
-def record_users(run: RunContext, members: Members) -> None:
+def record_users(ctx: ModuleContext, members: Members) -> None:
     """Bring the ledger up to date with the members."""
     store = read_user_store(members)
-    store.write_ledger(run, store.corrected)
+    store.write_ledger(ctx, store.corrected)

@@ -12,7 +12,7 @@ from ...cluster.managed_broker import find_managed_broker
 from ...context import ModuleContext
 from ...definition.admin_credentials import decode_secret_value
 from ...errors import PcError, Refused, report_changed_on_error
-from ...operation.run_context import RunContext
+from ...operation.lock import ClusterLock, raise_if_restore_unfinished
 from ..members import read_members
 from . import disconnect
 from .declarations import DeclaredUser, build_error, parse_declaration, validate_text
@@ -44,8 +44,8 @@ def _is_broker_down(ctx: ModuleContext) -> bool:
 
 def _apply_users(ctx: ModuleContext) -> Object:
     declaration = parse_declaration(ctx.params["users"])
-    with RunContext(ctx, "broker") as run:
-        run.raise_if_restore_unfinished()
+    with ClusterLock(ctx, "broker"):
+        raise_if_restore_unfinished(ctx)
         members = read_members(ctx, must_be_healthy=False)
         passwords = _read_passwords(ctx, declaration.users)
         store, is_declared = read_user_store(members), declaration.remove_undeclared
@@ -60,11 +60,11 @@ def _apply_users(ctx: ModuleContext) -> Object:
         lines += store.describe_ledger(desired, is_declared)
 
         restart_lines = disconnect.describe_restart(ctx, members, revoked)
-        if run.announce_plan(lines + restart_lines):
+        if ctx.announce_plan(lines + restart_lines):
             with report_changed_on_error(changed=True):
-                store.write_ledger(run, desired, is_declared)
-                store.write_users(run, desired, revoked)
-                restart_lines = disconnect.finish_restart(run, members, restart_lines)
+                store.write_ledger(ctx, desired, is_declared)
+                store.write_users(ctx, desired, revoked)
+                restart_lines = disconnect.finish_restart(ctx, members, restart_lines)
     return _build_result(ctx, plan, lines + restart_lines, bool(restart_lines))
 
 

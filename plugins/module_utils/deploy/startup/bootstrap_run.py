@@ -17,6 +17,7 @@ from ...definition.preserved_settings import ConfigFiles
 from ...definition.settings import ClusterSpec
 from ...errors import Conflict, PcError, Refused, Unreachable, retry_on_conflict
 from ...k8s.client import Kube
+from ...observers import build_health_limits, create_observer
 from ...operation.empty_start import PermitAction
 from ...operation.member_pods import change_permit
 from ...server import calls, protocol
@@ -125,8 +126,8 @@ def permit_first_start(ctx: ModuleContext) -> None:
     if not target or not volume_guard.is_guarded(profile.find_template_container(statefulset)):
         return
     for _attempt in poll_until_timeout(FIRST_POD_SECONDS, 0.1):
-        observation = ctx.create_observer(profile).observe()
-        health = evaluation.evaluate_health(observation, ctx.build_health_limits(profile))
+        observation = create_observer(ctx, profile).observe()
+        health = evaluation.evaluate_health(observation, build_health_limits(ctx, profile))
         if isinstance(action := bootstrap.decide_next_action(observation, health, target), PermitAction):
             with contextlib.suppress(Conflict):
                 change_permit(ctx.kube, ctx.namespace, action)
@@ -148,8 +149,8 @@ class BootstrapRunner:
 
     def __init__(self, ctx: ModuleContext, profile: Profile) -> None:
         self._ctx, self._profile = ctx, profile
-        self._observer = ctx.create_observer(profile)
-        self._health_limits = ctx.build_health_limits(profile)
+        self._observer = create_observer(ctx, profile)
+        self._health_limits = build_health_limits(ctx, profile)
         self._progress = ctx.progress
         self._join_stall_timer = StuckDetector[BootstrapState](
             JOIN_STALL_SECONDS, _get_reason_code_if_join_unfinished

@@ -32,7 +32,7 @@ from ...definition.settings import ClusterSpec
 from ...errors import Conflict, Refused, TimedOut
 from ...k8s.client import Kube
 from ...k8s.objects import get_true_condition_types
-from ...operation.run_context import run_with_lease
+from ...operation.lock import hold_lease
 from ...server import versions
 from ...server.profiles import PROFILES, Profile
 from ...volumes import data_annotations
@@ -357,7 +357,7 @@ def restore_replica_count(ctx: ModuleContext, cluster: ClusterSpec) -> list[Obje
     :raises Refused: another operation is running and may have scaled the StatefulSet on purpose.
     """
     if not ctx.check_mode:
-        with run_with_lease(ctx, "deploy"):
+        with hold_lease(ctx, "deploy"):
             ctx.kube.merge_patch(
                 "StatefulSet", cluster.namespace, cluster.name, {"spec": {"replicas": cluster.replicas}}
             )

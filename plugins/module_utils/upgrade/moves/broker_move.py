@@ -15,7 +15,7 @@ from ...cluster.managed_broker import Broker, find_managed_broker, read_pvc
 from ...context import ModuleContext
 from ...errors import Forbidden, Refused, report_changed_on_error
 from ...nodes.drain import can_return_to_node
-from ...operation.run_context import run_with_lease
+from ...operation.lock import hold_lease
 from .move_preparation import pull_on_destinations
 
 
@@ -34,11 +34,11 @@ def move_broker(ctx: ModuleContext, node_names: list[str], result: Object) -> Ob
     ctx.progress.log(line)
     seconds = None
     if not ctx.check_mode:
-        with report_changed_on_error(changed=True), run_with_lease(ctx, "drain") as run:
+        with report_changed_on_error(changed=True), hold_lease(ctx, "drain"):
             members, image = read_members(ctx, must_be_healthy=False), broker.container["image"]
-            pull_on_destinations(run, members.statefulset, image, destinations, ctx.warnings.append)
+            pull_on_destinations(ctx, members.statefulset, image, destinations, ctx.warnings.append)
             started_at = time.monotonic()
-            lifecycle.replace_pod(run, members, broker)
+            lifecycle.replace_pod(ctx, members, broker)
             seconds = round(time.monotonic() - started_at, 1)
         line = f"{name} has left node {node}. MQTT clients were disconnected for {seconds:.0f} s."
     if result.get("reason") == "node_without_member":

@@ -9,10 +9,11 @@ import time
 from ...cluster import evaluation, members
 from ...cluster.content import MIN_RATE_SAMPLE_SECONDS, SUSTAINED_RATE_SAMPLES, select_tightest_log
 from ...cluster.model import Health, Observation
+from ...context import ModuleContext
 from ...errors import Refused
+from ...observers import build_health_limits, create_operation_observer
 from ...operation import model
 from ...operation.model import Hold, Stability
-from ...operation.run_context import RunContext
 from ...wait import describe_wait_by_reasons, wait_scope
 from ..candidates import count_ready_time_as_stable
 from ..decide import UpgradeOptions, UpgradeState, check_write_rate_allows_restarts
@@ -26,7 +27,7 @@ NEAR_LIMIT_FRACTION = 0.5
 
 @wait_scope()
 def wait_until_write_rate_allows_drain(
-    run: RunContext, options: UpgradeOptions, observation: Observation, health: Health
+    ctx: ModuleContext, options: UpgradeOptions, observation: Observation, health: Health
 ) -> tuple[Stability, bool]:
     """Measure the write rate until every member can move, starting from this observation.
 
@@ -34,7 +35,7 @@ def wait_until_write_rate_allows_drain(
 
     :raises Refused: ``log_window``, because a member could not catch up from the raft log after its move.
     """
-    ctx = run.ctx
+    observer = create_operation_observer(ctx)
     deadline = time.monotonic() + (CHECK_MODE_TIMEOUT_SECONDS if ctx.check_mode else options.step_timeout)
     stability = count_ready_time_as_stable(
         model.update_stability(Stability(), observation, health), observation, health
@@ -68,9 +69,9 @@ def wait_until_write_rate_allows_drain(
         if verdict:
             describe_wait_by_reasons(verdict.reasons)
         next_sample_at = stability.write_rate.measured_at + MIN_RATE_SAMPLE_SECONDS
-        run.waiter.sleep(max(MIN_POLL_SECONDS, next_sample_at - run.kube.now()))
-        observation = run.observer.observe()
-        health = evaluation.evaluate_health(observation, ctx.build_health_limits())
+        ctx.waiter.sleep(max(MIN_POLL_SECONDS, next_sample_at - ctx.kube.now()))
+        observation = observer.observe()
+        health = evaluation.evaluate_health(observation, build_health_limits(ctx))
         stability = model.update_stability(stability, observation, health)
 
 

@@ -15,12 +15,13 @@ import typing as t
 from ...aliases import Object
 from ...cluster import members, views
 from ...cluster.model import Member, Observation, Pod
+from ...context import ModuleContext
 from ...errors import Forbidden, InvalidObject, PcError, Refused, TimedOut, Unreachable
 from ...k8s.client import require_statefulset
+from ...observers import create_operation_observer
 from ...operation import pod_specs
 from ...operation.member_pods import MemberPods
 from ...operation.pending_pods import has_ended
-from ...operation.run_context import RunContext
 from ...wait import describe_wait, poll_until_timeout
 from . import move_helpers, move_pods
 from .move_helpers import POLL_SECONDS
@@ -34,11 +35,10 @@ NEW_POD_TIMEOUT_SECONDS = 60.0
 class MoveControl:
     """Creates and removes the helper pods of one rolling update. The run must hold the Lease."""
 
-    def __init__(self, run: RunContext) -> None:
-        self._run = run
-        self._ctx = run.ctx
-        self._kube = run.kube
-        self._pods = MemberPods(run.kube, run.observer, NEW_POD_TIMEOUT_SECONDS)
+    def __init__(self, ctx: ModuleContext) -> None:
+        self._ctx = ctx
+        self._kube = ctx.kube
+        self._pods = MemberPods(ctx.kube, create_operation_observer(ctx), NEW_POD_TIMEOUT_SECONDS)
 
     def keep_on_nodes(self, observation: Observation, ordinals: t.Iterable[int]) -> None:
         """Make the scheduler prefer these members' current nodes for their next pods.
@@ -55,7 +55,7 @@ class MoveControl:
                     move_pods.build_anchor_pod(statefulset, self._ctx.profile, settings, ordinal)
                 )
             except Forbidden as error:
-                self._run.log(f"warning: Member {ordinal} may restart on another node: {error}")
+                self._ctx.log(f"warning: Member {ordinal} may restart on another node: {error}")
             except InvalidObject as error:
                 raise Refused(
                     "pod_cannot_be_created",
@@ -83,7 +83,7 @@ class MoveControl:
             )
             self._kube.create(pause_pod, dry_run=True)
             self._pods.dry_run(stopped)
-            move_helpers.wait_for_mount(self._run, anchor, ANCHOR_MOUNT_TIMEOUT_SECONDS)
+            move_helpers.wait_for_mount(self._ctx, anchor, ANCHOR_MOUNT_TIMEOUT_SECONDS)
         except (Forbidden, InvalidObject, TimedOut) as error:
             raise Refused(
                 "pause_impossible", f"Cannot pause writes while member {moving} moves: {error}"
@@ -96,7 +96,7 @@ class MoveControl:
 
         :param seconds: the longest time for which the second member is kept stopped.
         """
-        log = self._run.log
+        log = self._ctx.log
         new_pod = self._wait_until_scheduled(moving, _require_pod(observation, moving).uid)
         if new_pod is None:
             log(f"warning: Writes are not paused, because member {moving} has no pod on another node yet.")
@@ -125,27 +125,27 @@ class MoveControl:
         ]
         pauses = [
             (pod, ordinal)
-            for pod in (move_helpers.list_helper_pods(self._run, PAUSE_ROLE) if unscheduled else ())
+            for pod in (move_helpers.list_helper_pods(self._ctx, PAUSE_ROLE) if unscheduled else ())
             for ordinal in unscheduled
             if pod_specs.is_blocking_pod(pod, f"{self._ctx.name}-{ordinal}")
         ]
         if not pauses:
             return False
 
-        self._run.take_lease()
-        self._run.log("waiting for the end of the write pause that an interrupted run has started")
+        self._ctx.take_lease()
+        self._ctx.log("waiting for the end of the write pause that an interrupted run has started")
         pause_pod, stopped = pauses[0]
         age_seconds = self._kube.now() - (
             views.parse_timestamp(pause_pod["metadata"]["creationTimestamp"]) or 0
         )
         seconds_left = pause_pod["spec"].get("activeDeadlineSeconds", 0) - age_seconds
-        self._wait_for_end_of_move(pause_pod, min(seconds_left, self._run.waiter.timeout_seconds), stopped)
+        self._wait_for_end_of_move(pause_pod, min(seconds_left, self._ctx.waiter.timeout_seconds), stopped)
         self._start_stopped_member(stopped)
         return True
 
     def delete_helper_pods(self) -> None:
         """Delete the anchor pods and pause pods, including those of a killed run."""
-        move_helpers.delete_helper_pods(self._run, ANCHOR_ROLE, PAUSE_ROLE)
+        move_helpers.delete_helper_pods(self._ctx, ANCHOR_ROLE, PAUSE_ROLE)
 
     def _wait_until_scheduled(self, ordinal: int, old_uid: str) -> Pod | None:
         """Return the member's new pod once it has a node, or None on a timeout."""
@@ -179,7 +179,7 @@ class MoveControl:
 
     def _start_stopped_member(self, ordinal: int) -> None:
         """End the pause, and remove the anchor pod once the stopped member runs again."""
-        move_helpers.delete_helper_pods(self._run, PAUSE_ROLE)
+        move_helpers.delete_helper_pods(self._ctx, PAUSE_ROLE)
         is_unblocked = False
         for _attempt in poll_until_timeout(NEW_POD_TIMEOUT_SECONDS, POLL_SECONDS / 2):
             with contextlib.suppress(PcError):  # the next round tries again
@@ -192,7 +192,7 @@ class MoveControl:
         self.delete_helper_pods()
 
     def _has_anchor_on(self, node: str) -> bool:
-        anchors = move_helpers.list_helper_pods(self._run, ANCHOR_ROLE)
+        anchors = move_helpers.list_helper_pods(self._ctx, ANCHOR_ROLE)
         return any(anchor["spec"].get("nodeName") == node for anchor in anchors)
 
     def _build_pause_pod(

@@ -11,13 +11,13 @@ from ...aliases import Log, Object
 from ...cluster import members, views
 from ...cluster.content import has_incomplete_snapshots
 from ...cluster.model import Observation, Pvc
+from ...context import ModuleContext
 from ...errors import Forbidden, PcError, Unreachable, end_sentence
 from ...k8s.client import require_statefulset
 from ...nodes.drain import MemberMove, NodeLayout
 from ...nodes.observe import read_node_layout
 from ...operation.downtime_estimates import RestartCosts
 from ...operation.restart_costs import read_restart_costs
-from ...operation.run_context import RunContext
 from ...reasons import get_rule
 from ...volumes import storage_timings
 from .. import images
@@ -31,16 +31,16 @@ PULL_TIMEOUT_SECONDS = 300.0
 
 
 def pull_on_destinations(
-    run: RunContext, statefulset: Object, image: str, nodes: t.Sequence[str], warn: Log
+    ctx: ModuleContext, statefulset: Object, image: str, nodes: t.Sequence[str], warn: Log
 ) -> dict[str, float]:
     """Pull the image on the first of these nodes, and return each pull's seconds; none after a warning.
 
     :raises Refused: a node cannot pull the image, so the pod could not start there.
     """
-    timeout_seconds = min(PULL_TIMEOUT_SECONDS, run.waiter.timeout_seconds)
+    timeout_seconds = min(PULL_TIMEOUT_SECONDS, ctx.waiter.timeout_seconds)
     try:
         return pre_pull_image(
-            run.kube, run.ctx.profile, statefulset, image, nodes[:MAX_PULLING_NODES], timeout_seconds, run.log
+            ctx.kube, ctx.profile, statefulset, image, nodes[:MAX_PULLING_NODES], timeout_seconds, ctx.log
         )
     except PcError as error:
         if error.reason == "image_unavailable":
@@ -55,9 +55,8 @@ def pull_on_destinations(
 class MovePreparation:
     """Works out which members move and what that costs, before the first member stops."""
 
-    def __init__(self, run: RunContext, observation: Observation) -> None:
-        self._run = run
-        self._ctx = run.ctx
+    def __init__(self, ctx: ModuleContext, observation: Observation) -> None:
+        self._ctx = ctx
         self._observation = observation
         self.warnings: list[str] = []
         self.is_measurement_pending = False  # a real run would measure a move, but check mode has not
@@ -82,7 +81,7 @@ class MovePreparation:
         serving_ordinals = {member.ordinal for member in outdated if members.is_serving(member)}
         pending_moves = [move for move in moves if move.ordinal in serving_ordinals]
         if pending_moves and may_prepare:
-            self._run.take_lease()
+            self._ctx.take_lease()
             costs = self.prepare_moves(statefulset, layout, pending_moves)
         else:
             costs = self._estimate_costs(self._read_stored_move_seconds())
@@ -160,27 +159,27 @@ class MovePreparation:
         )
         if not missing:
             return 0.0
-        seconds_by_node = pull_on_destinations(self._run, statefulset, image, missing, self._warn)
+        seconds_by_node = pull_on_destinations(self._ctx, statefulset, image, missing, self._warn)
         return max(seconds_by_node.values(), default=0.0) if len(missing) > MAX_PULLING_NODES else 0.0
 
     def _measure_move(
         self, statefulset: Object, image: str, layout: NodeLayout, move: MemberMove
     ) -> float | None:
         """Measure and store how long a volume move takes. Return None if that is not possible now."""
-        run, pvc = self._run, self._find_pvc()
+        ctx, pvc = self._ctx, self._find_pvc()
         if pvc is None:
             return None
         try:
-            obstacle = move_trial.explain_why_trial_is_impossible(run, pvc, layout.volumes.get(pvc.ordinal))
+            obstacle = move_trial.explain_why_trial_is_impossible(ctx, pvc, layout.volumes.get(pvc.ordinal))
             if not obstacle and self._ctx.check_mode:
                 self.is_measurement_pending = True
                 return None
             if not obstacle:
-                run.log(
+                ctx.log(
                     "measuring how long a volume takes to move to another node, once, with a temporary"
                     f" volume of StorageClass {pvc.storage_class}"
                 )
-                seconds = move_trial.measure_volume_move(run, statefulset, image, layout, move, pvc)
+                seconds = move_trial.measure_volume_move(ctx, statefulset, image, layout, move, pvc)
                 self._store_move_seconds(seconds)
                 return seconds
         except PcError as error:
@@ -213,4 +212,4 @@ class MovePreparation:
 
     def _warn(self, message: str) -> None:
         self.warnings.append(message)
-        self._run.log(f"warning: {message}")
+        self._ctx.log(f"warning: {message}")

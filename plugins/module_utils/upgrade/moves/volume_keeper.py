@@ -20,7 +20,6 @@ from ...context import ModuleContext
 from ...errors import Forbidden, InvalidObject, TimedOut, Unreachable
 from ...k8s.client import require_statefulset
 from ...nodes.observe import read_node_layout
-from ...operation.run_context import RunContext
 from . import move_helpers, move_pods, node_changes
 
 MOUNT_TIMEOUT_SECONDS = 30.0
@@ -57,8 +56,8 @@ def _build_pods(ctx: ModuleContext, statefulset: Object, members: t.Iterable[Mem
 class VolumeKeeper:
     """Creates and deletes the helper pods that keep volumes mounted. The run must hold the Lease."""
 
-    def __init__(self, run: RunContext) -> None:
-        self._run = run
+    def __init__(self, ctx: ModuleContext) -> None:
+        self._ctx = ctx
         self._members: list[Member] = []  # as they were before their restart
         self._created_at = 0.0
 
@@ -70,16 +69,16 @@ class VolumeKeeper:
 
     def mount(self, observation: Observation, ordinals: t.Container[int]) -> bool:
         """Mount these members' volumes in helper pods. Log a warning and return False if that fails."""
-        run, ctx = self._run, self._run.ctx
+        ctx = self._ctx
         self.release()
         members = [member for member in observation.members if member.ordinal in ordinals]
         statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
         self._created_at = time.monotonic()
         try:
             for pod in _build_pods(ctx, statefulset, members):
-                move_helpers.wait_for_mount(run, ctx.kube.create(pod), MOUNT_TIMEOUT_SECONDS)
+                move_helpers.wait_for_mount(ctx, ctx.kube.create(pod), MOUNT_TIMEOUT_SECONDS)
         except (Forbidden, InvalidObject, TimedOut) as error:
-            run.log(
+            ctx.log(
                 "warning: Restarts take longer, because helper pods cannot keep the members' volumes"
                 f" mounted while the members restart: {error}"
             )
@@ -96,4 +95,4 @@ class VolumeKeeper:
     def release(self) -> None:
         """Delete the helper pods."""
         self._members = []
-        move_helpers.delete_helper_pods(self._run, MOUNT_ROLE)
+        move_helpers.delete_helper_pods(self._ctx, MOUNT_ROLE)

@@ -20,12 +20,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import (
     disruption_budget,
-    run_context,
+    lock,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.run_context import (
-    RunContext,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lock import (
+    ClusterLock,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+
+from tests.support.contexts import build_context
 
 from ..cluster.test_evaluation import LIMITS, build_three_members
 
@@ -104,24 +105,18 @@ class FakeKube:
         return pdb.evictions_blocked
 
 
-def build_context(cluster: FakeKube, lines: list[str]) -> t.Any:
-    return SimpleNamespace(
-        kube=cluster,
-        namespace="ns",
-        name="pc",
-        profile=PROFILES["contract"],
-        progress=SimpleNamespace(log=lines.append, abandoned=False),
-        create_observer=lambda: cluster,
-        build_health_limits=lambda: LIMITS,
-    )
+@pytest.fixture(autouse=True)
+def observe_fake_cluster(monkeypatch):
+    monkeypatch.setattr(lock, "create_observer", lambda ctx: ctx.kube)
+    monkeypatch.setattr(lock, "build_health_limits", lambda _ctx: LIMITS)
 
 
 def run_operation(cluster: FakeKube, blocks_evictions: bool = True) -> list[str]:
     """Run an operation that takes the Lease, and return its progress lines."""
     lines: list[str] = []
     ctx = build_context(cluster, lines)
-    with RunContext(ctx, "restart", blocks_evictions=blocks_evictions) as lease:
-        lease.take_lease()
+    with ClusterLock(ctx, "restart", blocks_evictions=blocks_evictions) as lease:
+        lease.take()
         if disruption_budget.PDB_KIND in cluster.objects and cluster.writable:
             assert cluster.is_blocked is blocks_evictions
     return lines
@@ -230,11 +225,9 @@ def build_blocked_cluster(*observations: t.Any) -> FakeKube:
 def test_pdb_left_blocked_by_an_earlier_run_is_unblocked_only_once_the_cluster_is_healthy(
     monkeypatch, observation, becomes_healthy, blocks_evictions
 ):
-    monkeypatch.setattr(run_context, "SETTLE_SECONDS", 0)
+    monkeypatch.setattr(lock, "SETTLE_SECONDS", 0)
     cluster, lines = build_blocked_cluster(observation), []
-    with run_context.run_with_lease(
-        build_context(cluster, lines), "restart", blocks_evictions=blocks_evictions
-    ):
+    with lock.hold_lease(build_context(cluster, lines), "restart", blocks_evictions=blocks_evictions):
         assert cluster.is_blocked
         if becomes_healthy:
             cluster.observations = [HEALTHY]
@@ -255,20 +248,18 @@ def test_pdb_left_blocked_by_a_killed_run_is_unblocked_during_hibernation_but_no
 ):
     sts = replace(HEALTHY.sts, replicas=replicas, annotations={HIBERNATION_ANNOTATION: "{}"})
     cluster = build_blocked_cluster(replace(HEALTHY, sts=sts, members=HEALTHY.members[:replicas]))
-    assert run_context.lift_block_of_killed_run(build_context(cluster, []), "deploy", 0) is not stays_blocked
+    assert lock.lift_block_of_killed_run(build_context(cluster, []), "deploy", 0) is not stays_blocked
     assert cluster.is_blocked is stays_blocked
 
 
 def test_pdb_left_blocked_is_unblocked_once_all_members_are_healthy_and_a_rerun_takes_no_lease():
     cluster = build_blocked_cluster(MEMBER_STARTING, MEMBER_STARTING, HEALTHY)
-    assert (
-        run_context.lift_block_of_killed_run(build_context(cluster, []), "deploy") and not cluster.is_blocked
-    )
+    assert lock.lift_block_of_killed_run(build_context(cluster, []), "deploy") and not cluster.is_blocked
     del cluster.objects["Lease"]
-    assert run_context.lift_block_of_killed_run(build_context(cluster, []), "deploy")
+    assert lock.lift_block_of_killed_run(build_context(cluster, []), "deploy")
     assert "Lease" not in cluster.objects
 
 
 def test_run_without_the_lease_does_not_unblock_a_pdb_that_an_earlier_run_left_blocked():
     cluster = build_blocked_cluster(HEALTHY)
-    assert not RunContext(build_context(cluster, []), "restart").lift_inherited_block() and cluster.is_blocked
+    assert not lock.lift_inherited_block(build_context(cluster, [])) and cluster.is_blocked

@@ -30,6 +30,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     ReconcileLoop,
 )
 
+from tests.support.contexts import build_context
 from tests.support.messages import mentions
 
 
@@ -62,9 +63,9 @@ class FakeLease:
     """A Lease that another run may hold."""
 
     def __init__(self, held: bool = True, lost: str = "") -> None:
-        self.has_lease, self.lease_loss_description, self.take_count = held, lost, 0
+        self.is_held, self.loss_description, self.take_count = held, lost, 0
 
-    def take_lease(self) -> None:
+    def take(self) -> None:
         self.take_count += 1
 
 
@@ -132,11 +133,20 @@ class FakeProgress:
         self.lines.append(line)
 
 
+def build_loop(
+    operation: ScriptedOperation, lease: t.Any, progress: FakeProgress, listeners: t.Sequence[t.Any] = ()
+) -> ReconcileLoop[State]:
+    ctx = build_context()
+    ctx.locks.append(lease)
+    vars(ctx)["progress"] = progress
+    return ReconcileLoop(operation, ctx, listeners)
+
+
 def run_loop(
     operation: ScriptedOperation, lease: FakeLease | None = None, progress: FakeProgress | None = None
 ) -> tuple[reconcile.LoopResult[State], list[str]]:
     progress = progress or FakeProgress()
-    return ReconcileLoop(operation, lease or FakeLease(), progress).run(), progress.lines
+    return build_loop(operation, lease or FakeLease(), progress).run(), progress.lines
 
 
 CASES: list[tuple[str, list[t.Any], t.Any, int]] = [
@@ -243,7 +253,7 @@ def test_reconcile_loop_fails_without_a_retry_if_the_api_is_unreachable_at_the_f
 
 def test_reconcile_loop_raises_the_error_of_a_failed_write_if_the_operation_cannot_roll_back() -> None:
     operation = ScriptedOperation([Write(), Write(Forbidden("no"))])
-    loop = ReconcileLoop(operation, FakeLease(), FakeProgress())
+    loop = build_loop(operation, FakeLease(), FakeProgress())
     with pytest.raises(Forbidden):
         loop.run()
     assert loop.write_count == 1, "the write count must survive the failure"
@@ -269,7 +279,7 @@ def test_reconcile_loop_notifies_its_watchers_in_every_iteration_before_it_write
             self.iterations_seen.append((type(action).__name__, operation.act_count))
 
     operation, watcher = ScriptedOperation([Write(), WAIT]), Watcher()
-    ReconcileLoop(operation, FakeLease(), FakeProgress(), [watcher]).run()
+    build_loop(operation, FakeLease(), FakeProgress(), [watcher]).run()
     assert watcher.iterations_seen == [("Write", 0), ("Wait", 1), ("Done", 1)]
 
 

@@ -17,19 +17,21 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     Refused,
     Unreachable,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import runner
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lock import (
+    ClusterLock,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.reconcile import Operation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.run_context import (
-    RunContext,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.runner import (
     Ending,
     Plan,
     Procedure,
     run_procedure,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
 from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import Timing
+
+from tests.support.contexts import build_context
 
 STATEFULSET = {"metadata": {"name": "pc", "namespace": "ns", "uid": "u", "resourceVersion": "7"}}
 STOP = Hold((Reason("lagging", "It lags.", 1, "g0"), Reason("no_leader", "There is no leader.")))
@@ -109,11 +111,8 @@ class ScriptedProcedure(Procedure):
     receipt_keys = ("plan",)
 
     def __init__(self, kube, actions, check_mode=False, refusal=None, evictions_blocked=False):
-        ctx = SimpleNamespace(
-            kube=kube, namespace="ns", name="pc", check_mode=check_mode, failed_write_counts=[]
-        )
-        ctx.params, ctx.progress = {"receipt_dest": ""}, Progress(None)
-        super().__init__(RunContext(ctx, "expand"))
+        ctx = build_context(kube, check_mode=check_mode, receipt_dest="")
+        super().__init__(ClusterLock(ctx, "expand"))
         self.actions, self.refusal, self.evictions_blocked = actions, refusal, evictions_blocked
         self.cleaned_up = False
 
@@ -177,7 +176,7 @@ def test_operation_that_fails_a_precondition_runs_no_action_and_creates_no_kuber
 def test_operation_with_an_empty_plan_takes_the_lease_only_if_it_can_unblock_a_pdb_left_blocked(
     monkeypatch, problems, created
 ):
-    monkeypatch.setattr(RunContext, "read_reasons_to_keep_block", lambda _run: problems)
+    monkeypatch.setattr(runner, "read_reasons_to_keep_block", lambda _run: problems)
     kube = FakeKube()
     assert not run_procedure(ScriptedProcedure(kube, [], evictions_blocked=True))["changed"]
     assert kube.created.keys() == created

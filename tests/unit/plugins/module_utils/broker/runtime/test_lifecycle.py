@@ -29,7 +29,6 @@ STATEFULSET = {
 
 def build_run_and_members(replies):
     run, mqtt = mock.Mock(), mock.Mock(pods=["pc-1"])
-    run.kube = run.ctx.kube
     run.kube.list_objects.return_value.items = []
     run.waiter = Waiter(0, clock=Clock(itertools.count().__next__, lambda _seconds: None))
     mqtt.list_subscriptions.side_effect = replies

@@ -13,10 +13,12 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.run_context import (
-    RunContext,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lock import (
+    ClusterLock,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal
+
+from tests.support.contexts import build_context
 
 BACKUP_ID = "20261125-070501-4f3a"
 UNFINISHED_JOURNAL = journal.RestoreJournal(
@@ -50,15 +52,13 @@ class FakeKube:
 
 
 def start_operation(kube: FakeKube, operation: str) -> None:
-    ctx = t.cast(t.Any, SimpleNamespace(kube=kube, namespace="ns", name="pc"))
-    ctx.progress = SimpleNamespace(log=print)
-    with RunContext(ctx, operation) as lease:
+    with ClusterLock(build_context(kube), operation) as lease:
         try:
-            lease.take_lease()
+            lease.take()
         except Refused:
-            assert kube.released and not lease.has_lease, "a refused run must not keep the Lease"
+            assert kube.released and not lease.is_held, "a refused run must not keep the Lease"
             raise
-        assert lease.has_lease and not kube.released
+        assert lease.is_held and not kube.released
     assert kube.released
 
 
