@@ -39,7 +39,7 @@ from .storage.growth import plan_growth
 from .storage.growth_rules import get_known_size
 from .storage.volume import VolumePlan, plan_reclaim_policy, plan_volume, raise_if_terminating
 from .summary import describe_connection, label_steps
-from .users.login import plan_login
+from .users.login import LoginPlan, plan_login
 from .users.revocation import explain_restart
 from .users.user_store import read_user_store, record_users
 
@@ -138,16 +138,14 @@ def deploy_broker(
                 with lifecycle.scale_up_on_error(ctx, members, prepared):
                     apply_changes(ctx.kube, differing, force=True)
                     volume.carry_out(ctx)
-                    login.carry_out(ctx, members)
-                    if login.revoked:  # the new password stays, even if the start fails and is undone
-                        record_users(ctx, members)
+                    _set_login(ctx, members, login)
                 lifecycle.start(ctx, members, prepared)
             else:
                 if current and pod_plan.is_in_place:
                     resize.write_objects(ctx, current, changes)
                 else:
                     apply_changes(ctx.kube, differing, force=True)
-                login.carry_out(ctx, members)
+                _set_login(ctx, members, login)
                 if login.revoked and require_broker(ctx, name).is_restart_due:  # a client has come meanwhile
                     lines.append(lifecycle.describe_restart(name))
                 lifecycle.finish_start(ctx, members, name)
@@ -167,6 +165,13 @@ def deploy_broker(
         "connection": connection,
         "summary": label_steps(ctx, lines) if ctx.check_mode else summary + retention.summarize(),
     }
+
+
+def _set_login(ctx: ModuleContext, members: Members, login: LoginPlan) -> None:
+    """Store the superuser. A replaced password is recorded at once, because it outlasts a failed start."""
+    login.carry_out(ctx, members)
+    if login.revoked:
+        record_users(ctx, members)
 
 
 def _choose_image(ctx: ModuleContext, members: Members, current: Broker | None) -> str:
