@@ -226,6 +226,7 @@ IO_FILES = {
     "operation.helper_pods",
     "operation.lease",
     "operation.member_pods",
+    "operation.operation",
     "operation.receipts_and_events",
     "operation.reconcile",
     "operation.restart_costs",

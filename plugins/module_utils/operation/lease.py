@@ -30,6 +30,7 @@ from .lease_rules import (
     describe_lease_holder,
     format_kubernetes_microtime,
     get_holder_identity,
+    get_version_if_free,
 )
 
 
@@ -113,6 +114,7 @@ class Lease:
 
         self._resource_version = ""
         self._renewed_at = 0.0
+        self.replaced_version: str | None = None  # ``get_version_if_free`` just before the acquisition
         self.release_annotations: dict[str, str] = {}  # written together with the release
         self.lost_to = ""  # describes the new holder, or how the Lease was lost; empty until then
 
@@ -221,6 +223,7 @@ class Lease:
             self._patch_spec(spec)
 
         self._renewed_at = request_started_at
+        self.replaced_version = get_version_if_free(lease)
 
     # Renewing the Lease
 

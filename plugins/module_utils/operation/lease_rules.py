@@ -62,6 +62,16 @@ def get_holder_identity(lease: Object) -> str:
     return str(lease.get("spec", {}).get("holderIdentity") or "")
 
 
+def get_version_if_free(lease: Object | None) -> str | None:
+    """Return the resourceVersion of a Lease without a holder; empty if there is no Lease, None if it is held.
+
+    Every acquisition changes the value. So if two readings are equal and not None, no run held it in between.
+    """
+    if lease is None:
+        return ""
+    return None if get_holder_identity(lease) else str(lease["metadata"]["resourceVersion"])
+
+
 def get_seconds_since_renewal(lease: Object, now: float) -> float | None:
     """Return how many seconds ago the Lease was renewed, or None if it has no valid ``renewTime``.
 

@@ -10,13 +10,14 @@ from dataclasses import replace
 
 from ..cluster import evaluation
 from ..cluster.model import Reason
-from ..cluster.names import MOUNT_ROLE, TRIAL_ROLE
+from ..cluster.names import MOUNT_ROLE, TRIAL_ROLE, get_operation_lease_name
 from ..context import ModuleContext
 from ..errors import PcError, raise_first
 from ..observers import build_health_limits, create_observer
 from ..wait import Clock, describe_wait_by_reasons, wait_until_stable
 from . import disruption_budget, helper_pods, pod_specs, service_removal
 from .lease import STALE_LEASE_WAIT_SECONDS, Lease, check_for_unfinished_restore
+from .lease_rules import get_version_if_free
 
 # How long a run that has restarted members waits for a healthy cluster before it leaves an inherited block.
 SETTLE_SECONDS = 10.0
@@ -56,6 +57,10 @@ class ClusterLock:
         self._scope = lease_scope or ctx.name
         self._wait_seconds = lease_wait_seconds
         self._lease: Lease | None = None
+        self._noted_version: str | None = None
+        self.follows_other_run = False  # another run may have held the Lease since ``note_lease_version``
+        self._tidies_up = False  # True if this operation itself took the cluster's Lease
+        self._is_protecting = False
         self._undo = contextlib.ExitStack()
 
     def __enter__(self) -> ClusterLock:
@@ -66,7 +71,7 @@ class ClusterLock:
         try:
             self._undo.__exit__(*failure)
         finally:
-            self._lease = None
+            self._lease, self._is_protecting = None, False
             self.ctx.locks.remove(self)
 
     @property
@@ -79,27 +84,48 @@ class ClusterLock:
         """How the operation lost the Lease; empty if the Lease is not lost."""
         return self._lease.lost_to if self._lease else ""
 
-    def take(self) -> None:
-        """Take the Lease, unless this operation already has it.
+    def note_lease_version(self) -> None:
+        """Read the Lease, so that ``acquire`` can tell whether another run has held it since."""
+        if not self._find_lease_of_enclosing_operation():
+            lease_name = get_operation_lease_name(self._scope)
+            self._noted_version = get_version_if_free(
+                self.ctx.kube.get("Lease", lease_name, self.ctx.namespace)
+            )
+
+    def acquire(self) -> None:
+        """Take the Lease, unless this operation already has it, and remove what a killed run has left.
 
         :raises Refused: another operation has the Lease, or a restore is unfinished.
         """
+        ctx = self.ctx
+        self._lease = self._lease or self._find_lease_of_enclosing_operation()
         if self._lease is not None:
             return
-        ctx, undo = self.ctx, self._undo
-        shared = self._find_lease_of_enclosing_operation()
-        self._lease = shared or undo.enter_context(
-            Lease(ctx.kube, ctx.namespace, self._scope, self.operation, self._wait_seconds, ctx.log)
+        lease = Lease(ctx.kube, ctx.namespace, self._scope, self.operation, self._wait_seconds, ctx.log)
+        self._lease = self._undo.enter_context(lease)
+        self.follows_other_run = (
+            lease.replaced_version is None or lease.replaced_version != self._noted_version
         )
-        tidies_up = self._scope == ctx.name and not shared
-        if self._blocks_evictions:
-            undo.enter_context(block_evictions(ctx))
-        elif tidies_up and not lift_inherited_block(ctx):
-            undo.callback(lift_inherited_block, ctx)  # the cluster may be healthy when this run ends
-        if self._stops_members:
-            undo.enter_context(service_removal.remove_terminating_pods_from_services(ctx))
-        if tidies_up:
+        self._tidies_up = self._scope == ctx.name
+        if self._tidies_up:
             _delete_helpers_of_killed_run(ctx)
+
+    def protect_members(self) -> None:
+        """Block evictions if the operation stops members, and otherwise lift a killed run's block."""
+        if self._is_protecting:
+            return
+        self._is_protecting = True
+        if self._blocks_evictions:
+            self._undo.enter_context(block_evictions(self.ctx))
+        elif self._tidies_up and not lift_inherited_block(self.ctx):
+            self._undo.callback(lift_inherited_block, self.ctx)  # the cluster may be healthy by then
+        if self._stops_members:
+            self._undo.enter_context(service_removal.remove_terminating_pods_from_services(self.ctx))
+
+    def take(self) -> None:
+        """Take the Lease and protect the members."""
+        self.acquire()
+        self.protect_members()
 
     def _find_lease_of_enclosing_operation(self) -> Lease | None:
         locks = (each for each in self.ctx.locks if isinstance(each, ClusterLock))
