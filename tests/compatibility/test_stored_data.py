@@ -20,6 +20,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
     views,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.pod_template import (
+    TemplateOptions,
+    render_pod_template,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand import plan
@@ -32,7 +36,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore 
     manifest_objects,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import restart, template
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import changes, restart
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_annotations
 
 from tests.compatibility.recordings import annotations_of, load, load_newest_receipt, read_keys
@@ -163,18 +167,21 @@ def test_interrupted_rollback_of_an_earlier_release_reads_as_unfinished_with_its
 
 @each_release
 def test_upgrade_adds_a_startup_probe_to_a_cluster_of_an_earlier_release_only_if_pc_probes_changed(release):
-    deployed = load(release, "pause", "StatefulSet")[-1]["spec"]["template"]
+    statefulset = load(release, "pause", "StatefulSet")[-1]
+    deployed = statefulset["spec"]["template"]
     cluster = ClusterSpec(f"stored-{release}", NAME, 3, "cluster.local", PROFILES["contract"])
     probes = {"preset": "basic", "readiness": {"initialDelaySeconds": 1, "periodSeconds": 1}}
 
     def container_with(option):
-        options = template.TemplateOptions(probes=option)
-        return template.build_updated_template(cluster, deployed, options, "")["spec"]["containers"][0]
+        options = TemplateOptions(probes=option)
+        rendered = render_pod_template(cluster, options, deployed, deployed["spec"])
+        server = rendered["spec"]["containers"][0]
+        for kind in ("readinessProbe", "livenessProbe"):
+            server[kind]["httpGet"]["scheme"] = "HTTP"  # the API server's default
+        return changes.choose_template(cluster, statefulset, options, rendered)["spec"]["containers"][0]
 
     assert ("startupProbe" in container_with(probes)) is (release != FIRST)
-    if release == FIRST:
-        options = template.TemplateOptions(probes=probes)
-        assert template.build_updated_template(cluster, deployed, options, "") == deployed
+    assert container_with(probes) == deployed["spec"]["containers"][0]
     slower = container_with({**probes, "readiness": {"initialDelaySeconds": 1, "periodSeconds": 7}})
     assert slower["readinessProbe"]["periodSeconds"] == 7 and "startupProbe" in slower
     assert container_with({**probes, "startup": {"periodSeconds": 2}})["startupProbe"]["periodSeconds"] == 2

@@ -58,6 +58,7 @@ def test_stored_members_get_only_the_volume_guard_if_no_script_variable_is_set(r
     assert script_setup.choose_scripts(profile, options, settings, stored)[0] == ["volume-guard", *scripts]
     assert (scripts, warnings) == ([pod_scripts.LOG_HOLD, pod_scripts.ENGINE_ROLE], [])
     script_setup.add_to_pod_spec(profile, rendered, scripts, stored)
+    probes.keep_script_texts(server, stored["containers"][0])
     assert rendered == stored
 
 

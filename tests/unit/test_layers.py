@@ -166,7 +166,7 @@ IO_FILES = {
     "trial.script_checks",
     "trial.servers",
     "upgrade.image_trial",
-    "definition.script_setup",
+    "definition.unusable_scripts",
     "definition.member_dns",
     "deploy.member_services_run",
     "deploy.prune",

@@ -98,14 +98,22 @@ def parse_object_default_options(params: Options) -> ObjectDefaults:
                     f"Remove the key from ``pc_{option}``.",
                 )
 
+    pod_spec = parse_pod_settings(params)
+    return ObjectDefaults(metadata["labels"], metadata["annotations"], configured_pod_spec=pod_spec)
+
+
+def parse_pod_settings(params: Options, option_prefix: str = "") -> Object:
+    """Return the pod spec fields for the pull secrets and scheduling options that are set.
+
+    :raises BadInput: a value cannot be converted to a string.
+    """
     pod_settings = {
         "imagePullSecrets": [{"name": name} for name in params.get("pull_secrets") or ()],
-        "nodeSelector": stringify_values("node_selector", params.get("node_selector") or {}),
-        "tolerations": normalize_tolerations("tolerations", params.get("tolerations") or ()),
+        "nodeSelector": stringify_values(f"{option_prefix}node_selector", params.get("node_selector") or {}),
+        "tolerations": normalize_tolerations(f"{option_prefix}tolerations", params.get("tolerations") or ()),
         "priorityClassName": params.get("priority_class") or "",
     }
-    pod_spec = {key: value for key, value in pod_settings.items() if value}
-    return ObjectDefaults(metadata["labels"], metadata["annotations"], configured_pod_spec=pod_spec)
+    return {key: value for key, value in pod_settings.items() if value}
 
 
 def normalize_tolerations(option: str, tolerations: t.Iterable[Object]) -> list[Object]:
@@ -340,15 +348,14 @@ def _merge_pod_spec(spec: Object, overrides: Object) -> Object:
     return merged
 
 
-def apply_metadata_to_statefulset(
+def apply_metadata_to_pvc_templates(
     desired: Object, configured: ObjectDefaults, existing: Object | None
 ) -> Object:
-    """Return the desired StatefulSet with the configured labels and annotations on its pods and PVCs.
+    """Return the desired StatefulSet with the configured labels and annotations on its PVCs.
 
     The volumeClaimTemplates are immutable, so they keep their metadata if the StatefulSet already exists.
     """
     spec = desired["spec"]
-    template = spec["template"]
     existing_templates: list[Object] = (
         [] if existing is None else existing["spec"].get("volumeClaimTemplates") or []
     )
@@ -366,11 +373,7 @@ def apply_metadata_to_statefulset(
             metadata = {**pvc_template["metadata"], **preserved}
         pvc_templates.append({**pvc_template, "metadata": metadata})
 
-    pod_template = {
-        **template,
-        "metadata": merge_metadata(template["metadata"], configured.labels, configured.annotations),
-    }
-    return {**desired, "spec": {**spec, "template": pod_template, "volumeClaimTemplates": pvc_templates}}
+    return {**desired, "spec": {**spec, "volumeClaimTemplates": pvc_templates}}
 
 
 def reject_selector_label_override(selector: StringMap, configured: ObjectDefaults) -> None:

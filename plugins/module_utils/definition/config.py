@@ -22,10 +22,6 @@ from . import admin_credentials, node_address
 from .preserved_settings import parse_config
 from .settings import ClusterSpec
 
-# Versions of the configuration and pod template that this collection renders. An existing cluster keeps its
-# generation until the user requests a change.
-FIRST_GENERATION, LATEST_GENERATION = 1, 2
-
 MQTT_PLACEHOLDER = {"auth": {"default_password": False}}  # an environment variable has the password
 QUEUE_SIZE_PATH, TIMER_QUEUES_PATH = "broker_network.queue_size", "delay_task.delay_task_queue_num"
 # Only a new cluster gets these, in the order in which releases have added them.
@@ -43,7 +39,6 @@ def render_config_files(
     overrides: Options,
     level: str,
     version: Version | None,
-    generation: int = LATEST_GENERATION,
     settings: Settings | None = None,
     uses_dns_names: bool | None = None,
     generates_mqtt_password: bool = False,
@@ -66,26 +61,23 @@ def render_config_files(
     """
     profile = cluster.profile
     base = profile.build_base_config(cluster.name, cluster.build_peer_addresses())
-    if generation > FIRST_GENERATION:
-        base |= {**profile.build_log_config_section(), **profile.build_admin_config_section()}
-        settings = defaults.build_new_cluster_settings(profile, overrides) if settings is None else settings
-        base = merge_settings_into_config(base, settings)
-        if uses_dns_names is None:
-            uses_dns_names = bool(settings) and node_address.can_safely_register_dns_names(
-                settings | defaults.read_settings_from_config(profile, overrides)
-            )
-        if uses_dns_names:
-            base[profile.advertised_address_key] = node_address.ADDRESS_PLACEHOLDER
-        if generates_mqtt_password and profile.admin_credential_env_vars:
-            base["mqtt_runtime"] = MQTT_PLACEHOLDER
-        base = merge_settings_into_config(base, {path: TUNED_SETTINGS[path] for path in tuned_paths})
+    base |= {**profile.build_log_config_section(), **profile.build_admin_config_section()}
+    settings = defaults.build_new_cluster_settings(profile, overrides) if settings is None else settings
+    base = merge_settings_into_config(base, settings)
+    if uses_dns_names is None:
+        uses_dns_names = bool(settings) and node_address.can_safely_register_dns_names(
+            settings | defaults.read_settings_from_config(profile, overrides)
+        )
+    if uses_dns_names:
+        base[profile.advertised_address_key] = node_address.ADDRESS_PLACEHOLDER
+    if generates_mqtt_password and profile.admin_credential_env_vars:
+        base["mqtt_runtime"] = MQTT_PLACEHOLDER
+    base = merge_settings_into_config(base, {path: TUNED_SETTINGS[path] for path in tuned_paths})
     if level and "level" in KEYS_BY_PROFILE[profile.name]["log"]:
         base = deep_merge(base, {"log": {"level": level}})
 
-    files = {profile.config_file: render_config_with_overrides(cluster, base, overrides, version)}
-    if generation > FIRST_GENERATION:
-        files |= render_logger_config(profile, level)
-    return files
+    text = render_config_with_overrides(cluster, base, overrides, version)
+    return {profile.config_file: text, **render_logger_config(profile, level)}
 
 
 def reads_mqtt_password_from_env(profile: Profile, files: t.Mapping[str, str]) -> bool:

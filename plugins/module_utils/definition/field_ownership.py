@@ -7,7 +7,7 @@ template with a patch, and a restore writes it with a create request, so their f
 
 Such an *undeclared* field is found in ``managedFields``. An annotation on the StatefulSet records every field
 that the options have declared. If the field is recorded, the user has dropped it from the options, which is a
-requested change. Otherwise it is a *leftover* of an earlier release, and must not cause a restart.
+requested change. Otherwise it is a *leftover*, such as from a restore, and must not cause a restart.
 
 The record has names but no values. It never shrinks, because a rollback can bring a field back. A second
 annotation lists the leftovers for the next upgrade, which does not see all options.

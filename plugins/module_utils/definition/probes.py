@@ -9,7 +9,6 @@ from ..aliases import Object, Options
 from ..server import pod_scripts, versions
 from ..server.pod_scripts import MEMBER_ALIVE, MEMBER_READY
 from ..server.profiles import Profile, Version
-from .config import FIRST_GENERATION, LATEST_GENERATION
 
 # preset -> probe -> initial delay, period, timeout (seconds), successes, failures
 PROBE_PRESETS: dict[str, dict[str, tuple[int, int, int, int, int]]] = {
@@ -110,12 +109,7 @@ def _parse_probes_option(probes_option: object) -> Object:
     )
 
 
-def build_probes(
-    profile: Profile,
-    probes_option: str | Options | None,
-    version: Version | None,
-    generation: int = LATEST_GENERATION,
-) -> Object:
+def build_probes(profile: Profile, probes_option: str | Options | None, version: Version | None) -> Object:
     """Return the container's probes.
 
     :param probes_option: a preset name, or a dictionary with ``preset`` and overrides for ``readiness``,
@@ -127,13 +121,11 @@ def build_probes(
     preset = overrides["preset"]
 
     tcp_handler = build_probe_handler(profile, None)
-    probes: Object = {}
-    if generation > FIRST_GENERATION or overrides.get("startup"):
-        probes["startupProbe"] = build_port_startup_probe(profile) | (overrides.get("startup") or {})
+    probes: Object = {"startupProbe": build_port_startup_probe(profile) | (overrides.get("startup") or {})}
 
     if preset == SCRIPT_PRESET:
         return probes | _build_script_probes(profile, overrides)
-    paths = {"readiness": _get_readiness_path(profile, version, generation), "liveness": profile.alive_path}
+    paths = {"readiness": profile.get_readiness_probe_path(version), "liveness": profile.alive_path}
     for kind, path in paths.items():
         timing = PROBE_PRESETS[preset].get(kind)
         fields = overrides.get(kind) or {}
@@ -143,7 +135,7 @@ def build_probes(
             continue  # a TCP probe also succeeds on a hung server, and RobustMQ has no gRPC health service
         handler = tcp_handler if preset == "tcp" else build_probe_handler(profile, path)
         probes[f"{kind}Probe"] = {**handler, **dict(zip(_PROBE_TIMING_FIELDS, timing or ())), **fields}
-    if preset == "quick" and profile.hang_probe_path and generation > FIRST_GENERATION:
+    if preset == "quick" and profile.hang_probe_path:
         handler = build_probe_handler(profile, profile.hang_probe_path)
         probes["livenessProbe"] = {**handler, **HANG_PROBE_TIMING, **(overrides.get("liveness") or {})}
     return probes
@@ -232,7 +224,3 @@ def _has_expected_fields(current: object, expected: Object) -> bool:
     if not isinstance(current, dict):
         return False
     return all(current.get(key) == value for key, value in expected.items())
-
-
-def _get_readiness_path(profile: Profile, version: Version | None, generation: int) -> str | None:
-    return profile.get_readiness_probe_path(version if generation > FIRST_GENERATION else None)

@@ -13,18 +13,37 @@ import typing as t
 
 from ..aliases import Object, Options
 from ..cluster import object_defaults, sizing
-from ..cluster.names import DEFAULT_PVC_TEMPLATE, FIRST_ORDINAL_ANNOTATION, PROFILE_ANNOTATION
+from ..cluster.names import (
+    DEFAULT_PVC_TEMPLATE,
+    FIRST_ORDINAL_ANNOTATION,
+    POD_INDEX_LABEL,
+    PROFILE_ANNOTATION,
+)
+from ..cluster.object_defaults import ObjectDefaults
 from ..k8s.option_validation import stringify_values, validate_resources, validate_size
-from ..k8s.security import CONTAINER_SECURITY_CONTEXT, DEFAULT_RUN_AS_USER, build_pod_security_context
+from ..k8s.security import DEFAULT_RUN_AS_USER
 from ..nodes import spread
 from ..server import config_keys, versions
-from ..server.profiles import PROFILES, Profile, Version
-from ..volumes import model
-from . import admin_credentials, network, node_address, probes, settings
+from ..server.profiles import PROFILES, Version
+from . import admin_credentials, node_address, probes, settings
 from . import config as deploy_config
 from . import storage_class as deploy_storage_class
-from .config import FIRST_GENERATION, LATEST_GENERATION
+from .ebs_parameters import EBS_DRIVER
+from .pod_template import TemplateOptions, render_pod_template
 from .settings import ClusterSpec
+
+
+class TemplateFacts(t.NamedTuple):
+    """What a deployment has read or decided for the pod template, in addition to the options."""
+
+    admin_secret_name: str = ""  # empty if the configuration does not use administrator credentials
+    running_spec: Object | None = None  # the members' pod spec; None for a new cluster
+    metadata: ObjectDefaults = ObjectDefaults()  # the labels and annotations of all objects
+    scripts: list[str] | None = None
+    spread_constraints: list[Object] | None = None  # None for the default
+
+
+NO_FACTS = TemplateFacts()
 
 
 def validate_options(cluster: ClusterSpec, params: Options, is_image_specified: bool = True) -> None:
@@ -44,7 +63,7 @@ def validate_options(cluster: ClusterSpec, params: Options, is_image_specified: 
     )
 
     if storage:
-        provisioner = storage["provisioner"] or model.EBS_PROVISIONERS[0]
+        provisioner = storage["provisioner"] or EBS_DRIVER
         deploy_storage_class.parse_parameters(provisioner, storage["parameters"])
     if config:
         admin_credentials.validate_secret_name(cluster, config["admin_secret"])
@@ -161,29 +180,17 @@ def build_statefulset(
     options: Options,
     config_map: str,
     files: t.Mapping[str, str],
-    generation: int = LATEST_GENERATION,
-    admin_secret_name: str = "",
+    facts: TemplateFacts = NO_FACTS,
 ) -> Object:
     """Return the StatefulSet that runs the members.
 
     :param config_map: the name of the ConfigMap that the members mount.
     :param files: the content of that ConfigMap, by file name.
-    :param generation: whether to build the pod template of the collection's first release or the latest one.
-    :param admin_secret_name: the Secret with the administrator credentials; empty if the configuration does
-        not use them.
+    :raises BadInput: an option is invalid.
     """
     profile = cluster.profile
-    is_mqtt_password_set = profile.build_env_var_name(admin_credentials.MQTT_PASSWORD_PATH) in options["env"]
-    credential_env = admin_credentials.build_credential_env_vars(
-        profile,
-        admin_secret_name,
-        deploy_config.reads_mqtt_password_from_env(profile, files) and not is_mqtt_password_set,
-    )
-    annotations = stringify_values("statefulset.annotations", options["annotations"])
-    template = {
-        "metadata": {"labels": cluster.labels, **_drop_empty_fields(annotations=annotations)},
-        "spec": _build_pod_spec(cluster, options, config_map, files, generation, credential_env),
-    }
+    template_options = _fill_in_defaults(cluster, options, config_map, files, facts)
+    template = render_pod_template(cluster, template_options, None, facts.running_spec)
 
     capacity = validate_size(
         "statefulset.storage_size",
@@ -214,103 +221,60 @@ def build_statefulset(
     return statefulset
 
 
-def _build_pod_spec(
-    cluster: ClusterSpec,
-    options: Options,
-    config_map: str,
-    files: t.Mapping[str, str],
-    generation: int,
-    extra_env: list[Object],
-) -> Object:
-    profile = cluster.profile
-    address_env = [
-        {"name": name, "value": value}
-        for name, value in node_address.build_dns_name_env_var(cluster, files).items()
-        if name not in options["env"]
-    ]
-    env = [*_build_env_vars(profile, options["env"], generation), *address_env, *extra_env]
-    resources = options["resources"] or sizing.choose_member_resources(profile, None)
-    container = {
-        "name": profile.container_name,
-        "image": options["image"],
-        "imagePullPolicy": "IfNotPresent",
-        "command": profile.build_command(),
-        "ports": network.build_container_ports(profile),
-        "resources": validate_resources("statefulset.resources", resources),
-        "volumeMounts": [
-            {"name": DEFAULT_PVC_TEMPLATE, "mountPath": profile.data_dir},
-            {"name": "config", "mountPath": profile.config_dir},
-        ],
-        "securityContext": build_container_security_context(profile, files, generation),
-        **_drop_empty_fields(env=env, lifecycle=build_lifecycle_hooks(profile, options["pre_stop"])),
-        **probes.build_probes(
-            profile, options["probes"], versions.parse_image_version(options["image"]), generation
-        ),
-    }
-
-    return {
-        "containers": [container],
-        "volumes": [{"name": "config", "configMap": {"name": config_map}}],
-        "securityContext": build_pod_security_context(
-            DEFAULT_RUN_AS_USER if options["user"] is None else options["user"]
-        ),
-        "terminationGracePeriodSeconds": (
-            profile.termination_grace_seconds if options["grace_period"] is None else options["grace_period"]
-        ),
-        # A Service named like the server's variable prefix would inject variables that override its settings.
-        "enableServiceLinks": False,
-        "automountServiceAccountToken": False,
-        spread.SPREAD_CONSTRAINTS_KEY: spread.apply_spread_option(
-            spread.extract_own_spread_constraints({}, cluster.labels), options["spread"]
-        ),
-        **_drop_empty_fields(
-            imagePullSecrets=[{"name": name} for name in options["pull_secrets"]],
-            nodeSelector=stringify_values("statefulset.node_selector", options["node_selector"]),
-            tolerations=object_defaults.normalize_tolerations(
-                "statefulset.tolerations", options["tolerations"]
-            ),
-            priorityClassName=options["priority_class"],
-        ),
-    }
-
-
-def build_container_security_context(profile: Profile, files: t.Mapping[str, str], generation: int) -> Object:
-    """Return an unprivileged security context for the server container.
-
-    The root filesystem is read-only if the configuration is known to keep the logs on the data volume.
-    """
-    is_read_only = (
-        generation > FIRST_GENERATION
-        and profile.logger_config_file in files
-        and deploy_config.has_logs_on_data_volume(profile, files)
-    )
-    return {**CONTAINER_SECURITY_CONTEXT, **({"readOnlyRootFilesystem": True} if is_read_only else {})}
-
-
-def build_lifecycle_hooks(profile: Profile, user_handler: Options | None) -> Object:
-    """Return the container's ``lifecycle`` field, which contains the preStop hook.
-
-    :param user_handler: the user's preStop handler. None selects the default for this server version. An
-        empty dictionary disables the hook.
-    """
+def _fill_in_defaults(
+    cluster: ClusterSpec, options: Options, config_map: str, files: t.Mapping[str, str], facts: TemplateFacts
+) -> TemplateOptions:
+    """Return a deployment's options for the pod template, in which each omitted option has its default."""
+    profile, running_spec, metadata = cluster.profile, facts.running_spec, facts.metadata
+    stringify_values("statefulset.env", options["env"])  # so that an error names this option
+    constraints = facts.spread_constraints
+    if constraints is None:
+        constraints = spread.extract_own_spread_constraints({}, cluster.labels)
+    annotations = stringify_values("statefulset.annotations", options["annotations"])
     default_handler = (
         {"exec": {"command": list(profile.pre_stop_command)}} if profile.pre_stop_command else {}
     )
-    handler = default_handler if user_handler is None else dict(user_handler)
-    return {"preStop": handler} if handler else {}
+    return TemplateOptions(
+        image=options["image"],
+        config_map=config_map,
+        resources=validate_resources(
+            "statefulset.resources",
+            options["resources"] or sizing.choose_member_resources(profile, running_spec),
+        ),
+        probes={} if options["probes"] is None else options["probes"],
+        env={**sizing.choose_member_allocator_env(profile, running_spec), **options["env"]},
+        default_env=_list_default_env(cluster, files, facts.admin_secret_name),
+        grace_period=(
+            profile.termination_grace_seconds if options["grace_period"] is None else options["grace_period"]
+        ),
+        pre_stop=default_handler if options["pre_stop"] is None else options["pre_stop"],
+        member_settings=ObjectDefaults(
+            labels=metadata.labels,
+            annotations={**metadata.annotations, **annotations},
+            configured_pod_spec=object_defaults.parse_pod_settings(options, "statefulset."),
+        ),
+        user=DEFAULT_RUN_AS_USER if options["user"] is None else options["user"],
+        # The server writes nothing outside its volume if the configuration keeps the logs there.
+        has_read_only_root=profile.logger_config_file in files
+        and deploy_config.has_logs_on_data_volume(profile, files),
+        spread_constraints=spread.apply_spread_option(constraints, options["spread"]),
+        scripts=facts.scripts,
+    )
 
 
-def _build_env_vars(profile: Profile, user_env: Options, generation: int) -> list[Object]:
-    values = stringify_values("statefulset.env", user_env)
-    if generation == FIRST_GENERATION:  # the first release wrote booleans as "True" and "False"
-        values = {name: str(value) for name, value in user_env.items()}
-    env: list[Object] = [{"name": name, "value": value} for name, value in values.items()]
-    if profile.node_id_env_var:
-        pod_index = {"fieldRef": {"fieldPath": "metadata.labels['apps.kubernetes.io/pod-index']"}}
-        env.append({"name": profile.node_id_env_var, "valueFrom": pod_index})
-    if generation > FIRST_GENERATION:
-        env += [{"name": name, "value": value} for name, value in profile.env.items() if name not in values]
-    return env
+def _list_default_env(
+    cluster: ClusterSpec, files: t.Mapping[str, str], admin_secret_name: str
+) -> list[Object]:
+    profile = cluster.profile
+    pod_index = {"fieldRef": {"fieldPath": f"metadata.labels['{POD_INDEX_LABEL}']"}}
+    values = {**profile.env, **node_address.build_dns_name_env_var(cluster, files)}
+    return [
+        *([{"name": profile.node_id_env_var, "valueFrom": pod_index}] if profile.node_id_env_var else []),
+        *({"name": name, "value": value} for name, value in values.items()),
+        *admin_credentials.build_credential_env_vars(
+            profile, admin_secret_name, deploy_config.reads_mqtt_password_from_env(profile, files)
+        ),
+    ]
 
 
 def _build_kubernetes_object(
@@ -318,11 +282,3 @@ def _build_kubernetes_object(
 ) -> Object:
     metadata = {"name": name, "namespace": cluster.namespace, "labels": cluster.labels}
     return copy.deepcopy({"apiVersion": api_version, "kind": kind, "metadata": metadata, **fields})
-
-
-def _drop_empty_fields(**fields: t.Any) -> Object:
-    """Return the keyword arguments that have a non-empty value.
-
-    Empty fields are dropped so that the objects match the reference manifests, which have none.
-    """
-    return {name: value for name, value in fields.items() if value}

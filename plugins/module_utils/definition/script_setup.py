@@ -1,19 +1,17 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Adds scripts to the members' pod template, and removes those that the image cannot run."""
+"""Chooses the scripts that the members run, and adds them to the pod template. Pure."""
 
 from __future__ import annotations
 
 from ..aliases import Object, Options
 from ..cluster import volume_guard
 from ..cluster.image_facts import ImageFacts
-from ..context import ModuleContext
 from ..server import engine_role, log_hold, pod_scripts
 from ..server.defaults import Settings
-from ..server.pod_scripts import ENGINE_ROLE, LOG_HOLD, MEMBER_ALIVE, MEMBER_READY, VOLUME_GUARD, get_scripts
+from ..server.pod_scripts import ENGINE_ROLE, LOG_HOLD, VOLUME_GUARD, get_scripts
 from ..server.profiles import Profile
-from ..trial.image_check import explain_unusable_image, find_working_image
-from . import preserved_settings, probes
+from . import preserved_settings
 
 _WARNINGS = {
     VOLUME_GUARD: (
@@ -33,11 +31,6 @@ _WARNINGS = {
         " When they are met, set pc_messages_on_broker to true."
     ),
 }
-_PROBES_WARNING = (
-    "restarts_unprotected: The members get the probes of the preset quick, so Kubernetes can evict a member"
-    " while another one is still catching up. Cause: {cause} With an image that can run the scripts, set"
-    " pc_probes to raft."
-)
 
 
 def choose_scripts(
@@ -49,7 +42,7 @@ def choose_scripts(
 ) -> tuple[list[str], list[str]]:
     """Return the scripts that the members are to run, and a warning for each that they cannot have.
 
-    An image that needs a trial gets its scripts here, and loses them in ``remove_if_unusable``.
+    An image that needs a trial gets its scripts here, and loses them in ``unusable_scripts``.
 
     :param current_spec: the pod spec that the members run; None for a new cluster.
     :param can_restart: False if this deployment could not restart the members to add the volume guard.
@@ -75,7 +68,7 @@ def choose_scripts(
     wants_guard = VOLUME_GUARD in current or (can_restart and not has_failed)
     # The guard comes first, because the log hold writes to the volume.
     wanted = {VOLUME_GUARD: wants_guard and volume_guard.is_supported(profile), **wanted}
-    return _split_by_obstacle({name: obstacles[name] for name in wanted if wanted[name]})
+    return split_by_obstacle({name: obstacles[name] for name in wanted if wanted[name]})
 
 
 def add_to_pod_spec(profile: Profile, spec: Object, names: list[str], current_spec: Object | None) -> None:
@@ -86,7 +79,6 @@ def add_to_pod_spec(profile: Profile, spec: Object, names: list[str], current_sp
     """
     server = profile.find_container(spec)
     current = profile.find_container(current_spec) if current_spec else {}
-    probes.keep_script_texts(server, current)
     scripts = get_scripts(current)
     if list(scripts) != names or current.get("image") != server["image"]:
         scripts = {
@@ -97,34 +89,6 @@ def add_to_pod_spec(profile: Profile, spec: Object, names: list[str], current_sp
     pod_scripts.set_scripts(server, {name: scripts[name] for name in names})
     if VOLUME_GUARD in names or volume_guard.has_permit_volume(current):
         volume_guard.add_permit_volume(spec, server)
-
-
-def remove_if_unusable(
-    ctx: ModuleContext, facts: ImageFacts, statefulset: Object, current: Object | None
-) -> list[str]:
-    """Remove the scripts that the image cannot run from a StatefulSet's template, and return the warnings.
-
-    :param current: the template that the members run; None for a new cluster.
-    """
-    profile = facts.profile
-    server = profile.find_template_container(statefulset)
-    old = profile.find_container(current["spec"]) if current else {}
-    scripts, image = get_scripts(server), server["image"]
-    running = pod_scripts.list_names(old) if old.get("image") == image else []
-    obstacles = {
-        name: "" if name in running else facts.explain_unusable_script(image, name)
-        for name in pod_scripts.list_names(server)
-    }
-    if not all(obstacles.values()) and not facts.find_record(image):
-        lacks_bash = explain_unusable_image(ctx, profile, statefulset, image, find_working_image(old))
-        obstacles = {name: cause or lacks_bash for name, cause in obstacles.items()}
-    names, warnings = _split_by_obstacle({name: obstacles[name] for name in scripts})
-    if scripts:
-        pod_scripts.set_scripts(server, {name: scripts[name] for name in names})
-    if cause := obstacles.get(MEMBER_READY) or obstacles.get(MEMBER_ALIVE):
-        probes.remove_script_probes(profile, server)
-        warnings.append(_PROBES_WARNING.format(cause=cause))
-    return warnings
 
 
 def remove_if_config_is_unsuitable(
@@ -142,7 +106,7 @@ def remove_if_config_is_unsuitable(
     return []
 
 
-def _split_by_obstacle(obstacles: dict[str, str]) -> tuple[list[str], list[str]]:
+def split_by_obstacle(obstacles: dict[str, str]) -> tuple[list[str], list[str]]:
     """Return the scripts that have no obstacle, and the warnings about the others."""
     return (
         [name for name, cause in obstacles.items() if not cause],

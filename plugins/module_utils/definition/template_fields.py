@@ -123,21 +123,3 @@ def _normalize(template: Object) -> Object:
         env[name] = (variable, expanded)
         earlier_names.append(name)
     return result
-
-
-def list_fields_from_first_release(current: Object, latest: Object, first: Object) -> list[FieldPath]:
-    """Return the fields that the current template still has in the form of the collection's first release.
-
-    :param latest: the template that this release builds from the options.
-    :param first: the template that the first release built from the same options.
-    """
-    differing = [
-        path
-        for path in dict.fromkeys([*list_optional_fields(latest), *list_optional_fields(first)])
-        if get_field(latest, path) != get_field(first, path)
-    ]
-    # The startup probe and the HTTP readiness probe came together. Next to a startup probe, a TCP readiness
-    # probe is therefore the user's choice.
-    if get_field(current, ("startupProbe",)):
-        differing = [path for path in differing if path[0] not in PROBE_SECTIONS]
-    return [path for path in differing if get_field(current, path) == get_field(first, path)]

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from ..aliases import Object, Options
 from ..cluster import members as cluster_members
-from ..cluster import names, object_defaults, sizing
+from ..cluster import names, object_defaults
 from ..cluster.broker_names import get_login_secret_name
 from ..cluster.views import is_blocking_evictions
 from ..definition import (
@@ -21,25 +21,24 @@ from ..definition import (
     field_ownership,
     leftover_volumes,
     network,
+    pod_template,
     preserved_settings,
-    probes,
     render,
     script_setup,
 )
-from ..definition import config as deploy_config
 from ..definition.changes import ObjectChange, is_externally_created
 from ..definition.preserved_settings import ActiveConfigs
 from ..definition.settings import ClusterSpec
 from ..definition.storage_class import encrypt_by_default, keep_existing_parameters
+from ..definition.template_fields import copy_fields
 from ..errors import Forbidden, Refused, raise_first
 from ..k8s.api_server_peers import ApiServerSource, parse_configured_sources
 from ..k8s.client import Kube
 from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..k8s.lookups import discover_api_server_sources, read_cluster_domain
-from ..k8s.objects import get_desired_ordinals
+from ..k8s.objects import get_desired_ordinals, replace_pod_template
 from ..k8s.permissions import ADMIN_SECRET_PERMISSIONS, HEALTH_PERMISSIONS, PVC_GUARD_PERMISSION, Permission
 from ..k8s.storage.volumes import try_list_volumes
-from ..nodes import spread
 from ..nodes.observe import try_list_nodes
 from ..volumes.broker_pvc import filter_broker_pvcs
 from . import config_plan, convergence, existing_objects, plan, volume_safety
@@ -244,35 +243,21 @@ def build_desired_objects(cluster: ClusterSpec, params: Options, facts: DeployFa
     return [*objects, statefulset]
 
 
-def _build_desired_statefulset(
-    cluster: ClusterSpec,
-    params: Options,
-    facts: DeployFacts,
-    generation: int = deploy_config.LATEST_GENERATION,
-) -> Object:
+def _build_desired_statefulset(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> Object:
     config_map_name, files = config_plan.resolve_mounted_config(cluster, params, facts)
     secret_name = admin_credentials.get_secret_name_for_template(cluster, facts.admin_secret, files)
     options = params["statefulset"]
-    probe_options = probes.fill_in_preset(cluster.profile, options["probes"], facts.get_member_pod_spec())
-    default_resources = sizing.choose_member_resources(cluster.profile, facts.get_member_pod_spec())
-    default_env = sizing.choose_member_allocator_env(cluster.profile, facts.get_member_pod_spec())
-    options = {
-        **options,
-        "probes": probe_options,
-        "resources": options["resources"] or default_resources,
-        "env": {**default_env, **options["env"]},
-    }
     if options["pre_stop"] is None:
         options = {**options, "pre_stop": facts.addresses.pre_stop}
-    desired = render.build_statefulset(cluster, options, config_map_name, files, generation, secret_name)
+    metadata = object_defaults.parse_object_default_options(params)
     scripts, _warnings = choose_member_scripts(cluster, params, facts)
-    script_setup.add_to_pod_spec(
-        cluster.profile, desired["spec"]["template"]["spec"], scripts, facts.get_member_pod_spec()
+    template_facts = render.TemplateFacts(secret_name, facts.get_member_pod_spec(), metadata, scripts)
+    # Where the members can be spread depends on the rest of their pod template.
+    draft = render.build_statefulset(cluster, options, config_map_name, files, template_facts)
+    template_facts = template_facts._replace(
+        spread_constraints=plan.choose_spread_constraints(cluster, draft, params["storage"], facts)
     )
-    constraints = plan.choose_spread_constraints(cluster, desired, params["storage"], facts)
-    desired["spec"]["template"]["spec"][spread.SPREAD_CONSTRAINTS_KEY] = spread.apply_spread_option(
-        constraints, params["statefulset"]["spread"]
-    )
+    desired = render.build_statefulset(cluster, options, config_map_name, files, template_facts)
 
     current = facts.statefulset
     # A deployment must not change the partition of a rolling update that is in progress.
@@ -284,9 +269,7 @@ def _build_desired_statefulset(
         desired["spec"]["volumeClaimTemplates"][0]["metadata"]["annotations"] = {
             names.RETAIN_ANNOTATION: "true"
         }
-    desired = object_defaults.apply_metadata_to_statefulset(
-        desired, object_defaults.parse_object_default_options(params), current
-    )
+    desired = object_defaults.apply_metadata_to_pvc_templates(desired, metadata, current)
     desired = field_ownership.record_declared_fields(desired, current, params["statefulset"]["spread"])
     if not facts.needs_bootstrap:
         return desired
@@ -304,28 +287,6 @@ def choose_member_scripts(
     return script_setup.choose_scripts(
         cluster.profile, params["statefulset"], settings, facts.get_member_pod_spec(), can_restart
     )
-
-
-def list_default_credentials_warnings(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[str]:
-    """Return a warning if the members use the server's publicly known default credentials.
-
-    A cluster that was deployed by an older release of this collection has those credentials. It keeps them
-    until the user requests a configuration change.
-    """
-    if (
-        not params["statefulset"]
-        or facts.admin_secret is None
-        or admin_credentials.reads_credentials_from_env(
-            cluster.profile, config_plan.resolve_mounted_config(cluster, params, facts)[1]
-        )
-    ):
-        return []
-    text = "The members use the server's default administrator credentials, which are publicly known."
-    hint = (
-        "Create a Secret with your own credentials and set pc_admin_secret (module option admin_secret) to"
-        " its name. The members are then updated one at a time."
-    )
-    return [f"{text} {hint}"]
 
 
 def dry_run_objects(
@@ -354,9 +315,7 @@ def keep_pod_template_if_options_unchanged(
 ) -> tuple[list[ObjectChange], list[str]]:
     """Return the changes without an unrequested pod template change, and the template's leftover fields.
 
-    An older release of this collection built a different pod template from the same options, and left fields
-    behind that the options no longer had. If the cluster runs such a template, it is kept, so upgrading the
-    collection restarts no member. The newer template takes effect with the next change that the user
+    Leftover and deferred fields alone restart no member. They change with the next change that the user
     requests.
 
     Orphaned pods, whose StatefulSet was deleted, keep their pod template in the same way.
@@ -365,19 +324,24 @@ def keep_pod_template_if_options_unchanged(
     """
     if not params["statefulset"] or facts.is_first_start_unfinished:
         return changes, []
-    first_release = _build_desired_statefulset(cluster, params, facts, deploy_config.FIRST_GENERATION)
-    if facts.orphaned_pods:
-        return member_startup.adopt_orphaned_pods(
-            cluster, facts, changes, lambda: _dry_run_object(kube, cluster, first_release, facts, force)
-        ), []
-
     sts_change = next(change for change in changes if change.desired["kind"] == "StatefulSet")
-    if sts_change.current is None:
+    if facts.orphaned_pods:
+        running = next(iter(facts.orphaned_pods.values()))
+        rendered = sts_change.desired["spec"]["template"]
+        if deferred := pod_template.list_deferred_fields(cluster.profile, running, rendered):
+            kept = replace_pod_template(sts_change.desired, copy_fields(rendered, running, deferred))
+            settled_change = _dry_run_object(kube, cluster, kept, facts, force)
+        else:
+            settled_change = sts_change
+        member_startup.check_orphaned_pods_match(cluster, facts, settled_change)
+        leftovers: list[str] = []
+    elif sts_change.current is None:
         return changes, []
-    latest = _build_desired_statefulset(cluster, params, facts)
-    settled_change, leftovers = convergence.keep_template_unless_change_is_requested(
-        sts_change, latest["spec"]["template"], first_release["spec"]["template"]
-    )
+    else:
+        rendered = _build_desired_statefulset(cluster, params, facts)["spec"]["template"]
+        settled_change, leftovers = convergence.keep_template_unless_change_is_requested(
+            cluster.profile, sts_change, rendered
+        )
     return [settled_change if change is sts_change else change for change in changes], leftovers
 
 

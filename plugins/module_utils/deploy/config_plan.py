@@ -15,7 +15,7 @@ from ..definition.preserved_settings import ConfigFiles, MemberConfig
 from ..definition.settings import ClusterSpec
 from ..errors import Refused
 from ..k8s.option_validation import stringify_values
-from ..server import defaults, toml
+from ..server import defaults
 from ..server.defaults import Settings
 from ..server.profiles import PROFILES, Profile, Version
 from ..server.shards import has_message_storage
@@ -55,8 +55,7 @@ def resolve_mounted_config(
 def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[Object]:
     """Return the ConfigMaps that the deployment should write.
 
-    An older release of this collection may have rendered the same options differently. In that case the
-    existing content is kept.
+    The existing files are kept if they have the same effect as the options.
     """
     config, profile = params["config"], cluster.profile
     version = render.parse_image_version(params)
@@ -73,7 +72,6 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
 
     def render_files(
         settings: Settings,
-        generation: int = deploy_config.LATEST_GENERATION,
         with_password: bool = has_password,
         with_paths: t.Iterable[str] = tuned_paths,
     ) -> dict[str, str]:
@@ -82,7 +80,7 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
             profile, facts, settings | defaults.read_settings_from_config(profile, values)
         )
         return deploy_config.render_config_files(
-            cluster, values, level, version, generation, settings, uses_dns_names, with_password, with_paths
+            cluster, values, level, version, settings, uses_dns_names, with_password, with_paths
         )
 
     new_cluster_settings = defaults.build_new_cluster_settings(profile, config["values"])
@@ -91,13 +89,6 @@ def build_desired_config_maps(cluster: ClusterSpec, params: Options, facts: Depl
     if has_started and new_cluster_settings:  # members whose configuration is unknown may rely on failover
         preserved = {defaults.NODE_TIMEOUT_KEY: defaults.DEFAULT_NODE_TIMEOUT_MS} | preserved
     acceptable = [render_files(new_cluster_settings | preserved)]
-    # Naming an administrator Secret is a requested change, even if the StatefulSet had no such Secret before.
-    if has_started and not config["admin_secret"]:
-        first_release_files = render_files({}, deploy_config.FIRST_GENERATION)
-        acceptable.append(_add_log_settings(profile, first_release_files, config["log_level"]))
-        # Without a logger file, a requested log level would have no effect.
-        if not (config["log_level"] and profile.writes_logs):
-            acceptable.append(first_release_files)
 
     mounted = facts.active_configs.configs[:1]
     existing = [*(candidate.files for candidate in mounted), (facts.config_map or {}).get("data", {})]
@@ -143,14 +134,6 @@ def _keeps_or_gets_default(
     if mounted and not facts.server_never_ran:
         return False
     return version is None or version >= admin_credentials.MQTT_PASSWORD_MIN_VERSION
-
-
-def _add_log_settings(profile: Profile, files: t.Mapping[str, str], level: str) -> dict[str, str]:
-    """Return the first release's files with the log settings that a configuration upgrade adds to them."""
-    parsed = toml.parse(files[profile.config_file])
-    for name, table in profile.build_log_config_section().items():
-        parsed[name] = {**table, **parsed.get(name, {})}
-    return {profile.config_file: toml.render(parsed), **deploy_config.render_logger_config(profile, level)}
 
 
 def _can_use_dns_names(profile: Profile, facts: DeployFacts, settings: Settings) -> bool:

@@ -15,6 +15,7 @@ from ..cluster.policy_reader import find_monitoring_policy
 from ..cluster.views import is_blocking_evictions
 from ..definition import field_ownership, template_fields
 from ..definition.changes import ObjectChange
+from ..definition.pod_template import list_deferred_fields
 from ..definition.settings import ClusterSpec
 from ..definition.template_fields import format_path
 from ..definition.writes import patch_object
@@ -22,6 +23,7 @@ from ..errors import Forbidden
 from ..k8s.client import Kube
 from ..k8s.http.rest import FIELD_MANAGER
 from ..k8s.objects import build_merge_patch, replace_pod_template
+from ..server.profiles import Profile
 
 # The API server validates the fields of these sections together. A probe has only one handler, for example.
 INTERDEPENDENT_SECTIONS = ("resources", "lifecycle", *template_fields.PROBE_SECTIONS)
@@ -57,31 +59,26 @@ def dry_run_statefulset(kube: Kube, desired: Object, current: Object, force: boo
 
 
 def keep_template_unless_change_is_requested(
-    change: ObjectChange, latest_template: Object, first_release_template: Object
+    profile: Profile, change: ObjectChange, rendered: Object
 ) -> tuple[ObjectChange, list[str]]:
     """Return the change to a running StatefulSet, and the names of the leftover fields in its template.
 
-    The template stays as it is if the only differences are leftovers, the order of a list, or fields that the
-    collection's first release built differently from the same options.
+    The template stays as it is if it differs only in leftovers, deferred fields or the order of a list.
 
-    :param latest_template: the template that this release builds from the options.
-    :param first_release_template: the template that the first release built from the same options.
+    :param rendered: the template that the options describe.
     """
     current = t.cast(Object, change.current)
     current_template, planned = current["spec"]["template"], change.dry_run_result["spec"]["template"]
-    outdated = template_fields.list_fields_from_first_release(
-        current_template, latest_template, first_release_template
-    )
+    deferred = list_deferred_fields(profile, current_template, rendered)
     recorded = field_ownership.read_field_names(current, DECLARED_FIELDS_ANNOTATION)
     leftovers = [
         path
-        for path in field_ownership.find_undeclared_fields(current, latest_template)
+        for path in field_ownership.find_undeclared_fields(current, rendered)
         if format_path(path) not in recorded
-        and path not in outdated
         and template_fields.get_field(planned, path) != template_fields.get_field(current_template, path)
     ]
     if planned != current_template and template_fields.is_equivalent(
-        current_template, template_fields.copy_fields(planned, current_template, [*outdated, *leftovers])
+        current_template, template_fields.copy_fields(planned, current_template, [*deferred, *leftovers])
     ):
         kept = replace_pod_template(change.dry_run_result, current_template)
         change = replace(change, dry_run_result=kept, needs_apply=False)

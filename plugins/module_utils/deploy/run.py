@@ -30,9 +30,9 @@ from ..definition import (
     render,
     restart_protection,
     schedules,
-    script_setup,
     settings,
     storage_class,
+    unusable_scripts,
 )
 from ..definition.changes import ObjectChange, is_externally_created
 from ..definition.writes import apply_changes
@@ -78,7 +78,7 @@ class DeployPlan:
     changes: list[ObjectChange]
     pvc_guard_changes: list[ObjectChange]  # guard finalizers to add to PVCs or remove from them
     force_conflicts: bool  # take over fields that other field managers own
-    leftover_fields: list[str] = field(default_factory=list)  # in the pod template, from an earlier release
+    leftover_fields: list[str] = field(default_factory=list)  # in the pod template
     disabled_objects: list[Object] = field(default_factory=list)  # to delete, as the options turn them off
     warnings: list[str] = field(default_factory=list)
 
@@ -363,7 +363,7 @@ def _test_and_write_first_statefulset(
     cluster, change = deploy_plan.cluster, deploy_plan.statefulset_change
     facts = _test_first_image(ctx, deploy_plan, change)
     current = change.current["spec"]["template"] if change.current else None
-    deploy_plan.warnings += script_setup.remove_if_unusable(ctx, facts, change.desired, current)
+    deploy_plan.warnings += unusable_scripts.remove_if_unusable(ctx, facts, change.desired, current)
     enforcement.delete_leftovers(ctx)
     is_tested = ctx.params["statefulset"]["network_policy"] and deploy_plan.facts.has_no_data(cluster)
     digest = is_tested and enforcement.check_before_first_start(ctx, cluster.profile, change.desired)
@@ -510,7 +510,6 @@ def _finish_deployment_and_build_result(
             *sizing.format_warnings(retention.warnings),
             *storage_class.list_parameter_warnings(facts.storage_class if params["storage"] else None),
             *convergence.format_leftover_warnings(ctx.name, deploy_plan.leftover_fields, bool(staged_change)),
-            *apply.list_default_credentials_warnings(cluster, params, facts),
             *pvc_record.format_unrecorded_pvc_warnings(pvc_record_result),
             *plan.list_unused_pvc_warnings(cluster, facts),
         ],

@@ -30,7 +30,7 @@ from ..operation.model import Hold, Stability, Wait
 from ..operation.reconcile import Iteration, LoopListener, Operation
 from ..operation.restart_costs import read_downtime_limits
 from ..progress import Progress
-from . import candidates, template
+from . import candidates, patches
 from .client_gate import ClientGate
 from .client_rules import NO_CLIENT_WAIT
 from .decide import (
@@ -498,7 +498,7 @@ class RollingUpdate(Operation[UpgradeState]):
         self, resource_version: str, state: str, reason_code: str = "", finished_digest: str = ""
     ) -> Object:
         restart_annotation = "" if state == "done" else self.restart_annotation
-        patch = template.build_state_annotation_patch(
+        patch = patches.build_state_annotation_patch(
             resource_version, state, reason_code, finished_digest, restart_annotation
         )
         if self.client_gate:

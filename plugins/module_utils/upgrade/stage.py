@@ -13,6 +13,7 @@ from ..cluster.image_facts import ImageFacts
 from ..cluster.model import Health, Observation
 from ..cluster.names import STAGED_ANNOTATION
 from ..context import ModuleContext
+from ..definition import config_update
 from ..definition.config import find_unsupported_key, parse_peer_addresses
 from ..definition.new_pod_check import check_member_update
 from ..definition.preserved_settings import MemberConfig
@@ -26,9 +27,8 @@ from ..observers import build_health_limits, create_observer
 from ..server import versions
 from ..server.profiles import Profile
 from ..wait import Clock, wait_until_stable
-from . import checks, storage_format
-from . import template as upgrade_template
-from .template import TemplateOptions
+from . import checks, patches, storage_format
+from .changes import Changes
 
 HEALTH_TIMEOUT_SECONDS = 15.0  # for a transient problem to clear, such as a slow response or an election
 
@@ -79,7 +79,7 @@ def dry_run_pod_template_patch(
     """
 
     def build_patch(digest: str) -> Object:
-        return upgrade_template.build_template_patch_without_restart(
+        return patches.build_template_patch_without_restart(
             statefulset,
             template,
             digest,
@@ -225,7 +225,7 @@ def build_changed_config_maps(
     kube: Kube,
     spec: ClusterSpec,
     template: Object,
-    options: TemplateOptions,
+    changes: Changes,
     rebuilt_config_maps: list[Object],
 ) -> list[Object]:
     """Return the ConfigMaps for a changed server configuration, or an empty list if it stays the same.
@@ -235,11 +235,11 @@ def build_changed_config_maps(
     :raises BadInput: the target server version does not support a requested key.
     :raises Refused: the current configuration is missing, or the new image would ignore one of its settings.
     """
-    overrides, log_level = options.config or {}, options.log_level
+    overrides, log_level = changes.config, changes.log_level
     current_image = spec.profile.find_container(template["spec"])["image"]
-    image = options.image or current_image
+    image = changes.options.image or current_image
     version = versions.parse_image_version(image)
-    if not overrides and not log_level and not options.image:
+    if not overrides and not log_level and not changes.options.image:
         return []
 
     name = views.find_config_volume(template)["configMap"]["name"]
@@ -258,7 +258,7 @@ def build_changed_config_maps(
         )
     current_data = (mounted or {}).get("data", {})
     unsupported_key = find_unsupported_key(
-        spec.profile, upgrade_template.parse_server_config(spec, current_data), version
+        spec.profile, config_update.parse_server_config(spec, current_data), version
     )
     if version == versions.parse_image_version(current_image):
         unsupported_key = ""  # the members already ignore that setting
@@ -273,14 +273,14 @@ def build_changed_config_maps(
         )
         raise Refused("config_other_version", message, hint)
 
-    preserved_settings = upgrade_template.find_settings_to_preserve(
+    preserved_settings = config_update.find_settings_to_preserve(
         spec, MemberConfig(name, current_data, current_image), overrides, version
     )
-    is_change_requested = (overrides or log_level) and not upgrade_template.has_config_values(
+    is_change_requested = (overrides or log_level) and not config_update.has_config_values(
         spec, current_data, overrides, log_level, version
     )
     if is_change_requested or preserved_settings:
-        return upgrade_template.build_config_maps(
+        return config_update.build_config_maps(
             spec, current_data, overrides, log_level, version, preserved_settings
         )
     return []

@@ -14,9 +14,10 @@ from ..cluster.advice import adapt_hints_to_cluster
 from ..cluster.image_facts import ImageFacts
 from ..cluster.model import Health, Observation
 from ..context import ModuleContext
-from ..definition import active_config, config, probes, script_setup, settings
+from ..definition import active_config, script_setup, settings, unusable_scripts
 from ..definition.changes import iter_changed_paths
 from ..definition.manual_scaling import detect_manual_scaling
+from ..definition.pod_template import render_pod_template
 from ..errors import raise_first
 from ..k8s.client import require_statefulset
 from ..k8s.objects import replace_pod_template
@@ -27,19 +28,18 @@ from ..operation.message_watch import warn_before_stopping
 from ..operation.restart_costs import read_restart_costs
 from ..operation.service_removal import forecast_client_stall
 from ..server.pod_scripts import LOG_HOLD, get_scripts
-from . import checks, member_settings, repair, resize_run, stage
-from . import template as upgrade_template
+from . import checks, patches, repair, resize_run, stage
+from .changes import Changes, choose_template, limit_member_settings, parse_changes
 from .forecast import build_rollout_plan, format_rollout_plan
 from .image_trial import try_image
 from .moves.volume_keeper import can_keep_volumes_mounted
 from .pull import pre_pull_image
-from .template import TemplateOptions
 
 
 class StageRequest(t.NamedTuple):
     """The options of ``pc_stage``. Times are in seconds, and a maximum age of 0 means no limit."""
 
-    changes: TemplateOptions
+    changes: Changes
     options: stage.StageOptions
     order: str
     force: bool  # take over the fields of a ConfigMap that another field manager owns
@@ -63,14 +63,8 @@ class Draft(t.NamedTuple):
 def parse_request(ctx: ModuleContext) -> StageRequest:
     """Return the module parameters as a request to stage a pod template, or raise BadInput."""
     params = ctx.params
-    changes = TemplateOptions(**{name: params[name] for name in TemplateOptions._fields})
-    if changes.image:
-        changes = changes._replace(image=settings.validate_image(changes.image))
-    config.validate_log_level(changes.log_level)
-    if changes.probes is not None:
-        probes.build_probes(ctx.profile, changes.probes, None)
     return StageRequest(
-        changes=changes,
+        changes=parse_changes(ctx.profile, params),
         options=stage.StageOptions(params["allow_downgrade"], params["allow_unknown_version"]),
         order=params["order"],
         force=params["force"],
@@ -125,7 +119,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
     return {
         "changed": staged.changed or bool(draft.rebuilt_config_maps),
         "staged": views.hash_pod_template(new_template),
-        "previous": upgrade_template.get_previous_revision(statefulset),
+        "previous": patches.get_previous_revision(statefulset),
         "changes": sorted(iter_changed_paths("", old_template, new_template)),
         "plan": plan,
     }
@@ -141,16 +135,21 @@ def _draft_template(ctx: ModuleContext, request: StageRequest) -> Draft:
     )
     rebuilt = stage.rebuild_missing_config_map(kube, spec, current)
     config_maps = stage.build_changed_config_maps(kube, spec, current, changes, rebuilt)
-    template = changes.template or upgrade_template.build_updated_template(
-        spec, current, changes, config_maps[-1]["metadata"]["name"] if config_maps else ""
-    )
+    template_options, warnings = changes.options, list[str]()
+    if config_maps:
+        template_options = template_options._replace(config_map=config_maps[-1]["metadata"]["name"])
+    if not changes.template:
+        template_options, warnings = limit_member_settings(spec, statefulset, template_options)
+    template = changes.template or render_pod_template(spec, template_options, current, current["spec"])
     staged = stage.dry_run_pod_template_patch(kube, statefulset, template, options)
     requested = staged.patched_statefulset["spec"]["template"]
-    completed, warnings = member_settings.complete_template(statefulset, copy.deepcopy(requested), changes)
+    completed = copy.deepcopy(
+        requested if changes.template else choose_template(spec, statefulset, template_options, requested)
+    )
 
     notes = script_setup.remove_if_config_is_unsuitable(ctx.profile, completed, config_maps)
     statefulset, facts, trial_lines = try_image(ctx, statefulset, completed, options)
-    notes += script_setup.remove_if_unusable(
+    notes += unusable_scripts.remove_if_unusable(
         ctx, facts, replace_pod_template(statefulset, completed), current
     )
     ctx.warnings.extend(warnings + notes)

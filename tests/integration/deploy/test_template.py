@@ -27,9 +27,9 @@ DEFAULTS = {name: spec.get("default") for name, spec in settings.STATEFULSET_SPE
 
 
 def build_first_release_objects(cluster: Cluster) -> list[Object]:
-    """Return the objects that release 0.1.0 applied. A unit test checks that the renderer reproduces them."""
+    """Return the objects that release 0.1.0 applied."""
     cluster_spec = settings.ClusterSpec(cluster.namespace, NAME, 3, "cluster.local", PROFILES["contract"])
-    data = config.render_config_files(cluster_spec, {}, "", None, config.FIRST_GENERATION)
+    data = config.render_config_files(cluster_spec, {}, "", None)
     config_maps = render.build_config_maps(cluster_spec, data, True)
     options = {
         "image": "robustmq/placement-center:0.3.0",
@@ -38,12 +38,9 @@ def build_first_release_objects(cluster: Cluster) -> list[Object]:
         "storage_size": QUICK_VARIABLES["pc_storage_size"],
     }
     statefulset = render.build_statefulset(
-        cluster_spec,
-        {**DEFAULTS, **options},
-        config_maps[-1]["metadata"]["name"],
-        data,
-        config.FIRST_GENERATION,
+        cluster_spec, {**DEFAULTS, **options}, config_maps[-1]["metadata"]["name"], data
     )
+    del statefulset["spec"]["template"]["spec"]["containers"][0]["startupProbe"]
     del statefulset["metadata"]["annotations"]  # that release did not record the profile
     return [*config_maps, *network.build_services(cluster_spec), statefulset]
 

@@ -204,22 +204,14 @@ def _wait_for_update_revision(kube: Kube, cluster: ClusterSpec, skip_wait: bool)
     )
 
 
-def adopt_orphaned_pods(
-    cluster: ClusterSpec,
-    facts: DeployFacts,
-    changes: list[ObjectChange],
-    dry_run_first_generation: t.Callable[[], ObjectChange],
-) -> list[ObjectChange]:
-    """Return the planned changes, with a StatefulSet whose pod template matches the orphaned pods.
+def check_orphaned_pods_match(cluster: ClusterSpec, facts: DeployFacts, sts_change: ObjectChange) -> None:
+    """Check that the new StatefulSet has the pod template of the orphaned pods.
 
     The StatefulSet controller then adopts the pods without restarting them. With any other template, it would
     replace the pods one at a time and check only their readiness, not raft health.
 
-    :param dry_run_first_generation: returns the StatefulSet change that an older release of this collection
-        would build from the same options.
-    :raises Refused: neither template matches the pods, or the number of members differs.
+    :raises Refused: the template or the number of members differs.
     """
-    sts_change = next(change for change in changes if change.desired["kind"] == "StatefulSet")
     _check_orphaned_pod_count(cluster, facts)
 
     revisions = {
@@ -231,20 +223,16 @@ def adopt_orphaned_pods(
         labels = pod["metadata"].get("labels", {})
         running_templates.append(revisions.get(labels.get("controller-revision-hash", "")))
 
-    fields: list[str] = []
-    for build_change in (lambda: sts_change, dry_run_first_generation):
-        candidate = build_change()
-        desired_template = drop_empty_fields(candidate.dry_run_result["spec"]["template"], NULL_VALUES)
-        changed_paths: set[str] = set()
-        for template in running_templates:
-            changed_paths.update(
-                iter_changed_paths("", drop_empty_fields(template or {}, NULL_VALUES), desired_template)
-            )
+    desired_template = drop_empty_fields(sts_change.dry_run_result["spec"]["template"], NULL_VALUES)
+    changed_paths: set[str] = set()
+    for template in running_templates:
+        changed_paths.update(
+            iter_changed_paths("", drop_empty_fields(template or {}, NULL_VALUES), desired_template)
+        )
+    if not changed_paths:
+        return
 
-        if not changed_paths:
-            return [candidate if change is sts_change else change for change in changes]
-        fields = fields or sorted(changed_paths)
-
+    fields = sorted(changed_paths)
     if None in running_templates:
         fields = ["unknown (the pods' ControllerRevision no longer exists)"]
     raise _build_orphaned_pods_error(cluster, facts, fields)

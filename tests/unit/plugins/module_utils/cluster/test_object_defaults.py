@@ -302,10 +302,10 @@ def test_configured_labels_and_pull_secrets_reach_a_statefulsets_pods_only_in_an
 
 def test_volume_claim_template_gets_labels_only_when_the_statefulset_is_created() -> None:
     configured = parse_options(labels={"owner": "b"})
-    new = object_defaults.apply_metadata_to_statefulset(STATEFULSET, configured, None)["spec"][
+    new = object_defaults.apply_metadata_to_pvc_templates(STATEFULSET, configured, None)["spec"][
         "volumeClaimTemplates"
     ][0]["metadata"]
-    existing = object_defaults.apply_metadata_to_statefulset(STATEFULSET, configured, STATEFULSET)["spec"][
+    existing = object_defaults.apply_metadata_to_pvc_templates(STATEFULSET, configured, STATEFULSET)["spec"][
         "volumeClaimTemplates"
     ][0]["metadata"]
     assert new == {"name": "data", "labels": {"owner": "b"}} and existing == {"name": "data"}

@@ -36,8 +36,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.support.messages import mentions
-
 from .test_render import DEFAULTS, build_cluster_spec
 
 JWT = "an0therSecretOfTheTokens-0123456789"
@@ -276,10 +274,10 @@ def test_changing_the_admin_password_changes_the_pod_template() -> None:
     assert statefulsets[0]["spec"]["template"] != statefulsets[1]["spec"]["template"]
 
 
-def test_cluster_with_a_first_generation_config_gets_a_warning_instead_of_an_admin_secret() -> None:
-    old_config = deploy_config.render_config_files(
-        build_cluster_spec("v0_4"), {}, "", None, deploy_config.FIRST_GENERATION
-    )
+def test_deploy_gives_the_admin_secret_to_a_cluster_that_has_the_published_credentials() -> None:
+    cluster = build_cluster_spec("v0_4")
+    base = V0_4.build_base_config(cluster.name, cluster.build_peer_addresses())
+    old_config = {V0_4.config_file: deploy_config.render_config_with_overrides(cluster, base, {}, None)}
     existing_facts = plan.DeployFacts(
         None,
         {"spec": {"updateStrategy": {}, "template": {"spec": {"containers": [{"name": "server"}]}}}},
@@ -287,42 +285,7 @@ def test_cluster_with_a_first_generation_config_gets_a_warning_instead_of_an_adm
         {"data": old_config},
         admin_secret=admin_credentials.AdminSecret(build_secret(**VALID_CREDENTIALS)),
     )
-    objects = apply.build_desired_objects(build_cluster_spec("v0_4"), build_params(), existing_facts)
-    assert not [
-        o for o in objects if o["kind"] == "Secret"
-    ] and not admin_credentials.get_referenced_secret_name(V0_4, objects[-1]["spec"]["template"])
-    assert mentions(
-        apply.list_default_credentials_warnings(build_cluster_spec("v0_4"), build_params(), existing_facts)[
-            0
-        ],
-        "pc_admin_secret",
-    )
-    assert not apply.list_default_credentials_warnings(
-        build_cluster_spec("v0_4"), build_params(), build_facts(build_secret(**VALID_CREDENTIALS))
-    )
-
-
-@pytest.mark.parametrize(
-    "change",
-    [{"values": {"admin": {"token_ttl_hours": 4}}}, {"admin_secret": "mine"}],
-    ids=["another key", "a named Secret"],
-)
-def test_cluster_with_a_first_release_config_gets_the_admin_secret_at_the_next_config_change(
-    change: dict[str, t.Any],
-) -> None:
-    old_config = deploy_config.render_config_files(
-        build_cluster_spec("v0_4"), {}, "", None, deploy_config.FIRST_GENERATION
-    )
-    existing_facts = plan.DeployFacts(
-        None,
-        {"spec": {"updateStrategy": {}, "template": {"spec": {"containers": [{"name": "server"}]}}}},
-        None,
-        {"data": old_config},
-        admin_secret=admin_credentials.AdminSecret(build_secret(**VALID_CREDENTIALS)),
-    )
-    options = build_params()
-    options["config"] |= change
-    objects = apply.build_desired_objects(build_cluster_spec("v0_4"), options, existing_facts)
+    objects = apply.build_desired_objects(cluster, build_params(), existing_facts)
     assert admin_credentials.get_referenced_secret_name(V0_4, objects[-1]["spec"]["template"])
 
 
@@ -330,9 +293,8 @@ def test_cluster_with_a_first_release_config_gets_the_admin_secret_at_the_next_c
 def test_profiles_without_an_administrator_need_no_admin_secret_and_reject_the_option(profile: str) -> None:
     data = deploy_config.render_config_files(build_cluster_spec(profile), {}, "", None)
     assert not admin_credentials.build_required_secrets(build_cluster_spec(profile), None, data)
-    assert render.build_statefulset(
-        build_cluster_spec(profile), DEFAULTS, "c", data
-    ) == render.build_statefulset(build_cluster_spec(profile), DEFAULTS, "c", data, admin_secret_name="")
+    statefulset = render.build_statefulset(build_cluster_spec(profile), DEFAULTS, "c", data)
+    assert not admin_credentials.get_referenced_secret_name(V0_4, statefulset["spec"]["template"])
     with pytest.raises(BadInput) as caught:
         admin_credentials.validate_secret_name(build_cluster_spec(profile), "mine")
     assert caught.value.reason == "admin_unknown"

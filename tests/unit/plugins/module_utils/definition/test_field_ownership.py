@@ -17,12 +17,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.sizing import MEMBER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import (
     config,
+    config_update,
     field_ownership,
     render,
     settings,
     template_fields,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.changes import ObjectChange
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.pod_template import (
+    render_pod_template,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.preserved_settings import (
     ActiveConfigs,
     MemberConfig,
@@ -33,11 +37,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
     existing_objects,
     plan,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.rest import FIELD_MANAGER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import member_settings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import template as upgrade
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import changes
 
 Object = dict[str, t.Any]
 CLUSTER = settings.ClusterSpec("n", "pc", 3, "cluster.local", PROFILES["v0_4"])
@@ -49,11 +52,19 @@ OWNS_SELECTOR = {"f:spec": {"f:selector": {}}}
 ENV_X = {"f:env": {'k:{"name":"X"}': {".": {}, "f:name": {}, "f:value": {}}}}
 
 
-def build_statefulset(generation: int = config.LATEST_GENERATION, **options: t.Any) -> Object:
-    statefulset = render.build_statefulset(CLUSTER, {**OPTIONS, **options}, "pc-config", {}, generation)
+def build_statefulset(**options: t.Any) -> Object:
+    statefulset = render.build_statefulset(CLUSTER, {**OPTIONS, **options}, "pc-config", {})
     statefulset["metadata"]["managedFields"] = [
         {"manager": FIELD_MANAGER, "operation": "Apply", "fieldsV1": OWNS_SELECTOR}
     ]
+    return statefulset
+
+
+def build_reference_statefulset(**options: t.Any) -> Object:
+    """Return a StatefulSet as release 0.1.0 wrote it: no startup probe, and capitalized booleans."""
+    env = {name: str(value) for name, value in options.get("env", {}).items()}
+    statefulset = build_statefulset(**{**options, "env": env})
+    template_fields.set_field(get_template(statefulset), ("startupProbe",), None)
     return statefulset
 
 
@@ -77,9 +88,10 @@ def in_container(fields: Object) -> Object:
 
 def plan_template_change(current: Object, **options: t.Any) -> tuple[bool, list[str]]:
     """Return whether a deployment with these options changes the pod template, and the leftovers."""
-    latest, first = (build_statefulset(generation, **options) for generation in (2, 1))
+    facts = render.TemplateFacts(running_spec=get_template(current)["spec"])
+    desired = render.build_statefulset(CLUSTER, {**OPTIONS, **options}, "pc-config", {}, facts)
     change, leftovers = convergence.keep_template_unless_change_is_requested(
-        ObjectChange(latest, current, latest), get_template(latest), get_template(first)
+        CLUSTER.profile, ObjectChange(desired, current, desired), get_template(desired)
     )
     return plan.find_pod_template_change([change]) is not None, leftovers
 
@@ -158,19 +170,18 @@ def test_damaged_annotation_that_lists_the_declared_pod_template_fields_is_read_
 
 def test_deploy_keeps_a_pod_template_whose_boolean_env_vars_differ_only_in_capitalization() -> None:
     env = {"A": True, "B": True}
-    current = build_statefulset(config.FIRST_GENERATION, env=env)
+    current = build_reference_statefulset(env=env)
     assert plan_template_change(current, env=env) == (False, [])
 
     variables = get_template(current)["spec"]["containers"][0]["env"]
-    variables.append({**variables.pop(0), "value": "true"})  # as an upgrade rewrites a variable
+    variables.remove({"name": "A", "value": "True"})
+    variables.append({"name": "A", "value": "true"})  # as an upgrade rewrites a variable
     assert plan_template_change(current, env=env) == (False, [])
     assert plan_template_change(current, env={"A": True, "B": False}) == (True, [])
 
 
 def test_deploy_with_different_probe_options_counts_as_a_pod_template_change() -> None:
-    assert plan_template_change(
-        build_statefulset(config.FIRST_GENERATION), probes={"startup": {"periodSeconds": 2}}
-    )[0]
+    assert plan_template_change(build_reference_statefulset(), probes={"startup": {"periodSeconds": 2}})[0]
     assert plan_template_change(build_statefulset(probes="tcp"), probes="basic")[0]
 
 
@@ -183,33 +194,28 @@ def test_env_var_order_makes_pod_templates_differ_only_if_one_variable_refers_to
         assert template_fields.is_equivalent(first, second) is expected
 
 
-@pytest.mark.parametrize("generation", [config.FIRST_GENERATION, config.LATEST_GENERATION])
-def test_an_upgrade_with_the_deployed_options_changes_nothing(generation: int) -> None:
+@pytest.mark.parametrize("build", [build_reference_statefulset, build_statefulset])
+def test_an_upgrade_with_the_deployed_options_changes_nothing(build: t.Callable[..., Object]) -> None:
     options = {"env": {"DEBUG": True, "N": 1}, "probes": "basic", "image": OPTIONS["image"]}
-    template = get_template(build_statefulset(generation, **options))
-    assert (
-        upgrade.build_updated_template(CLUSTER, template, upgrade.TemplateOptions(**options), "") == template
+    current = build(**options)
+    assert complete_upgrade_template(current, **options) == (get_template(current), [])
+
+    resized, _warnings = complete_upgrade_template(
+        current, **options, resources={"limits": {"memory": "2Gi"}}
     )
+    assert template_fields.copy_fields(resized, get_template(current), [("resources",)]) == get_template(
+        current
+    )
+    restarted, _warnings = complete_upgrade_template(current, **options, grace_period=5)
+    assert template_fields.get_field(restarted, ("startupProbe",))
 
     values = {"runtime": {"server_worker_threads": 8}}
-    files = config.render_config_files(CLUSTER, values, "", None, generation)
-    assert upgrade.has_config_values(CLUSTER, files, values, "", None)
-    assert not upgrade.has_config_values(CLUSTER, files, {"runtime": {"server_worker_threads": 9}}, "", None)
-    assert not upgrade.has_config_values(CLUSTER, files, values, "debug", None)
-
-
-def test_upgrade_with_the_same_preset_keeps_first_release_probes_that_an_image_update_made_http() -> None:
-    old = get_template(
-        build_statefulset(config.FIRST_GENERATION, image="ghcr.io/robustmq/robustmq:v0.4.11", probes="tuned")
+    files = config.render_config_files(CLUSTER, values, "", None)
+    assert config_update.has_config_values(CLUSTER, files, values, "", None)
+    assert not config_update.has_config_values(
+        CLUSTER, files, {"runtime": {"server_worker_threads": 9}}, "", None
     )
-    updated = upgrade.build_updated_template(
-        CLUSTER, old, upgrade.TemplateOptions(image=OPTIONS["image"]), ""
-    )
-    assert "httpGet" in updated["spec"]["containers"][0]["readinessProbe"]
-    assert (
-        upgrade.build_updated_template(CLUSTER, updated, upgrade.TemplateOptions(probes="tuned"), "")
-        == updated
-    )
+    assert not config_update.has_config_values(CLUSTER, files, values, "debug", None)
 
 
 def plan_config(files: Object, values: Object, level: str) -> Object:
@@ -223,19 +229,13 @@ def plan_config(files: Object, values: Object, level: str) -> Object:
 
 
 @pytest.mark.parametrize("level", ["", "debug"])
-def test_deploy_keeps_first_release_config_files_that_an_upgrade_changed_with_the_same_options(
+def test_deploy_keeps_config_files_that_an_upgrade_changed_with_the_same_options(
     level: str,
 ) -> None:
     values = {"runtime": {"server_worker_threads": 8}}
-    first = config.render_config_files(CLUSTER, {}, "", None, config.FIRST_GENERATION)
-    upgraded = upgrade.build_config_maps(CLUSTER, first, values, level, None)[-1]["data"]
+    first = config.render_config_files(CLUSTER, {}, "", None)
+    upgraded = config_update.build_config_maps(CLUSTER, first, values, level, None)[-1]["data"]
     assert plan_config(upgraded, values, level) == upgraded
-
-
-def test_deploy_writes_a_requested_log_level_into_config_files_of_the_collections_first_release() -> None:
-    first = config.render_config_files(CLUSTER, {}, "", None, config.FIRST_GENERATION)
-    assert plan_config(first, {}, "") == first
-    assert "debug" in plan_config(first, {}, "debug")["logger.toml"]
 
 
 SETTINGS: Object = {
@@ -251,9 +251,23 @@ SETTINGS: Object = {
 def complete_upgrade_template(
     statefulset: Object, image: str = "", **params: t.Any
 ) -> tuple[Object, list[str]]:
-    options = upgrade.TemplateOptions(image=image, **params)
-    requested = upgrade.build_updated_template(CLUSTER, get_template(statefulset), options, "")
-    return member_settings.complete_template(statefulset, requested, options)
+    names = (
+        "template",
+        "config",
+        "resources",
+        "probes",
+        "env",
+        "grace_period",
+        "pre_stop",
+        "member_settings",
+    )
+    parsed = changes.parse_changes(
+        CLUSTER.profile, {**dict.fromkeys(names), "image": image, "log_level": "", **params}
+    )
+    options, warnings = changes.limit_member_settings(CLUSTER, statefulset, parsed.options)
+    current = get_template(statefulset)
+    requested = render_pod_template(CLUSTER, options, current, current["spec"])
+    return changes.choose_template(CLUSTER, statefulset, options, requested), warnings
 
 
 def test_upgrade_adds_pod_labels_and_scheduling_settings_once_and_records_them_in_an_annotation() -> None:
@@ -271,16 +285,6 @@ def test_upgrade_adds_pod_labels_and_scheduling_settings_once_and_records_them_i
     assert complete_upgrade_template(current, member_settings=SETTINGS) == (template, [])
     with pytest.raises(BadInput):
         complete_upgrade_template(current, member_settings={"labels": {"app": "other"}})
-
-
-def test_upgrade_of_only_pod_labels_and_scheduling_is_refused_for_an_earlier_releases_statefulset() -> None:
-    with pytest.raises(Refused) as refusal:
-        complete_upgrade_template(build_statefulset(), member_settings=SETTINGS)
-    assert refusal.value.reason == "template_changed" and "labels.team" in str(refusal.value)
-    template, _warnings = complete_upgrade_template(
-        build_statefulset(), "robustmq:v0.4.13", member_settings=SETTINGS
-    )
-    assert template["spec"]["priorityClassName"] == "high"
 
 
 def test_upgrade_warns_and_adds_no_pod_labels_or_scheduling_settings_to_a_statefulset_from_helm() -> None:
@@ -304,6 +308,8 @@ def test_upgrade_removes_a_leftover_env_var_only_with_an_image_change_that_does_
     assert keeps_leftover(resources={"limits": {"memory": "2Gi"}})
     assert keeps_leftover("robustmq:v0.4.13", env={"X": "1"})
     assert not keeps_leftover("robustmq:v0.4.13")
+    changed, _warnings = complete_upgrade_template(current, env={"X": "2"})
+    assert template_fields.get_field(changed, ("env", "X"))["value"] == "2"
     patch = field_ownership.build_annotation_patch_for_update(
         current, complete_upgrade_template(current, "robustmq:v0.4.13")[0]
     )

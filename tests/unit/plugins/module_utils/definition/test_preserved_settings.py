@@ -11,6 +11,7 @@ import pytest
 import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import (
     config,
+    config_update,
     node_address,
     preserved_settings,
     render,
@@ -31,7 +32,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.d
     TOPIC_REPLICAS_KEY,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import template
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_annotations import (
     DATA_ANNOTATION_KEY,
 )
@@ -227,9 +227,9 @@ def test_members_get_dns_names_only_with_a_disabled_heartbeat_timeout_or_a_new_r
 
 def test_upgrade_rejects_a_heartbeat_timeout_for_members_with_dns_names_and_unreplicated_topics():
     with pytest.raises(BadInput) as caught:
-        template.build_config_maps(CLUSTER, render_deployed_files(NEW_CLUSTER), TIMEOUT, "", (0, 4, 11))
+        config_update.build_config_maps(CLUSTER, render_deployed_files(NEW_CLUSTER), TIMEOUT, "", (0, 4, 11))
     assert caught.value.reason == "config_invalid"
-    assert template.build_config_maps(
+    assert config_update.build_config_maps(
         CLUSTER, render_deployed_files(NEW_CLUSTER, REPLICATED), TIMEOUT, "", (0, 4, 11)
     )
 
@@ -315,11 +315,11 @@ def test_upgrade_preserves_settings_whose_defaults_would_change(
     text: str, before: int, after: int, values: t.Any, expected: t.Any
 ) -> None:
     current = MemberConfig("", {"server.toml": text}, build_image(before))
-    assert template.find_settings_to_preserve(CLUSTER, current, values, (0, 4, after)) == expected
+    assert config_update.find_settings_to_preserve(CLUSTER, current, values, (0, 4, after)) == expected
 
 
 def test_deploy_leaves_the_config_files_that_an_upgrade_wrote_unchanged() -> None:
-    config_maps = template.build_config_maps(
+    config_maps = config_update.build_config_maps(
         CLUSTER, render_implicit_files(), {}, "", (0, 4, 8), {TOPIC_REPLICAS_KEY: 2}
     )
     assert render_deployed_files(build_running_facts(config_maps[-1]["data"], 8)) == config_maps[-1]["data"]

@@ -8,10 +8,13 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import probes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.pod_template import (
+    TemplateOptions,
+    render_pod_template,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import template
 
 PRESET_TIMINGS = [
     ("tcp", (30, 10, 5, 1, 3), None),
@@ -196,10 +199,7 @@ def test_upgrade_with_the_deployed_probe_timing_overrides_leaves_the_pod_templat
     option = {"readiness": dict(zip(probes._PROBE_TIMING_FIELDS, values))}
     current = {"spec": build_pod_spec({"preset": default, **option})}
     cluster = ClusterSpec("robustmq", "pc", 3, "cluster.local", PROFILES["v0_4"])
-    assert (
-        template.build_updated_template(cluster, current, template.TemplateOptions(probes=option), "")
-        == current
-    )
+    assert render_pod_template(cluster, TemplateOptions(probes=option), current, current["spec"]) == current
 
 
 @pytest.mark.parametrize("image, is_kept", [("robustmq:v0.4.11", True), ("robustmq:v0.4.10", False)])

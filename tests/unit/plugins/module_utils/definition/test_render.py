@@ -8,7 +8,6 @@ the same additions.
 
 from __future__ import annotations
 
-import copy
 import typing as t
 
 import pytest
@@ -37,15 +36,6 @@ def build_cluster_spec(profile: str = "contract") -> settings.ClusterSpec:
 def test_default_statefulset_equals_the_specified_manifest_plus_a_fixed_list_of_additions() -> None:
     statefulset = render.build_statefulset(build_cluster_spec(), DEFAULTS, "placement-center-config", {})
     assert statefulset == overlay(CONTRACT_SET, ADDED)
-
-
-def test_first_generation_statefulset_has_no_startup_probe() -> None:
-    statefulset = render.build_statefulset(
-        build_cluster_spec(), DEFAULTS, "placement-center-config", {}, deploy_config.FIRST_GENERATION
-    )
-    first: t.Any = copy.deepcopy(ADDED)
-    del first["spec"]["template"]["spec"]["containers"][0]["startupProbe"]
-    assert statefulset == overlay(CONTRACT_SET, first)
 
 
 def test_default_storage_class_equals_the_specified_manifest_plus_wait_for_first_consumer() -> None:
@@ -110,13 +100,9 @@ def test_root_filesystem_is_read_only_when_the_config_writes_only_to_the_volume(
     profile: str, overrides: dict[str, t.Any], is_read_only: bool
 ) -> None:
     data = deploy_config.render_config_files(build_cluster_spec(profile), overrides, "", None)
-    context = render.build_container_security_context(
-        PROFILES[profile], data, deploy_config.LATEST_GENERATION
-    )
+    statefulset = render.build_statefulset(build_cluster_spec(profile), DEFAULTS, "c", data)
+    context = PROFILES[profile].find_template_container(statefulset)["securityContext"]
     assert context.get("readOnlyRootFilesystem", False) is is_read_only
-    assert "readOnlyRootFilesystem" not in render.build_container_security_context(
-        PROFILES[profile], data, deploy_config.FIRST_GENERATION
-    )
 
 
 @pytest.mark.parametrize("profile", ["v0_1", "v0_4"])
@@ -124,8 +110,8 @@ def test_statefulset_passes_the_pod_index_starting_at_one_to_robustmq_as_its_nod
     statefulset = render.build_statefulset(build_cluster_spec(profile), DEFAULTS, "c", {})
     env = statefulset["spec"]["template"]["spec"]["containers"][0]["env"]
     assert statefulset["spec"]["ordinals"] == {"start": 1}
-    assert env[0]["name"] == PROFILES[profile].node_id_env_var
-    assert env[0]["valueFrom"]["fieldRef"]["fieldPath"] == "metadata.labels['apps.kubernetes.io/pod-index']"
+    (node_id,) = (each for each in env if each["name"] == PROFILES[profile].node_id_env_var)
+    assert node_id["valueFrom"]["fieldRef"]["fieldPath"] == "metadata.labels['apps.kubernetes.io/pod-index']"
 
 
 def test_versioned_config_map_is_immutable_and_named_after_its_content() -> None:
@@ -196,14 +182,6 @@ def test_boolean_option_values_are_rendered_as_lowercase_strings(option: str, ke
         "node_selector": template["spec"].get("nodeSelector"),
     }
     assert places[option] in ([{"name": key, "value": "true"}], {key: "true"})
-
-
-def test_first_generation_statefulset_keeps_capitalized_booleans_in_env_vars() -> None:
-    options = {**DEFAULTS, "env": {"A": True}}
-    statefulset = render.build_statefulset(
-        build_cluster_spec(), options, "c", {}, deploy_config.FIRST_GENERATION
-    )
-    assert statefulset["spec"]["template"]["spec"]["containers"][0]["env"] == [{"name": "A", "value": "True"}]
 
 
 @pytest.mark.parametrize(

@@ -263,12 +263,6 @@ def test_log_level_is_written_to_the_file_that_each_profile_reads(profile: str, 
         assert "kind" in data[name] and "console" in data[name]
 
 
-def test_first_generation_config_is_one_file_without_a_log_section() -> None:
-    for profile, server_profile in PROFILES.items():
-        data = config.render_config_files(parse_cluster(profile), {}, "", None, config.FIRST_GENERATION)
-        assert list(data) == [server_profile.config_file] and "[log]" not in data[server_profile.config_file]
-
-
 @pytest.mark.parametrize("profile", sorted(PROFILES))
 def test_config_file_of_every_server_profile_has_only_valid_keys_and_lists_every_peer_address(
     profile: str,

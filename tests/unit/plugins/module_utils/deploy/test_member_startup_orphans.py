@@ -70,11 +70,7 @@ def build_change(obj: Object) -> ObjectChange:
     return ObjectChange(obj, None, obj)
 
 
-NEW, OLD, OTHER = (
-    build_statefulset_with_env("new"),
-    build_statefulset_with_env("old"),
-    build_statefulset_with_env("other"),
-)
+NEW, OTHER = build_statefulset_with_env("new"), build_statefulset_with_env("other")
 FACTS = DeployFacts(
     namespace=None,
     statefulset=None,
@@ -84,7 +80,7 @@ FACTS = DeployFacts(
 )
 
 
-def adopt_orphans(running: Object, facts: DeployFacts = FACTS) -> list[ObjectChange]:
+def adopt_orphans(running: Object, facts: DeployFacts = FACTS) -> None:
     facts_with_revisions = dataclasses.replace(
         facts,
         controller_revisions=(
@@ -92,16 +88,11 @@ def adopt_orphans(running: Object, facts: DeployFacts = FACTS) -> list[ObjectCha
             build_controller_revision("r2", OTHER),
         ),
     )
-    service = build_change({"kind": "Service"})
-    return member_startup.adopt_orphaned_pods(
-        CLUSTER, facts_with_revisions, [service, build_change(NEW)], lambda: build_change(OLD)
-    )
+    member_startup.check_orphaned_pods_match(CLUSTER, facts_with_revisions, build_change(NEW))
 
 
-@pytest.mark.parametrize("running", [NEW, OLD])
-def test_new_statefulset_gets_the_template_that_the_orphaned_pods_run(running: Object) -> None:
-    service, change = adopt_orphans(running)
-    assert service.desired == {"kind": "Service"} and change.dry_run_result == running
+def test_new_statefulset_with_the_template_of_the_orphaned_pods_is_accepted() -> None:
+    adopt_orphans(NEW)
 
 
 def test_adopting_orphaned_pods_with_another_template_is_refused_naming_their_image_and_the_field() -> None:
@@ -145,4 +136,4 @@ def test_adopting_orphaned_pods_with_a_different_replica_count_is_refused(
 def test_orphaned_pods_are_adopted_when_one_pod_is_missing_but_its_pvc_exists() -> None:
     two_pods = {o: build_pod(f"{NAME}-{o}") for o in range(2)}
     pvcs: dict[str, Object] = {f"data-{NAME}-{o}": {} for o in range(3)}
-    assert adopt_orphans(NEW, dataclasses.replace(FACTS, orphaned_pods=two_pods, pvcs=pvcs))
+    adopt_orphans(NEW, dataclasses.replace(FACTS, orphaned_pods=two_pods, pvcs=pvcs))
