@@ -2,13 +2,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Parses untrusted text: a member's response, a log, or a value in a ConfigMap or annotation. Pure.
 
-Such text can contain anything. Call ``parse_json``, check the result with ``is_dict_with_value_types`` before
-using its keys, and catch ``ValueError``. ``read_json_record`` does all of that for a stored record.
+Such text can contain anything. ``read_record`` turns a JSON value into a typed value, by the type's
+annotations. The types of everything that the collection stores are in ``records``.
 """
 
 from __future__ import annotations
 
+import collections.abc
+import contextlib
+import dataclasses
+import functools
 import json
+import re
+import types
 import typing as t
 
 from .aliases import Object
@@ -18,6 +24,7 @@ T = t.TypeVar("T")
 MAX_NESTING_DEPTH = 100  # a Kubernetes object has about 20 levels
 MAX_JSON_NUMBER_DIGITS = 40  # enough for any 128-bit integer
 MAX_INT64_DIGITS = 18  # every integer with this many digits fits into 64 bits
+MAX_SHOWN_KEY_CHARS = 40
 # No-break and zero-width spaces, direction marks and the like, which text copied from a web page can contain.
 INVISIBLE_CHARACTERS = "\xa0\xad\u200b\u200c\u200d\u200e\u200f\u202f\u2060\ufeff"
 
@@ -80,15 +87,6 @@ def read_json_record(text: object, shape: t.Mapping[str, type] | None = None) ->
     return record if is_dict_with_value_types(record, shape or {}) else None
 
 
-def read_json_list(text: object, item_type: type[T]) -> list[T]:
-    """Return the items of this type in a stored JSON list; empty if the text is missing or damaged."""
-    try:
-        items = parse_json(text)
-    except ValueError:
-        return []
-    return [item for item in items if isinstance(item, item_type)] if isinstance(items, list) else []
-
-
 def parse_non_negative_int(text: object) -> int | None:
     """Return the text as an integer, or None unless it consists of at most 18 ASCII digits."""
     digits = str(text)
@@ -141,3 +139,197 @@ def is_nested_too_deeply(value: t.Any) -> bool:
             return False
         level = children
     return True
+
+
+# Typed values
+
+
+@dataclasses.dataclass(frozen=True)
+class Key:
+    """In a field's ``Annotated``: the JSON key, if it differs from the field's name."""
+
+    name: str
+
+
+REQUIRED = "required"  # in a field's ``Annotated``: the JSON must have the key although there is a default
+
+
+class DamagedRecord(ValueError):
+    """A JSON value does not fit its type. The message names the place, and never quotes a value."""
+
+    def __init__(self, problem: str, path: tuple[str, ...] = ()) -> None:
+        super().__init__(f"{'.'.join(path) or 'the value'} {problem}")
+        self.problem, self.path = problem, path
+
+
+def between(lowest: float, highest: float) -> t.Callable[[float], float]:
+    """Return a check for ``Annotated`` that limits a number. Both limits are allowed."""
+
+    def check(number: float) -> float:
+        if not lowest <= number <= highest:
+            raise DamagedRecord(f"is not between {lowest} and {highest}")
+        return number
+
+    return check
+
+
+def matching(pattern: str) -> t.Callable[[str], str]:
+    """Return a check for ``Annotated`` that requires the entire text to match a regular expression."""
+
+    def check(text: str) -> str:
+        if not re.fullmatch(pattern, text):
+            raise DamagedRecord("does not have the expected form")
+        return text
+
+    return check
+
+
+def parse_record(kind: type[T], text: object, skips_damage: bool = False) -> T:
+    """Return JSON text as a value of this type. See ``read_record``.
+
+    :raises ValueError: the text is not valid JSON, or does not fit the type.
+    """
+    return read_record(kind, parse_json(text), skips_damage)
+
+
+def try_parse_record(kind: type[T], text: object, skips_damage: bool = False) -> T | None:
+    """Return the result of ``parse_record``; None if the text is missing or damaged."""
+    try:
+        return parse_record(kind, text, skips_damage)
+    except ValueError:
+        return None
+
+
+def read_record(kind: type[T], value: object, skips_damage: bool = False) -> T:
+    """Return a JSON value as a value of this type.
+
+    - A dataclass is read from an object. A missing key gives the field's default. Unknown keys are ignored,
+      unless the class sets ``REJECTS_UNKNOWN_KEYS``. ``__post_init__`` can raise ``DamagedRecord``.
+    - A list, a tuple and a NamedTuple are read from a list.
+    - A mapping is read from an object. Its keys can be integers.
+    - An integer must fit into 64 bits, and a boolean is not a number.
+    - Each function in an ``Annotated`` gets the value, and returns it or raises ``DamagedRecord``.
+
+    :param skips_damage: leave out a damaged item, and give a damaged field its default.
+    :raises DamagedRecord: the value does not fit the type.
+    """
+    return t.cast(T, _read(kind, value, skips_damage))
+
+
+_TYPE_NAMES = {str: "a string", bool: "true or false", int: "an integer", float: "a number"}
+
+
+def _read(kind: t.Any, value: t.Any, skips_damage: bool) -> t.Any:
+    if kind is t.Any:
+        return value
+    if kind in _TYPE_NAMES:
+        return _read_scalar(kind, value)
+    origin, args = t.get_origin(kind), t.get_args(kind)
+    if origin is t.Annotated:
+        result = _read(args[0], value, skips_damage)
+        for check in filter(callable, args[1:]):
+            result = check(result)
+        return result
+    if origin in (t.Union, types.UnionType):
+        return _read_union(args, value, skips_damage)
+    if origin not in (dict, collections.abc.Mapping) and not dataclasses.is_dataclass(kind):
+        return _read_sequence(kind, value, skips_damage)
+    if not isinstance(value, dict):
+        raise DamagedRecord("is not an object")
+    if origin is None:
+        return _read_dataclass(kind, value, skips_damage)
+    entries = ((key, (_parse_key(args[0], key), item)) for key, item in value.items())
+    return dict(_read_items(types.GenericAlias(tuple, args), entries, skips_damage))
+
+
+def _read_scalar(kind: type, value: t.Any) -> t.Any:
+    is_number = kind in (int, float) and isinstance(value, (int, kind)) and not isinstance(value, bool)
+    if is_number and abs(value) < 2**64:
+        return kind(value)
+    if kind in (str, bool) and isinstance(value, kind):
+        return value
+    raise DamagedRecord(f"is not {_TYPE_NAMES[kind]}")
+
+
+def _read_union(options: tuple[t.Any, ...], value: t.Any, skips_damage: bool) -> t.Any:
+    if value is None and types.NoneType in options:
+        return None
+    *others, last = (option for option in options if option is not types.NoneType)
+    for option in others:
+        with contextlib.suppress(DamagedRecord):
+            return _read(option, value, skips_damage)
+    return _read(last, value, skips_damage)
+
+
+def _read_sequence(kind: t.Any, value: t.Any, skips_damage: bool) -> t.Any:
+    if not isinstance(value, (list, tuple)):
+        raise DamagedRecord("is not a list")
+    origin, args = t.get_origin(kind), t.get_args(kind)
+    if origin is list or ... in args:
+        return origin(_read_items(args[0], enumerate(value), skips_damage))
+    item_types = args or tuple(_get_type_hints(kind).values())
+    if len(value) != len(item_types):
+        raise DamagedRecord(f"is not a list of {len(item_types)} items")
+    items = [_read(item_type, item, skips_damage) for item_type, item in zip(item_types, value)]
+    return tuple(items) if origin else kind(*items)
+
+
+def _parse_key(kind: t.Any, key: object) -> object:
+    return parse_non_negative_int(key) if kind is int else key
+
+
+def _read_items(
+    kind: t.Any, items: t.Iterable[tuple[object, t.Any]], skips_damage: bool
+) -> t.Iterator[t.Any]:
+    for place, item in items:
+        try:
+            yield _read(kind, item, skips_damage)
+        except DamagedRecord as error:
+            if not skips_damage:
+                shown = ascii(str(place)[:MAX_SHOWN_KEY_CHARS])[1:-1]
+                raise DamagedRecord(error.problem, (shown, *error.path)) from None
+
+
+def _read_dataclass(kind: t.Any, value: Object, skips_damage: bool) -> t.Any:
+    fields, stored_fields = {}, list_stored_fields(kind)
+    if getattr(kind, "REJECTS_UNKNOWN_KEYS", False) and value.keys() - {field.key for field in stored_fields}:
+        raise DamagedRecord("has an unknown key")
+    for field in stored_fields:
+        try:
+            if field.key in value:
+                fields[field.name] = _read(field.kind, value[field.key], skips_damage)
+            elif field.is_required:
+                raise DamagedRecord("is missing")
+        except DamagedRecord as error:
+            if field.is_required or not skips_damage:
+                raise DamagedRecord(error.problem, (field.key, *error.path)) from None
+    return kind(**fields)
+
+
+class StoredField(t.NamedTuple):
+    """A field of a dataclass, and its form in JSON."""
+
+    name: str
+    key: str
+    kind: t.Any
+    default: t.Any  # dataclasses.MISSING if there is none
+    is_required: bool
+
+
+@functools.cache
+def list_stored_fields(kind: t.Any) -> tuple[StoredField, ...]:
+    """Return the fields of a dataclass."""
+    result = []
+    for field in dataclasses.fields(kind):
+        hint = _get_type_hints(kind)[field.name]
+        marks = getattr(hint, "__metadata__", ())
+        key = next((mark.name for mark in marks if isinstance(mark, Key)), field.name)
+        default = field.default_factory() if callable(field.default_factory) else field.default
+        is_required = default is dataclasses.MISSING or REQUIRED in marks
+        result.append(StoredField(field.name, key, hint, default, is_required))
+    return tuple(result)
+
+
+@functools.cache
+def _get_type_hints(kind: t.Any) -> dict[str, t.Any]:
+    return t.get_type_hints(kind, include_extras=True)

@@ -12,7 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
     names,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import script_setup
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults, pod_scripts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES

@@ -27,9 +27,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.definiti
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand import plan
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import (
-    disruption_budget,
-    state_annotations,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import disruption_budget
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records import state_annotations
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import (
+    DataAnnotation,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
+    PHASE_DONE,
+    PHASE_HELD,
+    PHASE_LEFT,
+    PHASE_RELEASED,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
     journal,
@@ -242,7 +249,7 @@ def test_pvc_uids_and_volume_names_are_read_from_the_statefulset_annotation_of_r
 @pytest.mark.parametrize("step, image", [("deploy", OLD_IMAGE), ("canary", NEW_IMAGE)])
 def test_image_that_wrote_the_data_is_read_from_the_pvc_annotation_of_release_0_1_0(step, image):
     (pvc,) = load(SECOND, step, "PersistentVolumeClaim", "-2")
-    assert data_annotations.read_data_annotation(pvc) == (image, 3)
+    assert data_annotations.read_data_annotation(pvc) == DataAnnotation(image, 3)
     assert names.has_guard_finalizer(pvc)
 
 
@@ -343,10 +350,10 @@ def test_member_replacement_annotation_of_release_0_1_0_loads_in_every_phase(rel
     versions = [annotations_of(statefulset) for statefulset in load(release, "replace", "StatefulSet")]
     loaded = [names.parse_replacement_annotation(annotations) for annotations in versions]
     assert [each.phase for each in loaded] == [
-        names.PHASE_HELD,
-        names.PHASE_LEFT,
-        names.PHASE_RELEASED,
-        names.PHASE_DONE,
+        PHASE_HELD,
+        PHASE_LEFT,
+        PHASE_RELEASED,
+        PHASE_DONE,
     ]
     assert {(each.ordinal, each.volumes, each.rounds, each.by_copy) for each in loaded} == {
         (2, (old_volume,), 1, False)
@@ -359,7 +366,9 @@ def test_fence_annotation_of_release_0_1_0_loads_and_is_reported_as_member_fence
     fenced = state_annotations.read_record_from_annotation(
         state_annotations.StoppedMemberRecord, annotations, names.FENCED_ANNOTATION
     )
-    assert fenced == (2, "a0353793-ab2e-41e7-a225-616734620606", {"metadata_0": 14})
+    assert fenced == state_annotations.StoppedMemberRecord(
+        2, "a0353793-ab2e-41e7-a225-616734620606", {"metadata_0": 14}
+    )
     assert [reason.code for reason in members.check_unfinished_operations(annotations)] == ["member_fenced"]
 
 
@@ -494,7 +503,7 @@ def test_annotations_of_operations_that_release_0_2_0_left_unfinished_are_still_
         names.parse_replacement_annotation(annotations_of(each))
         for each in load(release, "replace", "StatefulSet")
     ]
-    assert {each.ordinal for each in replacements} == {last} and replacements[-1].phase == names.PHASE_DONE
+    assert {each.ordinal for each in replacements} == {last} and replacements[-1].phase == PHASE_DONE
     canary = load(release, "canary", "StatefulSet")[-1]
     assert history.has_unfinished_rollout(canary)
     assert annotations_of(canary)[names.STAGED_ANNOTATION] == views.hash_pod_template(

@@ -16,6 +16,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
     views,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import probes, script_setup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
+    PHASE_DONE,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults, pod_scripts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -143,7 +146,7 @@ def test_unfinished_member_replacement_loads_with_the_consent_to_discard_message
     versions = map(annotations_of, load(release, "replace", "StatefulSet", NAME))
     *unfinished, finished = map(names.parse_replacement_annotation, versions)
     assert {(each.ordinal, each.discard_messages) for each in unfinished} == {(3, True)}
-    assert finished.phase == names.PHASE_DONE
+    assert finished.phase == PHASE_DONE
 
 
 @pytest.mark.parametrize("step, schema", [("backup", 3), ("restic", 3), ("members_differ", 5)])

@@ -25,6 +25,7 @@ LAYERS = [
     "compat wait local_files progress timing",
     "k8s",
     "server kubectl_commands",
+    "records",
     "cluster spelling",
     "connection",
     "context",

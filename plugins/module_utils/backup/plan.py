@@ -17,7 +17,6 @@ from ..cluster.names import (
     GUARD_ANNOTATION,
     KEY_PREFIX,
     PROFILE_ANNOTATION,
-    TRIAL_ANNOTATION_PREFIX,
     WHEN_SCALED_IN,
 )
 from ..cluster.pvc_findings import check_pvc_resize_finished
@@ -26,6 +25,7 @@ from ..copies import commit_index
 from ..copies.mover_output import HashedFile
 from ..errors import Refused, end_sentence
 from ..k8s.api_server_peers import API_SERVERS_ANNOTATION, CONFIGURED_SOURCES_ANNOTATION
+from ..records.names import TRIAL_ANNOTATION_PREFIX
 from ..server.profiles import Profile
 from ..volumes import model
 from ..volumes.model import StorageObservation

@@ -9,7 +9,8 @@ Service of that type, and an *internal* one of the type ClusterIP. One dictionar
 from __future__ import annotations
 
 from ..aliases import Object
-from ..untrusted import is_dict_with_value_types, read_json_record
+from ..records.annotations import NodePorts
+from ..untrusted import is_dict_with_value_types, try_parse_record
 from .names import KEY_PREFIX
 
 METADATA_FIELDS = ("annotations", "labels")  # both can select a private load balancer
@@ -49,9 +50,10 @@ def combine_services(
     fields = extract_fields(main)
     fields["labels"] = {key: text for key, text in fields["labels"].items() if key != EXTERNAL_LABEL}
     fields["annotations"] = dict(fields["annotations"])
-    due = read_json_record(fields["annotations"].pop(NODE_PORTS_ANNOTATION, None)) or {}
+    text = fields["annotations"].pop(NODE_PORTS_ANNOTATION, None)
+    due = try_parse_record(NodePorts, text, skips_damage=True) or {}
     fields["ports"] = [
-        port | {"nodePort": due[str(port["port"])]} if isinstance(due.get(str(port["port"])), int) else port
+        port | {"nodePort": due[port["port"]]} if port["port"] in due else port
         for port in fields.get("ports", ())
     ]
     if main["spec"]["type"] != "ClusterIP" and (external or internal):

@@ -10,7 +10,6 @@ import typing as t
 
 from ..aliases import Object
 from ..errors import Refused
-from ..untrusted import is_dict_with_value_types
 from .certificate_rules import CertificateFacts, format_time
 
 try:
@@ -83,7 +82,7 @@ def check_secret(name: str, secret: Object | None) -> Object:
 
 def extract_key_pair(data: object) -> dict[str, str]:
     """Return only the certificate and the key of a Secret's untrusted data; empty unless they match."""
-    if not is_dict_with_value_types(data, {"tls.crt": str, "tls.key": str}):
+    if not (isinstance(data, dict) and all(isinstance(data.get(key), str) for key in ("tls.crt", "tls.key"))):
         return {}
     _require_library()
     try:

@@ -8,16 +8,17 @@ Every backup method and every retained volume has the copy, which therefore outl
 
 from __future__ import annotations
 
-import json
 from dataclasses import dataclass, field
 
 from ..aliases import Object
 from ..errors import Refused, Unreachable, end_sentence
+from ..records.formats import serialize_record
+from ..records.mqtt import StoredCertificate
 from ..redact import Redactor
 from ..server.calls import KeyValueClient
 from ..server.mqtt_calls import MqttClient
 from ..server.protocol import MalformedReply
-from ..untrusted import read_json_record
+from ..untrusted import try_parse_record
 from . import certificate
 
 KEY = "placement-center-tls"
@@ -50,8 +51,8 @@ class CertificateCopy:
 
 def parse_copy(value: str) -> CertificateCopy:
     """Return the copy in a raft value. A missing or damaged value has no data."""
-    record = read_json_record(value) or {}
-    return CertificateCopy(certificate.extract_key_pair(record.get("data")), record.get("declined") is True)
+    stored = try_parse_record(StoredCertificate, value, skips_damage=True) or StoredCertificate()
+    return CertificateCopy(certificate.extract_key_pair(stored.data), stored.declined)
 
 
 def read_copy(mqtt: MqttClient) -> CertificateCopy:
@@ -78,7 +79,7 @@ def replace_copy(mqtt: MqttClient, stored: CertificateCopy, copy: CertificateCop
     if copy == stored:
         return
     try:
-        _connect(mqtt).put(mqtt.pods, KEY, json.dumps({"data": copy.data, "declined": copy.is_declined}))
+        _connect(mqtt).put(mqtt.pods, KEY, serialize_record(StoredCertificate(copy.data, copy.is_declined)))
     except Refused as error:
         raise Refused(error.reason, Redactor(copy.data.values()).redact_known_secrets(str(error))) from None
 

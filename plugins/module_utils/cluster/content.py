@@ -9,12 +9,12 @@ leader's applied index and lag 0 (measured on RobustMQ v0.4.11 and v0.1.28).
 from __future__ import annotations
 
 import itertools
-import json
-import re
 import typing as t
 
 from ..errors import end_sentence
 from ..reasons import get_hint
+from ..records.annotations import SnapshotInstalls
+from ..records.formats import serialize_record
 from ..redact import sanitize_line
 from ..server.content import RecordComparison
 from ..server.metrics import RaftGroupView
@@ -27,7 +27,7 @@ from ..server.profiles import (
     RaftSnapshotBehavior,
 )
 from ..server.records import SESSIONS
-from ..untrusted import read_json_record
+from ..untrusted import try_parse_record
 from .member_addresses import DNS_CACHE_SECONDS, MemberAddresses
 from .model import Health, Member, Observation, Reason
 from .names import KEY_PREFIX
@@ -37,7 +37,6 @@ from .raft import compute_lag, get_leader_status_by_group, is_following_leader
 SNAPSHOT_INSTALLS_ANNOTATION = f"{KEY_PREFIX}snapshot-installs"
 MISSING_RECORDS_CODES = ("content_missing", "filled_by_snapshot")  # what an empty volume leads to
 MAX_RECORD_NAME_LENGTH = 60
-_GROUP_NAME_PATTERN = re.compile(r"[a-z]{1,20}_[0-9]{1,5}")
 
 # Message fragments: the defect of a snapshot, and its effect on the member that installs the snapshot.
 SNAPSHOT_DEFECT_DESCRIPTIONS = {
@@ -384,12 +383,8 @@ def _parse_snapshot_installs_annotation(observation: Observation) -> dict[str, l
 
     Return the affected raft groups by the UID of the member's PVC. Invalid entries are ignored.
     """
-    recorded = read_json_record(observation.annotations.get(SNAPSHOT_INSTALLS_ANNOTATION)) or {}
-    return {
-        uid: [name for name in groups if isinstance(name, str) and _GROUP_NAME_PATTERN.fullmatch(name)]
-        for uid, groups in recorded.items()
-        if isinstance(groups, list)
-    }
+    text = observation.annotations.get(SNAPSHOT_INSTALLS_ANNOTATION)
+    return try_parse_record(SnapshotInstalls, text, skips_damage=True) or {}
 
 
 def build_snapshot_installs_annotation(observation: Observation) -> str | None:
@@ -418,7 +413,7 @@ def build_snapshot_installs_annotation(observation: Observation) -> str | None:
         if groups := installed.union(recorded.get(member.pvc.uid, ())):
             current[member.pvc.uid] = sorted(groups)
     is_new = any(set(groups) - set(recorded.get(uid, ())) for uid, groups in current.items())
-    return json.dumps(current, sort_keys=True) if is_new else None
+    return serialize_record(current) if is_new else None
 
 
 def has_purged_log(members: t.Iterable[Member]) -> bool:

@@ -13,6 +13,7 @@ from dataclasses import replace
 from ..errors import end_sentence
 from ..k8s.event_messages import GENERIC_KUBELET_ERROR_PREFIX
 from ..k8s.pod_diagnosis import OOM_KILLED
+from ..records.state_annotations import ReplacementRecord
 from ..server.profiles import PROFILES, Profile
 from ..server.versions import parse_image_tag
 from . import names, pvc_findings
@@ -236,7 +237,7 @@ def _check_statefulset(observation: Observation, sts: StatefulSetView) -> t.Iter
 
 
 def _report_member_stopped_for_cloning(
-    observation: Observation, replacement: names.ReplacementRecord
+    observation: Observation, replacement: ReplacementRecord
 ) -> t.Iterator[Reason]:
     for member in observation.members:
         if member.ordinal == replacement.source and (member.pod is None or not member.pod.node):

@@ -7,57 +7,23 @@ The records are annotations of the members' StatefulSet. An account that can for
 
 from __future__ import annotations
 
-import hashlib
-import json
 import typing as t
 
 from ..aliases import Object
 from ..errors import Refused
-from ..redact import sanitize_line
+from ..records.annotations import TrialRecord
+from ..records.names import TRIAL_ANNOTATION_PREFIX
 from ..server import versions
 from ..server.pod_scripts import ENGINE_ROLE, LOAD_SUBSCRIPTIONS, LOG_HOLD, LOST_WRITES, TOPIC_REPAIR
 from ..server.profiles import Profile
-from ..untrusted import read_json_record
-from .names import TRIAL_ANNOTATION_PREFIX
+from ..untrusted import try_parse_record
 
 UPGRADE, ROLLBACK = "upgrade", "rollback"  # the checks of a trial with two images
 
 
-def compute_checksum(text: str) -> str:
-    """Return a short hash of a text."""
-    return hashlib.sha256(text.encode()).hexdigest()[:16]
-
-
-class TrialRecord(t.NamedTuple):
-    """The result of a trial: of the change from ``old_image`` or, if that is empty, of the pod scripts."""
-
-    old_image: str
-    image: str
-    inputs: str = ""  # the two digests, or the scripts' checksum and one digest
-    failures: t.Mapping[str, str] = {}  # a script's name, UPGRADE or ROLLBACK -> what went wrong
-
-    @property
-    def text(self) -> str:
-        """The annotation's value."""
-        return json.dumps(self._asdict(), sort_keys=True)
-
-    @property
-    def key(self) -> str:
-        """The annotation's key, which reveals an edit of the value."""
-        return TRIAL_ANNOTATION_PREFIX + compute_checksum(self.text)
-
-    def explain(self, check: str) -> str:
-        """Return a sentence that says why a check has failed; empty if it has passed."""
-        failure = self.failures.get(check)
-        return f"in a trial of image {self.image}, {sanitize_line(str(failure))}." if failure else ""
-
-
 def _parse_record(key: str, text: str) -> TrialRecord | None:
-    fields = read_json_record(text, {"old_image": str, "image": str, "inputs": str, "failures": dict})
-    if fields is None:
-        return None
-    record = TrialRecord(*(fields[name] for name in TrialRecord._fields))
-    return record if record.key == key else None
+    record = try_parse_record(TrialRecord, text)
+    return record if record and record.key == key else None
 
 
 class ImageFacts(t.NamedTuple):

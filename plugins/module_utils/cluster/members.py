@@ -9,7 +9,8 @@ import typing as t
 
 from ..aliases import Object
 from ..errors import Refused
-from ..untrusted import read_json_record
+from ..records.state_annotations import StoppedMember
+from ..untrusted import try_parse_record
 from .model import Member, Observation, Pod, Reason, StatefulSetView
 from .names import BOOTSTRAP_ANNOTATION, FENCED_ANNOTATION, HIBERNATION_ANNOTATION, SCALING_ANNOTATION
 from .views import parse_timestamp
@@ -180,8 +181,8 @@ def check_unfinished_operations(annotations: t.Mapping[str, str]) -> t.Iterator[
 
 def read_fenced_ordinal(annotations: t.Mapping[str, str]) -> int | None:
     """Return the ordinal of the fenced member; None if there is none, or if the annotation is damaged."""
-    record = read_json_record(annotations.get(FENCED_ANNOTATION), {"ordinal": int})
-    return record["ordinal"] if record else None
+    record = try_parse_record(StoppedMember, annotations.get(FENCED_ANNOTATION))
+    return record.ordinal if record else None
 
 
 def find_restart_obstacle(member: Member, observation: Observation) -> str:

@@ -8,7 +8,6 @@ Nothing here does I/O.
 from __future__ import annotations
 
 import hashlib
-import json
 import re
 import typing as t
 from dataclasses import replace
@@ -16,12 +15,18 @@ from dataclasses import replace
 from ..aliases import Object
 from ..errors import Refused, raise_first
 from ..k8s.objects import get_annotations
+from ..records import formats
+from ..records.names import KEY_PREFIX
+from ..records.state_annotations import (
+    PHASE_DONE,
+    UNREADABLE_REPLACEMENT,
+    HibernatedRange,
+    ReplacementRecord,
+)
 from ..server import profiles, versions
 from ..server.profiles import PROFILES, Profile
-from ..untrusted import parse_non_negative_int, read_json_record
-from . import formats
+from ..untrusted import parse_non_negative_int, read_json_record, try_parse_record
 
-KEY_PREFIX = "placement-center.robustmq.io/"
 (
     STAGED_ANNOTATION,
     PREVIOUS_REVISION_ANNOTATION,
@@ -54,7 +59,6 @@ SETTINGS_ANNOTATION = f"{KEY_PREFIX}settings"
 # release left behind. ``definition/field_ownership`` explains them.
 DECLARED_FIELDS_ANNOTATION = f"{KEY_PREFIX}declared-fields"
 LEFTOVER_FIELDS_ANNOTATION = f"{KEY_PREFIX}leftover-fields"
-TRIAL_ANNOTATION_PREFIX = f"{KEY_PREFIX}trial-"  # followed by the checksum of an image trial's result
 BOOTSTRAP_ANNOTATION = f"{KEY_PREFIX}bootstrap"  # during the first start: the final number of members
 # A digest of the NetworkPolicy rules that have passed the test in ``deploy/enforcement``, or "off".
 NETWORK_TEST_ANNOTATION = f"{KEY_PREFIX}network-test"
@@ -423,44 +427,6 @@ def _build_finalizers_patch(pvc: Object, to_remove: t.Container[str], add_guard:
 # The state of a volume replacement, as far as it cannot be observed from the cluster itself
 
 REPLACING_ANNOTATION = f"{KEY_PREFIX}replacing"  # on the StatefulSet: a ReplacementRecord as JSON
-PHASE_HELD, PHASE_LEFT, PHASE_SEEDED, PHASE_RELEASED, PHASE_DONE = (
-    "held",
-    "left",
-    "seeded",
-    "released",
-    "done",
-)
-REPLACEMENT_PHASES = (PHASE_HELD, PHASE_LEFT, PHASE_SEEDED, PHASE_RELEASED, PHASE_DONE)
-
-
-class ReplacementRecord(t.NamedTuple):
-    """The progress of replacing one member's volume. The field names are stored as JSON keys.
-
-    The phases are:
-
-    - ``held``: the old PVC is kept in Terminating.
-    - ``left``: the member is no longer a voter in any raft group.
-    - ``seeded``: the member is still a voter, and a clone of a healthy voter's volume is ready for it.
-    - ``released``: any PVC that the member has now is a new one.
-    - ``done``: the member is serving from the PVC in ``claim``.
-    """
-
-    ordinal: int
-    # UID of the old PVC, or of the new PVC in phase ``done``. Empty if the member had no PVC.
-    claim: str = ""
-    volumes: tuple[str, ...] = ()  # the retained volumes of the old PVCs
-    phase: str = PHASE_HELD
-    rounds: int = 1  # number of attempts, including the current one
-    by_copy: bool = False  # the member stays a voter and gets a clone of another member's volume
-    node: str = ""  # the node that ran the member's pod
-    seed: str = ""  # name of the cloned volume
-    seeds: int = 0  # number of clones created so far
-    marks: t.Mapping[str, int] = {}  # raft group -> last log index in the clone
-    source: int | None = None  # ordinal of the member stopped for cloning, until it follows the leader again
-    discard_messages: bool = False  # the run that started this attempt accepted the loss of messages
-
-
-UNREADABLE_REPLACEMENT = ReplacementRecord(-1)  # no member has this ordinal, so no run resumes it
 
 
 def parse_replacement_annotation(annotations: t.Mapping[str, str]) -> ReplacementRecord | None:
@@ -468,29 +434,9 @@ def parse_replacement_annotation(annotations: t.Mapping[str, str]) -> Replacemen
 
     Return None if the annotation is missing, and ``UNREADABLE_REPLACEMENT`` if it is invalid.
     """
-    text = annotations.get(REPLACING_ANNOTATION)
-    if text is None:
+    if REPLACING_ANNOTATION not in annotations:
         return None
-    data = read_json_record(text) or {}
-    try:
-        volumes = tuple(map(str, data["volumes"]))
-        record = ReplacementRecord(
-            int(data["ordinal"]),
-            str(data["claim"]),
-            volumes,
-            str(data["phase"]),
-            int(data.get("rounds", max(1, len(volumes)))),
-            data.get("by_copy") is True,
-            str(data.get("node", "")),
-            str(data.get("seed", "")),
-            int(data.get("seeds", 0)),
-            {str(group): int(index) for group, index in data.get("marks", {}).items()},
-            None if data.get("source") is None else int(data["source"]),
-            data.get("discard_messages") is True,
-        )
-    except (ValueError, TypeError, KeyError, AttributeError):
-        return UNREADABLE_REPLACEMENT
-    return record if record.phase in REPLACEMENT_PHASES else UNREADABLE_REPLACEMENT
+    return try_parse_record(ReplacementRecord, annotations[REPLACING_ANNOTATION]) or UNREADABLE_REPLACEMENT
 
 
 def build_replacement_annotation_patch(
@@ -500,7 +446,7 @@ def build_replacement_annotation_patch(
 
     If ``record`` is None, the patch removes the annotation.
     """
-    text = None if record is None else json.dumps(formats.add_version(record._asdict()))
+    text = None if record is None else formats.serialize_with_version(record)
     return {"metadata": {"resourceVersion": resource_version, "annotations": {REPLACING_ANNOTATION: text}}}
 
 
@@ -565,8 +511,8 @@ def set_first_ordinal_on_profile(profile: Profile, statefulset: Object) -> Profi
         and PROFILE_ANNOTATION not in annotations
         and not _is_raft_id_derived_from_ordinal(profile, statefulset)
     ):
-        if (hibernation := read_json_record(annotations.get(HIBERNATION_ANNOTATION))) is not None:
-            first_ordinal = parse_non_negative_int(hibernation.get("first"))
+        if hibernation := try_parse_record(HibernatedRange, annotations.get(HIBERNATION_ANNOTATION)):
+            first_ordinal = parse_non_negative_int(hibernation.first)
         else:
             first_ordinal = (statefulset["spec"].get("ordinals") or {}).get("start", 0)
     return profile if first_ordinal is None else replace(profile, first_ordinal=first_ordinal)

@@ -9,17 +9,19 @@ that only ``pc_pvc_check`` can make, such as those of the template and the Persi
 
 from __future__ import annotations
 
-import json
 import re
 import typing as t
 from dataclasses import replace
 
 from ..errors import Forbidden, end_sentence
-from ..untrusted import read_json_record
+from ..records.annotations import PvcBinding, PvcBindings
+from ..records.formats import serialize_record
+from ..records.state_annotations import ReplacementRecord
+from ..untrusted import try_parse_record
 from . import names
 from .broker_names import BROKER_ID
 from .model import Pvc, Reason, VolumeUsage
-from .names import GUARD_FINALIZER, PVC_RECORD_ANNOTATION, ReplacementRecord
+from .names import GUARD_FINALIZER, PVC_RECORD_ANNOTATION
 from .views import HOST_PATH_HAS_NO_STATS, parse_timestamp
 
 DEFAULT_MIN_FREE_PERCENT = 10
@@ -367,44 +369,13 @@ def _format_percent(part: int, total: int) -> str:
 # The PVC record: an annotation on the StatefulSet with the UID and volume of each member's PVC. The
 # controller recreates a deleted PVC with an empty volume, and nothing on the new PVC shows that.
 
-_UID_PATTERN = re.compile(r"[0-9A-Za-z-]{1,64}")
-_OBJECT_NAME_PATTERN = re.compile(r"[0-9a-z.-]{1,253}")  # of a PVC or a PersistentVolume
-
-
-class PvcBinding(t.NamedTuple):
-    """A PVC's UID and the name of its PersistentVolume."""
-
-    uid: str
-    volume: str
-
 
 def parse_pvc_bindings_annotation(annotations: t.Mapping[str, str]) -> dict[str, PvcBinding] | None:
     """Parse the StatefulSet annotation that lists the UID and volume of each member's PVC.
 
     Return the entries by PVC name, or None if the annotation is invalid.
     """
-    entries = read_json_record(annotations.get(PVC_RECORD_ANNOTATION, "{}"))
-    try:
-        return None if entries is None else dict(map(_parse_pvc_binding, entries.items()))
-    except (ValueError, TypeError):
-        return None
-
-
-def _parse_pvc_binding(entry: tuple[str, t.Any]) -> tuple[str, PvcBinding]:
-    """Parse one entry of the annotation that lists the members' PVCs into a PVC name and a PvcBinding.
-
-    :raises ValueError: the entry does not have the format that this collection writes.
-    """
-    name, value = entry
-    if isinstance(value, list):
-        uid, volume = value
-        if (
-            _OBJECT_NAME_PATTERN.fullmatch(name)
-            and _UID_PATTERN.fullmatch(uid)
-            and _OBJECT_NAME_PATTERN.fullmatch(volume)
-        ):
-            return name, PvcBinding(uid, volume)
-    raise ValueError("The annotation that lists the members' PVCs has an invalid entry.")
+    return try_parse_record(PvcBindings, annotations.get(PVC_RECORD_ANNOTATION, "{}"))
 
 
 def build_pvc_bindings_annotation(
@@ -415,4 +386,4 @@ def build_pvc_bindings_annotation(
     Other entries are kept, because a StatefulSet that was scaled in reuses its old PVCs when it scales out.
     """
     merged = {**(parse_pvc_bindings_annotation(annotations) or {}), **bindings}
-    return {PVC_RECORD_ANNOTATION: json.dumps(merged, sort_keys=True)}
+    return {PVC_RECORD_ANNOTATION: serialize_record(merged)}

@@ -15,11 +15,11 @@ from ..cluster import scheduling, views
 from ..cluster.content import get_leader_log_indexes
 from ..cluster.members import list_nodes_of_other_members
 from ..cluster.model import EvaluatedState, Member, Pod, Pvc
-from ..cluster.names import ReplacementRecord
 from ..errors import PcError, Refused
 from ..k8s.quantities import parse_quantity
 from ..k8s.storage.locations import build_affinity_for_nodes
 from ..operation.copy_estimates import CopyTimings
+from ..records.state_annotations import ReplacementRecord
 from . import jobs
 from .job_names import shorten_job_name
 from .snapshot_clone import ClonedVolume, VolumeCopier

@@ -22,10 +22,10 @@ from ..cluster import scheduling
 from ..cluster.content import get_leader_log_indexes
 from ..cluster.members import list_nodes_of_other_members
 from ..cluster.model import EvaluatedState, Member, Pod, Pvc
-from ..cluster.names import ReplacementRecord
 from ..errors import Refused
 from ..k8s.storage.locations import build_affinity_for_nodes
 from ..operation.copy_estimates import CopyTimings
+from ..records.state_annotations import ReplacementRecord
 from . import jobs, live_files, verification
 from .job_names import shorten_job_name
 from .job_runner import MOUNT_REJECTED_PATTERN

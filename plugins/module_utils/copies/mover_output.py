@@ -12,7 +12,7 @@ from ..aliases import Object
 from ..errors import Refused
 from ..reasons import get_rule
 from ..redact import format_safe_excerpt
-from ..untrusted import is_dict_with_value_types, parse_json, parse_non_negative_int
+from ..untrusted import parse_json, parse_non_negative_int
 from .jobs import BACKOFF_LIMIT, DATA_MOUNT
 
 
@@ -284,7 +284,6 @@ def read_non_negative_int_field(entry: Object, key: str) -> int | None:
     return parse_non_negative_int(entry.get(key))
 
 
-_SNAPSHOT_SCHEMA: t.Mapping[str, type] = {"id": str, "time": str}
 _SNAPSHOT_ID_PATTERN = re.compile(r"[0-9a-f]{64}|[0-9a-f]{8}")  # the full ID or restic's short form
 
 
@@ -306,7 +305,7 @@ def parse_snapshot_list(log: str) -> list[Object]:
     for entry in parse_json_array(log):
         tags = entry.get("tags") or []
         if (
-            is_dict_with_value_types(entry, _SNAPSHOT_SCHEMA)
+            all(isinstance(entry.get(key), str) for key in ("id", "time"))
             and _SNAPSHOT_ID_PATTERN.fullmatch(entry["id"])
             and isinstance(tags, list)
         ):

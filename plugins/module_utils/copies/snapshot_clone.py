@@ -17,13 +17,7 @@ from dataclasses import dataclass
 from ..aliases import Log, Object
 from ..cluster.content import get_leader_log_indexes
 from ..cluster.model import EvaluatedState, Member, Pvc
-from ..cluster.names import (
-    SEED_KINDS,
-    SEED_LABEL,
-    ReplacementRecord,
-    find_data_pvc_template,
-    get_clone_blocker_pod_name,
-)
+from ..cluster.names import SEED_KINDS, SEED_LABEL, find_data_pvc_template, get_clone_blocker_pod_name
 from ..cluster.observe import Observer
 from ..cluster.scheduling import is_out_of_service
 from ..cluster.views import parse_timestamp
@@ -50,6 +44,7 @@ from ..k8s.storage.volumes import (
     patch_pv_after_owner_check,
 )
 from ..operation.copy_estimates import CopyTimings
+from ..records.state_annotations import ReplacementRecord
 from ..server.metrics import RaftGroupView
 from ..wait import Waiter, describe_wait, wait_scope
 from . import commit_index, isolation, verification

@@ -22,8 +22,9 @@ from ..aliases import Object
 from ..cluster.names import DECLARED_FIELDS_ANNOTATION, LEFTOVER_FIELDS_ANNOTATION
 from ..cluster.object_defaults import MEMBER_CONTAINER
 from ..k8s.http.rest import FIELD_MANAGER
+from ..records.annotations import FieldNames
 from ..server.profiles import find_server_container
-from ..untrusted import read_json_list
+from ..untrusted import try_parse_record
 from .template_fields import (
     ITEM_KEYS,
     METADATA_SECTIONS,
@@ -44,7 +45,7 @@ KUBECTL_ANNOTATION_PREFIX = "kubectl.kubernetes.io/"
 def read_field_names(statefulset: Object | None, annotation: str) -> set[str]:
     """Return the field names in one of the two annotations; empty if it is missing or damaged."""
     annotations = (statefulset or {}).get("metadata", {}).get("annotations") or {}
-    return set(read_json_list(annotations.get(annotation), str))
+    return set(try_parse_record(FieldNames, annotations.get(annotation), skips_damage=True) or ())
 
 
 def format_field_names(names: t.Iterable[str]) -> str | None:

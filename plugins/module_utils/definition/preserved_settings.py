@@ -11,6 +11,7 @@ from ..aliases import Object
 from ..cluster.names import SETTINGS_ANNOTATION
 from ..errors import Refused
 from ..k8s.objects import get_annotations
+from ..records.annotations import PreservedSettings
 from ..server import defaults, toml, versions
 from ..server.defaults import (
     ENGINE_PORT_KEY,
@@ -20,7 +21,7 @@ from ..server.defaults import (
     Settings,
 )
 from ..server.profiles import Profile
-from ..untrusted import is_dict_with_value_types, read_json_record
+from ..untrusted import try_parse_record
 
 ConfigFiles = t.Mapping[str, str]  # the data of a ConfigMap
 
@@ -94,12 +95,8 @@ def read_settings_from_pvcs(profile: Profile, pvcs: t.Sequence[Object], image: s
     """
     default_settings = defaults.build_new_cluster_settings(profile)
     for pvc in pvcs:
-        recorded = read_json_record(get_annotations(pvc).get(SETTINGS_ANNOTATION)) or {}
-        if (
-            TOPIC_REPLICAS_KEY in recorded
-            and recorded.keys() <= default_settings.keys()
-            and is_dict_with_value_types(recorded, dict.fromkeys(recorded, int))
-        ):
+        recorded = try_parse_record(PreservedSettings, get_annotations(pvc).get(SETTINGS_ANNOTATION)) or {}
+        if TOPIC_REPLICAS_KEY in recorded and recorded.keys() <= default_settings.keys():
             return {NODE_TIMEOUT_KEY: defaults.DEFAULT_NODE_TIMEOUT_MS, **recorded}
     implied = defaults.resolve_effective_settings(
         profile, {"runtime": {}}, versions.parse_image_version(image)

@@ -41,9 +41,9 @@ from ..k8s.storage import locations
 from ..nodes import spread
 from ..nodes.fit import check_resource_requests_fit_on_a_node
 from ..reasons import get_hint
+from ..records.annotations import DataAnnotation
 from ..server import versions
 from ..volumes import data_annotations
-from ..volumes.data_annotations import DataAnnotation
 from . import existing_objects
 
 NO_ACTIVE_CONFIGS = ActiveConfigs()

@@ -12,13 +12,12 @@ import functools
 import re
 import time
 import typing as t
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..cluster import broker_names, members, names
 from ..cluster.names import DEFAULT_PVC_TEMPLATE
 from ..cluster.policy_reader import find_monitoring_policy
-from ..cluster.pvc_findings import PvcBinding
 from ..context import ModuleContext
 from ..definition import active_config, member_dns, preserved_settings
 from ..errors import (
@@ -37,9 +36,9 @@ from ..k8s.selectors import has_non_matching_pod_selector
 from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..k8s.storage.volume_commands import format_retain_pv_command
 from ..k8s.storage.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch_pv_after_owner_check
+from ..records.annotations import DataAnnotation, PvcBinding
 from ..server.profiles import PROFILES, detect_profile_from_container, find_server_container
 from ..volumes import data_annotations, protection, reclaim_policy, used_together
-from ..volumes.data_annotations import DataAnnotation
 from ..volumes.pvc_writes import delete_pvc, set_pvc_retention_to_retain, write_data_annotations
 from ..wait import Clock, Waiter, describe_wait, wait_until_stable
 
@@ -99,7 +98,7 @@ def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterReso
     if statefulset and names.get_bootstrap_replica_count(
         statefulset
     ):  # the cluster never had all of its members
-        annotations = {name: annotation._replace(members=0) for name, annotation in annotations.items()}
+        annotations = {name: replace(annotation, members=0) for name, annotation in annotations.items()}
 
     kept = {names.get_admin_secret_name(name), broker_names.get_login_secret_name(name)}
     kept_secret_names = tuple(sorted(kept.intersection(obj["metadata"]["name"] for obj in secrets)))

@@ -10,13 +10,11 @@ finishes the recreation from the ConfigMap.
 from __future__ import annotations
 
 import copy
-import json
 import re
 import typing as t
 from fractions import Fraction
 
 from ..aliases import Object
-from ..cluster import formats
 from ..cluster.history import drop_empty_fields, get_revision_template
 from ..cluster.model import Pvc, VolumeUsage
 from ..cluster.names import build_selector_labels, get_recreation_state_config_map_name
@@ -28,7 +26,8 @@ from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import format_quantity, parse_quantity
 from ..operation.member_progress import format_elapsed_time, format_wait_or_stop_line
 from ..reasons import get_rule
-from ..untrusted import is_dict_with_value_types, parse_json, parse_json_object
+from ..records import formats
+from ..records.recreation import Recreation, parse_recreation, serialize_recreation
 from ..volumes import findings, model
 from ..volumes.model import StorageObservation
 from .decide import (
@@ -354,21 +353,8 @@ def build_recreation_configmap(statefulset: Object, desired: Object) -> Object:
             "namespace": metadata["namespace"],
             "labels": build_selector_labels(metadata["name"]),
         },
-        "data": {
-            "format": json.dumps(formats.add_version({})),
-            "uid": metadata["uid"],
-            "set": json.dumps(desired),
-            "managers": json.dumps(_list_field_managers(statefulset)),
-        },
+        "data": serialize_recreation(Recreation(metadata["uid"], desired, _list_field_managers(statefulset))),
     }
-
-
-_STATEFULSET_SPEC_DEFAULTS: Object = {
-    "replicas": 1,
-    "ordinals": {},
-    "persistentVolumeClaimRetentionPolicy": {},
-}
-_STATEFULSET_SPEC_TYPES = {key: type(value) for key, value in _STATEFULSET_SPEC_DEFAULTS.items()}
 
 
 def parse_recreation_configmap(configmap: Object) -> tuple[str, Object, list[Object]]:
@@ -380,36 +366,22 @@ def parse_recreation_configmap(configmap: Object) -> tuple[str, Object, list[Obj
     metadata = configmap["metadata"]
     formats.raise_if_newer((configmap.get("data") or {}).get("format"), f"ConfigMap {metadata['name']}")
     try:
-        data = configmap["data"]
-        uid = data["uid"]
-        desired = parse_json_object(data["set"])
-        managers = parse_json(data["managers"])
-        spec = {**_STATEFULSET_SPEC_DEFAULTS, **desired["spec"]}
-        has_valid_types = is_dict_with_value_types(data, {"uid": str}) and is_dict_with_value_types(
-            spec, {"template": dict} | _STATEFULSET_SPEC_TYPES
-        )
-        if not (
-            has_valid_types
-            and isinstance(spec["ordinals"].get("start", 0), int)
-            and isinstance(managers, list)
-        ):
-            raise ValueError("a field has the wrong type")
-        kind = (desired["apiVersion"], desired["kind"])
-        namespace = desired["metadata"]["namespace"]
-        expected_name = get_recreation_state_config_map_name(desired["metadata"]["name"])
-    except (KeyError, TypeError, ValueError) as exc:
+        record = parse_recreation(configmap.get("data") or {})
+    except ValueError as exc:
         raise Refused(
             "recreate_pending", f"Cannot parse ConfigMap {metadata['name']}: {exc}", INVALID_CONFIGMAP_HINT
         ) from exc
 
-    if (kind, namespace, expected_name) != (
+    desired = record.statefulset
+    kind, namespace = (desired["apiVersion"], desired["kind"]), desired["metadata"]["namespace"]
+    if (kind, namespace, get_recreation_state_config_map_name(desired["metadata"]["name"])) != (
         ("apps/v1", "StatefulSet"),
         metadata["namespace"],
         metadata["name"],
     ):
         text = f"ConfigMap {metadata['name']} describes an object other than this cluster's StatefulSet."
         raise Refused("recreate_pending", text, INVALID_CONFIGMAP_HINT)
-    return uid, desired, managers
+    return record.uid, desired, record.managers
 
 
 def describe_statefulset_mismatch(

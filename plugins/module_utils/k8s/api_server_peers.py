@@ -11,7 +11,7 @@ import typing as t
 
 from ..aliases import Object
 from ..errors import BadInput
-from ..untrusted import read_json_list
+from ..untrusted import try_parse_record
 from .objects import get_annotations
 
 # Where the API server's traffic comes from: a CIDR, or a complete NetworkPolicy peer.
@@ -165,7 +165,8 @@ def read_recorded_cidrs(policy: Object) -> list[str]:
 
 
 def _read_configured_peers(policy: Object) -> list[Object]:
-    return read_json_list(get_annotations(policy).get(CONFIGURED_SOURCES_ANNOTATION), dict)
+    text = get_annotations(policy).get(CONFIGURED_SOURCES_ANNOTATION)
+    return try_parse_record(list[Object], text, skips_damage=True) or []
 
 
 def _list_ingress_peers(policy: Object) -> list[Object]:

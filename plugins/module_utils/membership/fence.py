@@ -16,10 +16,11 @@ from ..cluster import content, members, names, views
 from ..cluster.model import Member, Reason
 from ..copies import jobs
 from ..errors import end_sentence
-from ..operation import pod_specs, state_annotations, steps
+from ..operation import pod_specs, steps
 from ..operation.model import Hold
-from ..operation.state_annotations import StoppedMemberRecord
 from ..operation.steps import Action, Create, Done, StepState
+from ..records import state_annotations
+from ..records.state_annotations import StoppedMemberRecord
 from .gather import build_stopped_member_record, list_raft_groups_led_by_member
 
 # PID 1 in a container ignores SIGTERM unless it installs a handler, so the script needs the trap.

@@ -17,11 +17,12 @@ from ..aliases import Object
 from ..cluster import content, members, names, views
 from ..cluster.members import find_restart_obstacle
 from ..cluster.model import Member, Pod, Reason
-from ..operation import pod_specs, state_annotations, steps
+from ..operation import pod_specs, steps
 from ..operation.downtime_estimates import RestartCosts
 from ..operation.model import Hold
-from ..operation.state_annotations import StoppedMemberRecord
 from ..operation.steps import Action, Create, Delete, Done, StepState
+from ..records import state_annotations
+from ..records.state_annotations import StoppedMemberRecord
 
 BLOCKED_LEADER_ANNOTATION = f"{names.KEY_PREFIX}held"  # on the blocker pod; records which leader it blocks
 # Election results are random. Three rounds are the average, and fewer than 1 run in 1,000 needs this many.

@@ -19,10 +19,11 @@ from ..cluster.members import check_no_update_in_progress
 from ..cluster.model import Reason
 from ..cluster.names import WHEN_SCALED_IN
 from ..k8s.api_server_peers import ApiServerSource
-from ..operation import client_access, state_annotations, steps
+from ..operation import client_access, steps
 from ..operation.model import Hold
-from ..operation.state_annotations import HibernationRecord
 from ..operation.steps import Action, Done, Patch, StepState
+from ..records import state_annotations
+from ..records.state_annotations import HibernationRecord
 from ..volumes.data_annotations import was_created_with_data
 from .gather import list_raft_groups_led_by_member
 

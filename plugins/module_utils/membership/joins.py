@@ -21,13 +21,14 @@ from ..cluster.raft import get_leader_status_by_group
 from ..copies.commit_index import choose_voter_to_copy
 from ..k8s.objects import get_annotations
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
-from ..operation import empty_start, raft_membership, state_annotations, steps
+from ..operation import empty_start, raft_membership, steps
 from ..operation.copy_estimates import CopyTimings
 from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
 from ..operation.model import Hold
 from ..operation.raft_membership import JOIN_OUTSIDE_CLUSTER, JOIN_STALLED, RaftMembership
-from ..operation.state_annotations import NO_ORDINAL, ScalingRecord
 from ..operation.steps import Action, ChangeVoters, Create, Patch, StepState, WriteAction
+from ..records import state_annotations
+from ..records.state_annotations import NO_ORDINAL, ScalingRecord
 from ..server import protocol
 from ..volumes import member_pvcs
 from ..volumes.model import parse_persistent_volume
@@ -212,13 +213,13 @@ def choose_action_for_joining_member(
         f"{state.get_pod_name(ordinal)}  is a voter in every raft group and has passed the health check"
     )
     return steps.check_health_before_next_step(state) or build_scaling_annotation_patch(
-        state, record._replace(joining=NO_ORDINAL, seed=""), description
+        state, replace(record, joining=NO_ORDINAL, seed=""), description
     )
 
 
 def _cancel_join(state: StepState, record: ScalingRecord, cause: str) -> Patch:
     """Return the Patch that cancels a member's join by marking the member as leaving."""
-    leaving_record = record._replace(joining=NO_ORDINAL, leaving=record.joining, seed="")
+    leaving_record = replace(record, joining=NO_ORDINAL, leaving=record.joining, seed="")
     return build_scaling_annotation_patch(
         state, leaving_record, f"{state.get_pod_name(record.joining)}  cancelling the join: {cause}"
     )
@@ -257,7 +258,7 @@ def _bind_cloned_volume_to_pvc(state: StepState, record: ScalingRecord) -> Actio
     pv = state.objects.get((steps.PV_KIND, record.seed))
     if pv is None:
         return build_scaling_annotation_patch(
-            state, record._replace(seed=""), f"the copied volume {record.seed} no longer exists"
+            state, replace(record, seed=""), f"the copied volume {record.seed} no longer exists"
         )
 
     volume = parse_persistent_volume(pv)
@@ -386,7 +387,7 @@ def choose_action_for_leaving_member(
         if len(_get_voter_ids(state)) < raft_membership.MIN_VOTERS_FOR_REMOVAL:
             return build_scaling_annotation_patch(
                 state,
-                record._replace(leaving=NO_ORDINAL, joining=ordinal),
+                replace(record, leaving=NO_ORDINAL, joining=ordinal),
                 f"{pod_name}  keeping the member instead of removing it: it is already a voter, and the"
                 " server cannot remove a voter from a raft group this small",
             )
@@ -407,7 +408,7 @@ def choose_action_for_leaving_member(
             state, f"{pod_name}  stopping the member", {}, replicas=state.sts.replicas - 1
         )
 
-    finished_record = record._replace(leaving=NO_ORDINAL)
+    finished_record = replace(record, leaving=NO_ORDINAL)
     stop_action = steps.plan_pod_or_pvc_deletion(
         state, state.find_pod(ordinal), f"{pod_name}  stopping the member"
     )

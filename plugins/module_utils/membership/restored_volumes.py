@@ -17,8 +17,8 @@ from ..definition import config
 from ..errors import Refused, TimedOut, end_sentence
 from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..observers import create_operation_observer
-from ..operation.state_annotations import HibernationRecord
 from ..operation.steps import PVC_KIND, StepState
+from ..records.state_annotations import HibernationRecord
 from ..wait import describe_wait
 from . import hibernate
 

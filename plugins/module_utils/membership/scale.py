@@ -5,15 +5,17 @@
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
 from ..cluster import content, history, members, names, pvc_findings
 from ..cluster.members import check_no_update_in_progress
 from ..cluster.model import Reason
-from ..operation import state_annotations, steps
+from ..operation import steps
 from ..operation.copy_estimates import NOT_MEASURED_MESSAGE, add_timings_to_reason, estimate_seed_age_seconds
 from ..operation.model import Hold
-from ..operation.state_annotations import NO_ORDINAL, ScalingRecord
 from ..operation.steps import Action, Done, Patch, StepState
+from ..records import state_annotations
+from ..records.state_annotations import NO_ORDINAL, ScalingRecord
 from ..volumes import data_annotations
 from . import joins, peers
 from .joins import ScaleOptions, build_scaling_annotation_patch
@@ -197,7 +199,7 @@ def decide_next_scaling_action(
         return steps.check_health_before_next_step(
             state, ordinals_to_remove
         ) or build_scaling_annotation_patch(
-            state, record._replace(leaving=ordinals_to_remove[0]), description
+            state, replace(record, leaving=ordinals_to_remove[0]), description
         )
     return (
         peers.choose_action_to_update_peer_list(state, options.replicas)
@@ -247,7 +249,7 @@ def _add_next_member_or_finish(state: StepState, record: ScalingRecord, options:
     description = f"{state.get_pod_name(ordinal)}  is the next member to join"
     return build_scaling_annotation_patch(
         state,
-        record._replace(joining=ordinal),
+        replace(record, joining=ordinal),
         description,
         pvc_findings.build_pvc_bindings_annotation({}, recorded_pvcs),
     )

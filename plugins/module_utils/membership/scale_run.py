@@ -6,13 +6,13 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+from dataclasses import replace
 
 from ..aliases import Object
 from ..broker.findings import add_warning_if_outdated
 from ..broker.messages.shared_subscriptions import repair_after_membership_change
 from ..cluster import content, names, shard_loss, sizing
 from ..cluster.model import Member, Reason
-from ..cluster.names import ReplacementRecord
 from ..cluster.observe import CONTAINER_NOT_STARTED
 from ..cluster.shard_loss import MessageLoss
 from ..cluster.shard_survey import read_shard_placement, read_shards_with_offsets
@@ -32,7 +32,7 @@ from ..k8s.quantities import parse_quantity
 from ..k8s.storage import locations
 from ..k8s.storage.volume_commands import format_delete_pv_command
 from ..k8s.storage.volumes import try_list_volumes
-from ..operation import copy_estimates, state_annotations
+from ..operation import copy_estimates
 from ..operation.empty_start import PermitAction
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.member_pods import change_permit
@@ -40,6 +40,8 @@ from ..operation.reconcile import Iteration
 from ..operation.restart_costs import read_replay_ms
 from ..operation.steps import PV_KIND, PVC_KIND, Action, Patch, StepState, WriteAction
 from ..operation.stepwise import StepwiseOperation
+from ..records import state_annotations
+from ..records.state_annotations import ReplacementRecord
 from ..server import log_hold
 from ..server.calls import KeyValueClient
 from ..server.profiles import SNAPSHOT_EMPTY
@@ -369,7 +371,7 @@ class ScaleOperation(StepwiseOperation):
 
         annotations = {
             names.SCALING_ANNOTATION: state_annotations.serialize_record_for_annotation(
-                record._replace(seed=volume_name)
+                replace(record, seed=volume_name)
             )
         }
         self._apply_patch(statefulset, {"metadata": {"annotations": annotations}, "spec": {}})

@@ -14,7 +14,8 @@ from ..k8s.api_server_peers import (
     build_api_server_policy_peers,
     find_api_server_policy_peers,
 )
-from ..untrusted import parse_json
+from ..records.annotations import SavedIngress
+from ..untrusted import parse_record
 
 # Stores the original ingress rules on the NetworkPolicy while clients are blocked.
 ORIGINAL_INGRESS_ANNOTATION = f"{KEY_PREFIX}ingress"
@@ -67,7 +68,9 @@ def build_patch_to_unblock_clients(policy: Object, original_policy: Object) -> O
         overwritten or is missing. Earlier releases did not write the annotation.
     """
     try:
-        ingress = parse_json(policy["metadata"]["annotations"].get(ORIGINAL_INGRESS_ANNOTATION))
+        ingress = parse_record(
+            SavedIngress, policy["metadata"]["annotations"].get(ORIGINAL_INGRESS_ANNOTATION)
+        )
     except ValueError:
         ingress = (original_policy.get("spec") or {}).get("ingress")
     return {

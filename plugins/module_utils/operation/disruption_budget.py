@@ -19,7 +19,8 @@ from ..cluster.names import EVICTIONS_BLOCKED_ANNOTATION, HIBERNATION_ANNOTATION
 from ..cluster.views import BLOCKING_PDB_LIMITS, is_blocking_evictions
 from ..errors import Forbidden, PcError
 from ..k8s.client import Kube
-from ..untrusted import read_json_record
+from ..records.annotations import SavedPdbLimit
+from ..untrusted import try_parse_record
 
 PDB_KIND = "PodDisruptionBudget"
 PDB_LIMIT_FIELDS = tuple(BLOCKING_PDB_LIMITS)
@@ -121,8 +122,7 @@ def allow_evictions(
 
 def _parse_saved_pdb_limit(annotation: str) -> Object:
     """Return the PDB limit saved in the annotation, or the default limit if the annotation is invalid."""
-    saved = read_json_record(annotation) or {}
-    limit = {field: saved[field] for field in PDB_LIMIT_FIELDS if type(saved.get(field)) in (int, str)}
+    limit = try_parse_record(SavedPdbLimit, annotation, skips_damage=True) or {}
     return limit if len(limit) == 1 else DEFAULT_PDB_LIMIT
 
 

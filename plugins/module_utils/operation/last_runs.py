@@ -10,13 +10,14 @@ own Lease when that is released, so a run that fails a precondition still writes
 from __future__ import annotations
 
 import contextlib
-import json
 import typing as t
 
 from ..aliases import Object
 from ..cluster.names import LAST_RUN_ANNOTATION_PREFIX, get_last_run_lease_name
 from ..context import ModuleContext
 from ..errors import PcError, retry_on_conflict
+from ..records.annotations import LastRun
+from ..records.formats import serialize_record
 from .lease_rules import format_kubernetes_microtime
 
 
@@ -46,8 +47,8 @@ def _record(ctx: ModuleContext, reason: str) -> None:
     name = get_last_run_lease_name(ctx.name, ctx.lock.operation)
     with contextlib.suppress(PcError):  # the result of the operation itself matters more
         now = kube.now()
-        record = {"ended": int(now), "reason": reason, "credentials_expire": kube.read_credential_expiry()}
-        annotations = {LAST_RUN_ANNOTATION_PREFIX + ctx.lock.operation: json.dumps(record)}
+        record = LastRun(int(now), reason, kube.read_credential_expiry())
+        annotations = {LAST_RUN_ANNOTATION_PREFIX + ctx.lock.operation: serialize_record(record)}
         ctx.lock.annotate_on_release(annotations)
 
         def publish() -> None:

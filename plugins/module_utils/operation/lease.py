@@ -17,10 +17,11 @@ import time
 import typing as t
 
 from ..aliases import Object
-from ..cluster import formats, names
+from ..cluster import names
 from ..errors import Conflict, Forbidden, PcError, Refused, Unreachable, raise_first
 from ..k8s.client import Kube
 from ..reasons import get_hint
+from ..records import formats
 from .client_access import is_blocking_clients
 from .lease_rules import (
     LEASE_DURATION_SECONDS,

@@ -29,8 +29,8 @@ from ..cluster.raft import (
 )
 from ..errors import end_sentence
 from ..reasons import get_rule
+from ..records import state_annotations
 from ..server.metrics import RaftGroupView
-from . import state_annotations
 
 MIN_VOTERS_FOR_REMOVAL = 3  # a raft group needs this many voters before one can be removed
 # The results of ``classify_stalled_join``.

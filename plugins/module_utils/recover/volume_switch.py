@@ -29,6 +29,7 @@ from ..observers import build_health_limits, create_operation_observer
 from ..operation.lock import ClusterLock
 from ..operation.pod_termination import wait_until_pods_are_gone
 from ..operation.steps import PVC_KIND
+from ..records.annotations import PvcBinding
 from ..volumes import data_annotations, member_pvcs, pvc_writes
 from ..volumes.broker_pvc_act import plan_pvc_for_volume
 from ..volumes.kept import ClusterVolume, build_replacement_annotation
@@ -186,7 +187,7 @@ class _VolumeSwitch:
         """Scale to zero, and record the named volumes as the members' own in the same write."""
         ctx, kube = self._ctx, self._ctx.kube
         bindings = {
-            pvc: pvc_findings.PvcBinding(get_claim_ref(volume.raw).uid, volume.name)
+            pvc: PvcBinding(get_claim_ref(volume.raw).uid, volume.name)
             for pvc, volume in self._pending.items()
             if pvc in self._members
         }

@@ -12,16 +12,7 @@ from ..aliases import Object
 from ..cluster import evaluation, members, names, shard_loss, views
 from ..cluster.content import WriteRate
 from ..cluster.model import Member, Observation, Pvc, Reason
-from ..cluster.names import (
-    GUARD_FINALIZER,
-    PHASE_DONE,
-    PHASE_HELD,
-    PHASE_LEFT,
-    PHASE_RELEASED,
-    PHASE_SEEDED,
-    REPLACING_FINALIZER,
-    ReplacementRecord,
-)
+from ..cluster.names import GUARD_FINALIZER, REPLACING_FINALIZER
 from ..cluster.observe import Observer
 from ..cluster.shard_loss import MessageLoss
 from ..cluster.shard_survey import read_shards_with_offsets
@@ -45,6 +36,14 @@ from ..operation.member_pods import change_permit
 from ..operation.model import Stability
 from ..operation.raft_membership import ignore_unfinished_operation_problems
 from ..operation.reconcile import Iteration, Operation
+from ..records.state_annotations import (
+    PHASE_DONE,
+    PHASE_HELD,
+    PHASE_LEFT,
+    PHASE_RELEASED,
+    PHASE_SEEDED,
+    ReplacementRecord,
+)
 from ..server import calls, protocol
 from ..volumes.data_annotations_act import try_retain_volumes
 from ..volumes.model import PersistentVolumeView, parse_persistent_volume
@@ -334,12 +333,12 @@ class VolumeReplacement(Operation[ReplaceState]):
                 if speed and error.reason == "pause_exceeded":  # the stored timings were too optimistic
                     speed.forget()
                 raise
-            record = record._replace(source=action.source.ordinal)
+            record = replace(record, source=action.source.ordinal)
         else:
             new_seed = self._copy_running_member_volume(action.source, state, record)
 
-        seeded_record = record._replace(
-            phase=PHASE_SEEDED, seed=new_seed.volume, marks=new_seed.log_ends, seeds=record.seeds + 1
+        seeded_record = replace(
+            record, phase=PHASE_SEEDED, seed=new_seed.volume, marks=new_seed.log_ends, seeds=record.seeds + 1
         )
         self._update_progress_annotation(record, seeded_record)
         if speed and new_seed.timings:
@@ -371,7 +370,7 @@ class VolumeReplacement(Operation[ReplaceState]):
             FileCopier(self.copier).dry_run(source, self._get_member_to_replace(state), state)
             FileCopier(self.copier).pre_pull_image(source)
 
-        self._update_progress_annotation(record, record._replace(source=source.ordinal))
+        self._update_progress_annotation(record, replace(record, source=source.ordinal))
         self.blocked_source_ordinal = source.ordinal
         blocker_pod = self.pod_blocker.block_pod_scheduling(source, action.max_stop_seconds)
         source_pod = write_pause.require_clone_source_can_stop(

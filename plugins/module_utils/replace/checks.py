@@ -9,18 +9,18 @@ import typing as t
 from ..aliases import Object
 from ..cluster import names
 from ..cluster.model import Pvc, Reason
-from ..cluster.names import (
-    PHASE_HELD,
-    PHASE_LEFT,
-    PHASE_RELEASED,
-    PHASE_SEEDED,
-    REPLACING_FINALIZER,
-    ReplacementRecord,
-)
+from ..cluster.names import REPLACING_FINALIZER
 from ..errors import Refused
 from ..k8s.storage.volume_commands import format_delete_pv_command
 from ..operation import raft_membership
 from ..reasons import get_rule
+from ..records.state_annotations import (
+    PHASE_HELD,
+    PHASE_LEFT,
+    PHASE_RELEASED,
+    PHASE_SEEDED,
+    ReplacementRecord,
+)
 from ..volumes.model import PersistentVolumeView
 from . import decide, seed, write_pause
 from .model import ReplaceOptions, ReplaceState

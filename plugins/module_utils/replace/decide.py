@@ -11,19 +11,12 @@ The StatefulSet controller can then create a new PVC.
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
 from ..cluster import content, members, names
 from ..cluster.evaluation import compute_max_lag
 from ..cluster.model import Health, Member, Observation, Reason, StatefulSetView
-from ..cluster.names import (
-    PHASE_DONE,
-    PHASE_HELD,
-    PHASE_LEFT,
-    PHASE_RELEASED,
-    PHASE_SEEDED,
-    REPLACING_FINALIZER,
-    ReplacementRecord,
-)
+from ..cluster.names import REPLACING_FINALIZER
 from ..errors import end_sentence
 from ..operation import empty_start, model, raft_membership
 from ..operation.model import Hold, Wait, build_stop_action_for_timeout
@@ -34,6 +27,15 @@ from ..operation.raft_membership import (
     build_raft_membership,
 )
 from ..reasons import get_rule
+from ..records.state_annotations import (
+    PHASE_DONE,
+    PHASE_HELD,
+    PHASE_LEFT,
+    PHASE_RELEASED,
+    PHASE_SEEDED,
+    UNREADABLE_REPLACEMENT,
+    ReplacementRecord,
+)
 from ..volumes.model import PersistentVolumeView
 from . import message_shards, seed, write_pause
 from .model import (
@@ -135,7 +137,7 @@ def read_replacement_record(state: ReplaceState) -> ReplacementRecord:
     Return the placeholder ``UNREADABLE_REPLACEMENT`` if there is no such annotation.
     """
     record = names.parse_replacement_annotation(state.observation.annotations)
-    return record or names.UNREADABLE_REPLACEMENT
+    return record or UNREADABLE_REPLACEMENT
 
 
 def build_unfinished_replacement_reason(record: ReplacementRecord) -> Reason:
@@ -308,7 +310,7 @@ def _choose_action_to_remove_member(
         return wait
     if membership.voter_in_groups:
         return seed.choose_action_to_clone_volume(state, options, pvc, record)
-    return SaveReplacementRecord(record._replace(phase=PHASE_LEFT))
+    return SaveReplacementRecord(replace(record, phase=PHASE_LEFT))
 
 
 def _choose_action_during_write_pause(
@@ -328,7 +330,7 @@ def _choose_action_during_write_pause(
         None,
     )
     if source is None:
-        return SaveReplacementRecord(record._replace(source=None))
+        return SaveReplacementRecord(replace(record, source=None))
     if source.pod is None:
         return CreatePod(source.ordinal)
 
@@ -358,7 +360,7 @@ def _choose_action_during_write_pause(
         return wait_or_time_out(
             state, options, Reason("not_caught_up", message, source.ordinal), *source_reasons, *blockers
         )
-    return SaveReplacementRecord(record._replace(source=None))
+    return SaveReplacementRecord(replace(record, source=None))
 
 
 def _ensure_pvc_and_pod(state: ReplaceState, options: ReplaceOptions, member: Member) -> Action | None:
@@ -404,15 +406,15 @@ def _choose_action_to_delete_old_pvc(
     pod = membership.member.pod
 
     if pvc is not None and pvc.uid != record.claim:
-        return SaveReplacementRecord(record._replace(phase=PHASE_RELEASED))
+        return SaveReplacementRecord(replace(record, phase=PHASE_RELEASED))
     if membership.voter_in_groups:
         return SaveReplacementRecord(
-            record._replace(phase=PHASE_HELD)
+            replace(record, phase=PHASE_HELD)
         )  # the member rejoined with its old volume
     if pod is not None:
         return stop_pod(pod, state, options)
     if pvc is None:
-        return SaveReplacementRecord(record._replace(phase=PHASE_RELEASED))
+        return SaveReplacementRecord(replace(record, phase=PHASE_RELEASED))
 
     if pvc_action := retain_volume_and_delete_pvc(pvc, state):
         return pvc_action
@@ -432,7 +434,7 @@ def _choose_action_for_rejoining_member(
     is_lagging = member.ordinal in stability.lagging_ordinals
 
     if pvc is not None and pvc.uid == record.claim:
-        return SaveReplacementRecord(record._replace(phase=PHASE_HELD))
+        return SaveReplacementRecord(replace(record, phase=PHASE_HELD))
     if start_action := _choose_action_to_start_on_new_volume(state, options, membership, record):
         return start_action
     if content.has_all_records(member, state.observation) is False and not is_lagging:
@@ -476,7 +478,7 @@ def _choose_action_for_rejoining_member(
             state.stall, options.step_timeout, healthy_seconds, options.stable_seconds
         )
 
-    final_record = record._replace(claim=pvc.uid, phase=PHASE_DONE, seed="", marks={})
+    final_record = replace(record, claim=pvc.uid, phase=PHASE_DONE, seed="", marks={})
     return SaveReplacementRecord(final_record)
 
 

@@ -12,7 +12,6 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..cluster.model import Health, Member, Observation, Pod, Pvc, Reason
-from ..cluster.names import ReplacementRecord
 from ..cluster.raft import HealthLimits
 from ..cluster.shard_loss import NO_SHARDS, ShardPlacement
 from ..operation import model
@@ -20,6 +19,7 @@ from ..operation.copy_estimates import CopyTimings
 from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
 from ..operation.empty_start import PermitAction
 from ..operation.model import Hold, Wait
+from ..records.state_annotations import ReplacementRecord
 from ..timing import Timing
 from ..volumes.model import PersistentVolumeView
 

@@ -11,11 +11,11 @@ import typing as t
 from dataclasses import dataclass
 
 from ..cluster import names
-from ..cluster.names import PHASE_DONE, PHASE_LEFT, PHASE_RELEASED, PHASE_SEEDED
 from ..operation import member_progress
 from ..operation.empty_start import PermitAction
 from ..operation.model import Wait
 from ..operation.raft_membership import RaftMembership
+from ..records.state_annotations import PHASE_DONE, PHASE_LEFT, PHASE_RELEASED, PHASE_SEEDED
 from . import decide
 from .model import (
     Action,

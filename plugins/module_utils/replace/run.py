@@ -30,6 +30,7 @@ from ..operation.reconcile import LoopResult
 from ..operation.restart_costs import read_replay_ms
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from ..operation.stepwise import read_step_options
+from ..records.state_annotations import PHASE_RELEASED
 from ..volumes import data_annotations_act
 from . import checks, dead_node, dead_node_run, decide, message_shards, seed, write_pause
 from .act import VolumeReplacement, find_message_loss
@@ -262,9 +263,7 @@ def _assess_message_loss(
     """
     member = find_member(observation, options.ordinal)
     record = names.read_unfinished_replacement(observation.sts.annotations) if observation.sts else None
-    if member is None or (
-        record and (record.ordinal != options.ordinal or record.phase == names.PHASE_RELEASED)
-    ):
+    if member is None or (record and (record.ordinal != options.ordinal or record.phase == PHASE_RELEASED)):
         return MessageLoss(), []
     loss = find_message_loss(observer, observation, member)
     reasons = [] if record else message_shards.check_message_loss(loss, member, observation, options)

@@ -24,13 +24,13 @@ from dataclasses import replace
 
 from ..cluster import content, held_logs, members, names
 from ..cluster.model import Health, Member, Observation, Pvc, Reason
-from ..cluster.names import PHASE_HELD, PHASE_RELEASED, ReplacementRecord
 from ..copies.commit_index import choose_voter_to_copy, find_members_missing_records
 from ..errors import end_sentence
 from ..operation import raft_membership
 from ..operation.copy_estimates import can_seed_become_outdated, estimate_start_on_seed_seconds
 from ..operation.model import Hold, Wait
 from ..operation.raft_membership import RaftMembership
+from ..records.state_annotations import PHASE_HELD, PHASE_RELEASED, ReplacementRecord
 from ..server.profiles import SNAPSHOT_EMPTY, SNAPSHOT_KEEPS_DELETED
 from . import write_pause
 from .model import (
@@ -296,13 +296,13 @@ def choose_action_to_switch_to_clone(
     pvc = member.pvc
     volume = state.seed_volume
     if pvc is None or pvc.uid != record.claim:
-        return SaveReplacementRecord(record._replace(phase=PHASE_RELEASED))
+        return SaveReplacementRecord(replace(record, phase=PHASE_RELEASED))
     if member.pod is not None:
         return stop_pod(member.pod, state, options)
     if isinstance(volume, Reason):
         return wait_or_time_out(state, options, volume)
 
-    record_without_seed = record._replace(phase=PHASE_HELD, seed="", marks={})
+    record_without_seed = replace(record, phase=PHASE_HELD, seed="", marks={})
     if volume is None:
         return SaveReplacementRecord(record_without_seed)
     if record.source is None and content.would_fall_behind_log_retention(

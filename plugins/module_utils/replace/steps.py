@@ -12,10 +12,11 @@ import typing as t
 from ..aliases import Object
 from ..cluster import names, pvc_findings
 from ..cluster.model import Member, Pod, Pvc, Reason, StatefulSetView
-from ..cluster.names import PHASE_DONE, PHASE_HELD, REPLACING_FINALIZER, ReplacementRecord
+from ..cluster.names import REPLACING_FINALIZER
 from ..operation import model
 from ..operation.model import Hold
 from ..reasons import get_rule
+from ..records.state_annotations import PHASE_DONE, PHASE_HELD, ReplacementRecord
 from ..volumes.model import PersistentVolumeView
 from .model import (
     Action,

@@ -32,7 +32,7 @@ from dataclasses import asdict, dataclass, field, replace
 from ..aliases import Object
 from ..backup import catalog, manifests
 from ..backup.manifests import BackupRef
-from ..cluster import broker_names, formats
+from ..cluster import broker_names
 from ..cluster.broker_names import BROKER_ID
 from ..cluster.model import Reason
 from ..cluster.names import (
@@ -43,6 +43,7 @@ from ..cluster.names import (
     get_restore_journal_config_map_name,
 )
 from ..errors import Refused, end_sentence
+from ..records import formats
 from ..untrusted import is_dict_with_value_types, parse_json_object
 
 SIGNATURE_KEY = "journal.hmac"  # the ConfigMap key for the journal's signature
@@ -312,7 +313,7 @@ def build_unsigned_config_map(journal: RestoreJournal) -> Object:
 
 def serialize_journal(journal: RestoreJournal) -> dict[str, str]:
     """Return ConfigMap data that contains the journal as JSON."""
-    fields = formats.add_version(asdict(journal))
+    fields = asdict(journal) | formats.to_json_value(formats.FormatVersion())
     if not journal.broker:
         del fields["broker"]
     fields["old"] = {ordinal: [original.pvc, original.volume] for ordinal, original in journal.old.items()}
@@ -344,7 +345,7 @@ def parse_journal(config_map: Object) -> RestoreJournal:
     try:
         fields = parse_json_object(config_map["data"][JOURNAL_KEY])
         _validate_journal_fields(fields)
-        fields.pop(formats.VERSION_KEY, None)
+        fields.pop("version", None)
         original_pvcs = {}
         for ordinal, (pvc, volume) in fields.pop("old").items():
             if not is_dict_with_value_types(pvc, _ORIGINAL_PVC_FIELD_TYPES):

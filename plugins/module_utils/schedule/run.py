@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+from dataclasses import dataclass
 
 from ..aliases import Object, Options
 from ..cluster import broker_names, names, schedule_names
@@ -23,7 +24,7 @@ from ..k8s.objects import get_owner_uids, strip_server_fields
 from ..k8s.option_validation import validate_pinned_image
 from ..k8s.pod_references import find_configmap_and_secret_references
 from ..k8s.security import DEFAULT_RUN_AS_USER, get_openshift_project_uid
-from ..untrusted import is_dict_with_value_types
+from ..untrusted import read_record
 from . import admission, cluster_rights, cron, options, render
 from .backup_checks import check_backup_settings
 from .rights import DRILL_BROKER_RULES
@@ -170,12 +171,19 @@ def _find_tls_secret(ctx: ModuleContext) -> str:
     return ""
 
 
+@dataclass(frozen=True)
+class _CustomCheck:
+    that: str
+    says: str
+
+
 def _check_custom_checks(checks: t.Any) -> None:
     """Compile ``pc_checks`` now, because an invalid check would fail every status Job."""
-    keys = {"that": str, "says": str}
-    if not isinstance(checks, list) or not all(is_dict_with_value_types(check, keys) for check in checks):
+    try:
+        read_record(list[_CustomCheck], checks)
+    except ValueError:
         hint = "Give each check the keys ``that`` (a JMESPath expression) and ``says`` (a message)."
-        raise BadInput("pc_checks", checks, "it is not a list of checks.", hint)
+        raise BadInput("pc_checks", checks, "it is not a list of checks.", hint) from None
     CustomChecks(checks)
 
 

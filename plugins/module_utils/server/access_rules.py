@@ -4,10 +4,10 @@
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
+from dataclasses import dataclass
 
-from ..untrusted import is_dict_with_value_types, parse_json
+from ..untrusted import try_parse_record
 from .mqtt_records import User, build_request
 from .protocol import MalformedReply
 from .shards import format_topics
@@ -15,7 +15,8 @@ from .shards import format_topics
 LIST_RULES = build_request("ListAcl")
 
 
-class AccessRule(t.NamedTuple):
+@dataclass(frozen=True)
+class AccessRule:
     """A stored rule, with the server's field names."""
 
     name: str
@@ -33,10 +34,8 @@ class AccessRule(t.NamedTuple):
 
 def decode_rule(record: bytes) -> AccessRule:
     """Decode a rule, or raise MalformedReply."""
-    with contextlib.suppress(ValueError):
-        fields = parse_json(record.decode())
-        if is_dict_with_value_types(fields, dict.fromkeys(AccessRule._fields, str)):
-            return AccessRule(*(fields[name] for name in AccessRule._fields))
+    if rule := try_parse_record(AccessRule, record):
+        return rule
     raise MalformedReply("The member returned an access rule in a format that this collection cannot read.")
 
 

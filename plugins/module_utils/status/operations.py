@@ -13,7 +13,8 @@ from ..cluster.model import Health, Observation
 from ..cluster.views import parse_timestamp
 from ..k8s.objects import get_annotations
 from ..operation import lease_rules
-from ..untrusted import is_dict_with_value_types, read_json_record
+from ..records.annotations import LastRun
+from ..untrusted import is_dict_with_value_types, try_parse_record
 
 RECORDED_OPERATIONS = ("backup", "drill")  # these write no receipt; see operation/last_runs.py
 FAILED_STATES = ("failed", "held")
@@ -26,7 +27,6 @@ PROGRESS_ANNOTATIONS = (
 )
 _WORD = re.compile(r"[a-z_]{1,40}")
 _RECEIPT_ID_SUFFIX = re.compile(r"-[0-9a-f]{6}$")
-_MAX_UNIX_SECONDS = 2**35
 
 
 def summarize_operations(
@@ -94,7 +94,7 @@ def _has_work_in_progress(observation: Observation, health: Health) -> bool:
     )
 
 
-def _build_run(operation: str, state: str, reason: str, ended: float, expiry: object = None) -> Object:
+def _build_run(operation: str, state: str, reason: str, ended: float, expiry: int | None = None) -> Object:
     """Return one entry of ``operations.last``. Other users can edit its source, so only plain words pass."""
     operation, state, reason = (
         text if not text or _WORD.fullmatch(text) else "unknown" for text in (operation, state, reason)
@@ -105,12 +105,8 @@ def _build_run(operation: str, state: str, reason: str, ended: float, expiry: ob
         "succeeded": state not in (*FAILED_STATES, "unknown"),
         "reason": reason,
         "ended": int(ended),
-        "credentials_expire": expiry if _is_unix_time(expiry) else None,
+        "credentials_expire": expiry,
     }
-
-
-def _is_unix_time(value: object) -> bool:
-    return isinstance(value, int) and not isinstance(value, bool) and 0 < value < _MAX_UNIX_SECONDS
 
 
 def _parse_receipt(receipt: Object) -> Object | None:
@@ -128,10 +124,10 @@ def _list_runs_on_lease(lease: Object, now: float) -> t.Iterator[Object]:
     """Yield the results that a Lease records, and the run that was killed while it held the Lease."""
     annotations = get_annotations(lease)
     for operation in RECORDED_OPERATIONS:
-        record = read_json_record(annotations.get(names.LAST_RUN_ANNOTATION_PREFIX + operation)) or {}
-        if _is_unix_time(record.get("ended")) and isinstance(reason := record.get("reason"), str):
-            state = "failed" if reason else "done"
-            yield _build_run(operation, state, reason, record["ended"], record.get("credentials_expire"))
+        text = annotations.get(names.LAST_RUN_ANNOTATION_PREFIX + operation)
+        if run := try_parse_record(LastRun, text, skips_damage=True):
+            state = "failed" if run.reason else "done"
+            yield _build_run(operation, state, run.reason, run.ended, run.credentials_expire)
 
     holder = lease_rules.get_holder_identity(lease).partition(" ")[2]
     age_seconds = lease_rules.get_seconds_since_renewal(lease, now)

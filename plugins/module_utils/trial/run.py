@@ -9,10 +9,11 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..aliases import Object
-from ..cluster.image_facts import UPGRADE, ImageFacts, TrialRecord, compute_checksum
+from ..cluster.image_facts import UPGRADE, ImageFacts
 from ..context import ModuleContext
 from ..errors import Forbidden, InvalidObject, Refused, end_sentence
 from ..operation import helper_pods
+from ..records.annotations import TrialRecord, compute_checksum
 from ..server.pod_script_texts import TEXT_BY_FILE
 from ..server.pod_scripts import LOG_HOLD, LOST_WRITES
 from ..wait import Waiter

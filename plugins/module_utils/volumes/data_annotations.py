@@ -7,8 +7,6 @@ The PVC outlives the StatefulSet. The annotation is checked before a new Statefu
 
 from __future__ import annotations
 
-import json
-import re
 import typing as t
 
 from ..aliases import Object
@@ -25,20 +23,14 @@ from ..cluster.names import (
 from ..cluster.views import parse_pod, parse_statefulset
 from ..errors import Refused
 from ..k8s.objects import get_desired_ordinals
-from ..operation.state_annotations import MAX_PLAUSIBLE_MEMBERS
+from ..records.annotations import DataAnnotation
+from ..records.formats import serialize_record
+from ..records.state_annotations import MAX_PLAUSIBLE_MEMBERS
 from ..server import versions
 from ..server.profiles import Profile
-from ..untrusted import read_json_record
+from ..untrusted import try_parse_record
 
 DATA_ANNOTATION_KEY = f"{KEY_PREFIX}data"
-_IMAGE_NAME_PATTERN = re.compile(r"[0-9A-Za-z][0-9A-Za-z._:/@-]{0,300}")
-
-
-class DataAnnotation(t.NamedTuple):
-    """The value of a PVC's data annotation: the server image that wrote the data, and the cluster size."""
-
-    image: str
-    members: int  # 0 if the cluster never finished bootstrapping
 
 
 def read_data_annotation(pvc: Object) -> DataAnnotation | None:
@@ -47,10 +39,7 @@ def read_data_annotation(pvc: Object) -> DataAnnotation | None:
     Return None if the annotation is absent or invalid.
     """
     text = (pvc["metadata"].get("annotations") or {}).get(DATA_ANNOTATION_KEY)
-    values = read_json_record(text, {"image": str, "members": int})
-    if values is None or not _IMAGE_NAME_PATTERN.fullmatch(values["image"]) or values["members"] < 0:
-        return None
-    return DataAnnotation(values["image"], values["members"])
+    return try_parse_record(DataAnnotation, text)
 
 
 def infer_member_count(cluster_name: str, statefulset: Object | None, pvcs: t.Iterable[Object]) -> int | None:
@@ -86,7 +75,7 @@ def build_annotation_patch(pvc: Object, annotation: DataAnnotation) -> Object | 
     """
     if is_terminating(pvc) or read_data_annotation(pvc) == annotation:
         return None
-    value = json.dumps(annotation._asdict(), sort_keys=True)
+    value = serialize_record(annotation)
     resource_version = pvc["metadata"]["resourceVersion"]
     return {"metadata": {"resourceVersion": resource_version, "annotations": {DATA_ANNOTATION_KEY: value}}}
 

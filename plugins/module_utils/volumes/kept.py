@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
-import json
 import typing as t
 
 from ..aliases import Object
 from ..cluster import broker_names, names
-from ..untrusted import read_json_record
+from ..records.annotations import RetainedVolume
+from ..records.formats import serialize_record
+from ..untrusted import try_parse_record
 from . import used_together
 from .model import parse_persistent_volume
 
@@ -74,9 +75,11 @@ def list_latest_kept_volumes(volumes: t.Collection[ClusterVolume]) -> list[str]:
 
 def build_replacement_annotation(replaced_at: str, namespace: str, pvc_name: str) -> Object:
     """Return the annotation that records when a volume was replaced, and which PVC used the volume."""
-    return {names.RETAINED_ANNOTATION: json.dumps({"since": replaced_at, "claim": f"{namespace}/{pvc_name}"})}
+    return {
+        names.RETAINED_ANNOTATION: serialize_record(RetainedVolume(replaced_at, f"{namespace}/{pvc_name}"))
+    }
 
 
 def _read_replacement_time(annotations: t.Mapping[str, str]) -> str:
-    record = read_json_record(annotations.get(names.RETAINED_ANNOTATION))
-    return "" if record is None else str(record.get("since"))
+    record = try_parse_record(RetainedVolume, annotations.get(names.RETAINED_ANNOTATION), skips_damage=True)
+    return record.since if record else ""

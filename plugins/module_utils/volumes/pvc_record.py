@@ -12,8 +12,8 @@ import typing as t
 
 from ..cluster import content, pvc_findings, shard_loss
 from ..cluster.model import Health, Observation, Pvc, Reason, StatefulSetView
-from ..cluster.pvc_findings import PvcBinding
 from ..cluster.shard_loss import MessageLoss
+from ..records.annotations import PvcBinding
 from ..server.shards import format_topics
 
 UNKNOWN_PVC_CODE = "claim_unknown"

@@ -14,9 +14,9 @@ from ..errors import Conflict, Refused, retry_on_conflict
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.objects import get_desired_ordinals, get_owner_uids
 from ..k8s.storage.pvc_deletion import discard_volume_being_provisioned
+from ..records.annotations import DataAnnotation
 from ..wait import describe_wait, poll_until_timeout
 from . import data_annotations
-from .data_annotations import DataAnnotation
 from .member_pvcs import is_guard_requested
 
 PVC_KIND = "PersistentVolumeClaim"

@@ -13,8 +13,9 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import names
-from ..cluster.pvc_findings import PvcBinding, build_pvc_bindings_annotation, parse_pvc_bindings_annotation
+from ..cluster.pvc_findings import build_pvc_bindings_annotation, parse_pvc_bindings_annotation
 from ..k8s.objects import get_annotations
+from ..records.annotations import PvcBinding
 from .model import parse_persistent_volume
 
 PROVISIONED_ANNOTATION = "pv.kubernetes.io/provisioned-by"

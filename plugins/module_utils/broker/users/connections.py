@@ -9,14 +9,14 @@ import string
 import time
 import typing as t
 from collections import deque
+from dataclasses import dataclass
 from urllib.parse import urlencode
 
-from ...aliases import Object
 from ...cluster.broker_names import get_pod_name
 from ...errors import PcError
 from ...k8s.http.pod_request import PodRequest, PortForwardUnavailable
 from ...server.mqtt_records import TENANT
-from ...untrusted import is_dict_with_value_types, read_json_record
+from ...untrusted import read_record, try_parse_record
 from ..members import Members
 
 PAGE_SIZE = 100  # the server lists no more connections for one filter, whatever the page
@@ -37,6 +37,35 @@ class Connection(t.NamedTuple):
     username: str | None  # None while the client logs in
 
 
+@dataclass(frozen=True)
+class _Page:
+    data: list[t.Any]
+    total_count: int
+
+
+@dataclass(frozen=True)
+class _Reply:
+    data: _Page
+
+
+@dataclass(frozen=True)
+class _UserRow:
+    username: str
+    create_time: int
+
+
+@dataclass(frozen=True)
+class _Login:
+    login_user: str | None = None
+
+
+@dataclass(frozen=True)
+class _ClientRow:
+    connection_id: int
+    client_id: str
+    mqtt_connection: _Login
+
+
 # Returns the number of all connections, and some of those whose client ID contains the text.
 ListPage: t.TypeAlias = t.Callable[[str], tuple[int, list[Connection]]]
 
@@ -52,7 +81,7 @@ def find_connected_users(members: Members, broker_name: str, names: t.Collection
         if time.monotonic() > deadline:
             raise NoAnswer(f"the broker has not listed all of its clients within {SEARCH_SECONDS} s")
         page = _read_page(members, broker_name, "mqtt/client/list", limit=PAGE_SIZE, client_id=text)
-        return page["total_count"], list(map(_parse_connection, page["data"]))
+        return page.total_count, list(map(_parse_connection, page.data))
 
     connected = set()
     for connection in iter_connections(list_page):
@@ -107,21 +136,21 @@ def read_cached_users(members: Members, broker_name: str) -> dict[str, int]:
     :raises NoAnswer: the broker has not listed all users.
     """
     page = _read_page(members, broker_name, "cluster/user/list", limit=2**31 - 1, tenant=TENANT)
-    shape = {"username": str, "create_time": int}
-    rows = [row for row in page["data"] if is_dict_with_value_types(row, shape)]
-    if len(rows) != page["total_count"]:
+    rows = read_record(list[_UserRow], page.data, skips_damage=True)
+    if len(rows) != page.total_count:
         raise NoAnswer("the broker has not listed all of its users")
-    return {row["username"]: row["create_time"] for row in rows}
+    return {row.username: row.create_time for row in rows}
 
 
 def _parse_connection(row: object) -> Connection:
-    if not is_dict_with_value_types(row, {"connection_id": int, "client_id": str, "mqtt_connection": dict}):
-        raise NoAnswer("the broker lists its clients in an unknown format")
-    username = row["mqtt_connection"].get("login_user")
-    return Connection(row["connection_id"], row["client_id"], username if isinstance(username, str) else None)
+    try:
+        client = read_record(_ClientRow, row, skips_damage=True)
+    except ValueError:
+        raise NoAnswer("the broker lists its clients in an unknown format") from None
+    return Connection(client.connection_id, client.client_id, client.mqtt_connection.login_user)
 
 
-def _read_page(members: Members, broker_name: str, path: str, **query: object) -> Object:
+def _read_page(members: Members, broker_name: str, path: str, **query: object) -> _Page:
     """Call the broker's HTTP API through a port-forward, which needs no login and ignores policies."""
     kube, spec = members.mqtt.kube, members.spec
     request = PodRequest(
@@ -142,7 +171,7 @@ def _read_page(members: Members, broker_name: str, path: str, **query: object) -
         raise NoAnswer("asking the broker needs the Role in docs/permissions/port-forward.yml") from error
     except PcError as error:
         raise NoAnswer("the broker's HTTP API does not answer") from error
-    page = (read_json_record(response.body.decode(errors="replace")) or {}).get("data")
-    if not is_dict_with_value_types(page, {"data": list, "total_count": int}):
+    reply = try_parse_record(_Reply, response.body.decode(errors="replace"))
+    if reply is None:
         raise NoAnswer("the broker's HTTP API does not list its clients and users")
-    return page
+    return reply.data

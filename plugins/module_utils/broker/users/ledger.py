@@ -10,28 +10,12 @@ cluster's users.
 
 from __future__ import annotations
 
-import json
 import typing as t
-import zlib
 
-from ...server.mqtt_records import TENANT, User
-from ...untrusted import is_dict_with_value_types, read_json_record
-
-Users: t.TypeAlias = t.Mapping[str, User]
+from ...records.mqtt import Ledger, Users
+from ...server.mqtt_records import User
 
 CLOCK_MARGIN_SECONDS = 5  # the server's HTTP API dates a user by the clock of the broker's node
-MAX_TEXT_BYTES = 64 << 20
-_TIMES = ("since", "until", "declared_until")
-_USER_SHAPE = {"name": str, "password": str, "is_superuser": bool, "created_at": int}
-
-
-class Ledger(t.NamedTuple):
-    """The last known users. Any other user was removed if it was created in one of two periods."""
-
-    users: Users = {}
-    since: int = 0  # from the creation of this cluster's first user ...
-    until: int = 0  # ... to the ledger's last change
-    declared_until: int = 0  # up to the last change with ``remove_undeclared``, in whichever cluster
 
 
 def correct_users(ledger: Ledger, stored: Users, reserved: t.Container[str]) -> dict[str, User]:
@@ -73,36 +57,6 @@ def update_ledger(ledger: Ledger, stored: Users, desired: Users, is_declared: bo
     until = max([now - CLOCK_MARGIN_SECONDS, *(user.created_at for user in removed)])
     declared_until = max(until, ledger.declared_until) if is_declared else ledger.declared_until
     return Ledger(users, since, max(until, ledger.until), declared_until)
-
-
-def encode_ledger(ledger: Ledger) -> bytes:
-    """Return the ledger as compressed JSON."""
-    users = [{key: getattr(user, key) for key in (*_USER_SHAPE, "salt")} for user in ledger.users.values()]
-    return zlib.compress(json.dumps({**ledger._asdict(), "users": users}).encode())
-
-
-def decode_ledger(data: bytes) -> Ledger | None:
-    """Return the ledger in untrusted data; None if the data is damaged."""
-    try:
-        text = zlib.decompressobj().decompress(data, MAX_TEXT_BYTES).decode()
-    except (zlib.error, ValueError):
-        return None
-    fields = read_json_record(text, {"users": list, **dict.fromkeys(_TIMES, int)})
-    if fields is None or not all(map(_is_valid_user, fields["users"])):
-        return None
-    users = {
-        each["name"]: User(TENANT, salt=each.get("salt"), **{key: each[key] for key in _USER_SHAPE})
-        for each in fields["users"]
-    }
-    return Ledger(users, *(fields[key] for key in _TIMES))
-
-
-def _is_valid_user(fields: object) -> bool:
-    return (
-        is_dict_with_value_types(fields, _USER_SHAPE)
-        and isinstance(fields.get("salt"), (str, type(None)))
-        and 0 <= fields["created_at"] < 1 << 63
-    )
 
 
 def _is_same_cluster(ledger: Ledger, stored: Users) -> bool:

@@ -15,21 +15,14 @@ from ...context import ModuleContext
 from ...definition.admin_credentials import build_secret
 from ...errors import Refused, report_changed_on_error
 from ...k8s.preconditions import write_unless_edited
+from ...records.mqtt import Ledger, Users, decode_ledger, encode_ledger
 from ...server.mqtt_calls import MqttClient
 from ...server.mqtt_records import PUBLISHED_LOGIN, TENANT, User
 from ...server.shards import format_topics
 from ..bulk_writes import write_all
 from ..members import Members
 from . import revocation
-from .ledger import (
-    Ledger,
-    Users,
-    correct_users,
-    decode_ledger,
-    encode_ledger,
-    list_newer_users,
-    update_ledger,
-)
+from .ledger import correct_users, list_newer_users, update_ledger
 from .login import SECOND_USERNAME
 
 LEDGER_KEY = "users.json.zlib"

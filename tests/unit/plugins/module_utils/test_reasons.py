@@ -5,17 +5,20 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils import reasons
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    names,
     pvc_findings,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.runner import (
     build_stop_error,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
+    UNREADABLE_REPLACEMENT,
 )
 
 # These codes are reported first, in this order.
@@ -141,12 +144,10 @@ def test_hint_of_a_stopped_operation_does_not_refer_to_the_documentation_in_its_
         (Reason("filled_by_snapshot", "words", 0), "0"),
         (Reason("claim_lost", "words", 2), "2"),
         (
-            pvc_findings.build_unfinished_replacement_finding(
-                names.UNREADABLE_REPLACEMENT._replace(ordinal=1)
-            ),
+            pvc_findings.build_unfinished_replacement_finding(replace(UNREADABLE_REPLACEMENT, ordinal=1)),
             "1",
         ),
-        (pvc_findings.build_unfinished_replacement_finding(names.UNREADABLE_REPLACEMENT), "ORDINAL"),
+        (pvc_findings.build_unfinished_replacement_finding(UNREADABLE_REPLACEMENT), "ORDINAL"),
     ],
 )
 def test_error_hint_gives_the_members_ordinal_or_a_placeholder_if_the_ordinal_is_unknown(

@@ -29,7 +29,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.expand i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.login import credential_expiry
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import parse_quantity
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal, verify
@@ -38,12 +38,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.untrusted import (
     MAX_NESTING_DEPTH,
-    is_dict_with_value_types,
     parse_json,
     parse_json_object,
     parse_non_negative_int,
-    read_json_list,
-    read_json_record,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -100,39 +97,6 @@ def test_non_negative_integer_parser_accepts_only_plain_ascii_digits_and_no_huge
     text: object, number: int | None
 ) -> None:
     assert parse_non_negative_int(text) == number
-
-
-def test_dict_value_type_check_rejects_a_boolean_where_an_integer_is_required() -> None:
-    assert is_dict_with_value_types({"a": 1, "b": True}, {"a": int, "b": bool})
-    assert (
-        not is_dict_with_value_types({"a": True}, {"a": int})
-        and not is_dict_with_value_types([], {})
-        and not is_dict_with_value_types({}, {"a": str})
-    )
-
-
-@pytest.mark.parametrize("text", [None, "", "{", "[]", "null", "{}", '{"a": true}', '{"a": "1"}'])
-def test_stored_record_is_none_if_it_is_missing_or_damaged(text: str | None) -> None:
-    assert read_json_record(text, {"a": int}) is None
-
-
-def test_stored_record_keeps_unknown_fields_and_may_be_empty() -> None:
-    assert read_json_record('{"a": 1, "b": null}', {"a": int}) == {"a": 1, "b": None}
-    assert read_json_record("{}") == {}
-
-
-@pytest.mark.parametrize(
-    ("item", "is_valid"),
-    [({"g": 2**64 - 1}, True), ({"g": 2**64}, False), ({"g": True}, False), ({"g": "1"}, False), (1, False)],
-)
-def test_type_of_a_stored_record_applies_to_nested_items(item: object, is_valid: bool) -> None:
-    record = read_json_record(json.dumps({"a": [item]}), {"a": list[dict[str, int]]})
-    assert (record is not None) == is_valid
-
-
-@pytest.mark.parametrize(("text", "items"), [('["a", 1]', ["a"]), ('{"a": 1}', []), ("[", []), (None, [])])
-def test_stored_list_has_only_the_items_of_the_expected_type(text: str | None, items: list[str]) -> None:
-    assert read_json_list(text, str) == items
 
 
 def test_kubernetes_quantity_with_a_huge_exponent_or_thousands_of_digits_raises_value_error() -> None:
@@ -212,7 +176,7 @@ DOCUMENTS: t.Mapping[str, t.Any] = {
     "groups": {"g": GROUP},
     "set": STATEFULSET,
     "replacement": REPLACEMENT,
-    "asleep": state_annotations.HibernationRecord(0, 1, "digest", ["pv"], [{"a": 2}], [{"a": 9}])._asdict(),
+    "asleep": vars(state_annotations.HibernationRecord(0, 1, "digest", ["pv"], [{"a": 2}], [{"a": 9}])),
     "snapshots": [SNAPSHOT],
     "status": STATUS,
     "health": {"status": "not_ready", "reason": "raft", "checks": {"raft": True}},

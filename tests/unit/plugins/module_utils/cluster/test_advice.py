@@ -17,6 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import StepState
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import PvcBinding
 
 from tests.support.messages import mentions
 
@@ -57,7 +58,7 @@ def test_members_that_run_during_hibernation_are_reported_as_started_by_another_
 
 def test_hint_advises_removing_the_pvc_bindings_annotation_only_if_most_pvcs_differ_from_it() -> None:
     def find_hint(*ordinals: int) -> str:
-        earlier = {f"data-pc-{ordinal}": pvc_findings.PvcBinding("a", "b") for ordinal in ordinals}
+        earlier = {f"data-pc-{ordinal}": PvcBinding("a", "b") for ordinal in ordinals}
         return get_adapted_reasons(
             build_step_state(sts_annotations=pvc_findings.build_pvc_bindings_annotation({}, earlier))
         )["claim_unknown", 1].hint
@@ -67,7 +68,7 @@ def test_hint_advises_removing_the_pvc_bindings_annotation_only_if_most_pvcs_dif
 
 
 def test_hint_for_missing_records_on_a_new_volume_advises_deploy_before_replace_member() -> None:
-    earlier = {"data-pc-1": pvc_findings.PvcBinding("a", "b")}
+    earlier = {"data-pc-1": PvcBinding("a", "b")}
     state = build_step_state(sts_annotations=pvc_findings.build_pvc_bindings_annotation({}, earlier))
     missing = [Reason("content_missing", "", ordinal) for ordinal in (1, 2)]
     health = replace(state.health, reasons=(*missing, *state.health.reasons))

@@ -9,8 +9,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     ROLLBACK,
     UPGRADE,
     ImageFacts,
-    TrialRecord,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import TrialRecord
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.pod_scripts import (
     ENGINE_ROLE,
     LOAD_SUBSCRIPTIONS,

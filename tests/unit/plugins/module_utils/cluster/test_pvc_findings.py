@@ -22,11 +22,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     GUARD_FINALIZER,
-    PHASE_HELD,
-    PHASE_RELEASED,
     PVC_RECORD_ANNOTATION,
     REPLACING_ANNOTATION,
-    ReplacementRecord,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import (
@@ -37,6 +34,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Unreachable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http.pod_routes import PodRoutes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
+    PHASE_HELD,
+    PHASE_RELEASED,
+    ReplacementRecord,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import findings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.observe import StorageObserver

@@ -11,10 +11,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     PVC_RECORD_ANNOTATION,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import (
-    PvcBinding,
     build_pvc_bindings_annotation,
     parse_pvc_bindings_annotation,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import PvcBinding
 
 FIRST_BINDING = {"data-pc-0": PvcBinding("uid-0", "pvc-0")}
 SECOND_BINDING = {"data-pc-1": PvcBinding("uid-1", "pvc-1")}

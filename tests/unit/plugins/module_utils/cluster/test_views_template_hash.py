@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.membersh
     peers,
     scale,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.stage import StagedTemplate
 

@@ -9,13 +9,15 @@ from contextlib import nullcontext
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import snapshot_clone
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.snapshot_clone import (
     ClonedVolume,
     VolumeCopier,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
+    ReplacementRecord,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 CLONE = ClonedVolume("volume", {})
@@ -65,7 +67,7 @@ def test_incomplete_clone_is_retried_once_after_the_disk_flush_delay(
     )
     unused = t.cast(t.Any, None)
     copier = ScriptedCopier(unused, t.cast(t.Any, observer), "", lambda _line: None, Waiter(1.0), unused)
-    record = names.ReplacementRecord(1)
+    record = ReplacementRecord(1)
     if reason:
         with pytest.raises(Refused) as caught:
             copier.clone_running_member(unused, unused, record)

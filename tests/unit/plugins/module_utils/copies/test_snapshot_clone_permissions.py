@@ -10,8 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 import yaml
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation, names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PHASE_HELD
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.scheduling import (
     OUT_OF_SERVICE_TAINT,
 )
@@ -24,6 +23,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.s
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
+    PHASE_HELD,
+    ReplacementRecord,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import ReplaceState
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -147,7 +150,7 @@ def build_volume_copier() -> tuple[RecordingKube, VolumeCopier, ReplaceState]:
 def test_volume_clone_uses_exactly_the_permissions_that_its_roles_grant() -> None:
     kube, copier, state = build_volume_copier()
     members = state.observation.members
-    record = names.ReplacementRecord(1, "c", (), PHASE_HELD, by_copy=True)
+    record = ReplacementRecord(1, "c", (), PHASE_HELD, by_copy=True)
 
     assert copier.dry_run(state, members[1]) == []
     seed = copier.clone_running_member(members[2], state, record)

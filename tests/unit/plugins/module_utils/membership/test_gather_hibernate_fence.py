@@ -8,6 +8,7 @@ import functools
 import random
 import statistics
 import typing as t
+from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
@@ -17,15 +18,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.membersh
     gather,
     hibernate,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import (
-    pod_specs,
-    state_annotations,
-    steps,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import pod_specs, steps
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.downtime_estimates import (
     RestartCosts,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import StepState
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from hypothesis import given
 from hypothesis import strategies as st
@@ -209,7 +207,7 @@ def build_hibernation_annotation(applied: int = 5000, **overrides: t.Any) -> dic
     )
     return {
         names.HIBERNATION_ANNOTATION: state_annotations.serialize_record_for_annotation(
-            record._replace(**overrides)
+            replace(record, **overrides)
         )
     }
 

@@ -20,8 +20,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.membersh
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.shard_moves import (
     UnregisterStorageNode,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import StepState
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import (
     build_unregister_node_request,

@@ -13,6 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     PVC_KIND,
     StepState,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import PvcBinding
 from ansible_collections.robustmq.placement_center.plugins.module_utils.recover import diagnosis
 from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.decide import (
     decide_next_recovery_action,
@@ -30,7 +31,7 @@ from ..membership.state_builders import (
 
 ORDINALS = range(1, 4)
 RECORD = pvc_findings.build_pvc_bindings_annotation(
-    {}, {f"data-pc-{i}": pvc_findings.PvcBinding(f"claim-{i}", f"pv-{i}") for i in ORDINALS}
+    {}, {f"data-pc-{i}": PvcBinding(f"claim-{i}", f"pv-{i}") for i in ORDINALS}
 )
 
 
@@ -184,7 +185,7 @@ def test_recovery_plan_that_rebinds_a_volume_also_reports_the_data_loss_of_the_l
 def test_recovery_that_was_killed_after_rebinding_the_last_pvc_is_resumed():
     def assess_after_rebinding(*instead):
         pvcs = [member.pvc for member in build_step_state().observation.members]
-        bindings = {pvc.name: pvc_findings.PvcBinding("deleted", pvc.volume) for pvc in pvcs}
+        bindings = {pvc.name: PvcBinding("deleted", pvc.volume) for pvc in pvcs}
         state = build_step_state(
             member_overrides=instead, sts_annotations=pvc_findings.build_pvc_bindings_annotation({}, bindings)
         )

@@ -13,6 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     PVC_KIND,
     StepState,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import PvcBinding
 from ansible_collections.robustmq.placement_center.plugins.module_utils.recover import (
     diagnosis,
     unrecorded_volumes,
@@ -22,7 +23,7 @@ from ..membership.state_builders import build_owned_object, build_silent_member,
 
 ORDINALS = range(1, 4)
 RECORD = pvc_findings.build_pvc_bindings_annotation(
-    {}, {f"data-pc-{i}": pvc_findings.PvcBinding(f"claim-{i}", f"pv-{i}") for i in ORDINALS}
+    {}, {f"data-pc-{i}": PvcBinding(f"claim-{i}", f"pv-{i}") for i in ORDINALS}
 )
 OLD_VOLUMES = ["pv-1", "pv-2", "pv-3"]
 DOWN = [build_silent_member(ordinal) for ordinal in ORDINALS]

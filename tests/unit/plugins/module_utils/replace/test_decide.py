@@ -23,13 +23,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     GUARD_FINALIZER,
-    PHASE_DONE,
-    PHASE_HELD,
-    PHASE_LEFT,
-    PHASE_RELEASED,
     REPLACING_ANNOTATION,
     REPLACING_FINALIZER,
-    ReplacementRecord,
     build_replacement_annotation_patch,
     parse_replacement_annotation,
 )
@@ -43,6 +38,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
     ignore_unfinished_operation_problems,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
+    PHASE_DONE,
+    PHASE_HELD,
+    PHASE_LEFT,
+    PHASE_RELEASED,
+    ReplacementRecord,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.checks import (
     build_replacement_plan,
@@ -637,7 +639,7 @@ RECORD_CASES: list[tuple[str, ReplaceState, ReplacementRecord | None]] = [
     (
         "the volume of another PVC is retired too",
         build_state(observe_cluster(pvc=NEW_PVC, record=build_record(PHASE_HELD))),
-        build_record(PHASE_HELD, "new")._replace(volumes=("pv-1", "pv-new"), rounds=2),
+        replace(build_record(PHASE_HELD, "new"), volumes=("pv-1", "pv-new"), rounds=2),
     ),
 ]
 
@@ -694,8 +696,11 @@ def test_replacement_starts_again_for_a_member_with_data_that_no_raft_group_list
         build_state(observed, history=RunHistory(stalled_join_kind="outside", stalled_join_seconds=5.0)),
         REPLACE_OPTIONS,
     ) == SaveReplacementRecord(
-        build_record(PHASE_HELD, "new")._replace(
-            volumes=("pv-1", "pv-new"), rounds=2, node=build_running_pod(1).node
+        replace(
+            build_record(PHASE_HELD, "new"),
+            volumes=("pv-1", "pv-new"),
+            rounds=2,
+            node=build_running_pod(1).node,
         )
     )
 
@@ -912,7 +917,7 @@ def test_replacement_logs_exactly_one_progress_line_for_each_step() -> None:
 def test_replacement_with_split_leaders_stops_for_a_slow_empty_member_but_waits_for_a_cloned_one(
     seed, action
 ) -> None:
-    record = build_record(PHASE_RELEASED)._replace(seed=seed)
+    record = replace(build_record(PHASE_RELEASED), seed=seed)
     starting = observe_cluster(pvc=replace(OLD_PVC, uid="new", volume=seed), record=record, leaders=(1, 3))
     assert isinstance(
         decide_next_replacement_action(

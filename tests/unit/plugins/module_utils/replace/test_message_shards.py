@@ -9,7 +9,6 @@ from unittest import mock
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Pvc
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PHASE_HELD
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_loss import (
     MessageLoss,
     ShardPlacement,
@@ -20,6 +19,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.s
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold, Wait
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
+    PHASE_HELD,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import act, message_shards
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import (
     decide_next_replacement_action,
@@ -90,7 +92,7 @@ def test_pvc_is_not_deleted_if_a_message_arrives_after_the_replacement_started()
 
 def test_replacement_copies_no_volume_while_the_stopped_member_still_leads_a_message_shard() -> None:
     stopped = observe_cluster(
-        pod=None, pvc=TERMINATING_PVC, record=build_record(PHASE_HELD)._replace(by_copy=True)
+        pod=None, pvc=TERMINATING_PVC, record=replace(build_record(PHASE_HELD), by_copy=True)
     )
     assert (
         get_reason_code(

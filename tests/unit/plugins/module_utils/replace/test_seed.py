@@ -15,11 +15,6 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation, names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import has_all_records
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation, Pvc
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
-    PHASE_HELD,
-    PHASE_RELEASED,
-    PHASE_SEEDED,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import downtime_estimates
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
@@ -27,6 +22,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
     ignore_unfinished_operation_problems,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
+    PHASE_HELD,
+    PHASE_RELEASED,
+    PHASE_SEEDED,
+    ReplacementRecord,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import replace_member, seed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
@@ -132,9 +133,9 @@ class EmptySnapshotWorld(World):
             for _second in range(COPY_SECONDS):
                 self.tick()
             self.copy = PersistentVolumeView("Bound", "Delete", "ebs", "seed-claim", pvc="seed-claim")
-            record = t.cast(names.ReplacementRecord, names.parse_replacement_annotation(self.annotations))
+            record = t.cast(ReplacementRecord, names.parse_replacement_annotation(self.annotations))
             marks = {f"g{n}": self.copy_last_index for n in range(len(self.groups))}
-            seeded = record._replace(phase=PHASE_SEEDED, seed="seed", seeds=record.seeds + 1, marks=marks)
+            seeded = replace(record, phase=PHASE_SEEDED, seed="seed", seeds=record.seeds + 1, marks=marks)
             self.annotations = names.build_replacement_annotation_patch("1", seeded)["metadata"][
                 "annotations"
             ]
@@ -235,7 +236,7 @@ def test_second_replacement_run_repairs_a_member_that_still_missed_records_after
 
 
 def test_replacement_stops_without_a_copy_after_the_maximum_number_of_attempts() -> None:
-    record = names.ReplacementRecord(1, "old", ("before",), PHASE_RELEASED, rounds=MAX_PLAN_ATTEMPTS)
+    record = ReplacementRecord(1, "old", ("before",), PHASE_RELEASED, rounds=MAX_PLAN_ATTEMPTS)
     annotations = names.build_replacement_annotation_patch("1", record)["metadata"]["annotations"]
     world = build_world(annotations=annotations)
     assert run_to_end(world) == "begun_anew" and (world.copies, world.volumes) == (0, 0)
@@ -342,7 +343,7 @@ def test_replacement_clones_the_volume_of_the_requested_member_or_by_default_of_
         observed, ignore_unfinished_operation_problems(evaluation.evaluate_health(observed, LIMITS)), None
     )
     terminating_pvc = replace(build_bound_pvc(1), terminating=True, finalizers=(names.REPLACING_FINALIZER,))
-    record = names.ReplacementRecord(1, "c", (), PHASE_HELD, by_copy=True)
+    record = ReplacementRecord(1, "c", (), PHASE_HELD, by_copy=True)
     action = seed.choose_action_to_clone_volume(
         state, replace(SEED_OPTIONS, source_ordinal=source), terminating_pvc, record
     )
@@ -359,7 +360,7 @@ def test_high_write_rate_stops_the_replacement_before_the_member_is_stopped() ->
 def test_write_rate_that_rises_during_the_replacement_causes_at_most_three_copies() -> None:
     world = build_world(extra_rate=140)
     assert run_to_end(world) == "log_window" and world.copies == downtime_estimates.MAX_SEEDS_PER_RUN
-    record = t.cast(names.ReplacementRecord, names.parse_replacement_annotation(world.annotations))
+    record = t.cast(ReplacementRecord, names.parse_replacement_annotation(world.annotations))
     assert record.phase == PHASE_HELD and world.pod is None, "the member does not start on an outdated copy"
     world.extra_rate = 0
     assert run_to_end(world) == "done" and world.missing == 0, "the next run continues at a lower write rate"

@@ -15,10 +15,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Member,
     Observation,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
-    PHASE_HELD,
-    PHASE_RELEASED,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     Stability,
@@ -27,6 +23,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
     ignore_unfinished_operation_problems,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
+    PHASE_HELD,
+    PHASE_RELEASED,
+    ReplacementRecord,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import act, seed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import VolumeReplacement
@@ -173,7 +174,7 @@ def test_long_reconnect_time_makes_cloning_a_volume_impossible_at_an_otherwise_s
 
 
 def test_replacement_copies_the_volume_again_if_the_member_gets_stuck_installing_a_raft_snapshot() -> None:
-    record = names.ReplacementRecord(1, "old", ("before",), PHASE_RELEASED, by_copy=True, seed="v0", seeds=1)
+    record = ReplacementRecord(1, "old", ("before",), PHASE_RELEASED, by_copy=True, seed="v0", seeds=1)
     world = build_world(
         missing=0,
         annotations=names.build_replacement_annotation_patch("1", record)["metadata"]["annotations"],
@@ -198,7 +199,7 @@ def test_replacement_copies_the_volume_again_if_the_member_gets_stuck_installing
 
 def test_resumed_replacement_waits_for_a_leader_election() -> None:
     """The stopped member may have been the leader, and a run killed at that point is rerun immediately."""
-    record = names.ReplacementRecord(1, "c0", (), PHASE_HELD, by_copy=True)
+    record = ReplacementRecord(1, "c0", (), PHASE_HELD, by_copy=True)
     world = build_world(
         pod=None, annotations=names.build_replacement_annotation_patch("1", record)["metadata"]["annotations"]
     )

@@ -14,6 +14,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.j
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.copy_estimates import (
     CopyTimings,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
+    PHASE_SEEDED,
+    ReplacementRecord,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import (
     checks,
     seed,
@@ -105,10 +109,10 @@ MEASUREMENT_CASES = {
     "the source is back after a pause that was too short": (
         0,
         FILE_COPY,
-        HELD_RECORD._replace(source=2),
+        replace(HELD_RECORD, source=2),
         True,
     ),
-    "a resumed run must keep its copy": (10, NO_PAUSE, HELD_RECORD._replace(phase=names.PHASE_SEEDED), False),
+    "a resumed run must keep its copy": (10, NO_PAUSE, replace(HELD_RECORD, phase=PHASE_SEEDED), False),
 }
 
 
@@ -116,7 +120,7 @@ MEASUREMENT_CASES = {
     "rate, options, record, is_needed", MEASUREMENT_CASES.values(), ids=MEASUREMENT_CASES
 )
 def test_replacement_measures_storage_speed_only_if_it_is_unknown_and_matters_for_the_next_copy(
-    rate: float, options: ReplaceOptions, record: names.ReplacementRecord | None, is_needed: bool
+    rate: float, options: ReplaceOptions, record: ReplacementRecord | None, is_needed: bool
 ) -> None:
     annotations = (
         names.build_replacement_annotation_patch("1", record)["metadata"]["annotations"] if record else {}
@@ -130,7 +134,7 @@ def test_replacement_measures_storage_speed_only_if_it_is_unknown_and_matters_fo
 
 
 def test_replacement_does_not_measure_storage_speed_while_writes_are_paused() -> None:
-    patch = names.build_replacement_annotation_patch("1", HELD_RECORD._replace(source=2))
+    patch = names.build_replacement_annotation_patch("1", replace(HELD_RECORD, source=2))
     state = build_state_at_write_rate(0, build_world(annotations=patch["metadata"]["annotations"]))
     paused = replace(state, blocker_pod=state.observation.members[0].pod)
     assert not seed.needs_storage_measurement(paused, FILE_COPY)

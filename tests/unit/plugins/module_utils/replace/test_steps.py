@@ -7,8 +7,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, pvc_findings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PHASE_DONE
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import PvcBinding
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import PvcBinding
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
+    PHASE_DONE,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import steps
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import (
     decide_next_replacement_action,

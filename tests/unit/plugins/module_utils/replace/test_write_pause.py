@@ -14,6 +14,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Member, Pod
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Stability
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
+    PHASE_HELD,
+    PHASE_SEEDED,
+    ReplacementRecord,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import (
     checks,
     seed,
@@ -47,7 +52,7 @@ from .test_simulation import IDS, TARGET, Group, Run
 FAST = 300  # entries per second
 NO_PAUSE = replace(SEED_OPTIONS, restart_downtime_ms=2000)
 PAUSE_ALLOWED = replace(NO_PAUSE, max_write_pause_seconds=30)
-HELD_RECORD = names.ReplacementRecord(1, "c0", (), names.PHASE_HELD, by_copy=True)
+HELD_RECORD = ReplacementRecord(1, "c0", (), PHASE_HELD, by_copy=True)
 
 
 def build_state_at_write_rate(
@@ -191,7 +196,7 @@ def test_member_that_would_restart_on_another_pod_revision_is_not_chosen_as_the_
 def test_invalid_clone_source_in_the_replacement_annotation_is_cleared_and_creates_no_pod(
     source: int,
 ) -> None:
-    forged = names.build_replacement_annotation_patch("1", HELD_RECORD._replace(source=source))["metadata"][
+    forged = names.build_replacement_annotation_patch("1", replace(HELD_RECORD, source=source))["metadata"][
         "annotations"
     ]
     assert decide_next_replacement_action(
@@ -280,8 +285,8 @@ class OrderedWorld(EmptySnapshotWorld):
 
     def _copy_stopped(self, action: CopyVolume) -> None:
         writes, self.killed_after_writes = self.killed_after_writes or 5, 0
-        record = t.cast(names.ReplacementRecord, names.parse_replacement_annotation(self.annotations))
-        super().act(SaveReplacementRecord(record._replace(source=action.source.ordinal)))
+        record = t.cast(ReplacementRecord, names.parse_replacement_annotation(self.annotations))
+        super().act(SaveReplacementRecord(replace(record, source=action.source.ordinal)))
         if writes > 1:
             self.blocker_expires_at = self.now + action.max_stop_seconds
         if writes > 2:
@@ -374,7 +379,7 @@ def test_resumed_file_copy_without_an_allowed_pause_is_refused_before_the_member
 
 
 def test_forged_annotation_does_not_stop_a_member_that_quorum_needs() -> None:
-    record = HELD_RECORD._replace(phase=names.PHASE_SEEDED, source=2)
+    record = replace(HELD_RECORD, phase=PHASE_SEEDED, source=2)
     world = OrderedWorld([Group(1)], down={3: 10_000})
     world.act(SaveReplacementRecord(record))
     assert run_until(world) == "step_timeout" and world.pod == "p0"

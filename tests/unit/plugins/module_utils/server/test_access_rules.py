@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.access_rules import (
     AccessRule,
@@ -26,11 +28,11 @@ USERS = [User("default", "admin", "x"), User("default", "door", "x", is_superuse
     ],
 )
 def test_access_rule_without_effect_is_reported_by_name(change):
-    assert RULE.name in describe_ineffective_rules([RULE._replace(**change)], USERS)
+    assert RULE.name in describe_ineffective_rules([replace(RULE, **change)], USERS)
 
 
 def test_mqtt_access_rules_that_take_effect_cause_no_warning_about_ineffective_rules():
-    rules = [RULE, RULE._replace(topic="own", permission="Allow"), RULE._replace(topic="*")]
+    rules = [RULE, replace(RULE, topic="own", permission="Allow"), replace(RULE, topic="*")]
     assert not describe_ineffective_rules(rules, USERS)
 
 

@@ -5,10 +5,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.image_facts import (
-    ImageFacts,
-    TrialRecord,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.image_facts import ImageFacts
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import TrialRecord
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import pod_scripts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.trial import rules

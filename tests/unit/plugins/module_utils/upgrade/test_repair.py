@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, pvc_findings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Member
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import StepState
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import PvcBinding
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import checks, repair
 
 from ..cluster.test_evaluation import build_bound_pvc, build_running_pod
@@ -44,9 +45,7 @@ def build_staged_state(
 
 STOPPING = build_crashed_member(2, terminating=True)
 MEMBER_WITH_DELETED_PVC = replace(build_crashed_member(2), pvc=replace(build_bound_pvc(2), terminating=True))
-OTHER_VOLUME = pvc_findings.build_pvc_bindings_annotation(
-    {}, {"data-pc-3": pvc_findings.PvcBinding("a", "b")}
-)
+OTHER_VOLUME = pvc_findings.build_pvc_bindings_annotation({}, {"data-pc-3": PvcBinding("a", "b")})
 # state -> whether a repair starts, and its next action
 CASES = {
     "all have crashed": (

@@ -9,6 +9,9 @@ import json
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import views
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import KEY_PREFIX
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import (
+    DataAnnotation,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import storage_format
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_annotations
@@ -78,7 +81,7 @@ def test_pvcs_left_by_an_unfinished_storage_format_update_can_be_reused_only_wit
     ]
 
     def check(image):
-        desired = data_annotations.DataAnnotation(image, 3)
+        desired = DataAnnotation(image, 3)
         return list(data_annotations.check_pvcs_can_be_reused(PROFILE, pvcs, desired, True))
 
     assert check("mq:v0.4.8") == []

@@ -17,6 +17,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.definiti
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import (
+    DataAnnotation,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import (
     data_annotations,
@@ -24,7 +27,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes 
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_annotations import (
     DATA_ANNOTATION_KEY,
-    DataAnnotation,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -284,7 +286,7 @@ def test_pvcs_of_an_interrupted_first_deployment_are_reusable_even_if_later_memb
     annotation = DataAnnotation("r/pc:0.4.0", members)
     assert result == {"data-pc-0": annotation}
 
-    pvcs[0] = build_pvc(0, annotation._asdict())
+    pvcs[0] = build_pvc(0, vars(annotation))
     cluster = ClusterSpec("n", "pc", replicas, "cluster.local", PROFILES["contract"])
     assert (
         bool(
@@ -294,7 +296,7 @@ def test_pvcs_of_an_interrupted_first_deployment_are_reusable_even_if_later_memb
         )
         is is_rejected
     )
-    desired = annotation._replace(members=replicas)
+    desired = replace(annotation, members=replicas)
     assert not list(
         data_annotations.check_pvcs_can_be_reused(
             PROFILES["contract"], pvcs[:1], desired, is_image_explicit=False

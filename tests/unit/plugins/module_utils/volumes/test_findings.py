@@ -20,9 +20,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     parse_pvc_ordinal,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import (
-    PvcBinding,
     build_pvc_bindings_annotation,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import PvcBinding
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import (
     findings as volumes_findings,
 )

@@ -17,10 +17,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Observation,
     Reason,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import PvcBinding
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict, Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.annotations import PvcBinding
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (

@@ -6,6 +6,11 @@ import zlib
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.broker.users import ledger, user_plan
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.mqtt import (
+    Ledger,
+    decode_ledger,
+    encode_ledger,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.mqtt_records import User
 
 
@@ -16,13 +21,13 @@ def build_users(**created_at):
 
 def record(*steps):
     """Return the ledger after runs, each given as its time, the stored users and any declared users."""
-    result = ledger.Ledger()
+    result = Ledger()
     for now, stored, *declared in steps:
         desired = declared[0] if declared else stored
         result = ledger.update_ledger(result, stored, desired, bool(declared), now)
         assert ledger.update_ledger(result, desired, desired, bool(declared), now + 1000) == result
         assert ledger.correct_users(result, desired, ()) == desired
-        result = ledger.decode_ledger(ledger.encode_ledger(result))
+        result = decode_ledger(encode_ledger(result))
     return result
 
 
@@ -65,7 +70,7 @@ def test_a_superuser_is_never_removed_because_a_server_would_recreate_it_with_it
     [b"", b"[]", b"\xff", b'{"users": [1], "since": 1, "until": 1, "declared_until": 1}', b'{"users": []}'],
 )
 def test_a_damaged_ledger_is_recognized(text):
-    assert ledger.decode_ledger(text) is None and ledger.decode_ledger(zlib.compress(text)) is None
+    assert decode_ledger(text) is None and decode_ledger(zlib.compress(text)) is None
 
 
 def test_only_a_removal_or_another_password_revokes_a_user_and_a_slow_clock_cannot_backdate_a_password():
