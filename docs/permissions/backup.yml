@@ -1,14 +1,14 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# For the playbook backup and the modules pc_backup and pc_backup_info, in addition to observe.yml.
-# Apply with -n NAMESPACE, and bind the Role and the ClusterRole to the account.
-# An account that can create Jobs and pods can mount every PVC and Secret in the namespace.
-# Replace placement-center-backup-key with NAME-backup-key, where NAME is your StatefulSet's name. If you use a signing key file, you can
-# remove that name, and the rule that creates Secrets.
-# Replace broker-tls with the name of the broker's TLS Secret. Otherwise a snapshot backup can miss a renewed certificate.
-# Replace placement-center-copies with NAME-copies. Otherwise no test server can verify the copies.
-# Only a cold backup needs patch on statefulsets.
+# For the playbooks backup, and drill with pc_drill_namespace. It includes observer.yml.
+# In resourceNames, replace placement-center with your StatefulSet's name, and broker-tls with the name of the
+# broker's TLS Secret. Add the Secrets that the members' pods use, such as a pull Secret: drill copies them.
+# Apply with -n NAMESPACE. Bind the Role placement-center-backup there with a RoleBinding.
+# Bind the ClusterRole with a ClusterRoleBinding.
+# For drill, also apply with -n DRILL_NAMESPACE, and bind only the Role placement-center-backup-drill there.
+# Keep nothing of value in that namespace.
+# `make reference` generates this file.
 ---
 apiVersion: v1
 kind: List
@@ -18,28 +18,99 @@ items:
     metadata:
       name: placement-center-backup
     rules:
-      - {apiGroups: [batch], resources: [jobs], verbs: [get, list, create, delete]}
-      - {apiGroups: [""], resources: [pods], verbs: [get, create, delete]}
-      - {apiGroups: [""], resources: [pods/log], verbs: [get]}
-      - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, create, delete]}
-      - {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshots], verbs: [get, list, watch, create, delete]}
-      - {apiGroups: [""], resources: [configmaps], verbs: [get, list, create, patch, delete]}
-      - {apiGroups: [""], resources: [secrets], resourceNames: [placement-center-backup-key, broker-tls], verbs: [get]}
+      # To check the cluster's health:
+      - {apiGroups: [apps], resources: [statefulsets], verbs: [get]}
+      - {apiGroups: [""], resources: [pods], verbs: [list, watch]}
+      - {apiGroups: [""], resources: [pods/proxy], verbs: [get, create]}
+      - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+      - {apiGroups: [""], resources: [persistentvolumeclaims, events], verbs: [list]}
+      - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list]}
+      - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list]}
+      - {apiGroups: [""], resources: [configmaps], verbs: [list]}
+      - {apiGroups: [apps], resources: [controllerrevisions], verbs: [list]}
+      - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get]}
+      - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get]}
+      # To check the NetworkPolicies and the schedules:
+      - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list]}
+      - {apiGroups: [batch], resources: [cronjobs, jobs], verbs: [list]}
+      # To reach the broker, and members whose pod proxy is blocked:
+      - {apiGroups: [""], resources: [pods/portforward], verbs: [get, create]}
+      # To list the backups:
+      - {apiGroups: [batch], resources: [jobs], verbs: [list]}
+      - {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshots], verbs: [get, list]}
+      # To run Jobs that read and copy volumes:
+      - {apiGroups: [batch], resources: [jobs], verbs: [get, create, delete]}
+      - {apiGroups: [""], resources: [pods, pods/log, services, persistentvolumeclaims], verbs: [get]}
+      - {apiGroups: [""], resources: [limitranges], verbs: [list]}
+      # To create temporary PVCs, and store manifests:
+      - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [create, delete]}
+      - {apiGroups: [""], resources: [configmaps], verbs: [create, patch, delete]}
+      - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get]}
+      - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
+      # To read the backup signing key:
+      - {apiGroups: [""], resources: [secrets], verbs: [get], resourceNames: [placement-center-backup-key]}
+      # To create the backup signing key:
       - {apiGroups: [""], resources: [secrets], verbs: [create]}
-      - {apiGroups: [""], resources: [services], verbs: [get]}
-      - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, create]}
-      - {apiGroups: [networking.k8s.io], resources: [networkpolicies], resourceNames: [placement-center-copies], verbs: [patch]}
-      - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, patch]} # patch is optional: blocks evictions during a cold backup
-      - {apiGroups: [apps], resources: [statefulsets], verbs: [patch]}
-      - {apiGroups: [""], resources: [limitranges], verbs: [list]} # sets the resource requests of helper pods
-      - {apiGroups: [""], resources: [resourcequotas], verbs: [list]} # optional: checks that the quotas admit a new pod after a cold backup
-      - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, patch]}
+      # To back up the broker's renewed certificate:
+      - {apiGroups: [""], resources: [secrets], verbs: [get], resourceNames: [broker-tls]}
+      # To take a backup:
+      - {apiGroups: [""], resources: [pods], verbs: [create, delete]}
+      - apiGroups: [coordination.k8s.io]
+        resources: [leases]
+        verbs: [patch]
+        resourceNames: [placement-center-operation, placement-center-last-backup]
+      # To isolate the server that verifies a copy:
+      - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [create, patch], resourceNames: [placement-center-copies]}
+      # To take and delete snapshots:
+      - {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshots], verbs: [watch, create, delete]}
+      # To stop a member for a cold backup:
+      - {apiGroups: [apps], resources: [statefulsets], verbs: [patch], resourceNames: [placement-center]}
+      - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [patch], resourceNames: [placement-center]}
+      # To check that the quotas admit a pod:
+      - {apiGroups: [""], resources: [resourcequotas], verbs: [list]}
+      # To record a restore test:
+      - apiGroups: [coordination.k8s.io]
+        resources: [leases]
+        verbs: [patch]
+        resourceNames: [placement-center-drill-operation, placement-center-last-drill]
   - apiVersion: rbac.authorization.k8s.io/v1
     kind: ClusterRole
     metadata:
       name: placement-center-backup
     rules:
+      # To check the cluster's health:
+      - {apiGroups: [""], resources: [nodes, persistentvolumes], verbs: [get]}
+      - {apiGroups: [storage.k8s.io], resources: [storageclasses], verbs: [get]}
+      - {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshotclasses], verbs: [list]}
+      # To check where members can run:
+      - {apiGroups: [""], resources: [nodes], verbs: [list]}
+      # To list the backups:
+      - {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshotcontents], verbs: [list]}
+      # To run Jobs that read and copy volumes:
       - {apiGroups: [""], resources: [namespaces], verbs: [get]}
-      - {apiGroups: [""], resources: [nodes], verbs: [list]} # checks that a member stopped for a cold backup can be scheduled again
+      # To retain, bind and delete PersistentVolumes:
       - {apiGroups: [""], resources: [persistentvolumes], verbs: [patch]}
-      - {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshotcontents], verbs: [get, list, patch, delete]}
+      # To take and delete snapshots:
+      - {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshotcontents], verbs: [get, patch, delete]}
+      # To find retained volumes:
+      - {apiGroups: [""], resources: [persistentvolumes], verbs: [list]}
+  - apiVersion: rbac.authorization.k8s.io/v1
+    kind: Role
+    metadata:
+      name: placement-center-backup-drill
+    rules:
+      # To run a restore test:
+      - {apiGroups: [apps], resources: [statefulsets], verbs: [get]}
+      - {apiGroups: [""], resources: [pods], verbs: [list, watch]}
+      - {apiGroups: [""], resources: [pods/proxy], verbs: [get, create]}
+      - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+      - {apiGroups: [""], resources: [persistentvolumeclaims, events], verbs: [list]}
+      - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list]}
+      - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list]}
+      - {apiGroups: [""], resources: [configmaps], verbs: [list, create, delete]}
+      - {apiGroups: [""], resources: [secrets, services, persistentvolumeclaims], verbs: [list, create, delete]}
+      - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list, create, delete]}
+      - {apiGroups: [apps], resources: [statefulsets], verbs: [list, create, delete]}
+      # To read the broker's messages, and test an upgrade:
+      - {apiGroups: [""], resources: [pods], verbs: [create, patch]}
+      - {apiGroups: [""], resources: [pods/portforward], verbs: [get, create]}

@@ -18,6 +18,8 @@ from .errors import PcError, Refused
 from .k8s.client import Kube
 from .k8s.http.pod_routes import PodRoutes
 from .k8s.login.auth import read_connection_settings
+from .k8s.rbac.check import require_permissions
+from .k8s.rbac.model import Need, Target
 from .progress import Progress
 from .server.profiles import PROFILES, Profile
 from .wait import Waiter
@@ -60,6 +62,7 @@ class ModuleContext:
     params: dict[str, t.Any]
     check_mode: bool
     read_only: bool = False  # the module does not change the StatefulSet or its members
+    needs: t.Sequence[Need] = ()  # the permissions to check before the first request
     warnings: list[str] = field(default_factory=list)  # from steps that several operations share
     # The broker's failed writes during each procedure of this module run; None if a count is unknown.
     failed_write_counts: list[int | None] = field(default_factory=list)
@@ -95,8 +98,25 @@ class ModuleContext:
 
     @cached_property
     def kube(self) -> Kube:
-        """The API client. It connects on first use, so that invalid options are reported first."""
-        return self.create_api_client()
+        """The API client. It connects on first use, so that invalid options are reported first.
+
+        :raises Forbidden: the account is missing a permission that the module needs.
+        """
+        kube = self.create_api_client()
+        require_permissions(kube, self.permission_target, self.needs)
+        return kube
+
+    @property
+    def permission_target(self) -> Target:
+        """The namespaces and the name to which the module's permissions apply."""
+        drill_namespace = self.params.get("scratch") or self.params.get("variables", {}).get(
+            "pc_drill_namespace"
+        )
+        return Target(self.namespace, self.name, str(drill_namespace or ""))
+
+    def require_permissions(self, *needs: Need) -> None:
+        """Raise Forbidden unless the account meets needs that depend on the cluster's state."""
+        require_permissions(self.kube, self.permission_target, needs)
 
     def create_api_client(self) -> Kube:
         """Return a client with its own connections, for a thread that must not wait for other requests."""

@@ -18,6 +18,7 @@ from .context import CLUSTER_SPEC, ModuleContext
 from .errors import BadInput, PcError, Refused
 from .k8s.login import auth, credentials
 from .k8s.login.kubeconfig import CONTENT_PLACEHOLDER, is_content
+from .k8s.rbac.needs import ListNeeds, for_operation
 from .reasons import get_hint
 from .redact import Redactor, redact_url, sanitize_line, sanitize_result
 from .spelling.options import normalize_options
@@ -175,11 +176,14 @@ def run(
     work: t.Callable[[ModuleContext], dict[str, t.Any]],
     spec: dict[str, t.Any],
     read_only: bool | t.Callable[[Options], bool] = False,
+    needs: ListNeeds | None = None,
 ) -> None:
     """Run ``work`` with a module context and exit with its result. Any exception becomes a module failure.
 
     :param read_only: whether the module leaves the StatefulSet and its members unchanged with these options.
         Only a read-only module accepts a StatefulSet that another controller owns.
+    :param needs: returns the permissions to check for these options. The default is an operation's
+        permissions, or none for a read-only module.
     """
     kubeconfig = Kubeconfig("raw")
     options = {**AUTH_SPEC, **CLUSTER_SPEC, **spec, "kubeconfig": {"type": kubeconfig}}
@@ -202,7 +206,8 @@ def run(
         is_read_only = read_only(module.params) if callable(read_only) else read_only
         progress_file = module.params.get("progress_file") or os.environ.get(PROGRESS_FILE_VARIABLE)
         params = {**module.params, **contents, "progress_file": progress_file}
-        ctx = ModuleContext(params, module.check_mode, is_read_only)
+        list_needs = needs or (None if is_read_only else for_operation)
+        ctx = ModuleContext(params, module.check_mode, is_read_only, list_needs(params) if list_needs else ())
         with remind_while_silent(ctx):
             result = work(ctx)
         return {**result, "warnings": [*result.get("warnings", ()), *ctx.warnings]}

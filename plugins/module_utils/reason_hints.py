@@ -371,13 +371,12 @@ HINT_BY_CODE = {
         "larger ``pc_storage_size``."
     ),
     "free_space_unknown": (
-        "Grant your account the RBAC verb get on nodes/proxy (see "
-        "``docs/permissions/node-statistics.yml``), or skip the free space check with "
-        "``pc_min_free_percent=0``."
+        "Grant your account the RBAC verb get on nodes/proxy (see ``docs/permissions/admin.yml``), or "
+        "skip the free space check with ``pc_min_free_percent=0``."
     ),
     "space_unread": (
         "Monitor the volumes' free space with your own metrics, or grant the permissions in "
-        "``docs/permissions/node-statistics.yml``."
+        "``docs/permissions/admin.yml``."
     ),
     "space_unmeasurable": (
         "Monitor the volume another way. If it is a directory on the node, monitor the node's free disk "
@@ -611,7 +610,9 @@ HINT_BY_CODE = {
         "through ``exec`` or ``tokenFile`` are renewed automatically."
     ),
     "forbidden": (
-        "Grant your Kubernetes account the RBAC permission that the message names."
+        "Grant your Kubernetes account the permission that the message names. The files in "
+        "docs/permissions have the Roles: observer.yml for playbooks that only read, then backup.yml, "
+        "operator.yml and admin.yml."
     ),
     "invalid_object": (
         "Correct the field or value that the message names."
@@ -952,8 +953,7 @@ HINT_BY_CODE = {
     ),
     "restart_stalls_clients": (
         "Run the ``deploy`` playbook with ``pc_member_services=true``, to give each member a Service with"
-        " a fixed address. This restarts the members one at a time. The account needs the Role in "
-        "docs/permissions/member-services.yml. Brokers need no change."
+        " a fixed address. This restarts the members one at a time. Brokers need no change."
     ),
     "restarts_unprotected": (
         "Run the ``deploy`` playbook with ``pc_probes=raft``. It restarts the members one at a time, and "

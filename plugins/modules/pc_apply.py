@@ -203,6 +203,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.r
     deploy,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.startup import bootstrap_run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC: dict[str, t.Any] = {
@@ -222,7 +223,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(deploy, SPEC)
+    run(deploy, SPEC, needs=needs.for_apply)
 
 
 if __name__ == "__main__":

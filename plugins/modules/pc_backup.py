@@ -259,6 +259,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.r
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     OBJECT_DEFAULTS_SPEC,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC: dict[str, t.Any] = {
@@ -272,7 +273,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(run_backup, SPEC, read_only=lambda options: options["source"] != "cold")
+    run(run_backup, SPEC, read_only=lambda options: options["source"] != "cold", needs=needs.for_backup)
 
 
 if __name__ == "__main__":

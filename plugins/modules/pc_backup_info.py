@@ -106,6 +106,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     OBJECT_DEFAULTS_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_options import MOVER_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC = {**MOVER_SPEC, **OBJECT_DEFAULTS_SPEC}
@@ -113,7 +114,7 @@ SPEC = {**MOVER_SPEC, **OBJECT_DEFAULTS_SPEC}
 
 def main() -> None:
     """Entry point."""
-    run(list_backups, SPEC, read_only=True)
+    run(list_backups, SPEC, read_only=True, needs=needs.for_backup_info)
 
 
 if __name__ == "__main__":

@@ -122,6 +122,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     OBJECT_DEFAULTS_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_options import MOVER_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.drill_run import run_drill
 from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import STABLE_SECONDS_SPEC
@@ -138,7 +139,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(run_drill, SPEC, read_only=True)
+    run(run_drill, SPEC, read_only=True, needs=needs.for_drill)
 
 
 if __name__ == "__main__":

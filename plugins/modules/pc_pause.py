@@ -60,6 +60,7 @@ reason:
 
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.pause import (
     pause_or_resume_updates,
@@ -70,7 +71,7 @@ SPEC: dict[str, t.Any] = {"paused": {"type": "bool", "default": True}}
 
 def main() -> None:
     """Entry point."""
-    run(pause_or_resume_updates, SPEC)
+    run(pause_or_resume_updates, SPEC, needs=needs.for_pause)
 
 
 if __name__ == "__main__":

@@ -58,6 +58,7 @@ reason:
 
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.protection_run import (
     set_deletion_protection,
@@ -71,7 +72,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(set_deletion_protection, SPEC)
+    run(set_deletion_protection, SPEC, needs=needs.for_protect)
 
 
 if __name__ == "__main__":

@@ -226,6 +226,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     OBJECT_DEFAULTS_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_options import MOVER_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.run import restore_cluster
 from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import STABLE_SECONDS_SPEC
@@ -252,7 +253,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(restore_cluster, SPEC)
+    run(restore_cluster, SPEC, needs=needs.for_restore)
 
 
 if __name__ == "__main__":

@@ -97,6 +97,7 @@ kept:
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
     GATHER_SPEC,
 )
@@ -115,7 +116,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(scale_cluster, SPEC)
+    run(scale_cluster, SPEC, needs=needs.for_volume_operation)
 
 
 if __name__ == "__main__":

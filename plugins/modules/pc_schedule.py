@@ -99,6 +99,7 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     OBJECT_DEFAULTS_SPEC,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.schedule.render import (
     DEFAULT_PUSHGATEWAY_IMAGE,
@@ -119,7 +120,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(apply_schedules, SPEC, read_only=True)
+    run(apply_schedules, SPEC, read_only=True, needs=needs.for_schedule)
 
 
 if __name__ == "__main__":

@@ -279,7 +279,7 @@ def _format_failed_writes(count: int | None) -> str:
     if count is None:
         return (
             "unknown whether any were lost: the broker restarted, or its count of failed writes could not be"
-            " read. Reading the count can need the Role in docs/permissions/port-forward.yml."
+            " read."
         )
     if count:
         return f"the broker FAILED to store {count}; those from MQTT 3.1.1 clients are lost"

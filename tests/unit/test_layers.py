@@ -199,6 +199,7 @@ IO_FILES = {
     "k8s.namespaces",
     "k8s.openshift",
     "k8s.preconditions",
+    "k8s.rbac.check",
     "k8s.statefulset_patch",
     "k8s.storage.pvc_deletion",
     "k8s.storage.snapshots",

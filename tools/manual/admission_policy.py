@@ -7,6 +7,7 @@ from __future__ import annotations
 import importlib
 
 from tools.environment import COLLECTION, ROOT
+from tools.manual.roles import HEADER
 from tools.options.yaml_text import format_yaml
 
 FILE = ROOT / "docs/permissions/fence.yml"
@@ -34,5 +35,4 @@ def render_file() -> str:
         {"apiVersion": admission.API_VERSION, "kind": kind, "metadata": {"name": NAME}, "spec": spec}
         for kind, spec in specs.items()
     ]
-    license_header = "".join((ROOT / "docs/permissions/observe.yml").read_text().splitlines(True)[:2])
-    return license_header + EXPLANATION + format_yaml({"apiVersion": "v1", "kind": "List", "items": items})
+    return HEADER + EXPLANATION + format_yaml({"apiVersion": "v1", "kind": "List", "items": items})

@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 
 from tools import pod_scripts
 from tools.environment import COLLECTION, ROOT
-from tools.manual import admission_policy
+from tools.manual import admission_policy, roles
 from tools.options.files import render_option_files
 from tools.options.role_options import (
     ROLES,
@@ -188,6 +188,7 @@ def render_generated_files() -> dict[Path, str]:
         PAGES / "options.rst": render_options_page(),
         **render_reason_files(),
         pod_scripts.MODULE: pod_scripts.render_module(),
+        **roles.render_files(),
         admission_policy.FILE: admission_policy.render_file(),
         VERSION_MODULE: render_version_module(),
     }

@@ -127,7 +127,7 @@ def plan_broker_copy(run: BackupRun, any_member: Member) -> tuple[BrokerVolumeCo
     broker = find_managed_broker(run.kube, namespace, run.store.name)
     if broker is None:
         name = find_name_of_lost_broker(run.kube, namespace, run.store.name)
-        return None, f"StatefulSet {name} is missing, or this account may not read it." if name else ""
+        return None, f"StatefulSet {name} is missing." if name else ""
     pvc_name = broker_names.get_pvc_name(broker.name)
     claim = run.kube.get("PersistentVolumeClaim", pvc_name, namespace)
     if claim is None:

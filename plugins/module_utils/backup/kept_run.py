@@ -13,7 +13,7 @@ from dataclasses import replace
 from ..aliases import Object
 from ..cluster.pvc_findings import parse_pvc_bindings_annotation
 from ..context import ModuleContext
-from ..errors import Forbidden, Refused, TimedOut, raise_first, report_changed_on_error
+from ..errors import Refused, TimedOut, raise_first, report_changed_on_error
 from ..k8s.storage import locations
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import get_claim_ref, patch_pv_after_owner_check
@@ -109,15 +109,7 @@ class _KeptStorage:
         self.warnings: list[str] = []
         requested_ids = set(manifests.BACKUP_ID_PATTERN.findall(" ".join(options.names_to_delete)))
         self.backups = {each.id: each for each in self._list_backups(requested_ids)}
-        try:
-            self._all_volumes = read_cluster_volumes(ctx, self._statefulset)
-        except Forbidden as error:
-            if len(requested_ids) < len(set(options.names_to_delete)):
-                raise
-            self._all_volumes = {}
-            self.warnings.append(
-                f"Could not list the PersistentVolumes kept from earlier operations. {error}"
-            )
+        self._all_volumes = read_cluster_volumes(ctx, self._statefulset)
         self.volumes = {name: volume for name, volume in self._all_volumes.items() if volume.is_kept}
 
     def _list_backups(self, requested_ids: set[str]) -> list[manifests.StoredBackup]:

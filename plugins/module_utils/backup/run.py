@@ -20,6 +20,8 @@ from ..definition.new_pod_check import check_member_restart
 from ..errors import PcError, Refused, end_sentence, raise_first
 from ..k8s.client import require_statefulset
 from ..k8s.objects import get_desired_ordinals
+from ..k8s.rbac import needs, table
+from ..k8s.rbac.check import find_missing_permissions
 from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..observers import build_health_limits, create_observer
 from ..operation.last_runs import run_and_record_result
@@ -373,20 +375,27 @@ def run_backup(ctx: ModuleContext) -> dict[str, t.Any]:
     parse_options(ctx.params)  # bad input needs no request
     chosen = choose_method_without_snapshots(ctx, ctx.params)
     options = parse_options({**ctx.params, **chosen})
+    if ctx.params["source"] == "auto" and ctx.params["repository"]:
+        ctx.require_permissions(*needs.NEEDS_BY_BACKUP_SOURCE[options.source])
     with ClusterLock(ctx, "backup", stops_members=options.source == "cold"):
         result = run_and_record_result(ctx, lambda: _clean_up_and_back_up(ctx, options))
     return {**result, "summary": f"{result['summary']} {WITHOUT_SNAPSHOTS_TEXT}"} if chosen else result
 
 
-def _list_deletable_leftovers(store: BackupStore, signing_keys: SigningKeys | None) -> list[Object]:
+def _list_deletable_leftovers(
+    ctx: ModuleContext, store: BackupStore, signing_keys: SigningKeys | None
+) -> list[Object]:
     """Return the objects of interrupted backups, without snapshots if this account may not delete snapshots.
 
     The account of a scheduled cold or live backup has no such permission, and its backups must still run.
     """
     leftovers = store.list_leftover_objects(signing_keys)
     others = [obj for obj in leftovers if obj["kind"] not in SNAPSHOT_KINDS]
-    permission = ("delete", "snapshot.storage.k8s.io", "volumesnapshots", store.namespace)
-    return leftovers if others == leftovers or store.kube.is_allowed(*permission) else others
+    if others != leftovers and find_missing_permissions(
+        ctx.kube, ctx.permission_target, [table.TAKE_SNAPSHOTS]
+    ):
+        return others
+    return leftovers
 
 
 def _clean_up_and_back_up(ctx: ModuleContext, options: BackupOptions) -> dict[str, t.Any]:
@@ -394,16 +403,18 @@ def _clean_up_and_back_up(ctx: ModuleContext, options: BackupOptions) -> dict[st
     store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
     # Read the keys first, so that the cleanup never deletes a signed backup.
     signing_keys = store.read_signing_keys(options.signing_key_file)
+    if signing_keys is None:
+        ctx.require_permissions(table.CREATE_SIGNING_KEY)
 
     raise_if_restore_unfinished(ctx)
     backup_run = build_backup_run(ctx, options, store, signing_keys)
     backup_run.method.check_storage_access(backup_run.runner)
-    leftovers = _list_deletable_leftovers(store, signing_keys)
+    leftovers = _list_deletable_leftovers(ctx, store, signing_keys)
     had_stopped_member = backup_run.scaler.has_stopped_member()
     if (leftovers or had_stopped_member) and not ctx.check_mode:
         ctx.take_lease()
         # List again: another run may have finished its backup before this run took the Lease.
-        leftovers = _list_deletable_leftovers(store, signing_keys)
+        leftovers = _list_deletable_leftovers(ctx, store, signing_keys)
         backup_run.snapshots.delete_objects_and_their_data(leftovers)
         if had_stopped_member or backup_run.scaler.has_stopped_member():
             with block_evictions(ctx):

@@ -13,6 +13,9 @@ from ..copies.mover_output import HashedFile
 from ..copies.verification import list_files_with_hashes
 from ..errors import Refused
 from ..k8s.client import Kube
+from ..k8s.rbac import table
+from ..k8s.rbac.check import require_permissions
+from ..k8s.rbac.model import Target
 from ..k8s.storage.snapshots import VolumeSnapshotClient, get_snapshot_handle
 from ..k8s.storage.volume_specs import ReadySnapshot
 from ..untrusted import is_dict_with_value_types
@@ -165,6 +168,7 @@ def _explain_unreadable_copy(runner: JobRunner, ref: BackupRef, location: Object
     if owners - {ref.namespace}:
         return _format_wrong_namespace_error(location["handle"], owners)
     if owners or is_clone:
+        require_permissions(runner.kube, Target(ref.namespace, ref.name), [table.IMPORT_SNAPSHOTS])
         return ""  # a snapshot from another cluster can only be checked by binding it
     return f"VolumeSnapshot {location['name']} and its VolumeSnapshotContent no longer exist."
 

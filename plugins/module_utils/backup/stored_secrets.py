@@ -119,8 +119,6 @@ def read_secrets(
     :raises SecretsUnavailable: another attempt would fail too.
     :raises PcError: another attempt may succeed.
     """
-    if not runner.kube.is_allowed("get", "", "pods/portforward", ref.namespace):
-        raise SecretsUnavailable("reading it needs the Role in docs/permissions/port-forward.yml")
     password, found = secrets.token_hex(32), {}
 
     def download_all(pod_name: str) -> None:

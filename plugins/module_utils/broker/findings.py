@@ -91,9 +91,8 @@ def check_offsets(members: Members, broker: Broker, shards: t.Sequence[Shard] | 
         topics = sample_topics_past_end(members, broker.name, shards)
     except (PcError, MalformedReply) as error:
         text = f"Cannot check whether subscribers skip new messages. {error}"
-        return Reason(
-            "unknown_fact", text, hint="This check needs the Role in docs/permissions/port-forward.yml."
-        )
+        hint = "This check needs a port-forward, which the Role in docs/permissions/observer.yml allows."
+        return Reason("unknown_fact", text, hint=hint)
     text = (
         "Subscribers skip new MQTT messages, because the broker's volume has lost writes and stored offsets"
         f" are past the end of these topics: {format_topics(topics)}."

@@ -4,14 +4,12 @@
 
 from __future__ import annotations
 
-import contextlib
-
 from ..aliases import Object
 from ..cluster import broker_names, broker_service
 from ..cluster.broker_names import BROKER_ID, BROKER_LABEL, is_managed
 from ..cluster.managed_broker import find_managed_broker
 from ..context import ModuleContext
-from ..errors import Forbidden, Refused
+from ..errors import Refused
 from ..operation.clients import broker_pod
 from ..operation.pod_termination import wait_until_pods_are_gone
 from ..server import shards
@@ -31,10 +29,9 @@ def find_objects(ctx: ModuleContext) -> list[Object]:
         services = [("Service", each) for each in broker_service.list_service_names(name)]
         kinds = [("StatefulSet", name), *services, ("NetworkPolicy", name)]
         for kind, object_name in (*kinds, ("Service", f"{name}-headless"), ("ConfigMap", name)):
-            with contextlib.suppress(Forbidden):
-                obj = ctx.kube.get(kind, object_name, ctx.namespace)
-                if obj and is_managed(obj, ctx.name):
-                    objects.append({**obj, "kind": kind})
+            obj = ctx.kube.get(kind, object_name, ctx.namespace)
+            if obj and is_managed(obj, ctx.name):
+                objects.append({**obj, "kind": kind})
     return objects
 
 

@@ -194,12 +194,6 @@ def _add_probes(ctx: ModuleContext, members: Members) -> Object:
     unchanged: Object = {"plan": [], "summary": []}
     if not restart_protection.is_broker_restart_needed(ctx, members.image_facts, template):
         return unchanged
-    if not ctx.kube.is_allowed("patch", "", "secrets", ctx.namespace):  # only the broker's Role has this
-        ctx.warnings.append(
-            "restarts_unprotected: The broker was not restarted, so it still forgets its subscriptions in a"
-            " crash. Grant this account the Role in docs/permissions/broker.yml, and run the playbook again."
-        )
-        return unchanged
     settings = read_settings(ctx.kube, ctx.namespace, _require_managed_broker(ctx).name)
     missing = find_missing_defaults(settings.config)  # without these, a member's outage stalls clients
     return deploy_broker(ctx, members, settings, missing) if missing else _restart(ctx, members)

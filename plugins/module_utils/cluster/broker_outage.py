@@ -60,10 +60,9 @@ def build_view(broker: Broker, is_serving: bool, lines: t.Sequence[str] = ()) ->
 def check_node(kube: Kube, broker: Broker) -> Reason | None:
     """Return a problem if a silent node has the pod, which Kubernetes neither stops nor replaces."""
     name = "" if broker.is_ready else broker.node_name
-    with contextlib.suppress(Forbidden):
-        node = node_search.read_node(kube, name) if name else None
-        if node and _is_in_doubt(node):
-            return _build_silent_node_reason(node, f"replace pod {get_pod_name(broker.name)}")
+    node = node_search.read_node(kube, name) if name else None
+    if node and _is_in_doubt(node):
+        return _build_silent_node_reason(node, f"replace pod {get_pod_name(broker.name)}")
     return None
 
 
@@ -85,7 +84,7 @@ def _build_silent_node_reason(node: Object, blocked_step: str) -> Reason:
 
 
 def read_volume(kube: Kube, broker: Broker) -> Object | None:
-    """Return the broker's PersistentVolume; None if there is none, or if it may not be read."""
+    """Return the broker's PersistentVolume; None if there is none."""
     pvc = read_pvc(kube, broker.statefulset["metadata"]["namespace"], broker.name)
     return try_read_volume(kube, pvc["spec"].get("volumeName", "") if pvc else "")
 
@@ -96,7 +95,7 @@ def explain_unusable_volume(kube: Kube, broker: Broker) -> Reason | None:
     if volume is None:
         return None
     name = volume["metadata"]["name"]
-    with contextlib.suppress(Forbidden):
+    with contextlib.suppress(Forbidden):  # ``status`` may lack the permission on nodes or VolumeAttachments
         nodes = node_search.read_nodes_until(
             kube, lambda found: scheduling.has_node_in_service(volume, found)
         )

@@ -4,11 +4,9 @@
 
 from __future__ import annotations
 
-import contextlib
 from functools import cached_property
 
 from ..aliases import Object, Options
-from ..errors import Forbidden
 from ..k8s.client import Kube
 from . import object_defaults
 
@@ -57,19 +55,13 @@ class DefaultsInjector:
 
     @cached_property
     def _limit_ranges(self) -> list[Object]:
-        """The namespace's LimitRanges, or an empty list if the account is not allowed to list them.
-
-        Without that permission, a LimitRange is only noticed when the API server rejects a pod.
-        """
-        with contextlib.suppress(Forbidden):
-            return self._kube.list_objects("LimitRange", self._namespace).items
-        return []
+        """The namespace's LimitRanges."""
+        return self._kube.list_objects("LimitRange", self._namespace).items
 
     def _read_service_selectors(self) -> list[Object]:
         """Return the label selectors of the members' Services. Helper (non-member) pods must not match them.
 
-        The list is empty if helper pods inherit no labels. A Service that the account is not allowed to read
-        is skipped, because such an account creates no pod that could serve clients.
+        The list is empty if helper pods inherit no labels.
         """
         statefulset = self._statefulset
         if statefulset is None or not object_defaults.has_inheritable_labels(statefulset):
@@ -77,7 +69,6 @@ class DefaultsInjector:
 
         selectors = []
         for name in sorted({self._name, str(statefulset["spec"].get("serviceName") or self._name)}):
-            with contextlib.suppress(Forbidden):
-                service = self._kube.get("Service", name, self._namespace)
-                selectors.append((service or {}).get("spec", {}).get("selector") or {})
+            service = self._kube.get("Service", name, self._namespace)
+            selectors.append((service or {}).get("spec", {}).get("selector") or {})
         return selectors

@@ -4,11 +4,9 @@
 
 from __future__ import annotations
 
-import contextlib
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..errors import Forbidden
 from ..k8s.client import Kube
 from ..k8s.objects import get_container_status
 from ..server.pod_scripts import (
@@ -150,12 +148,11 @@ def read_pvc(kube: Kube, namespace: str, name: str) -> Object | None:
 
 
 def find_managed_broker(kube: Kube, namespace: str, cluster_name: str) -> Broker | None:
-    """Return the cluster's managed broker, or None if this account can see none."""
+    """Return the cluster's managed broker, or None if it has none."""
     for name in broker_names.list_possible_names(cluster_name):
-        with contextlib.suppress(Forbidden):  # a Role may allow only the members' StatefulSet
-            broker = read_broker(kube, namespace, name)
-            if broker and is_managed(broker.statefulset, cluster_name):
-                return broker
+        broker = read_broker(kube, namespace, name)
+        if broker and is_managed(broker.statefulset, cluster_name):
+            return broker
     return None
 
 
@@ -164,10 +161,9 @@ def find_name_of_lost_broker(kube: Kube, namespace: str, cluster_name: str) -> s
     for name in broker_names.list_possible_names(cluster_name):
         pvc = ("PersistentVolumeClaim", broker_names.get_pvc_name(name))
         for kind, object_name in (pvc, ("ConfigMap", name)):
-            with contextlib.suppress(Forbidden):
-                obj = kube.get(kind, object_name, namespace)
-                if obj and is_managed(obj, cluster_name):
-                    return name
+            obj = kube.get(kind, object_name, namespace)
+            if obj and is_managed(obj, cluster_name):
+                return name
     return ""
 
 

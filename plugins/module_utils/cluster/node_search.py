@@ -8,7 +8,7 @@ import contextlib
 import typing as t
 
 from ..aliases import Object
-from ..errors import Forbidden, InvalidObject
+from ..errors import InvalidObject
 from ..k8s.client import PAGE_SIZE, Kube
 from . import scheduling
 
@@ -50,11 +50,8 @@ def read_nodes_until(kube: Kube, is_enough: t.Callable[[list[Object]], bool]) ->
 
 
 def read_node(kube: Kube, name: str) -> Object | None:
-    """Return a node, or None if it does not exist. This needs either ``get`` or ``list`` on nodes."""
-    try:
-        return kube.get("Node", name)
-    except Forbidden:
-        return next(iter(kube.list_objects("Node", field_selector=f"metadata.name={name}").items), None)
+    """Return a node, or None if it does not exist."""
+    return kube.get("Node", name)
 
 
 def find_schedulable_nodes(

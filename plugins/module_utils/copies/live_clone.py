@@ -23,6 +23,7 @@ from ..cluster.content import get_leader_log_indexes
 from ..cluster.members import list_nodes_of_other_members
 from ..cluster.model import EvaluatedState, Member, Pod, Pvc
 from ..errors import Refused
+from ..k8s.rbac import table
 from ..k8s.storage.locations import build_affinity_for_nodes
 from ..operation.copy_estimates import CopyTimings
 from ..records.state_annotations import ReplacementRecord
@@ -103,6 +104,7 @@ class LiveFileCopier(VolumeCopier):
     def _dry_run_copy(
         self, name: str, statefulset: Object, source_pvc: Pvc, state: EvaluatedState, ordinal: int
     ) -> None:
+        self.require_permissions(table.BIND_VOLUMES)
         choose_nodes_for_new_volume(self, state, ordinal)
         self.kube.create(self.build_pvc(name, statefulset, source_pvc), dry_run=True)
         task = jobs.build_pvc_copy_task(shorten_job_name(name), source_pvc.name, name)

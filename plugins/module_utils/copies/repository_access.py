@@ -61,8 +61,6 @@ def _check_service_account_exists(kube: Kube, mover: DataMoverConfig) -> None:
 
     Every other rejection is left to the Job, because its pod is admitted with the Job controller's rights.
     """
-    if not kube.is_allowed("create", "", "pods", mover.namespace):
-        return
     template = jobs.build_job(mover, jobs.build_restic_task("", "version"))["spec"]["template"]
     metadata = {**template["metadata"], "generateName": "restic-dry-run-", "namespace": mover.namespace}
     try:

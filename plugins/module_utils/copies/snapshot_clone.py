@@ -21,12 +21,15 @@ from ..cluster.names import SEED_KINDS, SEED_LABEL, find_data_pvc_template, get_
 from ..cluster.observe import Observer
 from ..cluster.scheduling import is_out_of_service
 from ..cluster.views import parse_timestamp
-from ..errors import PcError, Refused, TimedOut, Unreachable, end_sentence
+from ..errors import Forbidden, PcError, Refused, TimedOut, Unreachable, end_sentence
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.event_messages import format_relevant_event
 from ..k8s.lookups import list_object_events
 from ..k8s.objects import get_true_condition_types
 from ..k8s.quantities import parse_quantity
+from ..k8s.rbac import table
+from ..k8s.rbac.check import require_permissions
+from ..k8s.rbac.model import Need, Target
 from ..k8s.storage.pvc_deletion import delete_pvc_and_its_volume, is_unfinished_call
 from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..k8s.storage.volume_specs import (
@@ -341,16 +344,21 @@ class VolumeCopier:
             self._dry_run_copy(name, statefulset, other_pvcs[0], state, member.ordinal)
             pod = verification.build_verification_pod(statefulset, member.ordinal, name, name, self.labels)
             self.kube.create(pod, True)
-        except Unreachable:
+        except (Forbidden, Unreachable):
             raise
         except PcError as exc:
             return [Refused(exc.reason, str(exc), exc.hint or None)]
         return []
 
+    def require_permissions(self, need: Need) -> None:
+        """Raise Forbidden unless the account meets this need of a copy."""
+        require_permissions(self.kube, Target(self.observer.namespace, self.observer.name), [need])
+
     def _dry_run_copy(
         self, name: str, statefulset: Object, source_pvc: Pvc, state: EvaluatedState, ordinal: int
     ) -> None:
         snapshot_class = self.find_snapshot_class(source_pvc)
+        self.require_permissions(table.CLONE_VOLUMES)
         self.kube.create(
             self.snapshots.build_snapshot_object(name, source_pvc.name, snapshot_class, self.labels), True
         )

@@ -15,7 +15,7 @@ from ..cluster import names, views
 from ..cluster.model import Member
 from ..cluster.names import COPY_OF_LABEL, POD_INDEX_LABEL, find_data_pvc_template
 from ..cluster.observe import Observer
-from ..errors import Forbidden, InvalidObject, PcError, Refused, end_sentence
+from ..errors import InvalidObject, PcError, Refused, end_sentence
 from ..k8s.api_server_peers import add_current_sources, find_api_server_policy_peers
 from ..k8s.client import Kube, check_configmaps_and_secrets_exist
 from ..k8s.lookups import list_api_server_cidrs_if_allowed, list_object_events
@@ -296,7 +296,7 @@ class VolumeCopyVerifier:
             return isolation_risk
         try:
             self.apply_network_policy()
-        except (Forbidden, InvalidObject) as exc:  # RBAC or an admission policy
+        except InvalidObject as exc:  # an admission policy
             return f"Cannot apply the NetworkPolicy that isolates the verification pod: {exc}"
         pod = create_object_when_quota_allows(kube, pod_manifest, QUOTA_WAIT_SECONDS, self.waiter)
         try:

@@ -4,13 +4,12 @@
 
 from __future__ import annotations
 
-import contextlib
 import functools
 import typing as t
 
 from ..aliases import Object
 from ..cluster import views
-from ..errors import Forbidden, Refused, retry_on_conflict
+from ..errors import Refused, retry_on_conflict
 from ..k8s.client import Kube
 from ..server import defaults
 from ..server.defaults import ENGINE_PORT_KEY
@@ -51,23 +50,15 @@ def read_active_configs(kube: Kube, profile: Profile, statefulset: Object) -> Ac
     if profile.engine_port is None:
         return ActiveConfigs()
     namespace, spec = statefulset["metadata"]["namespace"], statefulset["spec"]
-    pods: list[Object] = []
-    with contextlib.suppress(Forbidden):
-        pods = list(views.find_owned_pods(kube.list_objects("Pod", namespace).items, statefulset).values())
+    pods = list(views.find_owned_pods(kube.list_objects("Pod", namespace).items, statefulset).values())
     configs = read_member_configs(kube, profile, namespace, [spec["template"], *pods])
     return ActiveConfigs(configs, len(pods) >= spec.get("replicas", 1))
 
 
 def read_pod_template_config(kube: Kube, profile: Profile, statefulset: Object) -> MemberConfig:
-    """Read the server configuration that the StatefulSet's pod template mounts.
-
-    The result has no files if this account is not allowed to read the ConfigMap.
-    """
+    """Read the server configuration that the StatefulSet's pod template mounts."""
     template = statefulset["spec"]["template"]
-    try:
-        return read_member_configs(kube, profile, statefulset["metadata"]["namespace"], [template])[0]
-    except Forbidden:
-        return preserved_settings.build_member_config(profile, template["spec"], "", None)
+    return read_member_configs(kube, profile, statefulset["metadata"]["namespace"], [template])[0]
 
 
 def has_shard_failover(kube: Kube, profile: Profile, namespace: str, name: str) -> bool:
@@ -90,14 +81,10 @@ def read_broker_connection_info(
 ) -> Object:
     """Return the settings that a broker needs to connect to the cluster.
 
-    They include the labels that a broker pod needs to pass the NetworkPolicy. The labels are reported as
-    unknown if this account is not allowed to read that policy.
+    They include the labels that a broker pod needs to pass the NetworkPolicy.
     """
-    try:
-        policy = kube.get("NetworkPolicy", sts_metadata["name"], sts_metadata["namespace"])
-    except Forbidden:
-        return broker_access.build_connection_info(profile, config, None, policy_known=False)
-    return broker_access.build_connection_info(profile, config, policy, policy_known=True)
+    policy = kube.get("NetworkPolicy", sts_metadata["name"], sts_metadata["namespace"])
+    return broker_access.build_connection_info(profile, config, policy)
 
 
 class TemplateChange:
@@ -141,33 +128,20 @@ class TemplateChange:
             self._current_settings, self._desired_settings
         )
 
-    def open_engine_port(self, dry_run: bool) -> list[str]:
-        """Open the storage engine's new port in the NetworkPolicy and the Services, before it is used.
-
-        Return a warning if this account is not allowed to update the policy; otherwise an empty list.
-        """
+    def open_engine_port(self, dry_run: bool) -> None:
+        """Open the storage engine's new port in the NetworkPolicy and the Services, before it is used."""
         port = self._desired_settings.get(ENGINE_PORT_KEY)
         current_ports = {settings[ENGINE_PORT_KEY] for settings in self._current_settings if settings}
         if port is None or current_ports <= {port}:
-            return []
+            return
         member_dns.add_engine_port(self._kube, self._statefulset, port, dry_run)
-        try:
-            _update_policy_engine_ports(
-                self._kube,
-                self._profile,
-                self._statefulset_metadata,
-                lambda open_ports: {*open_ports, *current_ports, port},
-                dry_run,
-            )
-        except Forbidden:
-            warning = (
-                f"The port of the members' message storage engine changes to {port}, but this account is not"
-                f" allowed to update NetworkPolicy {self._statefulset_metadata['name']}. If that policy"
-                " exists, it blocks message traffic to the new port until you run the deploy playbook. The"
-                " Role in docs/permissions/upgrade.yml grants the missing permission."
-            )
-            return [warning]
-        return []
+        _update_policy_engine_ports(
+            self._kube,
+            self._profile,
+            self._statefulset_metadata,
+            lambda open_ports: {*open_ports, *current_ports, port},
+            dry_run,
+        )
 
 
 def close_unused_engine_ports(kube: Kube, profile: Profile, namespace: str, name: str) -> bool:
@@ -188,11 +162,9 @@ def close_unused_engine_ports(kube: Kube, profile: Profile, namespace: str, name
             )
         )
 
-    with contextlib.suppress(Forbidden):  # the next deploy closes them
-        return _update_policy_engine_ports(
-            kube, profile, {"namespace": namespace, "name": name}, find_ports_in_use, False
-        )
-    return False
+    return _update_policy_engine_ports(
+        kube, profile, {"namespace": namespace, "name": name}, find_ports_in_use, False
+    )
 
 
 def _update_policy_engine_ports(

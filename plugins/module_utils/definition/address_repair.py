@@ -4,10 +4,8 @@
 
 from __future__ import annotations
 
-import contextlib
-
 from ..aliases import Log, Object
-from ..errors import Forbidden, Refused, raise_first
+from ..errors import Refused, raise_first
 from ..k8s.client import Kube
 from ..server.profiles import Profile
 from . import active_config, member_dns, member_services, preserved_settings
@@ -29,10 +27,8 @@ class AddressRepair:
         addresses = member_dns.read_addresses(self._kube, cluster, cluster.ordinals)
         if addresses.uses_services:
             return bool(addresses.misrouted_pods)
-        with contextlib.suppress(Forbidden):
-            headless = self._kube.get("Service", cluster.headless_service_name, cluster.namespace)
-            return member_services.has_no_selector(headless)
-        return False
+        headless = self._kube.get("Service", cluster.headless_service_name, cluster.namespace)
+        return member_services.has_no_selector(headless)
 
     def check(self) -> list[Refused]:
         """Return why a repair that is needed would fail; otherwise an empty list."""

@@ -66,7 +66,6 @@ class AdminSecret:
     secret: Object = field(repr=False)
     needs_creation: bool = False
     is_recovered: bool = False  # it was deleted and is recreated with the values that the members use
-    read_error: str = ""  # set if this account may not read the Secret; ``secret`` then has only its name
 
     @property
     def name(self) -> str:
@@ -391,10 +390,6 @@ def build_required_secrets(
     """
     if admin_secret is None or not reads_credentials_from_env(cluster.profile, files):
         return []
-    if admin_secret.read_error:
-        hint = "Apply the Role in ``docs/permissions/administrator.yml``, and bind it to this account."
-        text = f"The members need the administrator credentials from Secret {admin_secret.name}."
-        raise Refused("forbidden", f"{text} {admin_secret.read_error}", hint)
     secret_copy = build_immutable_secret_copy(cluster, parse_credentials(admin_secret.secret))
     return [admin_secret.secret, secret_copy] if admin_secret.needs_creation else [secret_copy]
 

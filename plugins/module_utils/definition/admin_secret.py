@@ -13,7 +13,7 @@ import secrets
 
 from ..aliases import Object
 from ..cluster import names
-from ..errors import Forbidden, Refused
+from ..errors import Refused
 from ..k8s.client import Kube
 from . import admin_credentials
 from .admin_credentials import AdminSecret
@@ -44,22 +44,6 @@ def read_or_generate_secret(kube: Kube, cluster: ClusterSpec, configured_name: s
         admin_credentials.build_admin_secret(cluster, secrets.token_urlsafe(24), secrets.token_urlsafe(48)),
         needs_creation=True,
     )
-
-
-def read_secret_if_allowed(kube: Kube, cluster: ClusterSpec, configured_name: str) -> AdminSecret | None:
-    """Return the same as ``read_or_generate_secret``, but record a missing permission in the result.
-
-    A cluster that the first release deployed has no administrator Secret, and that release's Roles do not
-    allow reading one. Such a cluster can be deployed again for as long as its configuration stays the same.
-    """
-    try:
-        return read_or_generate_secret(kube, cluster, configured_name)
-    except Forbidden as error:
-        if configured_name:
-            raise
-        return AdminSecret(
-            {"metadata": {"name": names.get_admin_secret_name(cluster.name)}}, read_error=str(error)
-        )
 
 
 def _recover_deleted_secret(kube: Kube, cluster: ClusterSpec) -> Object | None:
@@ -112,13 +96,12 @@ def add_missing_secrets_to_backup_manifest(
     if not referenced_name or (has_copy and statefulset):
         return manifest
 
-    read_secret = read_secret_if_allowed if has_copy else read_or_generate_secret
     admin_secret = (
         AdminSecret(restored, needs_creation=True)
         if restored
-        else read_secret(kube, cluster, configured_name)
+        else read_or_generate_secret(kube, cluster, configured_name)
     )
-    if admin_secret is None or (has_copy and (admin_secret.needs_creation or admin_secret.read_error)):
+    if admin_secret is None or (has_copy and admin_secret.needs_creation):
         return manifest  # the backup's copy has the only credentials that are known
     secret_copy = admin_credentials.build_immutable_secret_copy(
         cluster, admin_credentials.parse_credentials(admin_secret.secret)

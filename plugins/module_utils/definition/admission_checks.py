@@ -15,11 +15,10 @@ import typing as t
 from ..aliases import Object
 from ..errors import Conflict, Forbidden, InvalidObject, PcError, end_sentence
 from ..k8s.client import Kube
-from ..k8s.http import rest
 from ..operation.pod_specs import build_owner_reference
 from ..volumes import member_pvcs
 from ..wait import poll_until_timeout
-from .changes import ObjectChange, build_permission_error
+from .changes import ObjectChange
 from .settings import MAX_CLUSTER_NAME_LENGTH
 
 # Policy denials. They can depend on the namespace, so a denial in one namespace says nothing about another.
@@ -37,20 +36,13 @@ POLL_SECONDS = 0.1
 
 
 def dry_run_before_namespace_exists(kube: Kube, obj: Object) -> ObjectChange:
-    """Check the permissions for an object whose namespace does not exist yet, and validate the object.
+    """Validate an object whose namespace does not exist yet.
 
     The object is validated by a dry run in the ``default`` namespace. Policy denials there are ignored.
 
-    :raises Refused: a permission is missing.
     :raises InvalidObject: the API server rejects the object.
     """
     kind = obj["kind"]
-    namespace = obj["metadata"]["namespace"]
-    group, plural = rest.get_api_group_and_resource(kind)
-    for verb in ("create",) if kind == "Secret" else ("create", "patch"):
-        if not kube.is_allowed(verb, group, plural, namespace):
-            raise build_permission_error(f"{verb} {plural} in namespace {namespace}")
-
     if kind != "Secret":  # never send a Secret's data to another namespace
         try:
             kube.apply(build_copy_for_default_namespace(obj), dry_run=True, force=True)
@@ -131,12 +123,8 @@ def dry_run_pod(kube: Kube, statefulset: Object) -> PodAdmission:
     Typical causes of an error are a new admission policy, or a deleted ServiceAccount or PriorityClass.
     """
     pod = build_dry_run_pod(statefulset)
-    if not kube.is_allowed("create", "", "pods", pod["metadata"]["namespace"]):
-        return PodAdmission()
     try:
         return PodAdmission(kube.create(pod, dry_run=True))
-    except Forbidden:
-        return PodAdmission()
     except InvalidObject as exc:
         if QUOTA_EXCEEDED_TEXT in str(exc):
             return PodAdmission(quota_error=str(exc))
@@ -195,17 +183,13 @@ def check_pod_and_pvc_admission(
     if new_sts is None:
         return
     for obj in (build_dry_run_pod(new_sts), *build_dry_run_pvcs(new_sts)):
-        group, plural = rest.get_api_group_and_resource(obj["kind"])
-        if kube.is_allowed("create", group, plural, obj["metadata"]["namespace"]):
-            _dry_run_create(kube, obj, already_in_quota)
+        _dry_run_create(kube, obj, already_in_quota)
 
 
 def _dry_run_create(kube: Kube, obj: Object, already_in_quota: bool) -> None:
     for _attempt in poll_until_timeout(SERVICE_ACCOUNT_TIMEOUT_SECONDS, POLL_SECONDS):
         try:
             kube.create(obj, dry_run=True)
-        except Forbidden:
-            return
         except InvalidObject as exc:
             message = str(exc)
             if _is_error_specific_to_dry_run(message, already_in_quota):

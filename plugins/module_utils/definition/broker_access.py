@@ -18,12 +18,10 @@ from .preserved_settings import MemberConfig
 LAST_BROKER_ID = 2**31 - 1  # the largest node id of the Kafka protocol
 
 
-def build_connection_info(
-    profile: Profile, member: MemberConfig, policy: Object | None, policy_known: bool
-) -> Object:
+def build_connection_info(profile: Profile, member: MemberConfig, policy: Object | None) -> Object:
     """Return the broker connection settings for the result key ``broker``.
 
-    :param policy: the members' NetworkPolicy; None if there is none, or if ``policy_known`` is False.
+    :param policy: the members' NetworkPolicy; None if there is none.
     """
     config = preserved_settings.parse_config(profile, member.files)
     peer_table: t.Any = config
@@ -36,7 +34,7 @@ def build_connection_info(
         "cluster_name": str(config.get("cluster_name", "")) or None,
         "meta_addrs": addresses,
         "ids": {"first": max(BROKER_ID, len(addresses) + 1), "last": LAST_BROKER_ID},
-        "client_labels": _find_allowed_client_pod_labels(policy, profile) if policy_known else None,
+        "client_labels": _find_allowed_client_pod_labels(policy, profile),
         "ports": {
             "grpc": profile.grpc_port,
             "http": profile.http_port,

@@ -8,7 +8,6 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..errors import Refused
 from ..k8s.http import rest
 from ..k8s.objects import strip_server_fields
 
@@ -68,12 +67,3 @@ def is_externally_created(statefulset: Object | None) -> bool:
         if owns_selector or entry.get("operation") == "Apply":
             return False
     return True
-
-
-def build_permission_error(permission: str) -> Refused:
-    """Return the error for a missing permission, which is given as verb, resource and scope."""
-    return Refused(
-        "forbidden",
-        f"This account is not allowed to {permission}.",
-        "Grant this permission to the account that the playbook uses.",
-    )

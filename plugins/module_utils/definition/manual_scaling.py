@@ -11,7 +11,6 @@ from ..cluster.evaluation import evaluate_health
 from ..cluster.model import Health, Observation
 from ..cluster.observe import COMPARE_OFF
 from ..context import ModuleContext
-from ..errors import Forbidden
 from ..observers import build_health_limits, create_observer
 from ..volumes import member_count
 from ..volumes.member_count import ManualScaling
@@ -23,20 +22,17 @@ def detect_manual_scaling(
     pvcs: t.Sequence[Object] | None = None,
     observed: tuple[Observation, Health] | None = None,
 ) -> ManualScaling | None:
-    """Return how the StatefulSet was scaled manually; None if it was not, or if this account cannot tell.
+    """Return how the StatefulSet was scaled manually; None if it was not.
 
     :param pvcs: the namespace's PVCs, if the caller has already read them.
     :param observed: the cluster's state, if the caller has already observed it.
     """
-    try:
-        if pvcs is None:
-            pvcs = ctx.kube.list_objects("PersistentVolumeClaim", ctx.namespace).items
-        if not member_count.may_be_scaled_manually(statefulset, pvcs):
-            return None
-        if observed is None:
-            profile = ctx.choose_server_profile(statefulset)
-            observation = create_observer(ctx, profile, content=COMPARE_OFF).observe()
-            observed = observation, evaluate_health(observation, build_health_limits(ctx, profile))
-    except Forbidden:
+    if pvcs is None:
+        pvcs = ctx.kube.list_objects("PersistentVolumeClaim", ctx.namespace).items
+    if not member_count.may_be_scaled_manually(statefulset, pvcs):
         return None
+    if observed is None:
+        profile = ctx.choose_server_profile(statefulset)
+        observation = create_observer(ctx, profile, content=COMPARE_OFF).observe()
+        observed = observation, evaluate_health(observation, build_health_limits(ctx, profile))
     return member_count.find_manual_scaling(statefulset, pvcs, *observed)

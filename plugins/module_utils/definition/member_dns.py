@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import itertools
 import typing as t
 from fractions import Fraction
@@ -13,25 +12,23 @@ from functools import partial
 from ..aliases import Log, Object
 from ..cluster import member_addresses
 from ..cluster.member_addresses import DNS_CACHE_SECONDS, SELECTOR_CONTROLLER, MemberAddresses
-from ..errors import Forbidden, InvalidObject, Refused, TimedOut, end_sentence, retry_on_conflict
+from ..errors import InvalidObject, Refused, TimedOut, end_sentence, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.namespace_limits import find_exceeded_quotas
-from ..k8s.permissions import MEMBER_DNS_PERMISSIONS
 from ..k8s.preconditions import write_unless_edited
+from ..k8s.rbac import table
+from ..k8s.rbac.check import require_permissions
+from ..k8s.rbac.model import Target
 from ..wait import Waiter, describe_wait
 from . import member_services
 from .settings import ClusterSpec
 
-PERMISSION_HINT = "Grant this account the Role in docs/permissions/member-services.yml."
 PUBLISH_TIMEOUT_SECONDS = 25
 POLL_SECONDS = 0.2
 
 
 def read_services(kube: Kube, namespace: str, name: str) -> dict[int, Object]:
-    """Return the Services that have the name of a member Service, by ordinal. They may belong to others.
-
-    The Services are read by name, because the documented Roles may not list Services.
-    """
+    """Return the Services that have the name of a member Service, by ordinal. They may belong to others."""
     services = {}
     for ordinal in itertools.count():
         if service := kube.get("Service", member_addresses.format_service_name(name, ordinal), namespace):
@@ -55,24 +52,13 @@ def read_addresses(kube: Kube, cluster: ClusterSpec, ordinals: t.Iterable[int]) 
     )
 
 
-def check_permissions(kube: Kube, namespace: str) -> list[Refused]:
-    """Return an error if this account may not write the member Services and their DNS records."""
-    denied = ", ".join(
-        f"{permission.verb} {permission.resource}"
-        for permission in MEMBER_DNS_PERMISSIONS
-        if not kube.is_allowed(permission.verb, permission.group, permission.resource, namespace)
-    )
-    text = (
-        "Cannot give the members fixed addresses (one Service per member). This account is missing these"
-        f" permissions in namespace {namespace}: {denied}."
-    )
-    return [Refused("forbidden", text, PERMISSION_HINT)] if denied else []
-
-
 def check_can_publish(kube: Kube, cluster: ClusterSpec) -> list[Refused]:
-    """Return why ``publish_addresses`` would fail: permissions, a taken name, a quota or admission."""
-    if refusals := check_permissions(kube, cluster.namespace):
-        return refusals
+    """Return why ``publish_addresses`` would fail: a taken name, a quota or admission.
+
+    :raises Forbidden: this account may not write the DNS records.
+    """
+    require_permissions(kube, Target(cluster.namespace, cluster.name), [table.FIX_ADDRESSES])
+    refusals = []
     services = read_services(kube, cluster.namespace, cluster.name)
     desired = member_services.build_services(cluster, (), ())
     for ordinal, service in services.items():
@@ -81,11 +67,10 @@ def check_can_publish(kube: Kube, cluster: ClusterSpec) -> list[Refused]:
             text = f"Cannot create Service {name} for member {ordinal}: an unrelated Service has that name."
             refusals.append(Refused("service_name_taken", text))
     missing = desired.keys() - services.keys()
-    with contextlib.suppress(Forbidden):  # the dry runs below still show a quota that is already full
-        quotas = kube.list_objects("ResourceQuota", cluster.namespace).items if missing else []
-        for usage, _needed in find_exceeded_quotas(quotas, {"services": Fraction(len(missing))}):
-            text = f"Cannot create {len(missing)} Services for the members: {end_sentence(usage)}"
-            refusals.append(Refused("quota_exceeded", text, "Raise the ResourceQuota."))
+    quotas = kube.list_objects("ResourceQuota", cluster.namespace).items if missing else []
+    for usage, _needed in find_exceeded_quotas(quotas, {"services": Fraction(len(missing))}):
+        text = f"Cannot create {len(missing)} Services for the members: {end_sentence(usage)}"
+        refusals.append(Refused("quota_exceeded", text, "Raise the ResourceQuota."))
     if refusals:
         return refusals
     try:
@@ -94,7 +79,7 @@ def check_can_publish(kube: Kube, cluster: ClusterSpec) -> list[Refused]:
             for ordinal, service in desired.items()
         }
         kube.apply(member_services.build_endpoints(cluster, planned, False), dry_run=True, force=True)
-    except (Forbidden, InvalidObject, Refused) as error:
+    except (InvalidObject, Refused) as error:
         return [Refused(error.reason, str(error), error.hint)]
     return []
 
@@ -164,26 +149,19 @@ def _write_dns_records(
 
 
 def add_engine_port(kube: Kube, statefulset: Object, port: int, dry_run: bool) -> None:
-    """Add a storage engine port to the member Services, if the members' DNS names resolve to them.
-
-    :raises Refused: this account may not change the Services, so brokers could not reach that port.
-    """
+    """Add a storage engine port to the member Services, if the members' DNS names resolve to them."""
     if port in member_services.DEFAULT_ENGINE_PORTS:
         return
     namespace, name = statefulset["metadata"]["namespace"], statefulset["metadata"]["name"]
     slices = kube.list_objects("EndpointSlice", namespace).items
     if not member_addresses.parse_statefulset_addresses(slices, statefulset).uses_services:
         return
-    try:
-        for service in read_own_services(kube, namespace, name):
-            ports = service["spec"]["ports"]
-            if all(entry["port"] != port for entry in ports):
-                patch = partial(
-                    kube.merge_patch, "Service", namespace, service["metadata"]["name"], dry_run=dry_run
-                )
-                write_unless_edited(
-                    kube, service, {"spec": {"ports": member_services.add_engine_ports(ports, [port])}}, patch
-                )
-    except Forbidden as error:
-        text = f"Cannot add the storage engine port {port} to the members' Services. {error}"
-        raise Refused("forbidden", text, PERMISSION_HINT) from error
+    for service in read_own_services(kube, namespace, name):
+        ports = service["spec"]["ports"]
+        if all(entry["port"] != port for entry in ports):
+            patch = partial(
+                kube.merge_patch, "Service", namespace, service["metadata"]["name"], dry_run=dry_run
+            )
+            write_unless_edited(
+                kube, service, {"spec": {"ports": member_services.add_engine_ports(ports, [port])}}, patch
+            )

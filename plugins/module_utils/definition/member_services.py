@@ -20,7 +20,7 @@ from ..server.profiles import Profile
 from . import network
 from .settings import ClusterSpec
 
-# Spare Services let an account that may not write Services scale a cluster up to this number of members.
+# Spare Services let a cluster scale up to this number of members without a new Service.
 MIN_SERVICE_COUNT = 5
 DEFAULT_ENGINE_PORTS = (1778, 1779)  # the server's defaults without and with the table storage_runtime
 # How long a terminating member keeps running. kube-proxy updates its rules at most once a second.

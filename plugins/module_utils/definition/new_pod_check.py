@@ -4,12 +4,11 @@
 
 It judges the new pod's template, the namespace's ResourceQuotas and the nodes. The new pod is the result of a
 server-side dry run, which includes LimitRange defaults, injected sidecars and added tolerations. A full quota
-or a missing permission prevents that dry run, and the pod is then predicted from the running one.
+prevents that dry run, and the pod is then predicted from the running one.
 """
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
 
 from ..aliases import Object
@@ -34,12 +33,7 @@ QUOTA_POLL_SECONDS = 1.0
 ADMISSION_HINT = (
     "Fix the problem that the API server reports. The playbook tested the pod in a dry run with your account,"
     " so a policy that applies only to your account can cause a false alarm: the StatefulSet controller"
-    " creates the real pod. In that case, use an account that has no permission to create pods. The playbook"
-    " then skips the dry run."
-)
-UNREAD_QUOTAS_WARNING = (
-    "unknown_fact: The playbook did not check whether the ResourceQuotas admit the new pods, because this"
-    " account may not list resourcequotas. Apply the current Roles in docs/permissions."
+    " creates the real pod. In that case, exempt your account from that policy."
 )
 
 
@@ -101,11 +95,8 @@ class NewPodCheck:
         :param referrer: how error messages refer to the template.
         """
         ctx, refusals = self._ctx, []
-        with contextlib.suppress(Forbidden):
-            references = find_configmap_and_secret_references(self._template)
-            refusals += check_configmaps_and_secrets_exist(
-                ctx.kube, ctx.namespace, references, planned, referrer
-            )
+        references = find_configmap_and_secret_references(self._template)
+        refusals += check_configmaps_and_secrets_exist(ctx.kube, ctx.namespace, references, planned, referrer)
         if self._admission.error:
             text = (
                 f"Cannot restart a pod of StatefulSet {self._pods.statefulset['metadata']['name']}, because"
@@ -151,15 +142,15 @@ class NewPodCheck:
         ctx = self._ctx
         try:
             return ctx.kube.list_objects("ResourceQuota", ctx.namespace).items
-        except Forbidden:
-            if UNREAD_QUOTAS_WARNING not in ctx.warnings:
-                ctx.warnings.append(UNREAD_QUOTAS_WARNING)
-            return []
+        except Forbidden:  # the Job of a scheduled cold backup, whose one new pod the dry run has judged
+            if self._admission.pod:
+                return []
+            if quota := namespace_limits.parse_rejecting_quota(self._admission.quota_error):
+                return [quota]
+            raise
 
     def _list_replacements(self) -> list[namespace_limits.PodReplacement]:
-        limit_ranges = []
-        with contextlib.suppress(Forbidden):
-            limit_ranges = self._ctx.kube.list_objects("LimitRange", self._ctx.namespace).items
+        limit_ranges = self._ctx.kube.list_objects("LimitRange", self._ctx.namespace).items
         stated_demand = namespace_limits.parse_rejected_demand(self._admission.quota_error)
         return [
             namespace_limits.PodReplacement(
@@ -192,7 +183,9 @@ def check_member_update(
     is_repair = not working.issuperset(get_desired_ordinals(statefulset))
     check = NewPodCheck(ctx, pods, template, [] if is_repair else pods.read_successors(outdated, template))
     quota_errors = check.check_quotas()
-    if quota_errors and may_resize and _can_resize(ctx, pods, list(outdated.values()), template):
+    # Also without a quota error, so that a missing permission to resize is found before the first write.
+    is_in_place = may_resize and outdated and _can_resize(ctx, pods, list(outdated.values()), template)
+    if quota_errors and is_in_place:
         quota_errors = check.check_quotas(is_in_place=True)
     return [*check.check_template(planned, referrer), *quota_errors], check.fit
 

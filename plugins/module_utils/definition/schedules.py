@@ -8,18 +8,14 @@ from ..aliases import Object
 from ..cluster import schedule_names
 from ..cluster.model import Reason
 from ..context import ModuleContext
-from ..errors import Forbidden
 from ..k8s.http.rest import FIELD_MANAGER
 from . import field_ownership
 
 
 def list_cronjobs(ctx: ModuleContext) -> list[Object]:
-    """Return the cluster's CronJobs; none if the account may not list them."""
+    """Return the cluster's CronJobs."""
     selector = schedule_names.build_label_selector(ctx.namespace, ctx.name)
-    try:
-        return ctx.kube.list_objects("CronJob", ctx.namespace, selector).items
-    except Forbidden:
-        return []
+    return ctx.kube.list_objects("CronJob", ctx.namespace, selector).items
 
 
 def is_suspended_by_destroy(cronjob: Object) -> bool:

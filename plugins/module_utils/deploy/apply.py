@@ -31,13 +31,12 @@ from ..definition.preserved_settings import ActiveConfigs
 from ..definition.settings import ClusterSpec
 from ..definition.storage_class import encrypt_by_default, keep_existing_parameters
 from ..definition.template_fields import copy_fields
-from ..errors import Forbidden, Refused, raise_first
+from ..errors import Refused, raise_first
 from ..k8s.api_server_peers import ApiServerSource, parse_configured_sources
 from ..k8s.client import Kube
 from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..k8s.lookups import discover_api_server_sources, read_cluster_domain
 from ..k8s.objects import get_desired_ordinals, replace_pod_template
-from ..k8s.permissions import ADMIN_SECRET_PERMISSIONS, HEALTH_PERMISSIONS, PVC_GUARD_PERMISSION, Permission
 from ..k8s.storage.volumes import try_list_volumes
 from ..nodes.observe import try_list_nodes
 from ..volumes.broker_pvc import filter_broker_pvcs
@@ -58,8 +57,6 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
         class_name = storage["name"]
     elif sts_options:
         class_name = sts_options["storage_class"]
-    # The health check after the deployment needs these permissions, and no dry run would test them.
-    permissions = _list_required_permissions(cluster, sts_options) if sts_options else ()
 
     with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
 
@@ -88,7 +85,7 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
         )
         admin_secret_future = submit_if(
             sts_options,
-            lambda: admin_secret.read_secret_if_allowed(kube, cluster, sts_options["admin_secret"]),
+            lambda: admin_secret.read_or_generate_secret(kube, cluster, sts_options["admin_secret"]),
         )
         storage_class_future = submit_if(class_name, kube.get, "StorageClass", class_name)
         drivers_future = submit_if(storage, kube.list_objects, "CSIDriver")
@@ -98,16 +95,6 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
         policies_future = submit_if(
             sts_options and sts_options["network_policy"], _list_network_policies, kube, namespace
         )
-        permission_futures = {
-            permission: pool.submit(
-                kube.is_allowed,
-                permission.verb,
-                permission.group,
-                permission.resource,
-                "" if permission.is_cluster_scoped else namespace,
-            )
-            for permission in permissions
-        }
 
         statefulset = _get_result_or_none(sts_future)
         orphans, revisions = (
@@ -130,9 +117,6 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
         )
         storage_class = _get_result_or_none(storage_class_future)
         secret = _get_result_or_none(admin_secret_future)
-        if secret and secret.read_error:  # this is reported later, if the members need the Secret
-            for permission in ADMIN_SECRET_PERMISSIONS:
-                del permission_futures[permission]
         driver_names = frozenset(
             driver["metadata"]["name"] for driver in _get_listed_objects_or_empty(drivers_future)
         )
@@ -175,11 +159,6 @@ def read_deploy_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> Depl
             admin_secret=secret,
             active_configs=_read_active_configs(kube, cluster, statefulset, orphans),
             network_policies=_get_result_or_none(policies_future) or (),
-            missing_permissions=tuple(
-                _format_permission(permission, namespace)
-                for permission, future in permission_futures.items()
-                if not future.result()
-            ),
         )
     return replace(facts, needs_bootstrap=plan.needs_bootstrap(cluster, facts, bool(sts_options)))
 
@@ -386,14 +365,6 @@ def list_pvcs_not_yet_created(cluster: ClusterSpec, facts: DeployFacts) -> list[
     return [name for name in cluster.pvcs if name not in facts.pvcs]
 
 
-def _list_required_permissions(cluster: ClusterSpec, sts_options: Options) -> tuple[Permission, ...]:
-    return (
-        *HEALTH_PERMISSIONS,
-        *([PVC_GUARD_PERMISSION] if sts_options["guard_claims"] else []),
-        *(ADMIN_SECRET_PERMISSIONS if cluster.profile.admin_credential_env_vars else ()),
-    )
-
-
 def _dry_run_object(
     kube: Kube, cluster: ClusterSpec, obj: Object, facts: DeployFacts, force: bool
 ) -> ObjectChange:
@@ -457,20 +428,14 @@ def _are_pvcs_untouched_by_server(
     pvc_names = {
         names.format_pvc_name(cluster.name, ordinal) for ordinal in get_desired_ordinals(statefulset)
     } | set(cluster.pvcs)
-    try:
-        pods = kube.list_objects("Pod", cluster.namespace).items
-    except Forbidden:
-        return False
+    pods = kube.list_objects("Pod", cluster.namespace).items
     return not is_externally_created(statefulset) and unused_volumes.are_pvcs_untouched_by_server(
         [pvcs[name] for name in pvc_names & pvcs.keys()], pods
     )
 
 
 def _list_storage_classes(kube: Kube) -> tuple[Object, ...] | None:
-    try:
-        return tuple(kube.list_objects("StorageClass").items)
-    except Forbidden:
-        return None
+    return tuple(kube.list_objects("StorageClass").items)
 
 
 def _read_active_configs(
@@ -486,15 +451,10 @@ def _find_orphaned_pods_and_revisions(
     kube: Kube, cluster: ClusterSpec
 ) -> tuple[dict[int, Object], tuple[Object, ...]]:
     """Return the pods of a deleted StatefulSet by ordinal, and the namespace's ControllerRevisions."""
-    try:
-        orphans = cluster_members.find_orphaned_pods(
-            kube.list_objects("Pod", cluster.namespace).items, cluster.name
-        )
-        return orphans, tuple(
-            kube.list_objects("ControllerRevision", cluster.namespace).items
-        ) if orphans else ()
-    except Forbidden:
-        return {}, ()  # the permission check reports that this account cannot list pods
+    orphans = cluster_members.find_orphaned_pods(
+        kube.list_objects("Pod", cluster.namespace).items, cluster.name
+    )
+    return orphans, tuple(kube.list_objects("ControllerRevision", cluster.namespace).items) if orphans else ()
 
 
 def _is_missing_or_scaled_to_zero(statefulset: Object | None) -> bool:
@@ -502,10 +462,7 @@ def _is_missing_or_scaled_to_zero(statefulset: Object | None) -> bool:
 
 
 def _list_network_policies(kube: Kube, namespace: str) -> tuple[Object, ...]:
-    try:
-        return tuple(kube.list_objects("NetworkPolicy", namespace).items)
-    except Forbidden:
-        return ()  # the health check shows later whether the members can reach each other
+    return tuple(kube.list_objects("NetworkPolicy", namespace).items)
 
 
 def _find_api_server_sources(
@@ -525,13 +482,6 @@ def _find_api_server_sources(
         return parse_configured_sources(sts_options["api_server_cidrs"])
     own_policy = next((policy for policy in policies if policy["metadata"]["name"] == cluster.name), None)
     return discover_api_server_sources(kube, nodes, own_policy)
-
-
-def _format_permission(permission: Permission, namespace: str) -> str:
-    return (
-        f"{permission.verb} {permission.resource}"
-        f" {'at the cluster scope' if permission.is_cluster_scoped else f'in namespace {namespace}'}"
-    )
 
 
 def _get_result_or_none(future: Future[t.Any] | None) -> t.Any:

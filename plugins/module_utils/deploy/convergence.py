@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
 from dataclasses import replace
 
@@ -19,7 +18,6 @@ from ..definition.pod_template import list_deferred_fields
 from ..definition.settings import ClusterSpec
 from ..definition.template_fields import format_path
 from ..definition.writes import patch_object
-from ..errors import Forbidden
 from ..k8s.client import Kube
 from ..k8s.http.rest import FIELD_MANAGER
 from ..k8s.objects import build_merge_patch, replace_pod_template
@@ -154,14 +152,12 @@ def plan_metadata_removal(
 
 
 def _list_auxiliary_objects(kube: Kube, cluster: ClusterSpec) -> list[Object]:
-    """Return the cluster's ConfigMaps and its Lease, as far as this account may read them."""
+    """Return the cluster's ConfigMaps and its Lease."""
     selector = ",".join(f"{key}={value}" for key, value in cluster.labels.items())
     objects: list[Object] = []
-    with contextlib.suppress(Forbidden):
-        objects += kube.list_objects("ConfigMap", cluster.namespace, selector).items
-    with contextlib.suppress(Forbidden):
-        lease = kube.get("Lease", get_operation_lease_name(cluster.name), cluster.namespace)
-        objects += [lease] if lease else []
+    objects += kube.list_objects("ConfigMap", cluster.namespace, selector).items
+    lease = kube.get("Lease", get_operation_lease_name(cluster.name), cluster.namespace)
+    objects += [lease] if lease else []
     return objects
 
 
@@ -176,16 +172,11 @@ def plan_deletion_of_disabled_objects(kube: Kube, cluster: ClusterSpec, sts_opti
     for option, kind in (("network_policy", "NetworkPolicy"), ("disruption_budget", "PodDisruptionBudget")):
         if sts_options[option]:
             continue
-        try:
-            obj = kube.get(kind, cluster.name, cluster.namespace)
-        except Forbidden:  # an account that never creates this kind needs no access
-            continue
+        obj = kube.get(kind, cluster.name, cluster.namespace)
         if obj and not _can_delete(obj, cluster):
             continue
         if kind == "NetworkPolicy":
-            # An account may be limited to the members' policy by name.
-            with contextlib.suppress(Forbidden):
-                objects += find_monitoring_policy(kube, cluster.namespace, cluster.name)
+            objects += find_monitoring_policy(kube, cluster.namespace, cluster.name)
         if obj:
             objects.append(obj)
     for obj in objects:

@@ -9,6 +9,7 @@ from ..definition import member_dns, member_services, preserved_settings
 from ..definition.member_services import AddressPlan
 from ..definition.settings import ClusterSpec
 from ..errors import BadInput, Refused, raise_first
+from ..k8s.rbac import table
 from ..k8s.tested_versions import parse_kubernetes_version
 from . import config_plan, plan
 from .plan import DeployFacts
@@ -31,7 +32,7 @@ def plan_addresses(ctx: ModuleContext, cluster: ClusterSpec, facts: DeployFacts)
             f" profile {cluster.profile.name}."
         )
         raise BadInput("statefulset.member_services", requested, problem, "Unset ``pc_member_services``.")
-    if not options or not member_services.is_supported(cluster.profile) or facts.missing_permissions:
+    if not options or not member_services.is_supported(cluster.profile):
         return AddressPlan()
     existing = member_dns.read_own_services(kube, cluster.namespace, cluster.name)
     if requested is False:
@@ -52,7 +53,7 @@ def plan_addresses(ctx: ModuleContext, cluster: ClusterSpec, facts: DeployFacts)
     needs_records = headless is None or not addresses.are_stable
     refusals = _check_members_serve_no_clients(ctx, cluster, facts)
     if needs_records and facts.namespace is None:  # the other checks follow when the namespace exists
-        refusals += member_dns.check_permissions(kube, cluster.namespace)
+        ctx.require_permissions(table.FIX_ADDRESSES)
     elif needs_records:
         refusals += member_dns.check_can_publish(kube, cluster)
     if refusals and not (requested or is_in_use):

@@ -22,7 +22,6 @@ from ..definition import field_ownership, leftover_volumes, storage_class
 from ..definition.admin_credentials import AdminSecret
 from ..definition.changes import (
     ObjectChange,
-    build_permission_error,
     is_externally_created,
     iter_changed_paths,
 )
@@ -74,7 +73,6 @@ class DeployFacts:
     quotas: tuple[Object, ...] = ()
     nodes: tuple[Object, ...] | None = None  # None if this account may not list nodes
     api_server_cidrs: tuple[ApiServerSource, ...] = ()
-    missing_permissions: tuple[str, ...] = ()  # each as "verb resource" and its scope
     is_recreate_pending: bool = False  # the StatefulSet was deleted for recreation and is not back yet
     is_first_start_unfinished: bool = False  # the StatefulSet exists and has not finished its first start
     server_never_ran: bool = False  # the first start is unfinished, and no server has run on the volumes
@@ -139,7 +137,7 @@ def check_preconditions(
     cluster: ClusterSpec, facts: DeployFacts, desired_objects: t.Sequence[Object], require_driver: bool
 ) -> list[Refused]:
     """Return all failed preconditions that can be detected without a dry run; empty if there are none."""
-    refusals = [build_permission_error(permission) for permission in facts.missing_permissions]
+    refusals: list[Refused] = []
     if any("namespace" in obj["metadata"] for obj in desired_objects):
         refusals += _check_namespace_not_terminating(facts)
 

@@ -11,7 +11,7 @@ from ..cluster import history, names
 from ..context import ModuleContext
 from ..definition import config
 from ..definition.settings import ClusterSpec
-from ..errors import Conflict, Forbidden, Refused
+from ..errors import Conflict, Refused
 from ..k8s.client import Kube
 from ..k8s.pod_references import KindAndName
 from ..operation.lock import hold_lease
@@ -22,8 +22,6 @@ def find_unused_config_copies(
 ) -> list[Object]:
     """Return the immutable ConfigMap and Secret copies that no StatefulSet revision references.
 
-    The list is empty if this account is not allowed to list them.
-
     :param pending_template: the pod template of an upcoming rolling update, whose copies are kept.
     :param current: kind and name of the copies of the current configuration, which are always kept.
     """
@@ -33,17 +31,12 @@ def find_unused_config_copies(
 
     selector = ",".join(f"{key}={value}" for key, value in cluster.labels.items())
     kinds = config.IMMUTABLE_COPY_KINDS if cluster.profile.admin_credential_env_vars else ("ConfigMap",)
-    try:
-        objects = [
-            obj for kind in kinds for obj in kube.list_objects(kind, cluster.namespace, selector).items
-        ]
-        if not any(_is_outdated_config_copy(obj, cluster, current) for obj in objects):
-            return []
-        revisions = history.list_owned_revisions(
-            kube.list_objects("ControllerRevision", cluster.namespace).items, statefulset
-        )
-    except Forbidden:
+    objects = [obj for kind in kinds for obj in kube.list_objects(kind, cluster.namespace, selector).items]
+    if not any(_is_outdated_config_copy(obj, cluster, current) for obj in objects):
         return []
+    revisions = history.list_owned_revisions(
+        kube.list_objects("ControllerRevision", cluster.namespace).items, statefulset
+    )
 
     templates = [statefulset["spec"]["template"], *map(history.get_revision_template, revisions)]
     if pending_template:
@@ -78,6 +71,6 @@ def delete_unused_config_copies(
             for obj in find_unused_config_copies(kube, cluster, pending_template, current):
                 kube.delete(obj)
                 deleted.append(obj)
-    except (Refused, Conflict, Forbidden):
+    except (Refused, Conflict):
         pass  # the next deployment deletes them
     return deleted

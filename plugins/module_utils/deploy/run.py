@@ -36,7 +36,7 @@ from ..definition import (
 )
 from ..definition.changes import ObjectChange, is_externally_created
 from ..definition.writes import apply_changes
-from ..errors import Forbidden, raise_first, report_changed_on_error
+from ..errors import raise_first, report_changed_on_error
 from ..k8s.client import require_statefulset
 from ..k8s.lookups import drop_node_size_error_if_autoscaled
 from ..k8s.openshift import wait_for_uid_range
@@ -539,11 +539,8 @@ def _retain_volumes(ctx: ModuleContext, facts: plan.DeployFacts) -> reclaim_poli
 
 
 def _read_kubernetes_version(ctx: ModuleContext) -> str:
-    """Return the API server's version; empty if this account may not read it."""
-    try:
-        return str(ctx.kube.read_server_version().get("gitVersion", ""))
-    except Forbidden:
-        return ""
+    """Return the API server's version."""
+    return str(ctx.kube.read_server_version().get("gitVersion", ""))
 
 
 def _build_broker_connection_info(ctx: ModuleContext, deploy_plan: DeployPlan) -> dict[str, t.Any]:
@@ -562,7 +559,7 @@ def _build_broker_connection_info(ctx: ModuleContext, deploy_plan: DeployPlan) -
         ),
         None,
     )
-    return broker_access.build_connection_info(cluster.profile, config, policy, policy_known=True)
+    return broker_access.build_connection_info(cluster.profile, config, policy)
 
 
 def _record_pvcs_in_annotations(
@@ -679,7 +676,7 @@ def _check_preconditions_and_dry_run(
         if refusal.reason == "node_too_small" and shortage:
             refusal.hint = shortage[0].hint
     raise_first(drop_node_size_error_if_autoscaled(ctx.kube, refusals))
-    volume_safety.check_permissions(ctx, cluster, facts, objects)
+    volume_safety.check_new_objects(ctx, cluster, facts, objects)
     capacity_check.warn_now(ctx, shortage)
     if statefulset is None or not plan.must_keep_existing_pod_template(cluster, facts):
         changes = apply.dry_run_objects(ctx.kube, cluster, objects, facts, params["force"])

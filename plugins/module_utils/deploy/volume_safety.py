@@ -5,15 +5,15 @@
 from __future__ import annotations
 
 from ..aliases import Object, Options
-from ..cluster import pvc_findings, volume_guard
-from ..cluster.model import Reason
+from ..cluster import pvc_findings
 from ..context import ModuleContext
 from ..definition.settings import ClusterSpec
 from ..errors import raise_first
 from ..k8s.objects import get_annotations
+from ..k8s.rbac import table
 from ..volumes import reclaim_policy
 from ..volumes.data_annotations import read_data_annotation
-from .plan import DeployFacts, build_permission_error
+from .plan import DeployFacts
 
 
 def is_delete_requested(params: Options) -> bool:
@@ -32,33 +32,23 @@ def list_pvcs_with_data(cluster: ClusterSpec, facts: DeployFacts) -> list[str]:
     return [name for name in cluster.pvcs if name in recorded or name in reused]
 
 
-def check_permissions(
+def check_new_objects(
     ctx: ModuleContext, cluster: ClusterSpec, facts: DeployFacts, objects: list[Object]
 ) -> None:
-    """Raise Refused if this account could not start the members on new volumes, or not retain the volumes."""
-    if not ctx.params["statefulset"]:
-        return
-    if (
-        facts.needs_bootstrap
-        and volume_guard.is_supported(cluster.profile)
-        and not ctx.kube.is_allowed("patch", "", "pods", ctx.namespace)
-    ):
-        raise build_permission_error(f"patch pods in namespace {ctx.namespace}")
-    if not is_delete_requested(ctx.params):
-        raise_first([each.to_error() for each in _check_retention(ctx, cluster, facts, objects)])
+    """Raise an error if this account may not create the cluster-scoped objects or retain the volumes."""
+    new_class = next((each for each in objects if each["kind"] == "StorageClass"), None)
+    needs = [table.CREATE_STORAGE_CLASS] if new_class and not facts.storage_class else []
+    if any(each["kind"] == "Namespace" for each in objects):
+        needs.append(table.APPLY_NAMESPACE)
+    retains = ctx.params["statefulset"] and not is_delete_requested(ctx.params)
+    if retains and facts.is_first_start and len(list_pvcs_with_data(cluster, facts)) < cluster.replicas:
+        needs += reclaim_policy.list_needs_of_new_volumes(facts.storage_class or new_class)
+    ctx.require_permissions(*needs)
 
-
-def _check_retention(
-    ctx: ModuleContext, cluster: ClusterSpec, facts: DeployFacts, objects: list[Object]
-) -> list[Reason]:
-    reasons: list[Reason] = []
-    if facts.is_first_start and len(list_pvcs_with_data(cluster, facts)) < cluster.replicas:
-        new_class = next((each for each in objects if each["kind"] == "StorageClass"), None)
-        reasons += reclaim_policy.check_new_volumes(ctx.kube, facts.storage_class or new_class)
     current = facts.statefulset
-    if current and current.get("status", {}).get("readyReplicas", 0) < cluster.replicas:
-        return reasons  # this deployment may be the repair, so it only warns about the existing volumes
-    members = current or next(each for each in objects if each["kind"] == "StatefulSet")
-    if facts.pvcs:
-        reasons += reclaim_policy.retain_cluster_volumes(ctx.kube, members, dry_run=True).warnings
-    return reasons
+    # A deployment that may be the repair only warns about the existing volumes.
+    is_repair = current and current.get("status", {}).get("readyReplicas", 0) < cluster.replicas
+    if retains and facts.pvcs and not is_repair:
+        members = current or next(each for each in objects if each["kind"] == "StatefulSet")
+        retention = reclaim_policy.retain_cluster_volumes(ctx.kube, members, dry_run=True)
+        raise_first([each.to_error() for each in retention.warnings])

@@ -22,7 +22,6 @@ from ..context import ModuleContext
 from ..definition import active_config, member_dns, preserved_settings
 from ..errors import (
     Conflict,
-    Forbidden,
     PcError,
     Refused,
     TimedOut,
@@ -32,6 +31,7 @@ from ..errors import (
 )
 from ..k8s.client import Kube
 from ..k8s.objects import get_owner_uids
+from ..k8s.rbac import table
 from ..k8s.selectors import has_non_matching_pod_selector
 from ..k8s.storage.snapshots import VolumeSnapshotClient
 from ..k8s.storage.volume_commands import format_retain_pv_command
@@ -155,33 +155,16 @@ def _list_config_maps(kube: Kube, namespace: str, name: str) -> list[Object]:
 
 
 def _iter_leftover_volume_copy_objects(kube: Kube, namespace: str, name: str) -> t.Iterator[Object]:
-    """Yield the pods, PVCs and snapshots that an interrupted member replacement used to copy a volume.
-
-    Kinds that this account cannot list are skipped.
-    """
+    """Yield the pods, PVCs and snapshots that an interrupted member replacement used to copy a volume."""
     for kind in names.SEED_KINDS:
-        response = call_or_return_failure(
-            Refused, kube.list_objects, kind, namespace, f"{names.SEED_LABEL}={name}"
-        )
-        if isinstance(response, Refused):
-            continue
-        for obj in response.items:
+        for obj in kube.list_objects(kind, namespace, f"{names.SEED_LABEL}={name}").items:
             if names.is_volume_clone_object(obj, name):
                 yield {**obj, "kind": kind}
 
 
 def _list_admin_secrets(kube: Kube, namespace: str, name: str) -> list[Object]:
     """Return the Secrets with the cluster's labels: the administrator Secret and its immutable copies."""
-    try:
-        return kube.list_objects("Secret", namespace, f"app=robustmq,component={name}").items
-    except Forbidden:  # a server without an administrator account has no Secrets
-        return []
-
-
-def _list_visible_volumes(kube: Kube) -> list[Object]:
-    """Return all PersistentVolumes; empty if they cannot be listed."""
-    volumes = call_or_return_failure(Refused, lambda: kube.list_objects("PersistentVolume").items)
-    return [] if isinstance(volumes, Refused) else volumes
+    return kube.list_objects("Secret", namespace, f"app=robustmq,component={name}").items
 
 
 def find_retained_volumes(
@@ -193,7 +176,9 @@ def find_retained_volumes(
 
     :param template_names: the volumeClaimTemplate names that prefix the cluster's PVC names.
     """
-    return _filter_member_volumes(_list_visible_volumes(kube), namespace, name, template_names)
+    return _filter_member_volumes(
+        kube.list_objects("PersistentVolume").items, namespace, name, template_names
+    )
 
 
 def _filter_member_volumes(
@@ -491,6 +476,8 @@ def delete_cluster_resources(
         pvc_owner = find_statefulset_owning_pvcs(resources)
     to_delete = [*resources.objects, *pvcs, *resources.temporary_copies]
     deleted_pvcs = [*pvcs, *broker_pvcs] if ctx.params["delete_claims"] else []
+    if resources.temporary_copies:
+        ctx.require_permissions(table.CLONE_VOLUMES)
     deleted_volumes = reclaim_policy.restore_delete_policy(ctx.kube, deleted_pvcs, dry_run=True)
     kept_storage = [
         each
@@ -636,7 +623,7 @@ def _delete_leftover_volume_copy_objects(ctx: ModuleContext, copies: t.Sequence[
     for obj in copies:
         try:
             snapshots.delete_objects_and_their_data([obj])
-        except (Conflict, Forbidden):
+        except Conflict:
             not_removed.append(f"{obj['kind']} {obj['metadata']['name']}")
     return not_removed
 
@@ -650,7 +637,7 @@ def _find_kept_pvcs_and_volumes(
     ctx: ModuleContext, resources: ClusterResources, broker_pvcs: list[Object]
 ) -> list[dict[str, str]]:
     """Return the PVCs that are not deleted, and the retained volumes that no longer have a PVC."""
-    volumes = _list_visible_volumes(ctx.kube)
+    volumes = ctx.kube.list_objects("PersistentVolume").items
     retained = _filter_member_volumes(volumes, ctx.namespace, ctx.name, resources.pvc_template_names)
     retained |= _filter_broker_volumes(volumes, ctx.namespace, ctx.name, broker_pvcs)
     kept_pvcs = [] if ctx.params["delete_claims"] else [*resources.pvcs, *broker_pvcs]

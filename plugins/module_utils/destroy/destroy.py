@@ -17,11 +17,6 @@ from ..wait import Waiter
 from . import cluster_objects
 
 NAMED_KINDS = {"StatefulSet": "StatefulSet", "PersistentVolumeClaim": "PVC"}
-NO_LEASE_WARNING = (
-    "This account is not allowed to acquire the Lease that locks the cluster, so the destroy playbook did not"
-    " check whether another operation was running. The Role in docs/permissions/deploy.yml grants the missing"
-    " permission."
-)
 
 
 def destroy_cluster(ctx: ModuleContext) -> dict[str, t.Any]:
@@ -41,19 +36,15 @@ def destroy_cluster(ctx: ModuleContext) -> dict[str, t.Any]:
     with ClusterLock(ctx, "destroy"):
         raise_if_restore_unfinished(ctx)
         resources = cluster_objects.find_cluster_resources(ctx.kube, ctx.namespace, ctx.name)
-        warnings = []
         if not ctx.check_mode and (resources.objects or resources.temporary_copies):
-            try:
-                ctx.take_lease()
-            except Forbidden:  # the Role of an earlier release has no permissions on Leases
-                warnings.append(NO_LEASE_WARNING)
+            ctx.take_lease()
             # Read again, because the previous owner of the Lease may have changed the cluster.
             resources = cluster_objects.find_cluster_resources(ctx.kube, ctx.namespace, ctx.name)
         broker_pvcs = removal.find_pvcs(ctx)
         result = cluster_objects.delete_cluster_resources(ctx, resources, broker_pvcs)
         result = _delete_broker(ctx, broker_pvcs, result)
         summary = f"{_describe_deletions(result['actions'], ctx.check_mode)} {result['summary']}".strip()
-        warnings += result.get("warnings", ())
+        warnings = result.get("warnings", [])
         result = _suspend_schedules(ctx, {**result, "summary": summary, "warnings": warnings})
         return _revoke_schedule_rights(ctx, result)
 
@@ -72,14 +63,8 @@ def _suspend_schedules(ctx: ModuleContext, result: Object) -> Object:
     active = [each for each in schedules.list_cronjobs(ctx) if not each["spec"].get("suspend")]
     if not active:
         return result
-    try:
-        for cronjob in active:
-            schedules.set_suspended(ctx, cronjob, is_suspended=True)
-    except Forbidden as error:
-        return {
-            **result,
-            "warnings": [*result["warnings"], f"Could not suspend the cluster's CronJobs. {error}"],
-        }
+    for cronjob in active:
+        schedules.set_suspended(ctx, cronjob, is_suspended=True)
     return {
         **result,
         "changed": True,
@@ -100,7 +85,7 @@ def _revoke_schedule_rights(ctx: ModuleContext, result: Object) -> Object:
     except Forbidden:
         warning = (
             "The schedules' ClusterRoles and their admission policy stay, because this account lacks the"
-            " roles in docs/permissions/schedule.yml. To remove them, run the schedule playbook with those"
+            " roles in docs/permissions/admin.yml. To remove them, run the schedule playbook with those"
             " roles and pc_schedules={}."
         )
         return {**result, "warnings": [*result["warnings"], warning]}

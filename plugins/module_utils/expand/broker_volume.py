@@ -12,7 +12,7 @@ from ..broker.storage.growth import GrowthPlan, parse_size, plan_growth
 from ..broker.storage.volume import check_not_lost
 from ..cluster.managed_broker import find_managed_broker
 from ..context import ModuleContext
-from ..errors import Forbidden, Refused, raise_first, report_changed_on_error
+from ..errors import Refused, raise_first, report_changed_on_error
 from ..operation.lock import ClusterLock, raise_if_restore_unfinished
 
 
@@ -38,14 +38,8 @@ def grow_broker_volume(ctx: ModuleContext, growth: GrowthPlan | None, result: Ob
     """Carry out the plan, except in check mode, and add that to the result for the members."""
     if growth is None:
         return {**result, "broker_plan": []}
-    try:
-        with report_changed_on_error(result["changed"]):
-            lines = _carry_out(ctx, growth)
-    except Forbidden as error:
-        if growth.size:
-            raise
-        ctx.warnings.append(f"broker_outdated: The broker's PVC has grown; run the broker playbook. {error}")
-        return {**result, "broker_plan": []}
+    with report_changed_on_error(result["changed"]):
+        lines = _carry_out(ctx, growth)
 
     outcome = f"{'Planned' if ctx.check_mode else 'Done'} for the broker: {'; '.join(lines)}."
     sentences = (

@@ -21,9 +21,9 @@ def list_api_server_cidrs(kube: Kube) -> tuple[str, ...]:
     :raises Forbidden: the user is not allowed to list EndpointSlices in the ``default`` namespace.
     """
     cidrs: set[str] = set()
-    for endpoint_slice in kube.list_objects(
-        "EndpointSlice", "default", "kubernetes.io/service-name=kubernetes"
-    ).items:
+    # With this selector, RBAC can limit the permission to the one name.
+    listing = kube.list_objects("EndpointSlice", "default", field_selector="metadata.name=kubernetes")
+    for endpoint_slice in listing.items:
         for endpoint in endpoint_slice.get("endpoints") or []:
             cidrs.update(str(ipaddress.ip_network(address)) for address in endpoint["addresses"])
     return tuple(sorted(cidrs))
@@ -49,16 +49,18 @@ def discover_api_server_sources(
     return tuple(sources)
 
 
+def read_api_server_sources(kube: Kube) -> tuple[ApiServerSource, ...]:
+    """Return the sources of the API server's traffic. Of the nodes, only the control plane is read."""
+    labels = api_server_peers.CONTROL_PLANE_LABELS
+    nodes = [node for label in labels for node in kube.list_objects("Node", label_selector=label).items]
+    return discover_api_server_sources(kube, nodes)
+
+
 def list_api_server_cidrs_if_allowed(kube: Kube) -> tuple[ApiServerSource, ...] | None:
-    """Return the sources of the API server's traffic, or None if the user is not allowed to read them."""
-    nodes: list[Object] = []
-    with contextlib.suppress(PcError):
-        for label in api_server_peers.CONTROL_PLANE_LABELS:
-            nodes += kube.list_objects("Node", label_selector=label).items
-    try:
-        return discover_api_server_sources(kube, nodes)
-    except Forbidden:
-        return None
+    """Return the same sources; None for an account that may not read them, such as a scheduled Job's."""
+    with contextlib.suppress(Forbidden):
+        return read_api_server_sources(kube)
+    return None
 
 
 def read_cluster_domain(kube: Kube, nodes: t.Sequence[Object]) -> str:
@@ -98,10 +100,8 @@ def has_node_autoscaler(kube: Kube) -> bool:
 
 
 def try_read_volume(kube: Kube, name: str) -> Object | None:
-    """Return a PersistentVolume; None if the name is empty, or if the volume is gone or may not be read."""
-    with contextlib.suppress(Forbidden):
-        return kube.get("PersistentVolume", name) if name else None
-    return None
+    """Return a PersistentVolume; None if the name is empty, or if the volume is gone."""
+    return kube.get("PersistentVolume", name) if name else None
 
 
 def list_object_events(kube: Kube, namespace: str, uid: str) -> list[Object]:

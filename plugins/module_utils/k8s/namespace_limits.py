@@ -20,6 +20,9 @@ SMALLEST_UNITS_BY_RESOURCE = {"cpu": 1000, "memory": 1}
 POD_LIMIT_RANGE_TYPES = ("Container", "Pod")  # equivalent, because this collection's pods have one container
 RESOURCES_WITH_LIMIT_QUOTA = ("cpu", "memory", "ephemeral-storage")
 REQUESTED_AMOUNTS_PATTERN = re.compile(r"exceeded quota: [^,]+, requested: (\S+), used: ")
+REJECTING_QUOTA_PATTERN = re.compile(
+    r"exceeded quota: (?P<name>[^,]+), requested: \S+, used: (?P<used>\S+), limited: (?P<hard>\S*\w)"
+)
 
 
 def fit_resources_to_limit_ranges(resources: Object, limit_ranges: t.Sequence[Object]) -> Object:
@@ -255,6 +258,21 @@ def parse_rejected_demand(quota_error: str) -> QuotaDemand:
             pairs = (entry.split("=") for entry in match[1].split(","))
             return {name.removeprefix("count/"): parse_quantity(value) for name, value in pairs}
     return {}
+
+
+def parse_rejecting_quota(quota_error: str) -> Object | None:
+    """Return the ResourceQuota with the exceeded limits that its rejection names; None for any other text."""
+    match = REJECTING_QUOTA_PATTERN.search(quota_error)
+    if not match:
+        return None
+    used, hard = (
+        dict(entry.partition("=")[::2] for entry in match[key].split(",")) for key in ("used", "hard")
+    )
+    return {
+        "metadata": {"name": match["name"]},
+        "spec": {"hard": hard},
+        "status": {"hard": hard, "used": used},
+    }
 
 
 def is_quota_error(error: Exception) -> bool:

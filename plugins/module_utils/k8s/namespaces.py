@@ -16,7 +16,7 @@ def read_namespace_uid(kube: Kube, namespace: str) -> str:
 
 
 def is_namespace_terminating(kube: Kube, namespace: str) -> bool:
-    """Return whether the namespace is being deleted; False if this account may not read it."""
+    """Return whether the namespace is being deleted; False for an observer, who may not read it."""
     with contextlib.suppress(Forbidden):
         return "deletionTimestamp" in (kube.get("Namespace", namespace) or {}).get("metadata", {})
     return False

@@ -7,7 +7,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from ..aliases import Object
-from ..errors import Forbidden, InvalidObject
+from ..errors import InvalidObject
 from ..wait import describe_wait, poll_until_timeout
 from .client import Kube
 from .security import (
@@ -58,16 +58,11 @@ def _is_new(namespace: Object, now: float) -> bool:
 
 
 def _has_system_namespace_uid_range(kube: Kube) -> bool:
-    try:
-        return bool(read_uid_range(kube.get("Namespace", "kube-system")))
-    except Forbidden:
-        return False
+    return bool(read_uid_range(kube.get("Namespace", "kube-system")))
 
 
 def _is_pod_rejected_for_uid_range(kube: Kube, namespace: str) -> bool:
     """Return whether the dry run of a pod is rejected because the namespace has no UID range yet."""
-    if not kube.is_allowed("create", "", "pods", namespace):
-        return False
     container = {
         "name": "probe",
         "image": "probe.invalid/none:1",
@@ -83,7 +78,7 @@ def _is_pod_rejected_for_uid_range(kube: Kube, namespace: str) -> bool:
         try:
             kube.create(pod, dry_run=True)
             return False
-        except (Forbidden, InvalidObject) as exc:
+        except InvalidObject as exc:
             if MISSING_SERVICE_ACCOUNT_TEXT not in str(exc):
                 return OPENSHIFT_SCC_ANNOTATION_PREFIX in str(exc)
     return False

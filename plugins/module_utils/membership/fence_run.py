@@ -35,7 +35,6 @@ class FenceOperation(StepwiseOperation):
 
     operation_name = "fence"
     ignored_reason_codes = ("member_fenced",)
-    required_permissions = (("patch", "StatefulSet"), ("create", "Pod"), ("delete", "Pod"))
     mover: DataMoverConfig
 
     def __init__(self, ctx: ModuleContext) -> None:

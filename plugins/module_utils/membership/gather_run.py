@@ -42,7 +42,6 @@ class GatherLeadersOperation(StepwiseOperation):
     operation_name = "gather"
     # An unfinished scaling or replacement may itself be waiting for this operation.
     ignored_reason_codes = ("scale_unfinished", "replacement_unfinished", "membership_differs")
-    required_permissions = (("create", "Pod"), ("delete", "Pod"))
     gather_options: GatherLeadersOptions
     pending_reseed: RequestVolumeClone | None = None
     message_loss = MessageLoss()

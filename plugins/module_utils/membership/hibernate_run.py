@@ -26,7 +26,6 @@ class HibernateOperation(StepwiseOperation):
 
     operation_name = "hibernate"
     ignored_reason_codes = ("asleep",)
-    required_permissions = (("patch", "StatefulSet"), ("delete", "Pod"))
 
     def execute(self) -> Object:
         """Hibernate the cluster and return the result of ``pc_hibernate``."""
@@ -63,7 +62,6 @@ class WakeOperation(StepwiseOperation):
 
     operation_name = "wake"
     ignored_reason_codes: tuple[str, ...] = ("asleep",)
-    required_permissions = (("patch", "StatefulSet"), ("create", "Pod"))
 
     def __init__(self, ctx: ModuleContext) -> None:
         super().__init__(ctx)

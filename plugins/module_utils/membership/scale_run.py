@@ -38,7 +38,7 @@ from ..operation.lease import check_for_unfinished_restore
 from ..operation.member_pods import change_permit
 from ..operation.reconcile import Iteration
 from ..operation.restart_costs import read_replay_ms
-from ..operation.steps import PV_KIND, PVC_KIND, Action, Patch, StepState, WriteAction
+from ..operation.steps import PV_KIND, Action, Patch, StepState, WriteAction
 from ..operation.stepwise import StepwiseOperation
 from ..records import state_annotations
 from ..records.state_annotations import ReplacementRecord
@@ -69,11 +69,6 @@ class ScaleOperation(StepwiseOperation):
 
     operation_name = "scale"
     ignored_reason_codes: tuple[str, ...] = ("scale_unfinished",)
-    required_permissions = (
-        *((verb, PVC_KIND) for verb in ("create", "patch", "delete")),
-        *(("patch", kind) for kind in ("StatefulSet", "Pod", "ConfigMap", PV_KIND)),
-        ("delete", "Pod"),
-    )
 
     def __init__(self, ctx: ModuleContext, replicas: int) -> None:
         super().__init__(ctx)

@@ -84,16 +84,7 @@ def choose_metadata(
 
 def describe_selection_problem(kind: str, metadata: Object, servers: t.Sequence[Server] | None) -> str:
     """Return a warning if the object may not be loaded, and an empty string otherwise."""
-    if servers is None:
-        if KEYS_ANNOTATION in metadata.get("annotations", {}):
-            return ""
-        return (
-            "Cannot check whether a Prometheus loads the alerts and the PodMonitors: this account may not"
-            " read the Prometheus objects or the namespace. Grant the ClusterRole in"
-            " docs/permissions/monitoring.yml, or set ``pc_monitoring_labels`` to the labels that Prometheus"
-            " selects (an empty dictionary if Prometheus needs none)."
-        )
-    if list_selecting_servers(servers, metadata["labels"]):
+    if servers is None or list_selecting_servers(servers, metadata["labels"]):
         return ""
     problem = f"No Prometheus loads this cluster's {kind} objects, so alerts cannot fire."
     if not servers:

@@ -54,7 +54,10 @@ def _parse_selector_labels(option: Object | None) -> dict[str, str] | None:
 
 
 def _read_servers(ctx: ModuleContext) -> dict[str, list[selection.Server]]:
-    """Return the servers that watch the namespace for each kind; nothing if a permission is missing."""
+    """Return the servers that watch the namespace for each kind; nothing if a permission is missing.
+
+    Only a run with ``selector_labels`` gets here without the permissions.
+    """
     try:
         kinds = filter(ctx.kube.is_kind_served, selection.SERVER_KINDS)
         objects = [obj for kind in kinds for obj in ctx.kube.list_objects(kind).items]

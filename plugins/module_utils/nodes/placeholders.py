@@ -8,7 +8,6 @@ new pod needs more than the old pod frees, a placeholder pod that never starts m
 
 from __future__ import annotations
 
-import contextlib
 import time
 import typing as t
 
@@ -17,7 +16,7 @@ from ..cluster import node_search, scheduling, sizing, views
 from ..cluster.names import TRIAL_ROLE
 from ..cluster.related_objects import NODE_SCALE_UP_TIMEOUT_SECONDS, add_autoscaler_status
 from ..context import ModuleContext
-from ..errors import Forbidden, InvalidObject, Refused, end_sentence, raise_first
+from ..errors import InvalidObject, Refused, end_sentence, raise_first
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.lookups import drop_node_size_error_if_autoscaled, has_node_autoscaler
 from ..operation import helper_pods, pod_specs
@@ -32,7 +31,7 @@ PLAN_LINE = "check with a placeholder pod that a node has capacity for the new p
 
 
 def check_requests_fit_on_a_node(kube: Kube, container: Object, server: sizing.Server) -> list[Refused]:
-    """Return an error if even an empty node is too small. An account that may not list nodes passes."""
+    """Return an error if even an empty node is too small."""
     requests = container.get("resources", {}).get("requests", {})
 
     def check(nodes: list[Object]) -> list[Refused]:
@@ -41,11 +40,7 @@ def check_requests_fit_on_a_node(kube: Kube, container: Object, server: sizing.S
     def has_large_node(nodes: list[Object]) -> bool:
         return not all(node["spec"].get("unschedulable") for node in nodes) and not check(nodes)
 
-    with contextlib.suppress(Forbidden):
-        return drop_node_size_error_if_autoscaled(
-            kube, check(node_search.read_nodes_until(kube, has_large_node))
-        )
-    return []
+    return drop_node_size_error_if_autoscaled(kube, check(node_search.read_nodes_until(kube, has_large_node)))
 
 
 class FitCheck:
@@ -55,9 +50,8 @@ class FitCheck:
         """Find the pods that cannot stay on their nodes."""
         self._ctx, self._server = ctx, server
         self._nodes: dict[str, Object | None] = {}
-        with contextlib.suppress(Forbidden):
-            names = {each.node_name for each in successors}
-            self._nodes = {name: node_search.read_node(ctx.kube, name) for name in names}
+        names = {each.node_name for each in successors}
+        self._nodes = {name: node_search.read_node(ctx.kube, name) for name in names}
         self._moving = [each for each in successors if not self._can_stay(each)]
         self._staying: dict[str, list[Successor]] = {}
         for each in successors:
@@ -99,7 +93,7 @@ class FitCheck:
             for each in moving:
                 if cause := self._explain_unscheduled(ctx, fit.plan_move(each), AUTOSCALER_REACTION_SECONDS):
                     raise self._build_error(each, end_sentence(cause))
-        except (Forbidden, InvalidObject) as error:  # an older Role, a quota or a policy
+        except InvalidObject as error:  # a quota or a policy
             self._ctx.warnings.append(f"unknown_fact: The nodes' free capacity was not checked. {error}")
         finally:
             helper_pods.delete_trial_pods(ctx.kube, self._ctx.namespace, self._ctx.name)
@@ -117,14 +111,13 @@ class FitCheck:
 
     def _check_a_node_matches(self, successors: t.Iterable[Successor]) -> list[Refused]:
         refusals = []
-        with contextlib.suppress(Forbidden):
-            for each in successors:
-                request = node_search.PodToPlace(each.new_pod, each.volume, each.peer_nodes)
-                nodes = node_search.read_nodes_for_moves(
-                    self._ctx.kube, [request], page_size=node_search.SMALL_PAGE_SIZE
-                )
-                if not fit.list_candidate_nodes(each, nodes.values()):
-                    refusals.append(self._build_error(each, fit.explain_missing_node(each)))
+        for each in successors:
+            request = node_search.PodToPlace(each.new_pod, each.volume, each.peer_nodes)
+            nodes = node_search.read_nodes_for_moves(
+                self._ctx.kube, [request], page_size=node_search.SMALL_PAGE_SIZE
+            )
+            if not fit.list_candidate_nodes(each, nodes.values()):
+                refusals.append(self._build_error(each, fit.explain_missing_node(each)))
         return refusals
 
     def _explain_unscheduled(self, ctx: ModuleContext, placeholder: Placeholder, wait_seconds: float) -> str:

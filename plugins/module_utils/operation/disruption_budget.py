@@ -43,18 +43,18 @@ def block_evictions_temporarily(
     has_lease: t.Callable[[], bool] = lambda: True,
     can_lift_inherited_block: t.Callable[[], bool] = lambda: False,
 ) -> t.Iterator[None]:
-    """Block evictions of members during a ``with`` block. A failure to patch the PDB is only logged.
+    """Block evictions of members during a ``with`` block. A failed patch is logged, unless RBAC denies it.
 
     :param has_lease: returns whether this run still holds the Lease. If it does not, the PDB is left for the
         next holder to restore.
     :param can_lift_inherited_block: called at the end, if an earlier run had already blocked evictions.
     """
-    may_be_blocked = True  # also after a timeout, because the patch may have arrived
     is_own_block = False
     try:
         is_own_block = block_evictions(kube, namespace, name)
-    except PcError as error:
-        may_be_blocked = not isinstance(error, Forbidden)
+    except Forbidden:
+        raise
+    except PcError as error:  # after a timeout, the patch may still have arrived
         log(
             f"warning: Members can be evicted during this operation, because PodDisruptionBudget {name}"
             f" could not be updated: {error}"
@@ -62,7 +62,7 @@ def block_evictions_temporarily(
     try:
         yield
     finally:
-        if may_be_blocked and has_lease():
+        if has_lease():
             try:
                 allow_evictions(kube, namespace, name, None if is_own_block else can_lift_inherited_block)
             except PcError as error:

@@ -18,7 +18,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import names
-from ..errors import Conflict, Forbidden, PcError, Refused, Unreachable, raise_first
+from ..errors import Conflict, PcError, Refused, Unreachable, raise_first
 from ..k8s.client import Kube
 from ..reasons import get_hint
 from ..records import formats
@@ -40,15 +40,9 @@ def check_for_unfinished_restore(kube: Kube, namespace: str, name: str, operatio
 
     No other operation may change the cluster until the restore has finished. The Lease cannot ensure that,
     because an interrupted restore does not hold it. Backups continue while the restore has stopped no member.
-
-    The check is skipped if the account is not allowed to read ConfigMaps. For example, the ``replace_member``
-    Role of an earlier release does not have that permission.
     """
     journal_name = names.get_restore_journal_config_map_name(name)
-    try:
-        journal = None if operation == "restore" else kube.get("ConfigMap", journal_name, namespace)
-    except Forbidden:
-        return []
+    journal = None if operation == "restore" else kube.get("ConfigMap", journal_name, namespace)
     backup_id = names.get_backup_id_of_unfinished_restore(journal)
     if not (journal and backup_id):
         return []

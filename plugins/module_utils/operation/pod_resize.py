@@ -8,24 +8,26 @@ import typing as t
 
 from ..aliases import Object
 from ..context import ModuleContext
-from ..errors import InvalidObject, PcError, Unreachable, end_sentence
+from ..errors import Forbidden, InvalidObject, PcError, Unreachable, end_sentence
 from ..k8s.objects import get_true_condition_types
+from ..k8s.rbac import table
 from . import resize_rules
 
 
 def explain_why_pods_cannot_resize(ctx: ModuleContext, pods: t.Iterable[Object], template: Object) -> str:
     """Return why one of the pods cannot be resized in place, or an empty string if all of them can.
 
-    A server-side dry run detects an API server that is too old, a change of the QoS class, an exceeded quota
-    and a missing permission. The result is then the API server's error message.
+    A server-side dry run detects an API server that is too old, a change of the QoS class and an exceeded
+    quota. The result is then the API server's error message.
     """
+    ctx.require_permissions(table.RESIZE_PODS)
     for pod in pods:
         if "Ready" not in get_true_condition_types(pod):
             return f"pod {pod['metadata']['name']} is not Ready, and replacing the pod may fix that"
         try:
             request_resize(ctx, pod, resize_rules.get_server_resources(template), dry_run=True)
             ctx.kube.merge_patch("Pod", ctx.namespace, pod["metadata"]["name"], {}, dry_run=True)
-        except Unreachable:
+        except (Forbidden, Unreachable):
             raise
         except PcError as exc:
             return str(exc)

@@ -35,13 +35,7 @@ def forecast_client_stall(ctx: ModuleContext, observation: Observation) -> str:
     """Return why and for how long this run's restarts can stall MQTT clients; empty if they will not."""
     if warnings := list_client_stall_warnings(observation, ctx.profile):
         return f'{warnings[0].message} See the documentation page "Member Services".'
-    if not observation.addresses.uses_services or ctx.kube.is_allowed("patch", "", "pods", ctx.namespace):
-        return ""
-    return (
-        "This account may not patch pods, so the playbook cannot take a member out of its Service before"
-        " stopping it. Each restart can therefore stall MQTT clients for 30 to 60 s. Grant the Role in"
-        " docs/permissions/member-services.yml."
-    )
+    return ""
 
 
 @contextlib.contextmanager
@@ -81,7 +75,7 @@ def _watch_pods(kube: Kube, statefulset: Object, stopped: threading.Event, log: 
                 for pod in views.find_owned_pods(pods.items, statefulset).values():
                     _remove_from_service_if_terminating(kube, pod["metadata"])
                 kube.wait_for_change("Pod", namespace, pods.resource_version, WATCH_SECONDS)
-            except Forbidden as error:
+            except Forbidden as error:  # the account of a cold backup may not patch pods
                 log(
                     "warning: restart_stalls_clients: A stopping member stays in its Service, so each"
                     f" restart can stall MQTT clients. {error}"

@@ -20,7 +20,6 @@ from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..errors import BadInput, Refused, Unreachable, raise_first
 from ..k8s.client import Kube, require_statefulset
-from ..k8s.http import rest
 from ..k8s.statefulset_patch import patch_without_restart
 from ..k8s.storage.pvc_deletion import delete_pvc_and_unused_volume
 from ..k8s.storage.volumes import patch_pv_after_owner_check
@@ -130,7 +129,6 @@ class StepwiseOperation(Operation[StepState]):
 
     operation_name: str  # shown in the Lease, the receipt and error messages
     ignored_reason_codes: tuple[str, ...] = ()  # health problems that the operation itself causes
-    required_permissions: tuple[tuple[str, str], ...] = ()  # (verb, kind), checked before the first write
 
     def __init__(self, ctx: ModuleContext) -> None:
         self.ctx = ctx
@@ -376,24 +374,11 @@ class _StepwiseProcedure(Procedure[StepState]):
 
     def check(self) -> None:
         """Check the Kubernetes user's permissions, take any measurement, then log the plan."""
-        raise_first(list(self._find_missing_permissions()))
         if not self.ctx.check_mode and self._stepwise_operation.measure_before_start(self._initial_state):
             self.plan()
         self.ctx.progress.log_changes([f"plan: {line}" for line in self.result["plan"]])
         ordinals = self._stepwise_operation.list_members_to_stop(self._initial_state)
         message_watch.warn_before_stopping(self.ctx, self._initial_state.observation, ordinals)
-
-    def _find_missing_permissions(self) -> t.Iterator[Refused]:
-        ctx = self.ctx
-        for verb, kind in self._stepwise_operation.required_permissions:
-            group, plural = rest.get_api_group_and_resource(kind)
-            if not ctx.kube.is_allowed(verb, group, plural, "" if kind == PV_KIND else ctx.namespace):
-                hint = "Grant the Kubernetes user the permissions in ``docs/permissions/membership.yml``."
-                yield Refused(
-                    "forbidden",
-                    f"Cannot run {self.title}: the Kubernetes user is not allowed to {verb} {plural}.",
-                    hint,
-                )
 
     def start(self) -> StepwiseOperation:
         """Return the stepwise operation for the loop to run."""

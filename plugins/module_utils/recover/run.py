@@ -7,7 +7,6 @@ If other playbooks must finish the recovery, the result lists them under ``then`
 
 from __future__ import annotations
 
-import contextlib
 import functools
 import typing as t
 from dataclasses import replace
@@ -29,7 +28,7 @@ from ..copies.seed_options import parse_discard_messages_option
 from ..definition import settings
 from ..definition.active_config import has_shard_failover
 from ..definition.address_repair import AddressRepair
-from ..errors import Forbidden, Refused, raise_first, report_changed_on_error
+from ..errors import Refused, raise_first, report_changed_on_error
 from ..expand import decide
 from ..k8s import option_validation
 from ..k8s.client import require_statefulset
@@ -41,7 +40,7 @@ from ..membership.gather_run import run_after_moving_leaders_if_needed
 from ..observers import create_observer
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.lock import lift_block_of_killed_run
-from ..operation.steps import PV_KIND, PVC_KIND, Action, StepState
+from ..operation.steps import PV_KIND, Action, StepState
 from ..operation.stepwise import StepwiseOperation, is_operation_confirmed
 from ..replace.run import build_replace_options, replace_member
 from ..replace.seed import FILL_AUTO
@@ -245,10 +244,6 @@ class Recovery(StepwiseOperation):
     """The operation that recovers a cluster whose StatefulSet still exists."""
 
     operation_name = "recover"
-    required_permissions = (
-        *((verb, kind) for verb in ("create", "delete") for kind in (PVC_KIND, "Pod")),
-        *(("patch", kind) for kind in ("StatefulSet", PVC_KIND, PV_KIND)),
-    )
     damage: VolumeLossAssessment
     message_loss_lines: t.Sequence[str] = ()
 
@@ -340,9 +335,8 @@ class Recovery(StepwiseOperation):
             *map(state.sts.pvc_name, self.recover_options.lost_ordinals),
         }
         if not accounted_for.issuperset(spec.pvcs):
-            with contextlib.suppress(Forbidden):
-                volumes = ctx.kube.list_objects(PV_KIND).items
-                return without_statefulset.check_for_unused_volumes(spec, accounted_for, volumes)
+            volumes = ctx.kube.list_objects(PV_KIND).items
+            return without_statefulset.check_for_unused_volumes(spec, accounted_for, volumes)
         return []
 
     def _record_intact_volumes(

@@ -535,20 +535,9 @@ class VolumeReplacement(Operation[ReplaceState]):
             _catch_dry_run_error(self._write_to_kubernetes, action, state, True) for action in actions
         ]
         record = names.read_unfinished_replacement(target.sts.annotations) or initial_record
-        is_guarded = any(each.pod and each.pod.has_volume_guard for each in state.observation.members)
-        if is_guarded and not record.by_copy and not self._can_patch_pods():
-            text = (
-                f"Cannot replace member {member.ordinal}: this account may not patch pods, so it could not"
-                " permit the member's start on an empty volume."
-            )
-            hint = "Grant the permissions in ``docs/permissions/replace_member.yml``."
-            refusals.append(Refused("forbidden", text, hint))
         if record.by_copy and record.phase == PHASE_HELD:
             refusals += self._dry_run_volume_copy(state, member)
         return [refusal for refusal in refusals if refusal is not None]
-
-    def _can_patch_pods(self) -> bool:
-        return self.kube.is_allowed("patch", "", "pods", self.observer.namespace)
 
     def _dry_run_volume_copy(self, state: ReplaceState, member: Member) -> t.Iterator[Refused | None]:
         sources = [source for source in self._list_clone_source_members(state) if source.pod]

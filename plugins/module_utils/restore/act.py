@@ -16,7 +16,7 @@ from ..cluster import names
 from ..cluster.managed_broker import find_managed_broker
 from ..cluster.scheduling import has_node_in_service
 from ..definition.address_repair import AddressRepair
-from ..errors import Conflict, Forbidden, InvalidObject, PcError, raise_first
+from ..errors import Conflict, InvalidObject, PcError, raise_first
 from ..k8s.api_server_peers import ApiServerSource
 from ..k8s.client import Kube
 from ..k8s.openshift import fit_statefulset_to_namespace
@@ -264,7 +264,7 @@ class RestoreExecutor:
         """Add an annotation and remove it again, because only a real change wakes the controller."""
         for value in ("true", None):
             patch = {"metadata": {"uid": action.uid, "annotations": {RETRY_BINDING_ANNOTATION: value}}}
-            with contextlib.suppress(Forbidden, InvalidObject):  # the binding then only takes longer
+            with contextlib.suppress(InvalidObject):  # the binding then only takes longer
                 self.kube.merge_patch(
                     "PersistentVolumeClaim", _get_journal(state).namespace, action.pvc, patch
                 )
@@ -384,18 +384,10 @@ class RestoreExecutor:
             if journal.policy
             else []
         )
-        try:
-            policies = self.kube.list_objects("NetworkPolicy", journal.namespace).items
-            exemptions.append(
-                client_isolation.describe_other_ingress_policies(
-                    policies, journal.name, journal.like["labels"]
-                )
-            )
-        except Forbidden:
-            exemptions.append(
-                "any clients that other NetworkPolicies allow (this account is not allowed to list"
-                " NetworkPolicies)"
-            )
+        policies = self.kube.list_objects("NetworkPolicy", journal.namespace).items
+        exemptions.append(
+            client_isolation.describe_other_ingress_policies(policies, journal.name, journal.like["labels"])
+        )
         clients = ", and ".join(filter(None, exemptions))
         return f"Clients are blocked during the restore, except for {clients}." if clients else ""
 

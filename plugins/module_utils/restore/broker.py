@@ -28,7 +28,7 @@ from ..cluster.model import Reason
 from ..cluster.observe import COMPARE_OFF
 from ..context import ModuleContext
 from ..definition import admin_credentials
-from ..errors import Forbidden, InvalidObject, PcError, Refused, end_sentence
+from ..errors import InvalidObject, PcError, Refused, end_sentence
 from ..k8s.client import require_statefulset
 from ..observers import create_observer
 from ..server.profiles import Profile
@@ -128,8 +128,6 @@ def restore_mqtt_service(
     lines, warnings = lines + user_lines, warnings + user_warnings
     try:
         lines += _restore_login(ctx, members)
-    except Forbidden as error:
-        ctx.log(f"the MQTT superuser's password was not checked: {error}")
     except Refused as error:  # the broker must start all the same
         warnings.append(Reason(error.reason, f"The MQTT superuser's password was not set. {error}"))
     warnings += findings.check_published_password(members.mqtt)
@@ -155,12 +153,7 @@ def _restore_users(
 ) -> tuple[list[str], list[Reason]]:
     """Repeat the changes to the MQTT users since the backup. Return the lines and the warnings."""
     backup_time = parse_timestamp(manifest["created"]).timestamp() if is_unfinished else None
-    try:
-        return user_store.read_user_store(members, backup_time).correct(ctx), []
-    except Forbidden as error:
-        if broker:  # it must not start
-            raise
-        return [], [Reason(error.reason, f"MQTT users that were removed may have returned. {error}")]
+    return user_store.read_user_store(members, backup_time).correct(ctx), []
 
 
 def _keep_longer_retention(ctx: ModuleContext, members: Members, seconds: int) -> list[str]:
@@ -201,7 +194,7 @@ def _restore_service(
             services = plan_services(members, settings)
             if ctx.announce_plan(services.describe()):
                 services.carry_out(members)
-        except (InvalidObject, Forbidden) as error:  # a node port is unavailable, or a quota is exhausted
+        except InvalidObject as error:  # a node port is unavailable, or a quota is exhausted
             cause = end_sentence(str(error))
         else:
             return settings, []

@@ -9,7 +9,6 @@ rollback has nothing to undo. Its name never comes from the backup.
 
 from __future__ import annotations
 
-import contextlib
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
@@ -23,7 +22,7 @@ from ..cluster.managed_broker import find_managed_broker, patch_statefulset, req
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..definition.message_placement import read_broker_config
-from ..errors import Forbidden, end_sentence
+from ..errors import end_sentence
 
 
 @dataclass(frozen=True)
@@ -62,23 +61,21 @@ def is_replaceable(secret: Object | None, backup_time: str) -> bool:
 
 def plan_certificate(ctx: ModuleContext, manifest: Object) -> CertificatePlan:
     """Choose the broker's TLS Secret, and decide whether it is written. The backup's data is not read."""
-    with contextlib.suppress(Forbidden):  # such an account cannot start the broker either
-        plan = _choose_secret(ctx, manifest)
-        if not plan.secret_name:
-            return plan
-        secret = _read_secret(ctx, plan.secret_name)
-        if not is_replaceable(secret, str(manifest.get("created"))):
-            saved = manifest.get("certificate")
-            if saved and secret and saved != certificate.compute_fingerprint(secret.get("data") or {}):
-                line = f"Secret {plan.secret_name} keeps its certificate, which differs from the backup's"
-                return replace(plan, lines=(line,))
-            return plan
-        served = None if secret else _read_secret(ctx, last_working.get_secret_name(plan.broker_name))
-        if data := certificate.extract_key_pair((served or {}).get("data")):  # may be newer than the backup's
-            line = f"Secret {plan.secret_name} gets the certificate that the broker last served"
-            return replace(plan, is_due=True, data=data, lines=(line,))
-        return replace(plan, is_due=True)
-    return CertificatePlan()
+    plan = _choose_secret(ctx, manifest)
+    if not plan.secret_name:
+        return plan
+    secret = _read_secret(ctx, plan.secret_name)
+    if not is_replaceable(secret, str(manifest.get("created"))):
+        saved = manifest.get("certificate")
+        if saved and secret and saved != certificate.compute_fingerprint(secret.get("data") or {}):
+            line = f"Secret {plan.secret_name} keeps its certificate, which differs from the backup's"
+            return replace(plan, lines=(line,))
+        return plan
+    served = None if secret else _read_secret(ctx, last_working.get_secret_name(plan.broker_name))
+    if data := certificate.extract_key_pair((served or {}).get("data")):  # may be newer than the backup's
+        line = f"Secret {plan.secret_name} gets the certificate that the broker last served"
+        return replace(plan, is_due=True, data=data, lines=(line,))
+    return replace(plan, is_due=True)
 
 
 def _read_secret(ctx: ModuleContext, name: str) -> Object | None:

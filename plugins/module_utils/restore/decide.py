@@ -194,11 +194,7 @@ def _decide_how_to_stop_old_members(
         return Hold(state.obstacles)
     if state.is_broker_running:
         return StopBroker()
-    if (
-        has_running_or_desired_pods(state)
-        and options.can_isolate_clients
-        and state.network_policy_state == POLICY_OPEN
-    ):
+    if has_running_or_desired_pods(state) and state.network_policy_state == POLICY_OPEN:
         return BlockClients()
     if not journal.stopped:
         return MarkMembersStopping()
@@ -289,7 +285,7 @@ def _decide_how_to_start_and_verify_members(
             f" backup needs a replica count of {journal.replicas}."
         )
         return Hold.from_reasons(Reason("scaled_back", message))
-    if options.can_isolate_clients and state.network_policy_state == POLICY_OPEN:
+    if state.network_policy_state == POLICY_OPEN:
         return BlockClients()
     if state.sts.replicas != journal.replicas:
         return _decide_how_to_start_first_members(state, state.sts, options) or ScaleStatefulSet(

@@ -41,5 +41,5 @@ def _allows_any_request(ctx: ModuleContext, namespace: str) -> bool:
     """Return False if a LimitRange could reject a low request. An autoscaler may still add a node."""
     try:
         return not ctx.kube.list_objects("LimitRange", namespace).items
-    except Forbidden:
+    except Forbidden:  # the Role for a restore test's namespace does not allow this
         return False

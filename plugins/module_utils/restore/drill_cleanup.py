@@ -14,7 +14,7 @@ import typing as t
 
 from ..aliases import Object
 from ..backup import manifests
-from ..errors import Conflict, Forbidden, Refused, TimedOut
+from ..errors import Conflict, Refused, TimedOut
 from ..k8s.client import Kube
 from ..k8s.storage.pvc_deletion import delete_pvc_and_unused_volume
 from ..k8s.storage.volume_specs import build_pv_deletion_patch
@@ -112,20 +112,10 @@ def _matches_drill_pvc_naming(scope: DrillObjectFilter, claim_ref: ClaimRef) -> 
 
 
 def _find_statefulset_names(kube: Kube, namespace: str) -> set[str]:
-    """Return the names of the StatefulSets in the namespace.
-
-    The RBAC Role from an earlier release of this collection may lack the permission to list StatefulSets. In
-    that case the names come from the pods' owner references, so a StatefulSet without pods is missed.
-    """
-    try:
-        return {
-            statefulset["metadata"]["name"]
-            for statefulset in kube.list_objects("StatefulSet", namespace).items
-        }
-    except Forbidden:
-        pods = kube.list_objects("Pod", namespace).items
-        owners = [owner for pod in pods for owner in pod["metadata"].get("ownerReferences") or ()]
-        return {owner["name"] for owner in owners if owner["kind"] == "StatefulSet"}
+    """Return the names of the StatefulSets in the namespace."""
+    return {
+        statefulset["metadata"]["name"] for statefulset in kube.list_objects("StatefulSet", namespace).items
+    }
 
 
 def _check_no_other_statefulsets(kube: Kube, namespace: str, cluster_name: str) -> None:

@@ -157,7 +157,7 @@ class RestoreTester:
             if self._broker_volume:
                 service = self.kube.create(drill_broker.build_service(self.journal, self.profile))
                 return {drill_broker.get_hostname(self.journal): service["spec"]["clusterIP"]}
-        except (Forbidden, InvalidObject) as error:  # a quota may have been sized for the members
+        except InvalidObject as error:  # a quota may have been sized for the members
             self._broker_obstacle = error
         return {}
 

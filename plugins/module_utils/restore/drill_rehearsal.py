@@ -11,10 +11,10 @@ from ..backup import manifests
 from ..cluster import views
 from ..cluster.broker_names import BROKER_ID, BrokerSettings
 from ..context import ModuleContext
-from ..errors import Forbidden, InvalidObject, Refused, end_sentence
+from ..errors import InvalidObject, Refused, end_sentence
 from ..k8s.client import require_statefulset
 from ..trial import samples
-from ..trial.servers import CheckFailed, Servers, TrialBlocked, explain_missing_access
+from ..trial.servers import CheckFailed, Servers, TrialBlocked
 from . import drill_broker
 from .drill_members import RestoreTester
 
@@ -28,14 +28,11 @@ def rehearse(ctx: ModuleContext, tester: RestoreTester, is_low_cpu: bool) -> Obj
     if not settings and not image:
         return {}
     try:
-        role_file = "drill.yml" if tester.journal.prepared_namespace else "drill-anywhere.yml"
-        if cause := explain_missing_access(ctx.kube, tester.scratch_namespace, role_file):
-            raise TrialBlocked(cause)
         servers = _adopt_members(tester)
         topics, count = _read_messages(ctx, tester, servers, settings, is_low_cpu) if settings else ([], 0)
         if image:
             _upgrade(tester, servers, image, topics, count)
-    except (TrialBlocked, Forbidden, InvalidObject) as error:
+    except (TrialBlocked, InvalidObject) as error:
         if image:
             hint = "Remove that obstacle, or unset ``pc_drill_next_image``."
             text = end_sentence(f"Cannot test the upgrade to image {image}. {error}")

@@ -13,6 +13,7 @@ from ..cluster.names import get_drill_lease_scope
 from ..context import ModuleContext
 from ..definition.settings import validate_image
 from ..errors import raise_first
+from ..k8s.rbac import needs
 from ..operation.last_runs import run_and_record_result
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.lock import ClusterLock
@@ -60,6 +61,8 @@ def _test_backup(ctx: ModuleContext) -> dict[str, t.Any]:
     backup_source.check_storage_access(ctx, backup.manifest)
     choice = volume_plan.choose_copies(ctx, backup.manifest)
     manifest = volume_plan.apply_choice_of_copies(backup.manifest, choice)
+    if image or manifests.read_broker_settings(manifest):
+        ctx.require_permissions(needs.get_test_broker_need(ctx.params))
     warnings = [
         *differences.warn_about_difference(manifest),
         *local_snapshots.warn_about_snapshots_on_nodes(manifest),

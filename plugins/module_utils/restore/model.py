@@ -27,7 +27,6 @@ class RestoreRunOptions(Timing):
 
     run_id: str  # equals ``RestoreJournal.run``
     rollback: bool = False
-    can_isolate_clients: bool = True  # clients can be blocked with a NetworkPolicy
     is_quorum_recovery: bool = False  # the restore is valid only while the original members have no quorum
     start_first_ordinals: tuple[int, ...] = ()  # ordinals that must catch up before the other members start
 

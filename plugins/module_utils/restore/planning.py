@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import secrets
 import time
 from dataclasses import dataclass, field, replace
@@ -19,7 +18,7 @@ from ..cluster.observe import Observer
 from ..context import ModuleContext
 from ..definition import schedules, settings
 from ..definition.address_repair import AddressRepair
-from ..errors import BadInput, Forbidden, Refused, raise_first
+from ..errors import BadInput, Refused, raise_first
 from ..k8s.namespaces import read_namespace_uid
 from ..k8s.objects import replace_pod_template
 from ..k8s.openshift import fit_statefulset_to_namespace
@@ -249,9 +248,8 @@ def _find_missing_choices(
         return choices
     name = class_change.get_class_name(manifest, saved)
     if name and not kube.get("StorageClass", name):
-        with contextlib.suppress(Forbidden):
-            other = class_change.choose_replacement(kube.list_objects("StorageClass").items)
-            return choices._replace(missing_class=name, storage_class=other)
+        other = class_change.choose_replacement(kube.list_objects("StorageClass").items)
+        return choices._replace(missing_class=name, storage_class=other)
     return choices
 
 

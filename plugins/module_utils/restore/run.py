@@ -18,7 +18,8 @@ from ..context import ModuleContext
 from ..copies.job_runner import JobRunner
 from ..definition.address_repair import AddressRepair
 from ..errors import Conflict, PcError, Refused, end_sentence, report_changed_on_error
-from ..k8s.lookups import list_api_server_cidrs_if_allowed
+from ..k8s.lookups import read_api_server_sources
+from ..k8s.rbac import table
 from ..observers import create_observer
 from ..operation.lock import ClusterLock
 from ..operation.reconcile import LoopResult
@@ -121,6 +122,8 @@ class _RestoreProcedure(Procedure[RestoreState]):
         The plan is carried out only if the user confirmed both the cluster name and the backup ID.
         """
         plan = self._plan
+        if self._ctx.kube.get("Namespace", self._ctx.namespace) is None:
+            self._ctx.require_permissions(table.CREATE_NAMESPACE)
         lines = list(plan.lines)
         warning = ""
         if not plan.is_already_restored:
@@ -149,14 +152,7 @@ class _RestoreProcedure(Procedure[RestoreState]):
     def start(self) -> RestoreOperation:
         """Return the restore operation, and add a warning if clients cannot be blocked while it runs."""
         operation = _build_restore_operation(self.ctx, self._plan)
-        message = (
-            "Clients are not blocked during the restore, because the cluster has no NetworkPolicy. To"
-            " create a temporary policy, the playbook needs the API server's addresses, but its Kubernetes"
-            " account is not allowed to read them."
-        )
-        if operation.options.can_isolate_clients:
-            message = operation.executor.describe_clients_not_blocked()
-        if message:
+        if message := operation.executor.describe_clients_not_blocked():
             warnings = (*self._plan.warnings, Reason("clients_not_kept_away", message))
             self._plan = replace(self._plan, warnings=warnings)
 
@@ -231,7 +227,7 @@ def _build_restore_operation(ctx: ModuleContext, plan: RestorePlan) -> RestoreOp
         ctx, restore_journal.build_restore_labels(ctx.name, journal.backup), manifest
     )
     job_runner = JobRunner(kube, mover, ctx.log, ctx.waiter, adopt_existing_job=True)
-    api_server_cidrs = list_api_server_cidrs_if_allowed(kube)
+    api_server_cidrs = read_api_server_sources(kube)
     observer = build_restore_observer(ctx, manifest, plan.signer)
     volume_restorer = VolumeRestorer(kube, job_runner, manifest, observer.cluster_observer.profile, ctx.log)
 
@@ -240,13 +236,10 @@ def _build_restore_operation(ctx: ModuleContext, plan: RestorePlan) -> RestoreOp
         rollback=not manifest,
         is_quorum_recovery=params["recovery"],
         start_first_ordinals=manifests.read_restore_layout(manifest).start_first,
-        can_isolate_clients=api_server_cidrs is not None or bool(journal.policy),
         **read_timing_options(params),
     )
     repair = AddressRepair(kube, ctx.namespace, ctx.name, journal.replicas, observer.cluster_observer.profile)
-    executor = RestoreExecutor(
-        kube, observer, volume_restorer, journal, api_server_cidrs or (), manifest, repair
-    )
+    executor = RestoreExecutor(kube, observer, volume_restorer, journal, api_server_cidrs, manifest, repair)
     return RestoreOperation(
         observer, executor, options, rollback_on_failure=params["on_failure"] == "rollback"
     )

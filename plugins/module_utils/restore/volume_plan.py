@@ -7,7 +7,6 @@ A passed restore test therefore shows that the storage accepts the restore's req
 
 from __future__ import annotations
 
-import contextlib
 import secrets
 import typing as t
 
@@ -19,7 +18,7 @@ from ..cluster.broker_names import BROKER_ID
 from ..cluster.model import Reason
 from ..cluster.scheduling import is_kubelet_silent, is_out_of_service
 from ..context import ModuleContext
-from ..errors import Forbidden, raise_first
+from ..errors import raise_first
 from ..k8s.quantities import parse_quantity
 from ..nodes.observe import try_list_nodes
 from ..volumes.broker_pvc_act import read_view
@@ -65,16 +64,14 @@ def plan_volumes(
     """
     settings = objects.build_pvc_settings(manifest, statefulset, names.find_data_pvc_template(statefulset))
     broker = objects.build_broker_entry(manifest, settings)
-    with contextlib.suppress(Forbidden):
-        if broker and (pvc := read_view(ctx, broker["name"])) and pvc.capacity:  # it may have grown since
-            broker["like"]["size"] = max(broker["like"]["size"], pvc.capacity, key=parse_quantity)
+    if broker and (pvc := read_view(ctx, broker["name"])) and pvc.capacity:  # it may have grown since
+        broker["like"]["size"] = max(broker["like"]["size"], pvc.capacity, key=parse_quantity)
     ordinals = [*ordinals, *([BROKER_ID] if broker else [])]
     copies = {str(each): manifests.find_volume_for_member(manifest, each) for each in ordinals}
     if manifests.read_storage_location(manifest)[0] != "snapshot":  # folders have no snapshots
         copy_bytes = [copy["bytes"] for copy in copies.values()]
-        with contextlib.suppress(Forbidden):
-            storage = StorageObserver(ctx.kube, ctx.namespace, ctx.name).observe()
-            raise_first(check_copies_fit(storage, settings["class"], copy_bytes))
+        storage = StorageObserver(ctx.kube, ctx.namespace, ctx.name).observe()
+        raise_first(check_copies_fit(storage, settings["class"], copy_bytes))
     sizes = {ordinal: _find_only_size(ctx, copy) for ordinal, copy in copies.items()}
     return {
         **settings,

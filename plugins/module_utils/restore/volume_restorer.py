@@ -98,7 +98,7 @@ class VolumeRestorer:
 
         A Job times out if it waits too long for a ResourceQuota, or for a repository PVC on another node.
         """
-        with contextlib.suppress(Forbidden):
+        with contextlib.suppress(Forbidden):  # a scheduled restore test may not list quotas
             has_quota = self.kube.list_objects("ResourceQuota", namespace).items
             if not has_quota and not self.job_runner.mover.parse_pvc_repository():
                 return MAX_PARALLEL_VOLUMES

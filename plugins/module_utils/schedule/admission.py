@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from .rights import SNAPSHOTS
+from ..k8s.rbac.table import SNAPSHOTS
 
 API_VERSION = "admissionregistration.k8s.io/v1"
 POLICY_KIND, BINDING_KIND = "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"

@@ -48,7 +48,7 @@ def wait_until_policy_is_enforced(ctx: ModuleContext) -> None:
         cause = "The API server accepted a dry run that the policy denies."
         try:
             ctx.kube.create(admission.build_probe(ctx.namespace, ctx.name), dry_run=True)
-        except (Conflict, Forbidden, InvalidObject) as error:
+        except (Conflict, InvalidObject) as error:
             if admission.PROBE_ANSWER in str(error):
                 return
             cause = str(error)

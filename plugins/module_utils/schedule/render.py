@@ -8,11 +8,15 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..aliases import Object, Options
+from ..backup.plan import resolve_source
+from ..cluster.broker_names import get_credentials_name, list_possible_names
 from ..cluster.names import KEY_PREFIX, get_cronjob_name, get_pushgateway_name
 from ..cluster.schedule_names import CLUSTER_LABEL, CONTAINER, build_labels
+from ..k8s.rbac import needs, table
+from ..k8s.rbac.model import Need, Scope, Target, render_rules
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT, DEFAULT_RUN_AS_USER, build_pod_security_context
 from ..operation.pod_specs import NATIVE_SIDECAR_ANNOTATIONS, disable_mesh_injection
-from . import admission, command, cron, rights
+from . import admission, command, cron
 
 PLAYBOOKS = ("backup", "drill", "status")
 WRITING_PLAYBOOKS = ("backup", "drill")  # their Jobs may patch PersistentVolumes
@@ -52,7 +56,6 @@ class ScheduleSpec:
     tls_secret: str = (
         ""  # the managed broker's, which backups store and ``status`` compares with the served one
     )
-    can_test_broker: bool = False  # this account has the rights for a drill's broker, and so can grant them
     user_id: int = DEFAULT_RUN_AS_USER
     namespace_uid: str = ""
     # Adds the user's and the members' labels and scheduling settings to a Job.
@@ -125,25 +128,35 @@ def _build_admission_policy(spec: ScheduleSpec) -> list[Object]:
     ]
 
 
+def _list_job_needs(spec: ScheduleSpec, playbook: str, variables: Options) -> list[Need]:
+    """Return what a Job's account is granted: only what the playbook needs with these variables."""
+    granted = needs.for_job(playbook, resolve_source(variables.get("pc_backup_source", "auto")))
+    if playbook == "backup":
+        return [*granted, table.read_secrets([spec.tls_secret])]
+    if playbook == "drill":
+        return [*granted, table.read_secrets(spec.pod_secrets)]
+    if not variables.get("pc_status_probe"):
+        return granted
+    logins = map(get_credentials_name, list_possible_names(spec.name))
+    secrets = [variables["pc_mqtt_secret"]] if variables.get("pc_mqtt_secret") else list(logins)
+    return [*granted, table.FORWARD_PORTS, table.read_secrets([*secrets, spec.tls_secret])]
+
+
 def _build_account(spec: ScheduleSpec, playbook: str, variables: Options) -> list[Object]:
     """Return the ServiceAccount of a playbook, with its roles and bindings."""
     name = _build_account_name(spec, playbook)
     global_name = f"placement-center-schedule.{spec.namespace}.{spec.name}.{playbook}"
     account = _build_object(spec, "v1", "ServiceAccount", name, spec.namespace)
-    own_rules = rights.build_namespace_rules(playbook, spec.name, variables, spec.pod_secrets)
-    if playbook == "backup" and spec.tls_secret:
-        own_rules.append(rights.build_secret_rule([spec.tls_secret]))
-    if variables.get("pc_status_probe"):
-        own_rules += rights.build_probe_rules(spec.name, variables.get("pc_mqtt_secret", ""), spec.tls_secret)
+    granted = _list_job_needs(spec, playbook, variables)
+    target = Target(spec.namespace, spec.name, variables.get("pc_drill_namespace", ""))
     roles = [
-        ("Role", name, spec.namespace, own_rules),
-        ("ClusterRole", global_name, "", rights.build_cluster_rules(playbook, variables)),
+        ("Role", name, spec.namespace, render_rules(granted, Scope.NAMESPACE, target)),
+        ("ClusterRole", global_name, "", render_rules(granted, Scope.CLUSTER, target)),
     ]
     if playbook == "drill":
-        drill_namespace = variables["pc_drill_namespace"]
-        account["metadata"]["annotations"] = {DRILL_NAMESPACE_ANNOTATION: drill_namespace}
-        broker_rules = rights.DRILL_BROKER_RULES if spec.can_test_broker else ()
-        roles.append(("Role", global_name, drill_namespace, [*rights.DRILL_NAMESPACE_RULES, *broker_rules]))
+        account["metadata"]["annotations"] = {DRILL_NAMESPACE_ANNOTATION: target.drill_namespace}
+        drill_rules = render_rules(granted, Scope.DRILL_NAMESPACE, target)
+        roles.append(("Role", global_name, target.drill_namespace, drill_rules))
 
     objects, version = [account], f"{RBAC_GROUP}/v1"
     for kind, role, namespace, rules in roles:
@@ -265,5 +278,5 @@ def _build_pushgateway(spec: ScheduleSpec, name: str) -> list[Object]:
         "policyTypes": ["Ingress"],
         "ingress": [{"from": [status_job, *spec.scrapers], "ports": [port]}],
     }
-    version = f"{rights.NETWORKING}/v1"
+    version = f"{table.NETWORKING}/v1"
     return [_build_object(spec, version, "NetworkPolicy", name, spec.namespace, spec=policy), *objects]

@@ -4,11 +4,10 @@
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
 from dataclasses import dataclass
 
-from ..aliases import Object, Options
+from ..aliases import Object
 from ..cluster import broker_names, names, schedule_names
 from ..cluster.custom_checks import CustomChecks
 from ..cluster.managed_broker import find_managed_broker
@@ -27,7 +26,6 @@ from ..k8s.security import DEFAULT_RUN_AS_USER, get_openshift_project_uid
 from ..untrusted import read_record
 from . import admission, cluster_rights, cron, options, render
 from .backup_checks import check_backup_settings
-from .rights import DRILL_BROKER_RULES
 
 # In the order of deletion. The ServiceAccount follows its Roles, because it records the drill's namespace.
 # The admission policy is deleted after all of these.
@@ -141,34 +139,17 @@ def _build_spec(
         scrapers=choose_scrapers(ctx.kube, params["http_clients"]) if params["network_policy"] else None,
         pod_secrets=sorted(name for name in secrets if not names.is_admin_secret_copy(name, ctx.name)),
         tls_secret=_find_tls_secret(ctx),
-        can_test_broker="drill" in variables and _can_test_broker(ctx, variables["drill"]),
         user_id=get_openshift_project_uid(namespace) or DEFAULT_RUN_AS_USER,
         namespace_uid=namespace.get("metadata", {}).get("uid", ""),
         add_defaults=ctx.object_defaults.add_defaults,
     )
 
 
-def _can_test_broker(ctx: ModuleContext, drill_variables: Options) -> bool:
-    return all(
-        ctx.kube.is_allowed(verb, "", resource, drill_variables["pc_drill_namespace"])
-        for rule in DRILL_BROKER_RULES
-        for resource in rule["resources"]
-        for verb in rule["verbs"]
-    )
-
-
 def _find_tls_secret(ctx: ModuleContext) -> str:
-    """Return the name of the broker's TLS Secret; empty unless this account can read it, and so grant it.
-
-    Without a broker, this is the Secret that a later broker would generate.
-    """
+    """Return the name of the broker's TLS Secret, or of the Secret that a later broker would generate."""
     broker = find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
     default = broker_names.get_default_tls_secret(broker_names.list_possible_names(ctx.name)[0])
-    with contextlib.suppress(Forbidden):
-        if name := broker.tls_secret if broker else default:
-            ctx.kube.get("Secret", name, ctx.namespace)
-            return name
-    return ""
+    return broker.tls_secret if broker else default
 
 
 @dataclass(frozen=True)
@@ -240,7 +221,7 @@ def _plan_change(kube: Kube, obj: Object, existing: t.Mapping[ObjectKey, Object]
         if "attempting to grant RBAC permissions" in text:
             hint = (
                 "Kubernetes lets an account grant only the permissions that the account has. Grant the"
-                " listed permissions to the account that runs this playbook."
+                " account that runs this playbook the roles in docs/permissions/admin.yml."
             )
             raise Forbidden(text, hint) from exc
         if "spec.schedule" in text:

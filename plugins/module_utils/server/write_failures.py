@@ -15,7 +15,6 @@ from ..k8s.client import Kube
 from .profiles import Profile
 
 PORT_FORWARD_TIMEOUT_SECONDS = 4.0
-PROXY_TIMEOUT_SECONDS = 1.0  # short, because the broker's NetworkPolicy usually drops the pod proxy's packets
 MAX_REPLY_BYTES = 1 << 25  # other metrics have a series for each topic or connection
 _FAILED_WRITES = 'storage_engine_ops_fail_total{operation="write"}'
 _METRIC_BY_STATISTIC = {
@@ -44,16 +43,15 @@ def _read_metrics(kube: Kube, namespace: str, pod: str, profile: Profile) -> byt
     if not profile.http_port or not profile.metrics_path:
         return b""
     try:
-        can_forward = kube.is_allowed("get", "", "pods/portforward", namespace)
-        if can_forward:  # skips the proxy's head start
-            kube.pod_router.routes.needs_port_forward.setdefault((namespace, pod), True)
+        # This skips the proxy's head start.
+        kube.pod_router.routes.needs_port_forward.setdefault((namespace, pod), True)
         reply = kube.proxy(
             namespace,
             pod,
             profile.http_port,
             profile.metrics_path,
             max_bytes=MAX_REPLY_BYTES,
-            timeout_seconds=PORT_FORWARD_TIMEOUT_SECONDS if can_forward else PROXY_TIMEOUT_SECONDS,
+            timeout_seconds=PORT_FORWARD_TIMEOUT_SECONDS,
         )
     except (Forbidden, Unreachable):
         return b""

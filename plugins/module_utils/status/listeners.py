@@ -30,7 +30,7 @@ if t.TYPE_CHECKING:
     from ..operation.clients.probe import ClientProbe
 
 PORT_FORWARD_HINT = (
-    "Grant this account the Role in ``docs/permissions/port-forward.yml``, and install the Python package"
+    "Grant this account the Role in ``docs/permissions/observer.yml``, and install the Python package"
     " websocket-client."
 )
 

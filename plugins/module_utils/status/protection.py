@@ -145,7 +145,7 @@ def list_protection_warnings(
         hint = f"Run the ``{playbook}`` playbook. If a schedule should have run it, check that schedule."
         if happened_at is None:
             text = f"Cannot tell whether a {subject} from the last {limit}{unit} exists."
-            hint = "Grant the Role in docs/permissions/backup-status.yml to this account."
+            hint = "Grant the Role in docs/permissions/observer.yml to this account."
         elif happened_at:
             text = f"The last {subject} was {_format_age(happened_at, now)}. The limit is {limit}{unit}."
         else:

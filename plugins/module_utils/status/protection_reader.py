@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
 
 from ..aliases import Object
@@ -87,11 +86,9 @@ def _read_keys(store: BackupStore, path: str | None) -> SigningKeys | None:
 def _list_backups(store: BackupStore, keys: SigningKeys | None) -> list[StoredBackup]:
     try:
         backups = store.list_backups(keys)
-    except Forbidden:  # listing VolumeSnapshotContents needs a ClusterRole
+    except Forbidden:  # a scheduled Job may not list VolumeSnapshotContents
         backups = store.list_backups_from_configmaps()
-    with contextlib.suppress(Forbidden):
-        backups += store.list_deleted_tested_backups()
-    return backups
+    return backups + store.list_deleted_tested_backups()
 
 
 def _read_leases(ctx: ModuleContext) -> dict[str, Object]:

@@ -9,7 +9,7 @@ import typing as t
 
 from ..aliases import Object
 from ..context import ModuleContext
-from ..errors import Forbidden, InvalidObject, end_sentence
+from ..errors import InvalidObject, end_sentence
 from ..k8s.objects import get_container_status
 from ..operation import helper_pods, pod_specs
 from ..operation.pending_pods import has_ended, has_image_error
@@ -105,7 +105,7 @@ def inspect_image(
         ):
             return ImageTest(get_image_reference(pod, TEST_ROLE), terminated["exitCode"] == 0)
         return ImageTest(obstacle=helper_pods.explain_failure(ctx.kube, pod), is_missing=has_image_error(pod))
-    except (Forbidden, InvalidObject) as error:
+    except InvalidObject as error:
         return ImageTest(obstacle=str(error))
     finally:
         helper_pods.delete_pods(ctx.kube, ctx.namespace, pod_specs.build_helper_selector(ctx.name, TEST_ROLE))

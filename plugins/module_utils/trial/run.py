@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from ..aliases import Object
 from ..cluster.image_facts import UPGRADE, ImageFacts
 from ..context import ModuleContext
-from ..errors import Forbidden, InvalidObject, Refused, end_sentence
+from ..errors import InvalidObject, Refused, end_sentence
 from ..operation import helper_pods
 from ..records.annotations import TrialRecord, compute_checksum
 from ..server.pod_script_texts import TEXT_BY_FILE
@@ -19,7 +19,7 @@ from ..server.pod_scripts import LOG_HOLD, LOST_WRITES
 from ..wait import Waiter
 from . import data_checks, rules, samples, script_checks
 from .image_check import LACKS_PROGRAMS, ImageTest, inspect_image
-from .servers import CheckFailed, Servers, TrialBlocked, explain_missing_access
+from .servers import CheckFailed, Servers, TrialBlocked
 
 IMAGE_TIMEOUT_SECONDS = 300
 
@@ -37,14 +37,12 @@ class ImageTrial:
     def carry_out(self, is_required: bool) -> list[str]:
         """Test the image, and return the lines for the plan. Check mode assumes that the image passes.
 
-        :param is_required: raise Refused if anything but a missing Role keeps the trial from finishing.
+        :param is_required: raise Refused if anything keeps the trial from finishing.
         """
         ctx, image = self.ctx, self.image
         if not self.facts.list_trials(image, self.running_images):
             return []
         self._warn_about_damaged_records()
-        if cause := explain_missing_access(ctx.kube, ctx.namespace, "image-trial.yml"):
-            return self._warn_unless_recorded(cause)
         if ctx.check_mode:
             known, self.facts = self.facts, self._assume_passed()
             return [] if known == self.facts else [f"test image {image} in a trial, on temporary pods"]
@@ -58,7 +56,7 @@ class ImageTrial:
                 "pod_crashing",
                 "Use a RobustMQ 0.4 image that starts with the default configuration.",
             )
-        except (TrialBlocked, Forbidden, InvalidObject) as error:
+        except (TrialBlocked, InvalidObject) as error:
             cause = str(error)
             code, hint = "version_unknown", "Remove that obstacle, and run the playbook again."
         if is_required:

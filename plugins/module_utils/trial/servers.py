@@ -42,13 +42,6 @@ MEMBER_IDS = (1, 2, 3)
 POLL_SECONDS = 0.3
 CHECK_SECONDS = 90  # allows for a raft election, and for a pod script that retries once a minute
 MAX_CRASHES = 2  # a member exits if its pod's network does not let it join yet
-RIGHTS = (
-    ("create", "", "pods"),
-    ("patch", "", "pods"),
-    ("get", "", "pods/portforward"),
-    ("create", "", "secrets"),
-    ("create", "networking.k8s.io", "networkpolicies"),
-)
 
 
 class CheckFailed(Exception):
@@ -57,16 +50,6 @@ class CheckFailed(Exception):
 
 class TrialBlocked(Exception):
     """The servers cannot run or cannot be reached, which says nothing about their image."""
-
-
-def explain_missing_access(kube: Kube, namespace: str, role_file: str) -> str:
-    """Return which permission for test servers is missing, and what to do; empty if none is."""
-    rights = [
-        f"{verb} {kind}" for verb, group, kind in RIGHTS if not kube.is_allowed(verb, group, kind, namespace)
-    ]
-    if rights:
-        return f"This account may not {', '.join(rights)}. Grant it the Role in docs/permissions/{role_file}."
-    return ""
 
 
 @dataclass

@@ -13,7 +13,7 @@ import typing as t
 
 from ..aliases import Log, Object
 from ..cluster.views import parse_pod
-from ..errors import Forbidden, InvalidObject, PcError, Refused, Unreachable, end_sentence
+from ..errors import InvalidObject, PcError, Refused, Unreachable, end_sentence
 from ..k8s.client import Kube
 from ..operation import helper_pods
 from ..server.profiles import Profile, find_server_container
@@ -159,7 +159,7 @@ def _is_pull_policy_always(kube: Kube, pods: t.Iterable[Object]) -> bool:
     for pod in pods:
         try:
             admitted_pod = kube.create(pod, dry_run=True)
-        except (Forbidden, InvalidObject):  # reported later, if a pre-pull pod has to be created
+        except InvalidObject:  # reported later, if a pre-pull pod has to be created
             return False
         return bool(
             find_server_container(admitted_pod["spec"], images.PULL_CONTAINER).get("imagePullPolicy")
@@ -185,5 +185,5 @@ def _create_image_puller_pod(kube: Kube, pod: Object, node: str) -> Object:
 def _is_image_cached_on_node(kube: Kube, node: str, image: str) -> bool:
     try:
         return images.is_image_on_node(kube.get("Node", node) or {}, image)
-    except (Forbidden, Unreachable):
+    except Unreachable:
         return False  # the pre-pull pod will find out

@@ -77,8 +77,9 @@ def roll_back(ctx: ModuleContext) -> dict[str, t.Any]:
     # An unfinished rollout skips these checks: if it changed the raft groups, that change must be undone.
     if not history.has_unfinished_rollout(statefulset):
         raise_first(change.check_raft_group_counts())
+    change.open_engine_port(dry_run=True)
     details = {
-        "warnings": warnings + change.open_engine_port(dry_run=True),
+        "warnings": warnings,
         "revision": target["metadata"]["name"],
         "changes": sorted(
             iter_changed_paths(

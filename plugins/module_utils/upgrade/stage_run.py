@@ -103,7 +103,7 @@ def stage_pod_template(ctx: ModuleContext) -> dict[str, t.Any]:
         plan["notes"] += resize_run.describe_resize_plan(ctx, statefulset, new_template)
         fit = _check_preconditions(ctx, request, draft, observation, health)
         plan["notes"] += fit.describe()
-        ctx.warnings.extend(change.open_engine_port(dry_run=True))
+        change.open_engine_port(dry_run=True)
         if plan["order"] == "leader_last":
             options = replace(request.options, leader_last=True)
             staged = stage.dry_run_pod_template_patch(ctx.kube, statefulset, draft.template, options)

@@ -10,7 +10,7 @@ from ..aliases import Object
 from ..cluster import names
 from ..cluster.broker_names import BROKER_LABEL
 from ..context import ModuleContext
-from ..errors import Conflict, Forbidden
+from ..errors import Conflict
 from ..server.shards import has_message_storage
 from . import protection
 
@@ -59,6 +59,6 @@ def _extend_to_broker(ctx: ModuleContext, policy: Object) -> bool:
     desired["spec"]["validations"] = policy["spec"]["validations"]
     try:
         return bool(protection.apply_changed_objects(ctx.kube, [desired], ctx.check_mode))
-    except (Conflict, Forbidden) as error:
+    except Conflict as error:
         ctx.warnings.append(f"The deletion protection does not cover the managed broker yet. {error}")
         return False

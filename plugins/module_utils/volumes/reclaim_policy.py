@@ -15,6 +15,8 @@ from ..errors import Forbidden, Refused, call_or_return_failure, retry_on_confli
 from ..k8s.client import Kube
 from ..k8s.lookups import try_read_volume
 from ..k8s.objects import get_annotations
+from ..k8s.rbac import table
+from ..k8s.rbac.model import Need
 from ..k8s.storage.volume_commands import format_retain_pv_command
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..k8s.storage.volumes import ClaimRef, patch_pv_after_owner_check
@@ -26,7 +28,7 @@ CHOICE_ANNOTATION = f"{names.KEY_PREFIX}reclaim-policy"
 # On a PersistentVolume, with the value Delete: the policy that ``destroy`` restores when it deletes the PVC.
 ORIGINAL_ANNOTATION = f"{names.KEY_PREFIX}original-reclaim-policy"
 NO_PROVISIONER = "kubernetes.io/no-provisioner"
-GRANT_HINT = "Grant this account the ClusterRole in ``docs/permissions/retain-volumes.yml``"
+GRANT_HINT = "Grant this account the ClusterRole in ``docs/permissions/operator.yml``"
 OPT_OUT_HINT = "To accept the risk instead, deploy with ``pc_storage_reclaim_policy`` set to Delete."
 _PVC_REPOSITORY = re.compile(r'"repository": ?"pvc:([-a-z0-9.]+)')
 
@@ -67,11 +69,9 @@ def list_repository_pvcs(kube: Kube, namespace: str, name: str) -> set[str]:
     The manifests are not verified, because a forged one can only cause a volume to be retained.
     """
     selector = f"{names.KEY_PREFIX}set={name},{names.KEY_PREFIX}backup"
-    with contextlib.suppress(Forbidden):
-        config_maps = kube.list_objects("ConfigMap", namespace, selector).items
-        manifests = ((each.get("data") or {}).get("manifest.json", "") for each in config_maps)
-        return {pvc for text in manifests for pvc in _PVC_REPOSITORY.findall(text)}
-    return set()
+    config_maps = kube.list_objects("ConfigMap", namespace, selector).items
+    manifests = ((each.get("data") or {}).get("manifest.json", "") for each in config_maps)
+    return {pvc for text in manifests for pvc in _PVC_REPOSITORY.findall(text)}
 
 
 def retain_repositories(kube: Kube, namespace: str, pvc_names: t.Collection[str], dry_run: bool) -> Retention:
@@ -87,8 +87,8 @@ def retain_repositories(kube: Kube, namespace: str, pvc_names: t.Collection[str]
     return Retention(warnings=[result]) if isinstance(result, Reason) else result
 
 
-def check_new_volumes(kube: Kube, storage_class: Object | None) -> list[Reason]:
-    """Return a reason if this account could not retain the volumes that a StorageClass will provision.
+def list_needs_of_new_volumes(storage_class: Object | None) -> list[Need]:
+    """Return the permissions that retaining the volumes of a StorageClass takes.
 
     :param storage_class: None if there is none. The volumes can then be checked only once they are bound.
     """
@@ -97,28 +97,20 @@ def check_new_volumes(kube: Kube, storage_class: Object | None) -> list[Reason]:
         and storage_class["provisioner"] != NO_PROVISIONER
         and storage_class.get("reclaimPolicy") != "Retain"
     )
-    for verb in ("get", "patch") if deletes else ("get",):
-        if not kube.is_allowed(verb, "", "persistentvolumes", ""):
-            text = (
-                "Deleting a PVC or the namespace could delete the data: the new volumes must have the reclaim"
-                f" policy Retain, but this account may not {verb} PersistentVolumes."
-            )
-            other_class = ", or use a StorageClass with the reclaim policy Retain" if verb == "patch" else ""
-            return [Reason("reclaim_delete", text, hint=f"{GRANT_HINT}{other_class}. {OPT_OUT_HINT}")]
-    return []
+    return [table.RETAIN_VOLUMES] if deletes else []
 
 
 def restore_delete_policy(kube: Kube, pvcs: t.Iterable[Object], dry_run: bool) -> list[str]:
     """Let the volumes that were retained only against accidents go with these PVCs. Return their names.
 
-    A volume that cannot be patched stays retained.
+    A volume that is no longer bound to its PVC stays retained.
     """
     restored = []
     for pvc in pvcs:
         volume = try_read_volume(kube, pvc["spec"].get("volumeName", ""))
         if volume and get_annotations(volume).get(ORIGINAL_ANNOTATION) == "Delete":
             patch = build_reclaim_policy_patch("Delete")
-            with contextlib.suppress(Forbidden, Refused):
+            with contextlib.suppress(Refused):
                 _patch_volume(kube, pvc, patch, dry_run)
                 restored.append(volume["metadata"]["name"])
     return restored

@@ -23,7 +23,7 @@ codes:
 
       *To confirm:* Run ``kubectl get --raw /api/v1/nodes/NODE/proxy/stats/summary``.
     hint: >-
-      Grant your account the RBAC verb get on nodes/proxy (see ``docs/permissions/node-statistics.yml``), or skip the free space check with
+      Grant your account the RBAC verb get on nodes/proxy (see ``docs/permissions/admin.yml``), or skip the free space check with
       ``pc_min_free_percent=0``.
   space_unread:
     meaning: |
@@ -32,7 +32,7 @@ codes:
 
       *To confirm:* Run ``kubectl auth can-i get nodes/proxy``.
     hint: >-
-      Monitor the volumes' free space with your own metrics, or grant the permissions in ``docs/permissions/node-statistics.yml``.
+      Monitor the volumes' free space with your own metrics, or grant the permissions in ``docs/permissions/admin.yml``.
   space_unmeasurable:
     meaning: |
       Warning. The kubelet has no statistics for a member's volume, for one of two reasons:

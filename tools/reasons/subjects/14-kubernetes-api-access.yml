@@ -41,11 +41,12 @@ codes:
       automatically.
   forbidden:
     meaning: |
-      Kubernetes RBAC denies a request. The message names the verb and the resource.
+      The account is missing a permission. The message names each verb and resource.
 
       *To confirm:* Run ``kubectl auth can-i VERB RESOURCE``.
     hint: >-
-      Grant your Kubernetes account the RBAC permission that the message names.
+      Grant your Kubernetes account the permission that the message names. The files in docs/permissions have the Roles: observer.yml for playbooks
+      that only read, then backup.yml, operator.yml and admin.yml.
   invalid_object:
     meaning: |
       The API server rejected an object. The message quotes the API server's error.

@@ -73,7 +73,7 @@ codes:
       A warning on RobustMQ 0.4: brokers dial a dead address when a member restarts, which stalls MQTT clients. See :doc:`member_services`.
     hint: >-
       Run the ``deploy`` playbook with ``pc_member_services=true``, to give each member a Service with a fixed address. This restarts the members one at a
-      time. The account needs the Role in docs/permissions/member-services.yml. Brokers need no change.
+      time. Brokers need no change.
   restarts_unprotected:
     meaning: |
       Warning. The probes or the broker's settings do not protect the cluster in a node upgrade or a crash (:doc:`unattended`). ``status`` does not warn if

@@ -20,7 +20,7 @@ from ...cluster.broker_names import BROKER_LABEL, CONFIG_FILE, CONTAINER, MEMBER
 from ...cluster.managed_broker import Broker, get_secret_of_volume
 from ...cluster.server_files import ServerFiles, encode
 from ...context import ModuleContext
-from ...errors import Conflict, Forbidden, InvalidObject
+from ...errors import Conflict, InvalidObject
 from ...k8s.preconditions import write_unless_edited
 from ...operation.pod_specs import REVISION_LABEL, build_owner_reference
 from ...server import toml
@@ -57,7 +57,7 @@ def read_files(ctx: ModuleContext, broker: Broker) -> ServerFiles:
 def read(ctx: ModuleContext, broker: Broker) -> LastWorking | None:
     """Return the copy, or None if it is missing, damaged or from another StatefulSet."""
     secret = _read(ctx, "Secret", get_secret_name(broker.name))
-    with contextlib.suppress(KeyError, ValueError, Forbidden):
+    with contextlib.suppress(KeyError, ValueError):
         config, name = (base64.b64decode(secret["data"][key]).decode() for key in (CONFIG_FILE, "revision"))
         if not isinstance(toml.parse(config)["meta_addrs"], dict) or not _is_owned(secret, broker):
             return None
@@ -87,7 +87,7 @@ def save(ctx: ModuleContext, broker: Broker, files: ServerFiles) -> None:
             )
         else:
             ctx.kube.create(secret)
-    except (Conflict, Forbidden, InvalidObject) as error:
+    except (Conflict, InvalidObject) as error:
         ctx.warnings.append(
             f"{error.reason}: A failed change cannot return to the broker's current settings. {error}"
         )
@@ -132,7 +132,5 @@ def _is_owned(obj: Object, broker: Broker) -> bool:
 
 
 def _read(ctx: ModuleContext, kind: str, name: str) -> Object:
-    """Return an object; empty if it is missing or this account may not read it."""
-    with contextlib.suppress(Forbidden):
-        return (ctx.kube.get(kind, name, ctx.namespace) if name else None) or {}
-    return {}
+    """Return an object; empty if it is missing."""
+    return (ctx.kube.get(kind, name, ctx.namespace) if name else None) or {}

@@ -27,7 +27,7 @@ from ...cluster.server_exit import MEMORY_HINT
 from ...context import ModuleContext
 from ...definition import message_placement
 from ...definition.new_pod_check import NewPodCheck, ServerPods
-from ...errors import Forbidden, PcError, Refused, end_sentence, raise_first, report_changed_on_error
+from ...errors import PcError, Refused, end_sentence, raise_first, report_changed_on_error
 from ...k8s.client import Kube
 from ...nodes.placeholders import FitCheck
 from ...operation.lock import hold_lease
@@ -298,12 +298,11 @@ def _rewind_to_own_volume(
         running, rewinds = pod.wait_until_ready(ctx, broker.name), []
         try:
             rewinds = plan_rewinds(ctx, members, {BROKER_ID: broker_names.get_pod_name(broker.name)})
-        except (Forbidden, Refused) as error:  # the broker's NetworkPolicy leaves only a port-forward
+        except Refused as error:  # the broker's NetworkPolicy leaves only a port-forward
             ctx.waiter.check()
             ctx.warnings.append(
                 "unknown_fact: Persistent MQTT sessions may skip new messages."
                 f" {end_sentence(str(error))} Run the status playbook, which also checks the offsets."
-                " Both checks need the Role in docs/permissions/port-forward.yml."
             )
         stop(ctx.kube, running, ctx.waiter)
         _rewind(ctx, members, rewinds)

@@ -21,7 +21,7 @@ from ...cluster.managed_broker import Broker, patch_statefulset
 from ...context import ModuleContext
 from ...definition.changes import ObjectChange
 from ...definition.writes import apply_changes
-from ...errors import Conflict, Forbidden, TimedOut, end_sentence
+from ...errors import Conflict, TimedOut, end_sentence
 from ...k8s.preconditions import write_unless_edited
 from ...operation import resize_rules
 from ...operation.pod_resize import cancel_resize, explain_why_pods_cannot_resize, request_resize
@@ -121,12 +121,9 @@ def restore_update_strategy(ctx: ModuleContext, broker: Broker) -> None:
 
 
 def _read_running_template(ctx: ModuleContext, broker: Broker) -> Object | None:
-    """Return the pod template from which the broker's pod was created; None if it cannot be read."""
+    """Return the pod template from which the broker's pod was created; None if its revision is gone."""
     name = (broker.pod or {}).get("metadata", {}).get("labels", {}).get(REVISION_LABEL)
-    try:
-        revisions = ctx.kube.list_objects("ControllerRevision", ctx.namespace).items
-    except Forbidden:
-        return None
+    revisions = ctx.kube.list_objects("ControllerRevision", ctx.namespace).items
     for revision in history.list_owned_revisions(revisions, broker.statefulset):
         if revision["metadata"]["name"] == name:
             return history.get_revision_template(revision)

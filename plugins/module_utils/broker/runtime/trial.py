@@ -13,7 +13,7 @@ from ...cluster.managed_broker import Broker
 from ...cluster.server_exit import explain_exit
 from ...cluster.server_files import ServerFiles
 from ...context import ModuleContext
-from ...errors import Forbidden, InvalidObject, end_sentence
+from ...errors import InvalidObject, end_sentence
 from ...k8s.objects import get_container_status, get_true_condition_types
 from ...k8s.quantities import parse_quantity
 from ...operation import helper_pods, pod_specs
@@ -63,7 +63,7 @@ def explain_failed_start(
         if not is_evicted and (_is_running(pod) or explain_exit(pod)):
             return explain_exit(pod) or "the server does not answer MQTT clients"
         obstacle = helper_pods.explain_failure(kube, pod)
-    except (Forbidden, InvalidObject) as error:
+    except InvalidObject as error:
         obstacle = str(error)
     finally:
         helper_pods.delete_trial_pods(kube, ctx.namespace, ctx.name)

@@ -7,7 +7,6 @@ The new size is recorded on the StatefulSet last. Until then, every run checks w
 
 from __future__ import annotations
 
-import contextlib
 import time
 import typing as t
 from dataclasses import replace
@@ -17,7 +16,7 @@ from ...cluster.broker_names import get_pod_name, get_pvc_name
 from ...cluster.managed_broker import Broker, patch_statefulset
 from ...cluster.model import Pvc
 from ...context import ModuleContext
-from ...errors import Forbidden, Refused, retry_on_conflict
+from ...errors import Refused, retry_on_conflict
 from ...k8s.event_messages import format_relevant_event
 from ...k8s.lookups import list_object_events
 from ...k8s.option_validation import validate_size
@@ -160,7 +159,7 @@ def _needs_restart(ctx: ModuleContext, broker: Broker | None, pvc: Pvc) -> bool:
     was_full = growth_rules.has_been_full(measured, growth_rules.get_known_size(broker.statefulset), count)
     warning = (
         f"unknown_fact: Cannot tell whether PVC {pvc.name} was full. If it was, run the broker playbook with"
-        " pc_broker_action=restart. This check needs the Role in docs/permissions/port-forward.yml."
+        " pc_broker_action=restart."
     )
     if was_full is None and warning not in ctx.warnings:
         ctx.warnings.append(warning)
@@ -170,10 +169,9 @@ def _needs_restart(ctx: ModuleContext, broker: Broker | None, pvc: Pvc) -> bool:
 def _check_can_grow(ctx: ModuleContext, pvc: Pvc, size: str) -> None:
     for finding in pvc_findings.check_pvc_not_terminating(pvc, None):
         raise broker_pvc.adapt_finding(finding, pvc).to_error()
-    with contextlib.suppress(Forbidden):
-        storage_class = ctx.kube.get("StorageClass", pvc.storage_class) if pvc.storage_class else {}
-        if storage_class is not None and not storage_class.get("allowVolumeExpansion"):
-            raise explain_not_expandable(pvc).to_error()
+    storage_class = ctx.kube.get("StorageClass", pvc.storage_class) if pvc.storage_class else {}
+    if storage_class is not None and not storage_class.get("allowVolumeExpansion"):
+        raise explain_not_expandable(pvc).to_error()
     _request_size(ctx, pvc, size, dry_run=True)
 
 

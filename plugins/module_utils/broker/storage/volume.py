@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import time
 import typing as t
 from dataclasses import replace
@@ -17,7 +16,8 @@ from ...cluster.managed_broker import Broker, read_pvc
 from ...cluster.model import Reason
 from ...context import ModuleContext
 from ...definition import leftover_volumes
-from ...errors import Forbidden, Refused, raise_first, retry_on_conflict
+from ...errors import Refused, raise_first, retry_on_conflict
+from ...k8s.rbac import table
 from ...k8s.storage import locations
 from ...k8s.storage.volume_specs import build_reclaim_policy_patch
 from ...k8s.storage.volumes import (
@@ -64,17 +64,11 @@ class VolumePlan(t.NamedTuple):
         if self.earlier_volume:
             pvc = ClaimRef(ctx.namespace, get_pvc_name(self.name))
             reserve_volume_again(ctx.kube, self.earlier_volume, pvc, dry_run=False)
-            try:
-                ctx.kube.create(plan_pvc_for_volume(ctx, self.name, self.earlier_volume))
-            except Forbidden as error:
-                ctx.warnings.append(
-                    f"Kubernetes creates PVC {pvc.name} from the volumeClaimTemplate, so the PVC binds"
-                    f" {self.earlier_volume} only if that volume is large enough. {error}"
-                )
+            ctx.kube.create(plan_pvc_for_volume(ctx, self.name, self.earlier_volume))
         _set_permit(ctx, self.name, self.is_empty)
 
     def delete_unusable_pvc(self, ctx: ModuleContext) -> None:
-        """Delete that PVC of the stopped broker, if there is one. Its volume is kept if the Role allows."""
+        """Delete that PVC of the stopped broker, if there is one. Its volume is kept."""
         if self.unusable_pvc is None:
             return
         kube, pvc = ctx.kube, ClaimRef(ctx.namespace, get_pvc_name(self.name))
@@ -83,10 +77,9 @@ class VolumePlan(t.NamedTuple):
             "metadata": {"annotations": build_replacement_annotation(now, pvc.namespace, pvc.name)}
         }
         volume = self.unusable_pvc["spec"]["volumeName"]
-        with contextlib.suppress(Forbidden):
-            retry_on_conflict(
-                lambda: patch_pv_after_owner_check(kube, volume, patch, make_claim_ref_matcher(pvc))
-            )
+        retry_on_conflict(
+            lambda: patch_pv_after_owner_check(kube, volume, patch, make_claim_ref_matcher(pvc))
+        )
         pvc_writes.delete_pvc(kube, self.unusable_pvc)
         for _attempt in ctx.waiter.poll(POLL_SECONDS):
             describe_wait(f"PVC {pvc.name} is still being deleted.")
@@ -120,6 +113,8 @@ def plan_reclaim_policy(
     :param is_repair: MQTT is down, so a volume that cannot be retained only causes a warning.
     :raises Refused: this account cannot retain a volume.
     """
+    if plan.earlier_volume or plan.unusable_pvc:
+        ctx.require_permissions(table.BIND_VOLUMES)
     if not reclaim_policy.is_retain_requested(members.statefulset):
         return []
     volumes, problems = reclaim_policy.retain_volumes(ctx.kube, members.statefulset, dry_run=True)
@@ -127,7 +122,8 @@ def plan_reclaim_policy(
     if plan.is_empty and (plan.unusable_pvc or not read_pvc(ctx.kube, ctx.namespace, plan.name)):
         class_name = broker.statefulset["spec"]["volumeClaimTemplates"][0]["spec"].get("storageClassName")
         storage_class = ctx.kube.get("StorageClass", class_name) if class_name else None
-        problems = [*problems, *reclaim_policy.check_new_volumes(ctx.kube, storage_class)]
+        if not is_repair:
+            ctx.require_permissions(*reclaim_policy.list_needs_of_new_volumes(storage_class))
         if storage_class and storage_class.get("reclaimPolicy") != "Retain":
             lines.append("give the broker's volume the reclaim policy Retain")
     if not is_repair:
@@ -162,7 +158,7 @@ def _choose_volume(
     repair = (
         f"To return to the earlier volume, run the ``recover`` playbook with ``pc_volumes={earlier}``."
         if earlier
-        else "No earlier PersistentVolume is left, or this account may not list it. Restore a backup."
+        else "No earlier PersistentVolume is left. Restore a backup."
     )
     raise Refused(
         "messages_at_risk",
@@ -235,15 +231,12 @@ def _find_earlier_volume(ctx: ModuleContext, members: Members, name: str, curren
     spec = replace(
         members.spec, name=name, replicas=1, profile=replace(members.spec.profile, first_ordinal=BROKER_ID)
     )
-    with contextlib.suppress(Forbidden):
-        volumes = leftover_volumes.drop_replaced_volumes(
-            each
-            for each in ctx.kube.list_objects("PersistentVolume").items
-            if each["metadata"]["name"] != current_volume
-        )
-        volumes = used_together.prefer_volume_of_running_cluster(volumes, ctx.namespace, get_pvc_name(name))
-        for leftover in leftover_volumes.find_leftover_volumes(
-            spec, (), volumes, include_given_up=True
-        ).values():
-            return leftover.pv_name
+    volumes = leftover_volumes.drop_replaced_volumes(
+        each
+        for each in ctx.kube.list_objects("PersistentVolume").items
+        if each["metadata"]["name"] != current_volume
+    )
+    volumes = used_together.prefer_volume_of_running_cluster(volumes, ctx.namespace, get_pvc_name(name))
+    for leftover in leftover_volumes.find_leftover_volumes(spec, (), volumes, include_given_up=True).values():
+        return leftover.pv_name
     return ""

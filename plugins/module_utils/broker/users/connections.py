@@ -168,7 +168,7 @@ def _read_page(members: Members, broker_name: str, path: str, **query: object) -
     try:
         response = kube.pod_router.get_forwarder().send(request)
     except PortForwardUnavailable as error:
-        raise NoAnswer("asking the broker needs the Role in docs/permissions/port-forward.yml") from error
+        raise NoAnswer(f"no port-forward to the broker is possible: {error}") from error
     except PcError as error:
         raise NoAnswer("the broker's HTTP API does not answer") from error
     reply = try_parse_record(_Reply, response.body.decode(errors="replace"))

@@ -20,7 +20,7 @@ from ...aliases import Object
 from ...cluster import names, views
 from ...cluster.server_exit import explain_exit
 from ...context import ModuleContext
-from ...errors import Forbidden, InvalidObject, PcError, Refused, end_sentence
+from ...errors import InvalidObject, PcError, Refused, end_sentence
 from ...k8s.client import require_statefulset
 from ...k8s.objects import get_container_status, get_exit_code
 from ...k8s.statefulset_patch import set_annotations
@@ -186,10 +186,10 @@ class _Test:
     def _create(self, cleanup: contextlib.ExitStack, obj: Object) -> Object:
         try:
             created = self.ctx.kube.create(obj)
-        except (Forbidden, InvalidObject) as error:
+        except InvalidObject as error:
             hint = (
-                "The test needs the Role in docs/permissions/deploy.yml, and the namespace's quotas and"
-                " admission policies must allow its temporary pods and two NetworkPolicies."
+                "The namespace's quotas and admission policies must allow the test's temporary pods and two"
+                " NetworkPolicies."
             )
             raise self._build_untested_error(str(error), hint) from None
         cleanup.callback(self._delete, created)

@@ -61,6 +61,7 @@ API_RESOURCE_BY_KIND: dict[str, tuple[str, str, bool]] = {
     "RoleBinding": ("apis/rbac.authorization.k8s.io/v1", "rolebindings", True),
     "Secret": ("api/v1", "secrets", True),
     "SelfSubjectAccessReview": ("apis/authorization.k8s.io/v1", "selfsubjectaccessreviews", False),
+    "SelfSubjectRulesReview": ("apis/authorization.k8s.io/v1", "selfsubjectrulesreviews", False),
     "SelfSubjectReview": ("apis/authentication.k8s.io/v1", "selfsubjectreviews", False),
     "Service": ("api/v1", "services", True),
     "ServiceAccount": ("api/v1", "serviceaccounts", True),
@@ -297,9 +298,7 @@ def build_api_error(response: HttpResponse, action: str, host: str) -> PcError:
         )
     # Any other 403 comes from admission control, for example for a quota or a terminating namespace.
     if response.status == 403 and "User " in server_message:
-        return Forbidden(
-            message, "Grant this user the RBAC permission (verb and resource) named in the error."
-        )
+        return Forbidden(message)
     if response.status == 409 and status is not None:
         return _build_conflict_error(status, message)
     if SCHEMA_MISMATCH_MESSAGE in server_message:

@@ -81,7 +81,7 @@ def patch_pv_after_owner_check(
 
 
 def try_list_volumes(kube: Kube) -> list[Object]:
-    """Return all PersistentVolumes; none if this account may not list them."""
+    """Return all PersistentVolumes; none for an account that may not list them, such as a scheduled Job's."""
     with contextlib.suppress(Forbidden):
         return kube.list_objects("PersistentVolume").items
     return []

@@ -13,7 +13,7 @@ from ...broker.storage import volume
 from ...cluster import node_search, scheduling
 from ...cluster.managed_broker import Broker, find_managed_broker, read_pvc
 from ...context import ModuleContext
-from ...errors import Forbidden, Refused, report_changed_on_error
+from ...errors import Refused, report_changed_on_error
 from ...nodes.drain import can_return_to_node
 from ...operation.lock import hold_lease
 from .move_preparation import pull_on_destinations
@@ -27,7 +27,7 @@ def move_broker(ctx: ModuleContext, node_names: list[str], result: Object) -> Ob
     name, node = broker.pod["metadata"]["name"], broker.pod["spec"]["nodeName"]
     try:
         destinations = _check_move(ctx, broker, broker.pod, node_names)
-    except (Forbidden, Refused) as error:
+    except Refused as error:
         ctx.warnings.append(f"{error.reason}: Broker pod {name} stays on node {node}. {error.full_message}")
         return result
     line = f"plan: {name} leaves node {node}, which disconnects all MQTT clients"

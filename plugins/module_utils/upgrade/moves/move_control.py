@@ -54,8 +54,6 @@ class MoveControl:
                 self._kube.create(
                     move_pods.build_anchor_pod(statefulset, self._ctx.profile, settings, ordinal)
                 )
-            except Forbidden as error:
-                self._ctx.log(f"warning: Member {ordinal} may restart on another node: {error}")
             except InvalidObject as error:
                 raise Refused(
                     "pod_cannot_be_created",

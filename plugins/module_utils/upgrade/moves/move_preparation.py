@@ -12,7 +12,7 @@ from ...cluster import members, views
 from ...cluster.content import has_incomplete_snapshots
 from ...cluster.model import Observation, Pvc
 from ...context import ModuleContext
-from ...errors import Forbidden, PcError, Unreachable, end_sentence
+from ...errors import PcError, Unreachable, end_sentence
 from ...k8s.client import require_statefulset
 from ...nodes.drain import MemberMove, NodeLayout
 from ...nodes.observe import read_node_layout
@@ -74,7 +74,7 @@ class MovePreparation:
         try:
             statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
             layout = read_node_layout(ctx.kube, statefulset, observation, places=())
-        except (Forbidden, Unreachable):  # a member on a cordoned node still counts as moving
+        except Unreachable:  # a member on a cordoned node still counts as moving
             return NO_NODE_CHANGES
 
         moves, movable_ordinals = node_changes.predict_node_changes(layout, statefulset["spec"]["template"])

@@ -17,7 +17,7 @@ from ...cluster.content import has_incomplete_snapshots
 from ...cluster.model import Member, Observation
 from ...cluster.names import MOUNT_ROLE
 from ...context import ModuleContext
-from ...errors import Forbidden, InvalidObject, TimedOut, Unreachable
+from ...errors import InvalidObject, TimedOut, Unreachable
 from ...k8s.client import require_statefulset
 from ...nodes.observe import read_node_layout
 from . import move_helpers, move_pods, node_changes
@@ -39,7 +39,7 @@ def can_keep_volumes_mounted(ctx: ModuleContext, observation: Observation) -> bo
             return False
         for pod in _build_pods(ctx, statefulset, [member]):
             ctx.kube.create(pod, dry_run=True)
-    except (Forbidden, InvalidObject, Unreachable):
+    except (InvalidObject, Unreachable):
         return False
     return True
 
@@ -77,7 +77,7 @@ class VolumeKeeper:
         try:
             for pod in _build_pods(ctx, statefulset, members):
                 move_helpers.wait_for_mount(ctx, ctx.kube.create(pod), MOUNT_TIMEOUT_SECONDS)
-        except (Forbidden, InvalidObject, TimedOut) as error:
+        except (InvalidObject, TimedOut) as error:
             ctx.log(
                 "warning: Restarts take longer, because helper pods cannot keep the members' volumes"
                 f" mounted while the members restart: {error}"
