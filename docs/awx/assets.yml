@@ -111,11 +111,6 @@ shared:  # YAML anchors for the rest of the file; the client ignores this key
       variable: pc_max_write_gap_ms
       question_name: Maximum write delay (ms) (pc_max_write_gap_ms)
       question_description: Stop before the next member if a write has waited longer than this. 0 means no limit. The default is 0.
-    - &pause_writes
-      <<: *number
-      variable: pc_pause_writes
-      question_name: Maximum write pause (seconds) (pc_pause_writes)
-      question_description: For each member that is down and would miss more entries than the raft log keeps. 0 never pauses writes. The default is 0.
     - &gather_leaders
       <<: *flag
       variable: pc_gather
@@ -370,7 +365,6 @@ job_templates:
             question_description: auto keeps the current setting. The default is auto.
             choices: [auto, ScheduleAnyway, DoNotSchedule]
           - *stable
-          - *pause_writes
           - *downgrade
     natural_key: *deploy
   - <<: *template
@@ -395,7 +389,6 @@ job_templates:
             question_description: hold stops the update. rollback undoes it. The default is hold.
             choices: [hold, rollback]
           - *max_write_gap
-          - *pause_writes
           - *backup_max_age
           - <<: *number
             variable: pc_proof_max_age
@@ -427,7 +420,6 @@ job_templates:
           - *new_image
           - *order
           - *max_write_gap
-          - *pause_writes
           - *backup_max_age
           - *stable
           - *timeout
@@ -458,7 +450,6 @@ job_templates:
             variable: pc_unfinished_only
             question_name: Only an unfinished update (pc_unfinished_only)
             question_description: Do not roll back an update that has completed. The default is false.
-          - *pause_writes
           - *stable
           - *timeout
           - *write_probe
@@ -481,7 +472,6 @@ job_templates:
             question_name: Member (pc_ordinal)
             question_description: The member's ordinal. Empty restarts all members.
             max: 8
-          - *pause_writes
           - *stable
           - *timeout
           - *write_probe
@@ -504,7 +494,6 @@ job_templates:
             variable: pc_cordon
             question_name: Cordon the nodes first (pc_cordon)
             question_description: The nodes stay cordoned afterwards. The default is false.
-          - *pause_writes
           - *stable
           - *timeout
           - *write_probe
@@ -527,7 +516,6 @@ job_templates:
           - *stable
           - *timeout
           - *confirm
-          - *pause_writes
           - *messages
           - *force
     natural_key: *scale
@@ -545,7 +533,6 @@ job_templates:
           - *name
           - *profile
           - *confirm
-          - *pause_writes
           - *stable
           - *timeout
           - *messages
@@ -640,7 +627,6 @@ job_templates:
             variable: pc_fence
             question_name: Keep the member stopped (pc_fence)
             question_description: false lets the member start again. The default is true.
-          - *pause_writes
           - *stable
           - *timeout
           - *messages
@@ -682,7 +668,6 @@ job_templates:
             question_name: Image (pc_image)
             question_description: The image that the cluster last ran. Needed if the StatefulSet is gone.
           - *gather_leaders
-          - *pause_writes
           - *stable
           - *timeout
           - {<<: *text, variable: pc_storage_class, question_name: StorageClass (pc_storage_class), question_description: Needed if the StatefulSet is gone.}
@@ -975,7 +960,6 @@ job_templates:
             variable: pc_discard
             question_name: Pod whose volume to discard (pc_discard)
             question_description: The member's pod name. Required to replace a volume that does not appear to be lost.
-          - {<<: *pause_writes, question_description: "Used once, if the member that is copied must stop. 0 never pauses writes."}
           - *timeout
           - *gather_leaders
           - *confirm
@@ -1042,7 +1026,7 @@ workflow_job_templates:
         <<: *survey
         spec: [*hosts, *namespace, *name, *profile,
                {<<: *required_text, variable: pc_image, question_name: Image (pc_image), question_description: With a tag or digest.},
-               *order, *max_write_gap, *pause_writes, *method, *repository, *stable, *timeout, *small_backup, *unknown_version, *force,
+               *order, *max_write_gap, *method, *repository, *stable, *timeout, *small_backup, *unknown_version, *force,
                *downgrade, *write_probe, *bring_image]
       workflow_nodes:
         - {<<: *node, identifier: status, unified_job_template: *status, related: {success_nodes: [*backup_node]}, natural_key: *status_node}

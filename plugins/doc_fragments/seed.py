@@ -16,20 +16,6 @@ options:
       CSI driver's default VolumeSnapshotClass, or else its first one by name.
     type: str
     default: ""
-  pause_writes:
-    description:
-      - Maximum number of seconds for which the module may pause writes while it copies a healthy member's
-        volume for another member. The module pauses at most once. V(0) allows no pause.
-      - To pause writes, the module stops the member whose volume it copies. The member that gets the copy is
-        down too, so raft has no majority and no client can write. The cluster must have three members.
-      - The stopped member starts again within the time limit, even if the copy is not finished.
-      - A pause is needed if clients would write more entries during the copy than the raft log retains
-        (reason code C(log_window)). It is also needed if the storage does not support snapshots
-        (C(no_snapshot_class)).
-      - If a pause is needed but not allowed, the error message states how many seconds are needed.
-      - If a pause is allowed, the module also uses it for a server that does not sync its files to disk.
-    type: int
-    default: 0
   discard_messages:
     description:
       - Names of the pods whose stored messages may be lost. On RobustMQ 0.4, members store message shards

@@ -33,18 +33,6 @@ options:
       operation stops before it restarts the next member. V(0) means no limit.
     type: int
     default: 0
-  pause_writes:
-    description:
-      - Maximum number of seconds for which the module may pause writes while a member restarts. V(0) allows
-        no pause.
-      - The raft log retains only a limited number of entries. If clients write more than that while a member
-        is down, the member permanently misses records. A pause prevents this. If a pause is needed but not
-        allowed, the operation stops with the reason code C(log_window).
-      - To pause writes, the module restarts a second member at the same time. With two of three members down,
-        raft has no majority, so no client can write until one of the two is back. The cluster must have three
-        members.
-    type: int
-    default: 0
   rest_partition:
     description:
       - Value of the StatefulSet's C(partition) after the operation. It must be V(0), or at least the number

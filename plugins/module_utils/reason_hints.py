@@ -762,11 +762,10 @@ HINT_BY_CODE = {
         "Make the other members healthy first, so that a majority remains while this member is down."
     ),
     "log_window": (
-        "Reduce the write rate, or try again at a quieter time. Or let the playbook pause writes: if the "
-        "error suggests a number of seconds for ``pc_pause_writes``, set that value. On RobustMQ 0.4, two"
-        " features help a restarted member catch up at a higher write rate. \"Member Services\" give each "
-        "member a fixed address. \"Log hold\" keeps the raft log while a member is down. See the "
-        "documentation pages with those titles."
+        "Reduce the write rate, for example by stopping the publishers, and run the playbook again. On "
+        "RobustMQ 0.4, two features help a restarted member catch up at a higher write rate. \"Member "
+        "Services\" give each member a fixed address. \"Log hold\" keeps the raft log while a member is "
+        "down. See the documentation pages with those titles."
     ),
     "version_unknown": (
         "Use an image tag that contains a version. If you know that the versions are compatible, set "
@@ -844,21 +843,8 @@ HINT_BY_CODE = {
         "Read the raft leader's error in the message and in its log. Then run the playbook again to retry"
         " removing the member."
     ),
-    "member_held": (
-        "If no member replacement is running, finish the interrupted one now: run the ``replace_member`` "
-        "playbook with ``pc_ordinal=ORDINAL``, the member that is being replaced."
-    ),
-    "pause_required": (
-        "A file-by-file copy of a member's volume pauses all writes. To allow that, set "
-        "``pc_pause_writes`` to the number of seconds that the error gives. To copy the volume from a "
-        "snapshot instead, while the member keeps running, unset ``pc_fill``."
-    ),
-    "pause_exceeded": (
-        "Increase ``pc_pause_writes`` (in seconds) and run the playbook again."
-    ),
     "pause_impossible": (
-        "Fix the cause that the message names and run the playbook again. Or reduce the write rate and "
-        "unset ``pc_pause_writes``, so that writes are not paused."
+        "Fix the cause that the message names and run the playbook again."
     ),
     "begun_anew": (
         "Read the member's log to find out why it does not join the raft groups. Then run the playbook "
@@ -985,9 +971,7 @@ HINT_BY_CODE = {
     "no_snapshot_class": (
         "If the CSI driver supports snapshots, install the snapshot controller and a VolumeSnapshotClass."
         " To back up without snapshots, set ``pc_backup_repository`` to a restic repository, and leave "
-        "``pc_backup_method`` and ``pc_backup_source`` unset. That backup stops a member for the copy. To"
-        " replace a member without snapshots, turn on the log hold (``pc_log_hold``), or allow a write "
-        "pause: set ``pc_pause_writes`` to the number of seconds that the error gives."
+        "``pc_backup_method`` and ``pc_backup_source`` unset. That backup stops a member for the copy."
     ),
     "write_refused": (
         "Make the members healthy and check that their volumes have free space. Then run the playbook "

@@ -26,9 +26,6 @@ description:
   - The module deletes the old PVC, and a finalizer keeps it in Terminating until the member is no longer a
     voter in any group. A StatefulSet creates no pod while its PVC is Terminating, so a voter never starts on
     an empty volume.
-  - If the choice or the length of a write pause depends on the storage speed, the module first times a trial
-    copy while all members keep running. It stores the times in an annotation on the StatefulSet, even if the
-    task then fails a precondition. Check mode makes no trial copy, and uses the stored times if they exist.
   - The old PersistentVolume is kept, with the reclaim policy C(Retain). RV(kept) has the command that deletes
     it.
   - The module can be interrupted at any time. Run it again to continue from the cluster's state and from an
@@ -80,17 +77,16 @@ options:
       - V(seed) gives the member a copy of another voter's volume. The copy comes from a VolumeSnapshot.
         Without a VolumeSnapshotClass, V(seed) works like V(files). The raft membership does not change, so
         this also works if the raft groups have different leaders.
-      - V(files) stops another voter and copies its volume file by file, even if a VolumeSnapshotClass exists.
-        It needs O(pause_writes). If snapshots take minutes, this pause is often shorter than that of V(seed).
+      - V(files) copies the files of another voter, which keeps running, even if a VolumeSnapshotClass exists.
       - V(auto) uses V(seed) in two cases. The first is that the raft groups have different leaders, because a
         member can then neither leave nor rejoin. The second is that old raft log entries have been purged and
         the server's raft snapshots cannot fill an empty volume. The snapshots have this defect with the
         profiles C(v0_4) and C(v0_1). In every other case, V(auto) uses V(join).
       - Even in those two cases, V(auto) uses V(join) if the server cannot start on another member's data
         (profile C(contract)), or if a copy is not possible. A copy is not possible if a permission is
-        missing, a dry run fails, or there is no VolumeSnapshotClass and O(pause_writes) is V(0). With the
-        profile C(v0_1), V(auto) also uses V(join) below 2 MB of data, unless the member is already stuck in a
-        raft snapshot transfer. If the leaders differ, the join then fails with C(join_blocked).
+        missing or a dry run fails. With the profile C(v0_1), V(auto) also uses V(join) below 2 MB of data,
+        unless the member is already stuck in a raft snapshot transfer. If the leaders differ, the join then
+        fails with C(join_blocked).
       - With the profile C(v0_4) and a purged raft log, V(auto) never uses V(join), because the member would
         miss records. The task fails if no copy is possible.
     type: str
@@ -154,8 +150,7 @@ plan:
   # If messages will be lost, the first step is discard_messages, with "why" and up to 100 "topics".
   # With node_off, the plan starts with taint, which has a "warning", followed by move or replace.
   # If a volume is copied, the steps are hold, delete, stop, copy, release and start.
-  # The copy step has "why" and the expected "seconds", which are null until the storage has been measured.
-  # If the source must be stopped, pause precedes copy, with "why", the expected "seconds" and the "bytes".
+  # The copy step has "why".
 groups:
   description: State of each raft group at the end of the run, and the member's role in it.
   type: list

@@ -106,8 +106,6 @@ def main() -> None:
             cluster, pc_image=image, pc_storage_class=STORAGE_CLASS, pc_storage_class_managed=False
         )
         with Writer(cluster, pause=0.2):
-            print("The first drain includes the one-time measurement, and does not count.", flush=True)
-            time_drain(cluster, drain_with_playbook)
             pairs = [
                 (time_drain(cluster, drain_with_playbook), time_drain(cluster, drain_with_kubectl))
                 for _round in range(rounds)

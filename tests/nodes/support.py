@@ -24,7 +24,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
 from tests.support.messages import mentions
 
 NODE_COUNT, SPARE_NODE = 4, "node-4"
-# About 34 writes per second. At the writer's default rate, moving a 0.4 member would need a write pause.
+# About 34 writes per second. Moving a 0.4 member at that rate needs the log hold.
 BUSY_CLIENT_PAUSE_SECONDS = 0.025
 # These exist in addition to the default StorageClass, whose volumes are tied to a zone.
 STORAGE_CLASSES = {

@@ -124,7 +124,7 @@ def test_drain_moves_a_follower_and_the_leader_of_a_real_server_without_lost_wri
     assert [step["ordinal"] for step in run.last_result("pc_restart")["receipt"]["steps"]] == [3, 1]
 
 
-def test_drain_on_slow_storage_needs_no_write_pause_when_members_delay_raft_log_purging(undeployed_cluster):
+def test_drain_on_slow_storage_loses_no_write_when_members_delay_raft_log_purging(undeployed_cluster):
     with slow_storage_class(undeployed_cluster, reach="all", detachDelay="50s") as storage:
         undeployed_cluster.play_successfully("deploy", pc_log_hold=True, **storage)
         kubectl("uncordon", SPARE_NODE)

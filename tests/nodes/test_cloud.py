@@ -19,8 +19,7 @@ from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Playbo
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks.call_health import probe_health
 from tests.integration.support.playbooks.health_cases import poll_until_healthy
-from tests.integration.support.playbooks.hint_follower import parse_suggested_pause
-from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, read_pod_uid, wait_for_writes
+from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, wait_for_writes
 from tests.integration.support.services.slow_storage import TRANSIENT_SNAPSHOT_ERROR, slow_storage_class
 
 from .support import SPARE_NODE, expect_no_lost_writes, read_member_nodes, run_successfully
@@ -71,7 +70,7 @@ def test_deploy_upgrade_drain_backup_restore_and_replace_work_on_a_simulated_man
 
         with expect_no_lost_writes(cluster) as before_backup:
             run_and_print(cluster, "upgrade", pc_image=NEXT_IMAGE)
-        # At the default rate, this slow move would need a write pause, which test_moves.py covers.
+        # At the default rate, this slow move would be rejected, which test_moves.py covers.
         with expect_no_lost_writes(cluster, pause=0.2) as during_drain:
             run_and_print(cluster, "drain", pc_node="node-1", pc_cordon=True)
         assert SPARE_NODE in read_member_nodes(cluster).values()
@@ -93,13 +92,9 @@ def test_deploy_upgrade_drain_backup_restore_and_replace_work_on_a_simulated_man
         assert after_backup.find_lost_writes(seconds=0) == after_backup.acknowledged
 
         replacement = {"pc_ordinal": 2, "pc_fill": "seed", "pc_discard": f"{NAME}-2"}
-        pod_uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
-        with Writer(cluster) as during_replacement:
-            refusal = cluster.play("replace_member", quick=False, **TIMEOUT, **replacement).failure()
-            assert refusal["reason"] == "log_window", refusal
-            assert [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals] == pod_uids
-            pause = parse_suggested_pause(refusal)
-            run_and_print(cluster, "replace_member", **replacement, pc_pause_writes=pause)
+        with Writer(cluster, pause=0.5) as during_replacement:
+            wait_for_writes(during_replacement)
+            run_and_print(cluster, "replace_member", **replacement)
 
         health = poll_until_healthy(cluster, request_timeout=5, content="full", min_free_percent=0)
         assert {member["content"]["missing"] for member in health["members"]} == {0}

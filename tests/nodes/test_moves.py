@@ -4,17 +4,12 @@
 
 from __future__ import annotations
 
-import json
 import typing as t
 
-from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, kubectl
-from tests.integration.support.eventually import wait_until
-from tests.integration.support.playbooks.hint_follower import parse_suggested_pause
 from tests.integration.support.playbooks.upgrade_runs import (
     STEP_TIMEOUTS,
     deploy_cluster,
-    read_annotation,
     start_upgrade,
 )
 
@@ -53,45 +48,24 @@ def test_drain_of_two_nodes_moves_a_follower_and_then_the_leader_without_lost_wr
     result = run.last_result("pc_restart")
     assert result["free"] == sorted([nodes[1], nodes[3]])
     assert [step["ordinal"] for step in result["receipt"]["steps"]] == [3, 1]
-    assert json.loads(read_annotation(cluster, "measured-move"))["move_seconds"] > 1
     assert len(cluster.get("pvc")["items"]) == len(cluster.get("pods")["items"]) == 3
 
 
-def test_drain_without_permission_to_time_a_volume_move_needs_a_write_pause_that_expires_after_a_kill(
-    cluster: Cluster, operator: t.Callable[..., Operator]
+def test_without_the_log_hold_a_restart_keeps_its_node_and_a_drain_under_load_moves_nothing(
+    cluster: Cluster,
 ) -> None:
-    account = operator("observe", "upgrade", "drain")
     nodes = deploy_v0_4(cluster, pc_log_hold=False, **MOVABLE_STORAGE)
     drain_variables = {"pc_node": nodes[3], "pc_cordon": True}
-    with expect_no_lost_writes(cluster, max_unready=2, pause=0.01):
-        cluster.env["K8S_AUTH_KUBECONFIG"] = str(account.kubeconfig)
+    with expect_no_lost_writes(cluster, pause=0.01):
         restart = run_successfully(cluster, "restart", pc_ordinal=2)
         assert read_member_nodes(cluster) == nodes, restart.output
 
         refusal = cluster.play("drain", quick=False, **STEP_TIMEOUTS | drain_variables).failure()
-        assert refusal["reason"] == "log_window" and "create persistentvolumeclaims" in refusal["msg"]
+        assert refusal["reason"] == "log_window"
         assert read_member_nodes(cluster) == nodes and not read_taint_names(nodes[3])
 
-        pause = {"pc_pause_writes": parse_suggested_pause(refusal)}
-        killed_run = start_upgrade(cluster, playbook="drain", **drain_variables, **pause)
-        killed_run.wait_until(lambda: not read_member_nodes(cluster)[1], "the leader is kept stopped")
-        killed_run.kill()
-        wait_until(
-            lambda: [pod["status"]["phase"] for pod in list_helper_pods(cluster, "pause")] == ["Failed"]
-        )
-        assert (
-            run_successfully(cluster, "drain", **drain_variables, **pause).last_result("pc_restart")["state"]
-            == "done"
-        )
-        assert read_member_nodes(cluster)[3] != nodes[3]
-
-        second_run = run_successfully(cluster, "drain", pc_node=nodes[1], pc_cordon=True, **pause)
-        print(killed_run.output, second_run.output)
-        cluster.env.clear()
-    assert read_member_nodes(cluster)[2] == nodes[2] and read_annotation(cluster, "measured-move")
-    assert {pod["metadata"]["name"] for pod in cluster.get("pods")["items"]} == {
-        f"{NAME}-{ordinal}" for ordinal in cluster.ordinals
-    }
+    run_successfully(cluster, "drain", **drain_variables)
+    assert read_member_nodes(cluster)[3] != nodes[3]
 
 
 def list_helper_pods(cluster, role):
@@ -127,4 +101,4 @@ def test_a_member_with_a_zonal_volume_moves_only_within_its_zone(cluster: Cluste
 
     kubectl("uncordon", SPARE_NODE)
     run_successfully(cluster, "drain", **drain_variables)
-    assert SPARE_NODE in read_member_nodes(cluster).values() and read_annotation(cluster, "measured-move")
+    assert SPARE_NODE in read_member_nodes(cluster).values()

@@ -52,21 +52,20 @@ def test_restore_after_a_total_loss_spreads_the_volumes_across_three_zones_again
     assert "voters_together" not in run_status(cluster)
 
 
-def test_replace_member_with_a_write_pause_on_several_nodes_keeps_every_member_on_its_node(
+def test_replace_member_with_a_copy_on_several_nodes_keeps_every_member_on_its_node(
     cluster: Cluster,
 ) -> None:
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
     deploy_cluster(cluster, pc_profile=cluster.profile, pc_image=image)
     before = read_member_nodes(cluster)
-    with expect_no_lost_writes(cluster, max_unready=2):
+    with expect_no_lost_writes(cluster):
         run = run_successfully(
             cluster,
             "replace_member",
             pc_ordinal=3,
             pc_discard=f"{NAME}-3",
             pc_fill="seed",
-            pc_pause_writes=60,
         )
-    assert "pause" in {each["step"] for each in run.last_result("pc_replace_member")["plan"]}
+    assert "copy" in {each["step"] for each in run.last_result("pc_replace_member")["plan"]}
     assert read_member_nodes(cluster) == before

@@ -21,7 +21,6 @@ from tests.integration.support.eventually import wait_until
 from tests.integration.support.members.member_processes import wait_for_server_pid
 from tests.integration.support.members.volume_guard import let_start_empty
 from tests.integration.support.playbooks import restore_runs
-from tests.integration.support.playbooks.hint_follower import parse_suggested_pause
 from tests.integration.support.playbooks.upgrade_runs import read_pod_uid
 from tests.real.support.flood import WriteFlood
 from tests.real.support.members import STEP_TIMEOUTS, RealCluster
@@ -212,52 +211,21 @@ def test_health_reports_missing_records_on_a_member_whose_pvc_was_recreated(
     assert ("content_missing", ordinal) in {(r["code"], r["member"]) for r in health["reasons"]}
 
 
-def run_with_suggested_pause(
-    cluster: RealCluster, row: RecordFigure, playbook: str, module: str, **variables: t.Any
-) -> None:
-    """Assert that a playbook stops at a high write rate, and succeeds with the pause that it suggests."""
-    refused_run = cluster.play(playbook, **variables)
-    assert refused_run.exit_code, f"the writers were too slow to stop the {playbook}"
-    refusal = refused_run.failure()
-    row(playbook, refusal["reason"])
-    assert refusal["reason"] == "log_window", refusal["msg"]
-
-    pause_seconds = parse_suggested_pause(refusal)
-    run = cluster.play_successfully(playbook, **variables, pc_pause_writes=pause_seconds)
-    gap_seconds = run.last_result(module)["receipt"]["measured"]["write_gap_ms"] / 1000
-    row(f"{playbook} with pc_pause_writes={pause_seconds}", f"writes waited {gap_seconds:.1f} s in total")
-
-
-def test_upgrade_under_fast_writers_needs_a_write_pause_and_then_loses_no_record(
-    fresh_cluster: RealCluster, row: RecordFigure
-) -> None:
-    """With the pause that the error suggests, no member is missing a record."""
-    fresh_cluster.play_successfully("deploy", pc_log_hold=False)
-    with WriteFlood(fresh_cluster, "fast", writers=16) as flood:
-        flood.wait_for_count(WRITES_TO_FORCE_SNAPSHOT)
-        run_with_suggested_pause(
-            fresh_cluster,
-            row,
-            "upgrade",
-            "pc_partition_step",
-            pc_image=fresh_cluster.server.next,
-            pc_wait_patience=3,
-        )
-    row("written", f"{flood.rate:.0f} a second")
-    assert count_missing_values(fresh_cluster, flood) == {}, (
-        "members are missing values despite the write pause"
-    )
-
-
-def test_rollback_under_fast_writers_needs_a_write_pause_and_then_loses_no_record(
-    fresh_cluster: RealCluster, row: RecordFigure
+@pytest.mark.parametrize("playbook", ["upgrade", "rollback"])
+def test_update_stops_under_fast_writers_and_finishes_once_they_have_stopped(
+    fresh_cluster: RealCluster, row: RecordFigure, playbook: str
 ) -> None:
     fresh_cluster.play_successfully("deploy", pc_log_hold=False)
-    fresh_cluster.play_successfully("upgrade", pc_image=fresh_cluster.server.next)
+    variables: dict[str, t.Any] = {"pc_image": fresh_cluster.server.next}
+    if playbook == "rollback":
+        fresh_cluster.play_successfully("upgrade", **variables)
+        variables = {}
     with WriteFlood(fresh_cluster, "fast", writers=16) as flood:
         flood.wait_for_count(WRITES_TO_FORCE_SNAPSHOT)
-        run_with_suggested_pause(fresh_cluster, row, "rollback", "pc_rollback", pc_wait_patience=3)
+        stopped_run = fresh_cluster.play(playbook, pc_wait_patience=3, **variables)
     row("written", f"{flood.rate:.0f} a second")
-    assert count_missing_values(fresh_cluster, flood) == {}, (
-        "members are missing values despite the write pause"
-    )
+    assert stopped_run.exit_code, f"the writers were too slow to stop the {playbook}"
+    assert stopped_run.failure()["reason"] == "log_window", stopped_run.output
+
+    fresh_cluster.play_successfully(playbook, **variables)
+    assert count_missing_values(fresh_cluster, flood) == {}

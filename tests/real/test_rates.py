@@ -8,19 +8,16 @@ import os
 
 import pytest
 
-from tests.integration.support.playbooks.hint_follower import parse_suggested_pause
 from tests.integration.support.playbooks.upgrade_runs import read_member_versions
 from tests.real.support.flood import WriteFlood
 from tests.real.support.members import RealCluster
 from tests.real.support.missing_records import count_missing_values, repair_incomplete_members
-from tests.support.phrases import Phrase
 
 from .conftest import RecordFigure
 
 ROUNDS = int(os.environ.get("ROUNDS", "10"))
 TOO_FAST_RATE = 250  # writes a second; on a busy machine no writer reaches this rate
 RATES = (50, 200, None)  # writes a second; None: as many as the server accepts
-NO_PAUSE = "too fast for a pause"  # the upgrade can only finish at a lower write rate
 
 
 @pytest.fixture(scope="module")
@@ -29,19 +26,10 @@ def deploy_variables() -> dict[str, object]:
 
 
 def upgrade(cluster: RealCluster, image: str) -> list[str]:
-    """Upgrade, and repeat with a write pause if the error suggests one. Return why each run stopped."""
+    """Upgrade, and return the reason code if the run stopped."""
     variables = {"pc_image": image, "pc_allow_downgrade": True, "pc_wait_patience": 3}
     run = cluster.play("upgrade", **variables)
-    if not run.exit_code:
-        return []
-
-    refusal = run.failure()
-    if refusal["reason"] != "log_window":
-        return [refusal["reason"]]
-    if Phrase.PAUSE_DOES_NOT_HELP in refusal["msg"]:
-        return ["log_window", NO_PAUSE]
-    run = cluster.play("upgrade", **variables, pc_pause_writes=parse_suggested_pause(refusal))
-    return ["log_window", *([run.failure()["reason"]] if run.exit_code else [])]
+    return [run.failure()["reason"]] if run.exit_code else []
 
 
 @pytest.mark.parametrize("number", range(ROUNDS))
@@ -65,7 +53,7 @@ def test_upgrade_under_fast_writers_loses_no_record(
         reasons = members.probe_health()["reasons"]
         assert {each["member"] for each in reasons if each["code"] == "content_missing"} == set(missing)
         assert missing == {}
-        assert set(stop_reasons) <= {"log_window", NO_PAUSE}
+        assert set(stop_reasons) <= {"log_window"}
         assert flood.rate < TOO_FAST_RATE or stop_reasons[:1] == ["log_window"], (
             "fast writers did not stop the upgrade"
         )

@@ -45,8 +45,6 @@ class Phrase(enum.StrEnum):
     JOIN_RESUMED = "completing the member's stalled join"
     NODE_TAINTED = "adding the out-of-service taint to node "
     NEW_MEMBER_STARTS = "the new member starts"
-    MEASURES_STORAGE = "measuring the storage speed"
-    STORAGE_NOT_MEASURED = "storage speed has not been measured"
     GATHER_USES_COPY = "so it restarts on a copy"
 
     # Results and warnings that have no reason code of their own.
@@ -67,4 +65,3 @@ class Phrase(enum.StrEnum):
     NEEDS_ANOTHER_NODE = "needs another node "
     CAN_MOVE_TO = "can move to "
     NEEDS_ELECTION = "for a new leader"
-    PAUSE_DOES_NOT_HELP = "Pausing writes does not help"

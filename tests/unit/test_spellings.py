@@ -33,7 +33,7 @@ ACCEPTED: list[tuple[str, t.Any, t.Any]] = [
     ),
     *(("stable_seconds", text, 300) for text in ("5m", "5 min", "5M", "5\xa0minutes", "300000ms")),
     ("wait_patience", "1h 30m", 5400),
-    ("pause_writes", "0s", 0),
+    ("wait_patience", "0s", 0),
     ("grace_period", "060", 60),
     ("max_write_gap_ms", "2s", 2000),
     ("max_write_gap_ms", "2", 2),

@@ -711,15 +711,6 @@ variables:
       roles: [upgrade]
       type: raw
       description: Stop before the next member if a write has waited longer than this many milliseconds. 0 means no limit.
-    pc_pause_writes:
-      roles: [drain, fence, gather, recover, replace_member, restart, rollback, scale, upgrade]
-      type: raw
-      description: Seconds for which writes may be paused, if a healthy member must stop while its volume is copied for another member.
-      differences:
-        - roles: [drain, restart, rollback, upgrade]
-          description: >-
-            Seconds for which writes may be paused while a member is down, if the member would otherwise miss more entries than
-            the raft log keeps.
     pc_guard:
       roles: [rollback, upgrade]
       option: rest_partition
@@ -1180,8 +1171,8 @@ variables:
       type: str
       description: >-
         How the new volume gets its data. With C(join), it starts empty and receives the data through raft. With C(seed), it is
-        a copy of a healthy voter's volume, and the raft membership does not change. C(files) is like C(seed), but stops that voter
-        and copies its files instead of taking a snapshot. C(auto) uses a copy if one is possible and a join would be blocked or
+        a copy of a healthy voter's volume, and the raft membership does not change. C(files) is like C(seed), but copies that
+        voter's files instead of taking a snapshot. C(auto) uses a copy if one is possible and a join would be blocked or
         might not transfer all data.
     pc_seed_from:
       roles: [replace_member]

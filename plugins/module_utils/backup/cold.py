@@ -97,7 +97,7 @@ class StoppedMemberLagMonitor:
             observer.profile.restart_downtime_ms + replay_ms,
             [member.pod for member in observation.members],
         )
-        self._restart_seconds = downtime_estimates.compute_downtime_limits(expected_downtime).max_seconds
+        self._restart_seconds = downtime_estimates.compute_max_downtime_seconds(expected_downtime)
         reason = check_write_rate(
             self.write_rate, observation.snapshot_behavior, ordinal, MIN_COPY_SECONDS + self._restart_seconds
         )

@@ -13,7 +13,6 @@ from dataclasses import replace
 from ..errors import end_sentence
 from ..k8s.event_messages import GENERIC_KUBELET_ERROR_PREFIX
 from ..k8s.pod_diagnosis import OOM_KILLED
-from ..records.state_annotations import ReplacementRecord
 from ..server.profiles import PROFILES, Profile
 from ..server.versions import parse_image_tag
 from . import names, pvc_findings
@@ -228,25 +227,11 @@ def _check_statefulset(observation: Observation, sts: StatefulSetView) -> t.Iter
     replacement = names.read_unfinished_replacement(sts.annotations)
     if replacement:
         yield pvc_findings.build_unfinished_replacement_finding(replacement)
-        yield from _report_member_stopped_for_cloning(observation, replacement)
     if sts.pod_create_error:
         yield Reason(
             "pod_cannot_be_created",
             end_sentence(f"StatefulSet {sts.name} cannot create a pod: {sts.pod_create_error}"),
         )
-
-
-def _report_member_stopped_for_cloning(
-    observation: Observation, replacement: ReplacementRecord
-) -> t.Iterator[Reason]:
-    for member in observation.members:
-        if member.ordinal == replacement.source and (member.pod is None or not member.pod.node):
-            text = (
-                f"Member {member.ordinal} is stopped so that its volume can be cloned for member"
-                f" {replacement.ordinal}. The cluster accepts no writes until the stopped member starts"
-                " again."
-            )
-            yield Reason("member_held", text, member.ordinal, hint_values={"ordinal": replacement.ordinal})
 
 
 def _check_services(observation: Observation, sts: StatefulSetView) -> t.Iterator[Reason]:

@@ -13,6 +13,7 @@ import typing as t
 from ..server import log_hold
 from ..server.pod_scripts import LOG_HOLD
 from ..server.profiles import Profile
+from .content import WriteRate, select_tightest_log
 from .image_facts import ImageFacts
 from .model import Member, Observation, Reason, StatefulSetView
 
@@ -41,6 +42,17 @@ def compute_room_by_group(sts: StatefulSetView | None, members: t.Iterable[Membe
             longest = max((view.applied or 0) - (view.purged or 0) for view in views)
             rooms[group] = max(0, log_hold.LIMITS.max_entries - longest)
     return rooms
+
+
+def may_still_be_confirmed(observation: Observation, write_rate: WriteRate) -> bool:
+    """Return whether all members have the hold, but the group that limits the write rate does not show it."""
+    pods = [member.pod for member in observation.members]
+    if not (
+        observation.sts and observation.sts.has_log_hold and all(pod and pod.has_log_hold for pod in pods)
+    ):
+        return False
+    snapshots = observation.snapshot_behavior
+    return select_tightest_log(write_rate, snapshots)[1] == snapshots.lag_threshold_entries
 
 
 def is_purge_pending(observation: Observation) -> bool:

@@ -246,7 +246,6 @@ class Observation:
     nodes: t.Mapping[str, Node] = field(default_factory=dict)  # the nodes that run members
     # The members whose node would reject a pod of the newest template, for example because it is cordoned.
     displaced_ordinals: frozenset[int] = frozenset()
-    displaced_without_update: frozenset[int] = frozenset()  # the same, for a pod that keeps its revision
     # ordinal -> a sentence that says why the member could not be scheduled again if its pod were deleted now
     unschedulable_reasons: t.Mapping[int, str] = field(default_factory=dict)
     pdbs: tuple[DisruptionBudget, ...] | None = None  # None if they could not be read

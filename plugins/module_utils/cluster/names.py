@@ -347,14 +347,9 @@ OPENSHIFT_SCRAPER_PEER: Object = {
 # StatefulSet's name.
 SEED_LABEL = f"{KEY_PREFIX}seed"
 ROLE_LABEL = f"{KEY_PREFIX}move"  # the purpose of a helper pod of a restart
-TRIAL_ROLE = "trial"  # tests an image, the broker's settings or the move of a volume
+TRIAL_ROLE = "trial"  # tests an image or the broker's settings, or reserves a node
 MOUNT_ROLE = "mount"  # keeps a member's volume mounted
 SEED_KINDS = ("Pod", "PersistentVolumeClaim", "VolumeSnapshot")  # in deletion order
-
-
-def get_clone_blocker_pod_name(name: str) -> str:
-    """Return the name of the pod that keeps a member from starting while its volume is cloned."""
-    return f"{name}-seed-hold"
 
 
 def get_fencing_pod_name(name: str) -> str:

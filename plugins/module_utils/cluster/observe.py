@@ -295,7 +295,6 @@ class Observer:
             foreign_pvc_writers=tuple(_find_other_pods_writing_to_pvcs(ordinals_by_pvc, mounts)),
             nodes=nodes,
             displaced_ordinals=frozenset(node_reader.find_scheduling_obstacles(updated)),
-            displaced_without_update=frozenset(node_reader.find_scheduling_obstacles(member_pods)),
             unschedulable_reasons=self._find_unschedulable_members(recreated, obstacles, pvcs),
             pvcs_readable=raw_pvcs is not None,
             read_errors=read_errors,

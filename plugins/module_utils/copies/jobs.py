@@ -91,7 +91,6 @@ class DataMoverTask(t.NamedTuple):
     affinity: t.Mapping[str, t.Any] | None = None  # determines where the volume is provisioned
     needs_repository: bool = False  # if the repository is a PVC, it is mounted at REPOSITORY_MOUNT
     source_pvc: str = ""  # mounted read-only at SOURCE_MOUNT
-    owner_pod: Object | None = None  # the Job is garbage-collected with this pod
     extra_volumes: tuple[Object, ...] = ()
     extra_mounts: tuple[Object, ...] = ()
     companion: DataMoverTask | None = None  # a server in a second container, which ends with the Job
@@ -197,9 +196,6 @@ def build_job(mover: DataMoverConfig, task: DataMoverTask) -> Object:
         "template": {"metadata": pod_metadata, "spec": pod_spec},
     }
     metadata: Object = {"name": task.name, "namespace": mover.namespace, "labels": labels}
-    if task.owner_pod:
-        owner = {key: task.owner_pod["metadata"][key] for key in ("name", "uid")}
-        metadata["ownerReferences"] = [{"apiVersion": "v1", "kind": "Pod", **owner}]
 
     return {
         "apiVersion": "batch/v1",

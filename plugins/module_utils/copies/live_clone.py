@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Creates a seed on storage without snapshots, from the files of a running member.
 
-The log hold keeps the raft log during the copy, so writes need no pause. A volume such as local-path's is on
-one node, and the seed usually belongs on another. So the files are copied in two steps:
+A volume such as local-path's is on one node, and the seed usually belongs on another. So the files are
+copied in two steps:
 
 1. To a temporary PVC on the source member's node. ``live_files`` decides whether that copy is sound.
 2. From there over the pod network to the seed, on a node that can run the member.
@@ -25,7 +25,6 @@ from ..cluster.model import EvaluatedState, Member, Pod, Pvc
 from ..errors import Refused
 from ..k8s.rbac import table
 from ..k8s.storage.locations import build_affinity_for_nodes
-from ..operation.copy_estimates import CopyTimings
 from ..records.state_annotations import ReplacementRecord
 from . import jobs, live_files, verification
 from .job_names import shorten_job_name
@@ -84,22 +83,18 @@ class LiveFileCopier(VolumeCopier):
 
         :raises Refused: no sound copy could be made. The copies are deleted.
         """
-        self.prepare_source_member(source, state, record)
+        self._prepare_source_member(source, state, record)
 
         def copy(_attempt: int) -> ClonedVolume:
             with self.clone_pvc_name_with_cleanup(record) as name:
                 return self._copy_and_verify(name, source, state, record.ordinal)
 
-        return live_files.repeat_until_sound(copy, self.log)
-
-    def time_trial_clone(self, source: Member, state: EvaluatedState) -> CopyTimings:
-        """Make a complete copy for the source member's own node, delete it, and return how long that took."""
-
-        def copy(_attempt: int) -> CopyTimings:
-            with self.trial_pvc_name_with_cleanup() as name:
-                return t.cast(CopyTimings, self._copy_and_verify(name, source, state, source.ordinal).timings)
-
-        return live_files.repeat_until_sound(copy, self.log)
+        try:
+            return live_files.repeat_until_sound(copy, self.log)
+        except Refused as error:
+            if error.reason in verification.UNSYNCED_DISK_CODES:
+                error.hint = "Stop the clients that write, and run the playbook again."
+            raise
 
     def _dry_run_copy(
         self, name: str, statefulset: Object, source_pvc: Pvc, state: EvaluatedState, ordinal: int
@@ -127,7 +122,7 @@ class LiveFileCopier(VolumeCopier):
         log_ends = self._verify_copy(name, statefulset, source, state, required_indexes)
         volume_name, seconds = self.wait_for_bound_volume(name), time.monotonic() - started_at
         self.log(f"copied the files to PersistentVolume {volume_name} and verified them in {seconds:.0f} s")
-        return ClonedVolume(volume_name, log_ends, self.build_timings(name, 0.0, seconds))
+        return ClonedVolume(volume_name, log_ends)
 
     def _hash_files(self, pvc_name: str) -> tuple[HashedFile, ...]:
         return verification.list_files_with_hashes(
@@ -144,7 +139,9 @@ class LiveFileCopier(VolumeCopier):
         except Refused as error:
             if MOUNT_REJECTED_PATTERN.search(str(error)):
                 error.hint = (
-                    "The CSI driver allows no second mount. Set ``pc_pause_writes`` to stop the source."
+                    "The CSI driver cannot mount a volume that is in use, so its files cannot be copied."
+                    " Create a VolumeSnapshotClass for the driver, leave ``pc_fill`` unset, and run the"
+                    " playbook again. If the driver has no snapshots, restore a backup."
                 )
             raise
         task = jobs.build_pvc_copy_task(shorten_job_name(pvc_name), source_name, pvc_name)

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster import names, views
+from ..cluster import names
 from ..cluster.object_defaults import OBJECT_DEFAULTS_SPEC
 from ..context import ModuleContext
 from ..errors import BadInput
@@ -21,7 +21,6 @@ from .snapshot_clone import VolumeCopier
 
 SEED_SPEC: dict[str, t.Any] = {
     "snapshot_class": {"type": "str", "default": ""},
-    "pause_writes": {"type": "int", "default": 0},
     "discard_messages": {"type": "list", "elements": "str", "default": []},
     **RCLONE_SPEC,
     **WAIT_SPEC,
@@ -47,16 +46,20 @@ def parse_discard_messages_option(ctx: ModuleContext, pods: t.Sequence[str] | No
     return frozenset(ordinals)
 
 
-def build_volume_copier(ctx: ModuleContext, statefulset: Object | None) -> VolumeCopier:
-    """Return the volume copier that fits the storage and the module options."""
+def build_volume_copier(
+    ctx: ModuleContext, statefulset: Object | None, copies_files: bool = False
+) -> VolumeCopier:
+    """Return the volume copier that fits the storage and the module options.
+
+    :param copies_files: copy the files even if the storage has snapshots.
+    """
     mover = build_rclone_config(
         ctx, {names.SEED_LABEL: ctx.name}, statefulset["spec"]["template"]["spec"] if statefulset else {}
     )
-    copies_live_files = (
+    copies_live_files = copies_files or (
         statefulset
         and not ctx.params["snapshot_class"]
-        and not ctx.params.get("pause_writes")
-        and views.parse_statefulset(statefulset, ctx.profile).has_log_hold
+        and not ctx.profile.identity_files  # such a server never starts on a copy
         and StorageObserver(ctx.kube, ctx.namespace, ctx.name).is_sure_of_no_snapshot_class()
     )
     copier = LiveFileCopier if copies_live_files else VolumeCopier

@@ -17,10 +17,9 @@ from dataclasses import dataclass
 from ..aliases import Log, Object
 from ..cluster.content import get_leader_log_indexes
 from ..cluster.model import EvaluatedState, Member, Pvc
-from ..cluster.names import SEED_KINDS, SEED_LABEL, find_data_pvc_template, get_clone_blocker_pod_name
+from ..cluster.names import SEED_KINDS, SEED_LABEL, find_data_pvc_template
 from ..cluster.observe import Observer
 from ..cluster.scheduling import is_out_of_service
-from ..cluster.views import parse_timestamp
 from ..errors import Forbidden, PcError, Refused, TimedOut, Unreachable, end_sentence
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.event_messages import format_relevant_event
@@ -46,7 +45,6 @@ from ..k8s.storage.volumes import (
     make_claim_ref_matcher,
     patch_pv_after_owner_check,
 )
-from ..operation.copy_estimates import CopyTimings
 from ..records.state_annotations import ReplacementRecord
 from ..server.metrics import RaftGroupView
 from ..wait import Waiter, describe_wait, wait_scope
@@ -61,7 +59,6 @@ from .verification import VolumeCopyVerifier
 SELECTED_NODE_ANNOTATION = "volume.kubernetes.io/selected-node"
 
 POLL_SECONDS = 0.2
-UNMOUNT_SECONDS = 1  # from a pod's termination until all its writes are on disk
 PROVISIONING_RETRY_SECONDS = 60.0  # how long a failing provisioner may keep retrying
 
 
@@ -70,7 +67,6 @@ class ClonedVolume(t.NamedTuple):
 
     volume: str
     log_ends: LogIndexByGroup  # group -> last log index in the copy
-    timings: CopyTimings | None = None  # None for a file copy, whose duration depends on the data
 
 
 @dataclass(frozen=True)
@@ -106,7 +102,7 @@ class VolumeCopier:
 
         :raises Refused: the clone failed or is missing committed writes. The clone is deleted.
         """
-        self.prepare_source_member(source, state, record)
+        self._prepare_source_member(source, state, record)
 
         def attempt(flush_delay_seconds: int) -> ClonedVolume:
             with (
@@ -121,75 +117,9 @@ class VolumeCopier:
             attempt, self.observer.profile.disk_flush_delay_seconds, self.log
         )
 
-    def clone_stopped_member(
+    def _prepare_source_member(
         self, source: Member, state: EvaluatedState, record: ReplacementRecord
-    ) -> ClonedVolume:
-        """Clone the volume of a stopped member, and return the clone for use by the member being replaced.
-
-        Call ``prepare_source_member`` before the source member is stopped.
-        """
-
-        def attempt(flush_delay_seconds: int) -> ClonedVolume:
-            self.waiter.sleep(
-                flush_delay_seconds,
-                "Waiting for the kernel to flush the member's data to disk before copying it.",
-            )
-            with self.clone_pvc_name_with_cleanup(record) as name:
-                return self._clone_and_verify(name, source, state, record.node)
-
-        return verification.retry_after_disk_sync(attempt, UNMOUNT_SECONDS, self.log)
-
-    def time_trial_clone(self, source: Member, state: EvaluatedState) -> CopyTimings:
-        """Snapshot a running member's volume, run a server on a clone, and return how long each step took.
-
-        The snapshot and the clone are deleted again.
-        """
-        statefulset = self.read_statefulset()
-        source_pvc = t.cast(Pvc, source.pvc)
-        groups = commit_index.describe_raft_groups(state.observation, state.health)
-
-        with self.trial_pvc_name_with_cleanup() as name:
-            started_at = time.monotonic()
-            snapshot = self._create_snapshot(name, source_pvc)
-            snapshot_seconds = time.monotonic() - started_at
-            self.kube.create(self.build_pvc(name, statefulset, source_pvc, snapshot))
-            try:
-                self._read_raft_status_of_copy(statefulset, source, name, f"{name}-open", groups)
-            except Refused as error:
-                # The real copy is retried after a disk sync, so unsynced data does not matter here.
-                if error.reason not in verification.UNSYNCED_DISK_CODES:
-                    raise
-            return self.build_timings(name, snapshot_seconds, time.monotonic() - started_at)
-
-    def build_timings(self, pvc_name: str, snapshot_seconds: float, total_seconds: float) -> CopyTimings:
-        """Return the timings of a copy on whose PVC a pod has just run.
-
-        The creation times of the PVC and of its PersistentVolume show how long provisioning took.
-        """
-        pvc = self.kube.get("PersistentVolumeClaim", pvc_name, self.observer.namespace)
-        volume_name = pvc["spec"].get("volumeName") if pvc else ""
-        volume = self.kube.get("PersistentVolume", volume_name) if volume_name else None
-        requested_at, provisioned_at = (
-            parse_timestamp(obj["metadata"].get("creationTimestamp")) if obj else None
-            for obj in (pvc, volume)
-        )
-        remaining_seconds = total_seconds - snapshot_seconds
-        clone_seconds = provisioned_at - requested_at if provisioned_at and requested_at else 0.0
-        clone_seconds = min(max(clone_seconds, 0.0), remaining_seconds)
-        return CopyTimings(snapshot_seconds, clone_seconds, remaining_seconds - clone_seconds)
-
-    @contextlib.contextmanager
-    def trial_pvc_name_with_cleanup(self) -> t.Iterator[str]:
-        """Yield a unique name for the PVC of a trial copy, and delete the trial's objects afterwards."""
-        name = f"{self.observer.name}-seed-trial-{secrets.token_hex(3)}"
-        try:
-            yield name
-        finally:
-            with contextlib.suppress(PcError):  # the next run deletes any leftovers
-                self.delete_temporary_objects()
-                self._delete_temporary_clone_pvc(name)  # a ResourceQuota counts the PVC until it is gone
-
-    def prepare_source_member(self, source: Member, state: EvaluatedState, record: ReplacementRecord) -> None:
+    ) -> None:
         """Wait until the source member has every write that the member being replaced may have acknowledged.
 
         :raises Refused: it is unknown whether the replaced member has stopped.
@@ -249,8 +179,6 @@ class VolumeCopier:
         source_pvc = t.cast(Pvc, source.pvc)
         snapshot = self._create_snapshot(name, source_pvc)
 
-        snapshot_seconds = time.monotonic() - started_at
-
         verification_pvc = f"{name}-twin"
         self.kube.create(self.build_pvc(verification_pvc, statefulset, source_pvc, snapshot))
         node_annotation = self._build_selected_node_annotation(node)
@@ -258,7 +186,6 @@ class VolumeCopier:
             self.kube.create(self.build_pvc(name, statefulset, source_pvc, snapshot, node_annotation))
 
         log_ends = self._verify_copy(name, statefulset, source, state, required_indexes)
-        timings = self.build_timings(verification_pvc, snapshot_seconds, time.monotonic() - started_at)
 
         if not node_annotation:
             same_node_annotation = self._read_selected_node_annotation(verification_pvc)
@@ -267,7 +194,7 @@ class VolumeCopier:
         volume_name = self.wait_for_bound_volume(name)
         seconds = time.monotonic() - started_at
         self.log(f"cloned the volume to PersistentVolume {volume_name} and verified it in {seconds:.0f} s")
-        return ClonedVolume(volume_name, log_ends, timings)
+        return ClonedVolume(volume_name, log_ends)
 
     def _verify_copy(
         self,
@@ -398,9 +325,9 @@ class VolumeCopier:
         With this annotation, the provisioner does not wait for a pod to use the PVC. The result is empty if
         the node is deleted, not Ready or cordoned.
         """
-        return {SELECTED_NODE_ANNOTATION: node_name} if self.can_provision_on_node(node_name) else {}
+        return {SELECTED_NODE_ANNOTATION: node_name} if self._can_provision_on_node(node_name) else {}
 
-    def can_provision_on_node(self, node_name: str) -> bool:
+    def _can_provision_on_node(self, node_name: str) -> bool:
         """Return whether the node exists, is Ready and is not cordoned."""
         node = self.kube.get("Node", node_name) if node_name else None
         if node is None:
@@ -484,10 +411,7 @@ class VolumeCopier:
             for obj in self.kube.list_objects(kind, self.observer.namespace, selector).items:
                 if kind == "VolumeSnapshot":
                     self.snapshots.delete_snapshot(obj)
-                elif obj["metadata"]["name"] not in (
-                    kept_pvc_name,
-                    get_clone_blocker_pod_name(self.observer.name),
-                ):
+                elif obj["metadata"]["name"] != kept_pvc_name:
                     self._delete_object({**obj, "kind": kind})
 
     def _delete_object(self, obj: Object) -> None:

@@ -22,7 +22,6 @@ from ..copies.commit_index import choose_voter_to_copy
 from ..k8s.objects import get_annotations
 from ..k8s.storage.volume_specs import build_reclaim_policy_patch
 from ..operation import empty_start, raft_membership, steps
-from ..operation.copy_estimates import CopyTimings
 from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
 from ..operation.model import Hold
 from ..operation.raft_membership import JOIN_OUTSIDE_CLUSTER, JOIN_STALLED, RaftMembership
@@ -44,7 +43,6 @@ class ScaleOptions(t.NamedTuple):
 
     replicas: int
     use_seed: bool = False
-    copy_timings: CopyTimings | None = None  # how fast the storage is; None if it has not been measured
     replay_seconds: float = 0.0  # how long a member reads the write-ahead files of a clone
 
 

@@ -11,7 +11,7 @@ from ..cluster import content, history, members, names, pvc_findings
 from ..cluster.members import check_no_update_in_progress
 from ..cluster.model import Reason
 from ..operation import steps
-from ..operation.copy_estimates import NOT_MEASURED_MESSAGE, add_timings_to_reason, estimate_seed_age_seconds
+from ..operation.downtime_estimates import SEED_AGE_SECONDS
 from ..operation.model import Hold
 from ..operation.steps import Action, Done, Patch, StepState
 from ..records import state_annotations
@@ -95,9 +95,9 @@ def check_preconditions(state: StepState, options: ScaleOptions) -> t.Iterator[R
             state.stability.write_rate,
             state.observation.snapshot_behavior,
             next_ordinal,
-            estimate_seed_age_seconds(options.copy_timings) + options.replay_seconds,
+            SEED_AGE_SECONDS + options.replay_seconds,
         )
-        yield from filter(None, [add_timings_to_reason(rate_problem, options.copy_timings)])
+        yield from filter(None, [rate_problem])
     if not _has_desired_members(state, options):
         yield from joins.check_one_staying_member_leads_all_groups(
             state, list_ordinals_to_remove(state, options)
@@ -148,15 +148,6 @@ def build_plan(state: StepState, options: ScaleOptions) -> list[str]:
         for ordinal in list_ordinals_to_remove(state, options)
     ]
     return lines
-
-
-def describe_copy_duration(state: StepState, options: ScaleOptions) -> str:
-    """Return a sentence that says how long each volume copy takes; empty if no volume is copied."""
-    if not options.use_seed or not list_ordinals_to_add(state, options):
-        return ""
-    if options.copy_timings is None:
-        return NOT_MEASURED_MESSAGE
-    return f"Each volume copy takes about {options.copy_timings.total_seconds:.0f} s."
 
 
 def decide_next_scaling_action(

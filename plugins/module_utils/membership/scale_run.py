@@ -19,12 +19,11 @@ from ..cluster.shard_survey import read_shard_placement, read_shards_with_offset
 from ..context import ModuleContext
 from ..copies.seed_options import build_volume_copier, parse_discard_messages_option
 from ..copies.snapshot_clone import VolumeCopier
-from ..copies.storage_speed import StorageSpeed
 from ..definition import admission_checks
 from ..definition.address_repair import AddressRepair
 from ..definition.manual_scaling import detect_manual_scaling
 from ..definition.settings import require_odd_replicas
-from ..errors import Conflict, FieldConflict, PcError, end_sentence, raise_first, retry_on_conflict
+from ..errors import Conflict, FieldConflict, PcError, raise_first, retry_on_conflict
 from ..k8s.client import require_statefulset
 from ..k8s.namespace_limits import compute_quota_needed_for_pvcs, find_exceeded_quotas
 from ..k8s.objects import get_annotations, get_desired_ordinals
@@ -32,7 +31,6 @@ from ..k8s.quantities import parse_quantity
 from ..k8s.storage import locations
 from ..k8s.storage.volume_commands import format_delete_pv_command
 from ..k8s.storage.volumes import try_list_volumes
-from ..operation import copy_estimates
 from ..operation.empty_start import PermitAction
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.member_pods import change_permit
@@ -84,16 +82,11 @@ class ScaleOperation(StepwiseOperation):
             self.ignored_reason_codes += ("voter_unexpected",)
             state = self.observe_initial_state()
         self.scale_options = self.scale_options._replace(use_seed=self._should_clone_volume(state))
-        if speed := self._build_storage_speed(state):
-            timings = speed.read_stored_timings(state.sts.annotations)
+        if self.scale_options.use_seed:
             replay_ms = read_replay_ms(self.ctx.kube, self.ctx.namespace, state.observation, state.profile)
-            self.scale_options = self.scale_options._replace(
-                copy_timings=timings, replay_seconds=replay_ms / 1000
-            )
+            self.scale_options = self.scale_options._replace(replay_seconds=replay_ms / 1000)
         self.message_loss = self._find_message_loss(state)
         result = self.run(state, f"{self.ctx.name} has {self.scale_options.replicas} members.")
-        if self.ctx.check_mode and (forecast := scale.describe_copy_duration(state, self.scale_options)):
-            result["summary"] = f"{end_sentence(result['summary'])} {forecast}"
 
         patched_objects = [write.target for write in self.completed_writes if isinstance(write, Patch)]
         retained_volumes = [obj["metadata"]["name"] for obj in patched_objects if obj["kind"] == PV_KIND]
@@ -180,27 +173,6 @@ class ScaleOperation(StepwiseOperation):
 
     def _build_volume_copier(self, state: StepState) -> VolumeCopier:
         return build_volume_copier(self.ctx, state.statefulset)
-
-    def _build_storage_speed(self, state: StepState) -> StorageSpeed | None:
-        """Return the reader and writer of the storage timings; None if no volume will or can be cloned."""
-        sources = [member for member in state.observation.members if member.pvc and member.raft]
-        if not self.scale_options.use_seed or not sources:
-            return None
-        return StorageSpeed(self._build_volume_copier(state), sources[-1])
-
-    def measure_before_start(self, state: StepState) -> bool:
-        """Time a trial copy if scaling has not started and the write rate could outrun a slow copy."""
-        speed = self._build_storage_speed(state)
-        if (
-            speed is None
-            or self.scale_options.copy_timings is not None
-            or scale.read_scaling_progress(state)
-            or not copy_estimates.can_seed_become_outdated(state.observation, state.stability.write_rate)
-        ):
-            return False
-        self.ctx.take_lease()
-        self.scale_options = self.scale_options._replace(copy_timings=speed.measure(state))
-        return True
 
     def prepare_writes(self, state: StepState) -> None:
         """Create the Services that new members need."""
@@ -310,9 +282,6 @@ class ScaleOperation(StepwiseOperation):
                 action.source, state, ReplacementRecord(action.record.joining)
             )
             retry_on_conflict(lambda: self._save_cloned_volume_name(action.record, clone.volume))
-            if clone.timings:
-                timings = StorageSpeed(self._build_volume_copier(state), action.source).save(clone.timings)
-                self.scale_options = self.scale_options._replace(copy_timings=timings)
         elif isinstance(action, ReserveVolumeForNewMember):
             self._build_volume_copier(state).reserve_volume_for_pvc(
                 action.record.seed, state.sts.pvc_name(action.record.joining)

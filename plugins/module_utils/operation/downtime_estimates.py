@@ -35,24 +35,6 @@ MAX_INITIAL_MARGIN_MS = 10_000
 REPLAY_BYTES_PER_SECOND = 60 << 20  # measured: how fast a starting server reads its write-ahead files
 FILE_SYSTEM_OVERHEAD_FRACTION = 0.02  # an empty xfs volume reports this much as used
 MAX_FILE_SYSTEM_FACTOR = 1.1  # some drivers round a volume up, and report the requested size
-WRITE_PAUSE_MEMBER_COUNT = 3  # in a larger cluster, stopping two members does not pause writes
-# If two members restart together, writes continue for this fraction of the expected downtime: until the
-# second member has stopped, and again from the return of one member until the return of the other.
-WRITABLE_DOWNTIME_FRACTION = 0.75
-
-
-class DowntimeLimits(t.NamedTuple):
-    """How long a member may be down during a restart, and how long writes continue meanwhile.
-
-    A value of 0 means that no limit applies.
-    """
-
-    max_seconds: float = 0.0
-    writable_seconds: float = 0.0  # how long writes continue if a second member restarts at the same time
-    pause_seconds: int = 0  # how long writes then stop, if that is longer than ``max_seconds``
-
-
-NO_DOWNTIME_LIMIT = DowntimeLimits()
 
 
 def is_usage_of_volume_alone(usage: VolumeUsage, pvc_capacity: str) -> bool:
@@ -141,9 +123,9 @@ def _read_longest_downtime_ms(receipt: t.Mapping[str, t.Any], group: str) -> int
     return max(write_gaps_ms) or max(downtimes_ms)
 
 
-def compute_downtime_limits(
+def compute_max_downtime_seconds(
     initial_estimate_ms: int, receipts: t.Sequence[t.Mapping[str, t.Any]] = ()
-) -> DowntimeLimits:
+) -> float:
     """Return how long a member may be down, for an operation that must limit downtime.
 
     :param initial_estimate_ms: the expected downtime before any measurement.
@@ -161,7 +143,7 @@ def compute_downtime_limits(
         INITIAL_ESTIMATE_SAFETY_FACTOR * initial_estimate_ms, initial_estimate_ms + MAX_INITIAL_MARGIN_MS
     )
     max_ms = max(cautious_initial_ms, DOWNTIME_SAFETY_FACTOR * expected_ms)
-    return DowntimeLimits(max_ms / 1000, WRITABLE_DOWNTIME_FRACTION * expected_ms / 1000)
+    return max_ms / 1000
 
 
 def _list_receipt_steps(receipt: t.Mapping[str, t.Any]) -> list[t.Mapping[str, t.Any]]:
@@ -175,6 +157,9 @@ def _list_receipt_steps(receipt: t.Mapping[str, t.Any]) -> list[t.Mapping[str, t
 
 
 MAX_SEEDS_PER_RUN = 3  # a seed is a volume cloned from a healthy member
+# The time to assume from the start of a volume copy until the member on that seed follows the leader. If the
+# storage is slower, the operations detect the outdated seed and make another one.
+SEED_AGE_SECONDS = 20.0
 
 
 @dataclass(frozen=True)

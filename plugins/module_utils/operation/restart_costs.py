@@ -16,7 +16,7 @@ from ..server import config_keys, toml
 from ..server.profiles import Profile
 from ..server.shards import has_message_storage
 from . import downtime_estimates, receipts_and_events
-from .downtime_estimates import DowntimeLimits, RestartCosts
+from .downtime_estimates import RestartCosts
 
 
 def read_restart_costs(
@@ -49,17 +49,17 @@ def read_restart_costs(
         profile.election_settle_ms,
         profile.elections_per_restart,
         profile.reconnect_seconds,
-        downtime_estimates.compute_downtime_limits(initial_estimate_ms, receipts).max_seconds,
+        downtime_estimates.compute_max_downtime_seconds(initial_estimate_ms, receipts),
         replay_ms,
     )
 
 
-def read_downtime_limits(
+def read_max_downtime_seconds(
     kube: Kube, namespace: str, observation: Observation, profile: Profile, keeps_volumes: bool = False
-) -> DowntimeLimits:
+) -> float:
     """Return how long a restarted member of this cluster may be down."""
     replay_ms = read_replay_ms(kube, namespace, observation, profile)
-    return downtime_estimates.compute_downtime_limits(
+    return downtime_estimates.compute_max_downtime_seconds(
         _estimate_downtime_ms(profile, observation, keeps_volumes, replay_ms),
         _read_receipts(kube, namespace, observation),
     )

@@ -160,13 +160,6 @@ class StepwiseOperation(Operation[StepState]):
         """Return the ordinals of the members that the operation may stop while the broker serves clients."""
         return ()
 
-    def measure_before_start(self, state: StepState) -> bool:
-        """Take any measurement that needs writes, and return whether the plan must be made again.
-
-        The runner calls this method after the preconditions have passed, and never in check mode.
-        """
-        return False
-
     def prepare_writes(self, state: StepState) -> None:
         """Create what the steps depend on. The runner calls this method once it has the Lease."""
 
@@ -373,9 +366,7 @@ class _StepwiseProcedure(Procedure[StepState]):
         return Plan(bool(lines), {"summary": summary}, self._initial_state.observation.evictions_blocked)
 
     def check(self) -> None:
-        """Check the Kubernetes user's permissions, take any measurement, then log the plan."""
-        if not self.ctx.check_mode and self._stepwise_operation.measure_before_start(self._initial_state):
-            self.plan()
+        """Log the plan."""
         self.ctx.progress.log_changes([f"plan: {line}" for line in self.result["plan"]])
         ordinals = self._stepwise_operation.list_members_to_stop(self._initial_state)
         message_watch.warn_before_stopping(self.ctx, self._initial_state.observation, ordinals)

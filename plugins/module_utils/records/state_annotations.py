@@ -96,7 +96,7 @@ class ReplacementRecord:
     seed: str = ""  # name of the cloned volume
     seeds: int = 0  # number of clones created so far
     marks: t.Mapping[str, int] = field(default_factory=dict)  # raft group -> last log index in the clone
-    source: int | None = None  # ordinal of the member stopped for cloning, until it follows the leader again
+    source: int | None = None  # the member that a release up to 0.6.0 stopped for cloning; see ``migrate``
     discard_messages: bool = False  # the run that started this attempt accepted the loss of messages
 
     def __post_init__(self) -> None:

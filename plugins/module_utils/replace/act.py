@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
 from dataclasses import dataclass, field, replace
 
@@ -17,13 +16,9 @@ from ..cluster.observe import Observer
 from ..cluster.shard_loss import MessageLoss
 from ..cluster.shard_survey import read_shards_with_offsets
 from ..copies import jobs
-from ..copies.file_clone import FileCopier, estimate_bytes_to_copy
 from ..copies.job_names import shorten_job_name
 from ..copies.live_clone import choose_nodes_for_new_volume
-from ..copies.pod_blocker import PodSchedulingBlocker
-from ..copies.snapshot_clone import ClonedVolume, VolumeCopier
-from ..copies.storage_speed import StorageSpeed
-from ..copies.verification import UNSYNCED_DISK_CODES
+from ..copies.snapshot_clone import VolumeCopier
 from ..definition.active_config import has_shard_failover
 from ..errors import Conflict, PcError, Refused, Unreachable, call_or_return_failure, raise_first
 from ..k8s.client import Kube, require_statefulset
@@ -47,13 +42,11 @@ from ..records.state_annotations import (
 from ..server import calls, protocol
 from ..volumes.data_annotations_act import try_retain_volumes
 from ..volumes.model import PersistentVolumeView, parse_persistent_volume
-from . import decide, message_shards, seed, steps, write_pause
+from . import decide, message_shards, seed, steps
 from .model import (
     Action,
     AddFinalizer,
     CopyVolume,
-    CreatePod,
-    CreatePvc,
     DeleteMemberPvc,
     DiscardCopy,
     Done,
@@ -68,7 +61,6 @@ from .model import (
     RunHistory,
     SaveReplacementRecord,
     StopMember,
-    UnblockMembers,
 )
 from .progress import LoggedProgress, build_progress_lines
 
@@ -85,18 +77,12 @@ class VolumeReplacement(Operation[ReplaceState]):
     options: ReplaceOptions
     fill_mode: str = seed.FILL_AUTO
     write_rate: WriteRate = field(default_factory=WriteRate)  # measured while planning
-    blocked_source_ordinal: int | None = None  # the source member that this run has blocked from starting
     logged_progress: LoggedProgress = field(default_factory=LoggedProgress)
     last_call_error: str = ""  # the leader's rejection of the last request, or the connection error
     auto_chose_seed: bool | None = None  # the choice made for fill mode ``auto``; None until it is made
     pvc_with_successor: str = ""  # the UID of the old PVC for whose name this run has reserved a new folder
     final_action_types = (Done,)
     poll_interval_seconds = POLL_SECONDS
-
-    @property
-    def pod_blocker(self) -> PodSchedulingBlocker:
-        """The helper that keeps a healthy member stopped while its volume is copied."""
-        return PodSchedulingBlocker(self.kube, self.observer, self.options.ordinal, self.options.step_timeout)
 
     def observe(self, previous: Iteration[ReplaceState] | None) -> ReplaceState:
         """Observe the cluster, and keep the timers and counters of the previous iteration."""
@@ -111,7 +97,7 @@ class VolumeReplacement(Operation[ReplaceState]):
     ) -> ReplaceState:
         """Read the cluster, evaluate its health and return the new state.
 
-        This also sets the ``options`` that depend on the cluster: whether and how a volume is copied.
+        This also sets the option that depends on the cluster: whether a volume is copied.
         """
         observation = self.observer.observe()
         health = ignore_unfinished_operation_problems(
@@ -125,7 +111,6 @@ class VolumeReplacement(Operation[ReplaceState]):
             self._read_volume(member.pvc.volume if member and member.pvc else ""),
             history,
             self._read_volume(record.seed if record else ""),
-            self.pod_blocker.find_blocker_pod() if record and record.source is not None else None,
         )
 
         is_stopped = (
@@ -135,48 +120,16 @@ class VolumeReplacement(Operation[ReplaceState]):
             member
             and is_stopped
             and record
-            and (record.ordinal, record.phase, record.source) == (member.ordinal, PHASE_HELD, None)
+            and (record.ordinal, record.phase) == (member.ordinal, PHASE_HELD)
         ):
             state = replace(
                 state, shard_placement=read_shards_with_offsets(self.observer, observation, [member.id])
             )
 
-        use_seed = self._should_clone_volume(state)
-        is_resuming_with_seed = (
-            history.stability.observed_at is None
-            and record is not None
-            and record.by_copy
-            and record.phase != PHASE_DONE
-        )
-        if (use_seed and not self.options.use_seed) or is_resuming_with_seed:
-            sizes = [
-                estimate_bytes_to_copy(self.copier, source, self.options.is_file_copy_requested)
-                for source in self._list_clone_source_members(state)
-            ]
-            self.options = replace(self.options, file_copy_bytes=max(filter(None, sizes), default=None))
-            speed = self._build_storage_speed(state)
-            if speed and observation.sts and self.options.copy_timings is None:
-                timings = speed.read_stored_timings(observation.sts.annotations)
-                self.options = replace(self.options, copy_timings=timings)
-        self.options = replace(self.options, use_seed=use_seed)
+        self.options = replace(self.options, use_seed=self._should_clone_volume(state))
         return replace(
             state, history=decide.update_run_history(history, state, self.options, did_write, call_error)
         )
-
-    def measure_storage_speed(self, state: ReplaceState) -> None:
-        """Time a trial copy, and put the result into ``options``. The run must own the Lease."""
-        if speed := self._build_storage_speed(state):
-            self.options = replace(self.options, copy_timings=speed.measure(state))
-
-    def _build_storage_speed(self, state: ReplaceState) -> StorageSpeed | None:
-        """Return the timings' reader and writer for the chosen copy method; None if no source is running."""
-        sources = [source for source in self._list_clone_source_members(state) if source.pod and source.raft]
-        target = decide.find_member_to_replace(state, self.options)
-        if not sources or target is None:
-            return None
-        record, pod = names.read_unfinished_replacement(target.sts.annotations), target.membership.member.pod
-        node = record.node if record else pod.node if pod else ""
-        return StorageSpeed(self.copier, sources[-1], self.options.file_copy_bytes is not None, node)
 
     def _should_clone_volume(self, state: ReplaceState) -> bool:
         """Return whether the member should get a clone of a healthy volume instead of an empty volume.
@@ -199,23 +152,7 @@ class VolumeReplacement(Operation[ReplaceState]):
         ) and self._is_data_small(state, member):
             return False
 
-        failure_codes = {refusal.reason for refusal in self.copier.dry_run(state, member)}
-        return not failure_codes or (
-            failure_codes == {"no_snapshot_class"} and self.options.max_write_pause_seconds > 0
-        )
-
-    def _list_clone_source_members(self, state: ReplaceState) -> list[Member]:
-        """Return the members whose volume could be cloned.
-
-        These are all other members that have a PVC. If the user chose a source member, only that member
-        counts.
-        """
-        other_members = [
-            member
-            for member in state.observation.members
-            if member.ordinal != self.options.ordinal and member.pvc
-        ]
-        return [member for member in other_members if self.options.source_ordinal in (None, member.ordinal)]
+        return not self.copier.dry_run(state, member)
 
     def _is_data_small(self, state: ReplaceState, member: Member) -> bool:
         """Return whether the cluster's records take less than ``LARGE_DATA_BYTES``; False if unknown.
@@ -325,80 +262,11 @@ class VolumeReplacement(Operation[ReplaceState]):
 
     def _clone_healthy_volume(self, action: CopyVolume, state: ReplaceState) -> None:
         record = decide.read_replacement_record(state)
-        speed = self._build_storage_speed(state)
-        if action.max_stop_seconds:
-            try:
-                new_seed = self._stop_member_and_copy_volume(action, state, record)
-            except Refused as error:
-                if speed and error.reason == "pause_exceeded":  # the stored timings were too optimistic
-                    speed.forget()
-                raise
-            record = replace(record, source=action.source.ordinal)
-        else:
-            new_seed = self._copy_running_member_volume(action.source, state, record)
-
+        new_seed = self.copier.clone_running_member(action.source, state, record)
         seeded_record = replace(
             record, phase=PHASE_SEEDED, seed=new_seed.volume, marks=new_seed.log_ends, seeds=record.seeds + 1
         )
         self._update_progress_annotation(record, seeded_record)
-        if speed and new_seed.timings:
-            self.options = replace(self.options, copy_timings=speed.save(new_seed.timings))
-
-    def _copy_running_member_volume(
-        self, source: Member, state: ReplaceState, record: ReplacementRecord
-    ) -> ClonedVolume:
-        try:
-            return self.copier.clone_running_member(source, state, record)
-        except Refused as error:
-            pause_reason = write_pause.explain_why_pause_is_recommended(state, self.options)
-            if (
-                error.reason in UNSYNCED_DISK_CODES
-                and pause_reason
-                and (pause_blocker := write_pause.check_pause_allowed(state, self.options, pause_reason))
-            ):
-                error.hint = pause_blocker.message
-            raise
-
-    def _stop_member_and_copy_volume(
-        self, action: CopyVolume, state: ReplaceState, record: ReplacementRecord
-    ) -> ClonedVolume:
-        """Stop a healthy member and copy its volume. That member is still stopped when this returns."""
-        source = action.source
-        use_file_copy = self.options.file_copy_bytes is not None
-        self.copier.prepare_source_member(source, state, record)
-        if use_file_copy:
-            FileCopier(self.copier).dry_run(source, self._get_member_to_replace(state), state)
-            FileCopier(self.copier).pre_pull_image(source)
-
-        self._update_progress_annotation(record, replace(record, source=source.ordinal))
-        self.blocked_source_ordinal = source.ordinal
-        blocker_pod = self.pod_blocker.block_pod_scheduling(source, action.max_stop_seconds)
-        source_pod = write_pause.require_clone_source_can_stop(
-            source, replace(state, observation=self.observer.observe())
-        )
-        self.copier.waiter.check()
-        self.options = replace(self.options, max_write_pause_seconds=0)  # the user allowed only one pause
-        self.pod_blocker.pods.recreate(source.ordinal, source_pod)
-
-        copier = replace(
-            self.copier,
-            waiter=self.copier.waiter.with_abort_check(self.pod_blocker.build_source_stopped_checker(source)),
-        )
-        if use_file_copy:
-            new_seed = FileCopier(copier).copy_files_to_new_volume(source, state, record, blocker_pod)
-        else:
-            new_seed = copier.clone_stopped_member(source, state, record)
-        self.pod_blocker.require_source_still_stopped(source)
-        return new_seed
-
-    def end_write_pause(self) -> None:
-        """Let the member that was stopped for the copy start again, so that writes resume.
-
-        Without this call, the member stays stopped until the pod that blocks it reaches its deadline.
-        """
-        if self.blocked_source_ordinal is not None:
-            with contextlib.suppress(PcError):
-                self.pod_blocker.unblock_pod_scheduling(self.blocked_source_ordinal)
 
     def _get_member_to_replace(self, state: ReplaceState) -> Member:
         """Return the member whose volume is replaced.
@@ -455,14 +323,16 @@ class VolumeReplacement(Operation[ReplaceState]):
         elif isinstance(action, StopMember):
             pod_reference = _build_object_reference("Pod", namespace, action.pod.name, action.pod.uid)
             kube.delete(pod_reference, dry_run)
-        elif isinstance(action, UnblockMembers):
-            self.pod_blocker.unblock_pod_scheduling(action.source_ordinal)
         elif isinstance(action, LiftFence):
-            self.pod_blocker.unfence_replaced_member()
-        elif isinstance(action, CreatePod):
-            self.pod_blocker.pods.create(action.ordinal)
-        elif isinstance(action, CreatePvc):
-            self.pod_blocker.create_member_pvc()
+            self._lift_fence()
+
+    def _lift_fence(self) -> None:
+        """Remove the pod and the annotation that kept the member stopped. Its PVC does that from now on."""
+        namespace, name = self.observer.namespace, self.observer.name
+        if fence_pod := self.kube.get("Pod", names.get_fencing_pod_name(name), namespace):
+            self.kube.delete(fence_pod)
+        patch = {"metadata": {"annotations": {names.FENCED_ANNOTATION: None}}}
+        self.kube.merge_patch("StatefulSet", namespace, name, patch)
 
     def _discard_volume_being_provisioned(self, pvc: Pvc) -> Pvc:
         """Make sure that a deleted PVC that was never bound leaves no disk. Return the PVC to patch."""
@@ -513,7 +383,7 @@ class VolumeReplacement(Operation[ReplaceState]):
         :raises Unreachable: the API server is unreachable.
         """
         target = decide.find_member_to_replace(state, self.options)
-        if target is None or (target.record and target.record.source is not None):
+        if target is None:
             return []
         member = target.membership.member
         is_old_pvc_released = target.record is not None and target.record.phase == PHASE_RELEASED
@@ -536,21 +406,8 @@ class VolumeReplacement(Operation[ReplaceState]):
         ]
         record = names.read_unfinished_replacement(target.sts.annotations) or initial_record
         if record.by_copy and record.phase == PHASE_HELD:
-            refusals += self._dry_run_volume_copy(state, member)
+            refusals += self.copier.dry_run(state, member)
         return [refusal for refusal in refusals if refusal is not None]
-
-    def _dry_run_volume_copy(self, state: ReplaceState, member: Member) -> t.Iterator[Refused | None]:
-        sources = [source for source in self._list_clone_source_members(state) if source.pod]
-        if self.options.file_copy_bytes is None:
-            yield from self.copier.dry_run(state, member)
-        else:
-            yield from (
-                _catch_dry_run_error(FileCopier(self.copier).dry_run, source, member, state)
-                for source in sources
-            )
-
-        if sources and write_pause.explain_why_writes_will_pause(state, self.options):
-            yield _catch_dry_run_error(self.pod_blocker.dry_run, sources[0])
 
 
 def find_message_loss(observer: Observer, observation: Observation, member: Member) -> MessageLoss:

@@ -22,7 +22,7 @@ from ..records.state_annotations import (
     ReplacementRecord,
 )
 from ..volumes.model import PersistentVolumeView
-from . import decide, seed, write_pause
+from . import decide, seed
 from .model import ReplaceOptions, ReplaceState
 from .steps import build_initial_replacement_record
 
@@ -64,9 +64,6 @@ def _list_failed_preconditions(
     if record and record.ordinal != options.ordinal:
         return [decide.build_unfinished_replacement_reason(record)]
 
-    if record and record.source is not None:  # no check may prevent a stopped source from being restarted
-        return []
-
     if record is None:
         blockers = list(decide.list_reasons_replacement_cannot_start(state, options, target.membership))
     else:
@@ -81,8 +78,6 @@ def _list_failed_preconditions(
         blockers = [reason for reason in raft_blockers if not get_rule(reason.code).is_transient]
         if record.by_copy:
             blockers += seed.check_requested_clone_source(state, options)
-        if record.by_copy and record.phase == PHASE_HELD and options.file_copy_bytes is not None:
-            blockers += write_pause.check_required_pause_is_allowed(state, options)
     if isinstance(state.volume, Reason):
         blockers.append(state.volume)
     return sorted(blockers, key=lambda reason: reason.code != "nothing_to_replace")
@@ -120,14 +115,12 @@ def build_replacement_plan(state: ReplaceState, options: ReplaceOptions) -> list
         if member.pod:
             steps.append({"step": "stop", "object": pod_name})
         if uses_seed:
-            steps += _plan_write_pause(state, options)
             risk = seed.explain_empty_volume_risk(membership, state.observation, state.health)
             steps.append(
                 {
                     "step": "copy",
                     "object": pod_name,
                     "why": risk or "A healthy member's volume is copied because you requested a copy.",
-                    "seconds": write_pause.estimate_copy_seconds(options),
                 }
             )
         elif membership.voter_in_groups:
@@ -147,21 +140,6 @@ def build_replacement_plan(state: ReplaceState, options: ReplaceOptions) -> list
         }
     )
     return steps
-
-
-def _plan_write_pause(state: ReplaceState, options: ReplaceOptions) -> list[Object]:
-    pause_reason = write_pause.explain_why_writes_will_pause(state, options)
-    if pause_reason is None:
-        return []
-    return [
-        {
-            "step": "pause",
-            "object": "writes",
-            "why": pause_reason.message,
-            "seconds": round(write_pause.estimate_pause_duration(state, options).expected_seconds, 1),
-            "bytes": options.file_copy_bytes,
-        }
-    ]
 
 
 def _plan_old_pvc_deletion(pvc: Pvc | None, volume: PersistentVolumeView | Reason | None) -> list[Object]:

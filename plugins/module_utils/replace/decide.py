@@ -37,11 +37,9 @@ from ..records.state_annotations import (
     ReplacementRecord,
 )
 from ..volumes.model import PersistentVolumeView
-from . import message_shards, seed, write_pause
+from . import message_shards, seed
 from .model import (
     Action,
-    CreatePod,
-    CreatePvc,
     Done,
     JoinRaftGroups,
     LeaveRaftGroups,
@@ -51,7 +49,6 @@ from .model import (
     ReplaceState,
     RunHistory,
     SaveReplacementRecord,
-    UnblockMembers,
 )
 from .steps import (
     build_initial_replacement_record,
@@ -88,8 +85,6 @@ def _choose_action_ignoring_stall(state: ReplaceState, options: ReplaceOptions) 
         return _start_or_finish_replacement(state, options, membership, record)
     if record.ordinal != options.ordinal:
         return Hold.from_reasons(build_unfinished_replacement_reason(record))
-    if record.source is not None:
-        return _choose_action_during_write_pause(state, options, membership, record)
     if record.phase == PHASE_RELEASED:
         return _choose_action_for_rejoining_member(state, options, membership, record)
     is_data_checked = _is_data_completeness_known(membership.member, state.observation)
@@ -311,77 +306,6 @@ def _choose_action_to_remove_member(
     if membership.voter_in_groups:
         return seed.choose_action_to_clone_volume(state, options, pvc, record)
     return SaveReplacementRecord(replace(record, phase=PHASE_LEFT))
-
-
-def _choose_action_during_write_pause(
-    state: ReplaceState, options: ReplaceOptions, membership: RaftMembership, record: ReplacementRecord
-) -> Action:
-    """Return the next action while writes are paused because a healthy member was stopped for cloning.
-
-    If the clone is finished and that member is still stopped, the clone goes to the member that is being
-    replaced. Otherwise the stopped member is allowed to start again.
-    """
-    source = next(
-        (
-            member
-            for member in state.observation.members
-            if member.ordinal == record.source != options.ordinal
-        ),
-        None,
-    )
-    if source is None:
-        return SaveReplacementRecord(replace(record, source=None))
-    if source.pod is None:
-        return CreatePod(source.ordinal)
-
-    is_source_blocked = write_pause.is_clone_source_kept_stopped(state, source)
-    # If the source stays down, starting the target member on the seed is what restores the majority.
-    is_source_lost = source.raft is None and state.stall.stalled_seconds >= options.stuck_timeout
-    # The record alone never justifies stopping a target member that is running.
-    is_target_stopped = not members.is_pod_running_at_ordinal(state.observation, options.ordinal)
-    if record.phase == PHASE_SEEDED and is_target_stopped and (is_source_blocked or is_source_lost):
-        return seed.choose_action_to_switch_to_clone(state, options, membership.member, record)
-    if record.phase == PHASE_RELEASED:
-        start_action = _ensure_pvc_and_pod(state, options, membership.member)
-        if start_action and (is_source_blocked or not isinstance(start_action, Wait)):
-            return start_action
-    if state.blocker_pod is not None and not state.blocker_pod.terminating:
-        return UnblockMembers(source.ordinal)
-
-    blockers = raft_membership.find_replacement_blockers(
-        membership, state.observation, state.health, options.health_limits, keeps_vote=True
-    )
-    if blockers or source.pod.terminating:
-        message = (
-            f"Member {source.ordinal} was stopped so that its volume could be copied, and is not following"
-            " the leader yet."
-        )
-        source_reasons = [reason for reason in state.health.reasons if reason.member == source.ordinal]
-        return wait_or_time_out(
-            state, options, Reason("not_caught_up", message, source.ordinal), *source_reasons, *blockers
-        )
-    return SaveReplacementRecord(replace(record, source=None))
-
-
-def _ensure_pvc_and_pod(state: ReplaceState, options: ReplaceOptions, member: Member) -> Action | None:
-    """Return the next action that creates the replaced member's new PVC and pod.
-
-    The member can then start at the same time as the member that was stopped for cloning. Return None once
-    the PVC is bound and the pod exists.
-    """
-    if member.pvc is None:
-        return CreatePvc()
-    if member.pvc.phase != "Bound":
-        return wait_or_time_out(
-            state,
-            options,
-            Reason(
-                "claim_pending",
-                f"PVC {member.pvc.name} is not bound to the copied volume yet.",
-                member.ordinal,
-            ),
-        )
-    return CreatePod(member.ordinal) if member.pod is None else None
 
 
 def _choose_action_to_leave_raft_groups(state: ReplaceState, options: ReplaceOptions) -> Action:
@@ -630,9 +554,6 @@ def _list_reached_milestones(
         stall_kind,
     )
     yield "volume", stage, reclaim_policy
-    for other in state.observation.members:
-        if record and other.ordinal == record.source:
-            yield "source", stage, members.get_pod_lifecycle_stage(other)
 
     if state.health.healthy and not stability.lagging_ordinals:
         yield "healthy", stage, stability.healthy_seconds >= options.stable_seconds

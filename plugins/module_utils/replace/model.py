@@ -15,7 +15,6 @@ from ..cluster.model import Health, Member, Observation, Pod, Pvc, Reason
 from ..cluster.raft import HealthLimits
 from ..cluster.shard_loss import NO_SHARDS, ShardPlacement
 from ..operation import model
-from ..operation.copy_estimates import CopyTimings
 from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
 from ..operation.empty_start import PermitAction
 from ..operation.model import Hold, Wait
@@ -38,13 +37,7 @@ class ReplaceOptions(Timing):
     use_seed: bool = False  # a replacement that starts now uses a seed, and the member stays a voter
     source_ordinal: int | None = None  # the member to clone for the seed; None chooses the best one
     reconnect_seconds: float = 0.0  # how long the leader may be unable to reach a restarted member
-    max_write_pause_seconds: int = 0  # how long writes may be paused; only one pause is allowed
-    restart_downtime_ms: int = 0  # how long a restarting member is down, according to the profile
     replay_seconds: float = 0.0  # how much longer a start takes, to read the write-ahead files
-    server_syncs_writes: bool = True  # a running member's disk contains every write that it acknowledged
-    file_copy_bytes: int | None = None  # upper bound for a file-by-file copy; None if a snapshot is used
-    is_file_copy_requested: bool = False  # the user chose the file copy, even if snapshots are available
-    copy_timings: CopyTimings | None = None  # how fast the storage is; None if it has not been measured
     namespace: str = ""
     health_limits: HealthLimits = field(default_factory=HealthLimits)
     discard_messages: bool = False  # the user accepts the loss of messages stored on this member
@@ -74,7 +67,6 @@ class ReplaceState:
     volume: PersistentVolumeView | Reason | None  # the volume of the target member's PVC
     history: RunHistory = RunHistory()
     seed_volume: PersistentVolumeView | Reason | None = None
-    blocker_pod: Pod | None = None  # the pod that prevents the stopped source from starting
     # Read only while the member is stopped and still has its old PVC. None: no member lists the shards.
     shard_placement: ShardPlacement | None = NO_SHARDS
 
@@ -149,29 +141,6 @@ class CopyVolume:
     """
 
     source: Member
-    max_stop_seconds: int = 0  # the longest time for which the source is stopped; 0 if it keeps running
-
-
-@dataclass(frozen=True)
-class CreatePod:
-    """Create a member's pod directly, without waiting for the StatefulSet controller.
-
-    The controller does not create a pod while a pod with a lower ordinal is not Ready.
-    """
-
-    ordinal: int
-
-
-@dataclass(frozen=True)
-class CreatePvc:
-    """Create the member's new PVC, which binds to the cloned volume."""
-
-
-@dataclass(frozen=True)
-class UnblockMembers:
-    """The action that lets the stopped members start, by deleting the pod that blocks their scheduling."""
-
-    source_ordinal: int
 
 
 @dataclass(frozen=True)
@@ -234,9 +203,6 @@ Action: t.TypeAlias = (
     | StopMember
     | LeaveRaftGroups
     | CopyVolume
-    | CreatePod
-    | CreatePvc
-    | UnblockMembers
     | LiftFence
     | ReserveClonedVolume
     | DiscardCopy

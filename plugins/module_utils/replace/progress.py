@@ -21,7 +21,6 @@ from .model import (
     Action,
     AddFinalizer,
     CopyVolume,
-    CreatePod,
     DeleteMemberPvc,
     DiscardCopy,
     JoinRaftGroups,
@@ -34,7 +33,6 @@ from .model import (
     RetainVolume,
     SaveReplacementRecord,
     StopMember,
-    UnblockMembers,
 )
 
 
@@ -55,7 +53,6 @@ ACTION_DESCRIPTIONS: t.Mapping[type, str] = {
     DiscardCopy: "discarding the copied volume, which is too old or was not used; a new copy will be made",
     ReserveClonedVolume: "reserving the copied volume for the member's new PVC",
     LiftFence: "deleting the fence pod, which kept the member stopped for inspection",
-    UnblockMembers: "allowing the stopped members to start",
 }
 
 
@@ -115,14 +112,9 @@ def _describe_action(action: Action, state: ReplaceState, options: ReplaceOption
             join_step = "adding the member as a raft learner"
         return f"{join_step} {_describe_request_to_leader(action.leader_id, state)}"
     if isinstance(action, CopyVolume):
-        pause_notice = (
-            "; that member is stopped for the copy, so writes pause" if action.max_stop_seconds else ""
-        )
-        return f"copying the volume of member {action.source.ordinal}{pause_notice}"
+        return f"copying the volume of member {action.source.ordinal}"
     if isinstance(action, PermitAction):
         return action.description
-    if isinstance(action, CreatePod):
-        return f"creating the pod of member {action.ordinal}"
     if isinstance(action, RetainVolume):
         return f"setting the reclaim policy of PersistentVolume {action.name} to Retain"
     if isinstance(action, RemoveFinalizer):
@@ -160,8 +152,6 @@ def _describe_phase_change(action: SaveReplacementRecord, state: ReplaceState) -
     record = action.record
     if record is None:
         return "replacement is cancelled; the member keeps its original volume"
-    if record.source is None and decide.read_replacement_record(state).source is not None:
-        return "write pause is over; a majority of the members follows the raft leader again"
     if record.phase == PHASE_RELEASED:
         return "old PVC is gone; a new PVC and a new pod are being created"
 

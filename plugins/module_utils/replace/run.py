@@ -23,7 +23,6 @@ from ..destroy import cluster_objects
 from ..errors import Refused, raise_first, report_changed_on_error
 from ..observers import create_observer, create_operation_observer
 from ..operation import raft_membership
-from ..operation.copy_estimates import NOT_MEASURED_MESSAGE
 from ..operation.lock import ClusterLock
 from ..operation.message_watch import warn_before_stopping
 from ..operation.reconcile import LoopResult
@@ -32,7 +31,7 @@ from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from ..operation.stepwise import read_step_options
 from ..records.state_annotations import PHASE_RELEASED
 from ..volumes import data_annotations_act
-from . import checks, dead_node, dead_node_run, decide, message_shards, seed, write_pause
+from . import checks, dead_node, dead_node_run, message_shards, seed
 from .act import VolumeReplacement, find_message_loss
 from .model import ReplaceOptions, ReplaceState, RunHistory
 from .progress import summarize_raft_groups
@@ -57,9 +56,6 @@ def build_replace_options(
         needs_explicit_join=bool(profile.add_learner_path),
         namespace=ctx.namespace,
         health_limits=step_options.health_limits,
-        max_write_pause_seconds=ctx.params["pause_writes"],
-        restart_downtime_ms=profile.restart_downtime_ms,
-        server_syncs_writes=not profile.disk_flush_delay_seconds,
         source_ordinal=source,
         reconnect_seconds=profile.reconnect_seconds,
         discard_messages=ordinal in parse_discard_messages_option(ctx),
@@ -88,10 +84,8 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
         self._ctx = ctx
         self._member_name = f"{ctx.name}-{options.ordinal}"
         self._statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
-        options = replace(options, is_file_copy_requested=fill_mode == seed.FILL_FILES)
-        self._replacement = VolumeReplacement(
-            ctx.kube, self._observer, build_volume_copier(ctx, self._statefulset), options, fill_mode
-        )
+        copier = build_volume_copier(ctx, self._statefulset, copies_files=fill_mode == seed.FILL_FILES)
+        self._replacement = VolumeReplacement(ctx.kube, self._observer, copier, options, fill_mode)
         self._message_loss_refusals: list[Refused] = []
         self._earlier_retained_volumes: list[str] = []
 
@@ -137,21 +131,15 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
             f"The volume of member {self._member_name}"
             f" {'has already been replaced' if is_finished else 'would be replaced'}."
         )
-        if any(step["step"] == "copy" and step["seconds"] is None for step in steps):
-            summary += f" {NOT_MEASURED_MESSAGE}"
         return Plan(not is_finished, {"summary": summary}, state.observation.evictions_blocked)
 
     def check(self) -> None:
-        """Measure the storage if necessary, check the preconditions, dry-run the writes and log any loss."""
-        if self._should_measure_storage():
-            self._measure_storage_and_plan_again()
+        """Check the preconditions, dry-run the writes and log any loss."""
         raise_first(self._list_failed_preconditions())
         raise_first(self._replacement.dry_run(self._initial_state))
         for line in self.result["concerns"]:
             self.ctx.log(line)
-        state, options = self._initial_state, self._options
-        stops_source = options.use_seed and write_pause.explain_why_writes_will_pause(state, options)
-        warn_before_stopping(self._ctx, state.observation, None if stops_source else [options.ordinal])
+        warn_before_stopping(self._ctx, self._initial_state.observation, [self._options.ordinal])
 
     def _list_failed_preconditions(self) -> list[Refused]:
         return [
@@ -168,38 +156,10 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
             return []
         return check_member_restart(self._ctx, [ordinal], keeps_volume=False)
 
-    def _should_measure_storage(self) -> bool:
-        """Return whether to make a trial copy now. A run that fails for another reason makes no trial copy.
-
-        A missing consent to a write pause is not such a reason, because the error must name the pause's
-        length.
-        """
-        state, options = self._initial_state, self._options
-        if self._ctx.check_mode or not seed.needs_storage_measurement(state, options):
-            return False
-        pause_messages = [
-            reason.message for reason in write_pause.check_required_pause_is_allowed(state, options)
-        ]
-        return all(
-            str(refusal) in pause_messages for refusal in self._list_failed_preconditions()
-        ) and not self._replacement.dry_run(state)
-
-    def _measure_storage_and_plan_again(self) -> None:
-        self.ctx.take_lease()
-        self._replacement.measure_storage_speed(self._initial_state)
-        self._initial_state = self._replacement.observe_once(self._initial_state.history)
-        self._replacement.write_rate = self._initial_state.history.stability.write_rate
-        self.plan()
-
     def start(self) -> VolumeReplacement:
         """Return the operation that replaces the volume. The reconcile loop then runs it."""
         self.write_watch.start(self._initial_state.observation)
         return self._replacement
-
-    def clean_up(self) -> None:
-        """If a healthy member was stopped so that its volume could be copied, let it start again."""
-        if not self.ctx.lease_loss_description:
-            self._replacement.end_write_pause()
 
     def update_result(self, loop_result: LoopResult[ReplaceState]) -> None:
         """Report the member's raft groups and the volumes that were retained."""
@@ -234,17 +194,15 @@ class _ReplaceProcedure(Procedure[ReplaceState]):
 def _observe_cluster_and_measure_write_rate(replacement: VolumeReplacement) -> ReplaceState:
     """Observe the cluster for planning, and return its state.
 
-    If a volume will be cloned, also measure the write rate, which determines the copy method.
+    If a volume will be cloned, also measure the write rate, which must be low enough for a copy.
     """
     state = replacement.observe_once(RunHistory())
     observer = replacement.observer
     replay_ms = read_replay_ms(observer.kube, observer.namespace, state.observation, observer.profile)
     options = replacement.options = replace(replacement.options, replay_seconds=replay_ms / 1000)
-    is_source_stopped = decide.read_replacement_record(state).source is not None
     if (
         options.use_seed
         and seed.wait_for_write_rate_measurement(state)
-        and not is_source_stopped
         and not checks.is_replacement_finished(state, options)
     ):
         time.sleep(MIN_RATE_SAMPLE_SECONDS)

@@ -22,17 +22,15 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ..cluster import content, held_logs, members, names
+from ..cluster import content, held_logs, names
 from ..cluster.model import Health, Member, Observation, Pvc, Reason
 from ..copies.commit_index import choose_voter_to_copy, find_members_missing_records
-from ..errors import end_sentence
 from ..operation import raft_membership
-from ..operation.copy_estimates import can_seed_become_outdated, estimate_start_on_seed_seconds
+from ..operation.downtime_estimates import SEED_AGE_SECONDS
 from ..operation.model import Hold, Wait
 from ..operation.raft_membership import RaftMembership
 from ..records.state_annotations import PHASE_HELD, PHASE_RELEASED, ReplacementRecord
 from ..server.profiles import SNAPSHOT_EMPTY, SNAPSHOT_KEEPS_DELETED
-from . import write_pause
 from .model import (
     Action,
     CopyVolume,
@@ -123,47 +121,24 @@ def list_reasons_cloning_is_impossible(state: ReplaceState, options: ReplaceOpti
         if options.source_ordinal is not None
         else _check_healthy_source_exists(state, options)
     )
-    yield from write_pause.check_required_pause_is_allowed(state, options)
+    rate_problem = content.check_write_rate(
+        state.history.stability.write_rate,
+        state.observation.snapshot_behavior,
+        options.ordinal,
+        SEED_AGE_SECONDS + options.replay_seconds + options.reconnect_seconds,
+    )
+    if rate_problem:
+        yield rate_problem
 
 
 def wait_for_write_rate_measurement(state: ReplaceState) -> Wait | None:
-    """Return a Wait if the copy method depends on the write rate and the rate is not measured yet."""
+    """Return a Wait if the write rate limits a copy and the rate is not measured yet."""
     if (
         content.has_incomplete_snapshots(state.observation.snapshot_behavior)
         and not state.history.stability.write_rate.entries_per_second
     ):
         return Wait((Reason("not_stable", "The cluster's write rate is being measured."),))
     return None
-
-
-def needs_storage_measurement(state: ReplaceState, options: ReplaceOptions) -> bool:
-    """Return whether the storage speed is unknown although a decision about the next copy depends on it.
-
-    The speed determines how long a write pause lasts. Without a pause, the speed matters only if clients
-    write to a server version whose members must catch up from the raft log.
-    """
-    sts = state.observation.sts
-    record = names.read_unfinished_replacement(sts.annotations) if sts else None
-    is_copy_next = (
-        (record.by_copy and record.phase == PHASE_HELD and not _is_source_still_stopped(state, record))
-        if record
-        else options.use_seed
-    )
-    if not is_copy_next or options.copy_timings is not None:
-        return False
-    if write_pause.explain_why_pause_is_required(state, options):
-        return not write_pause.explain_why_pause_is_impossible(state, options)
-    return bool(write_pause.explain_why_writes_will_pause(state, options)) or can_seed_become_outdated(
-        state.observation, state.history.stability.write_rate
-    )
-
-
-def _is_source_still_stopped(state: ReplaceState, record: ReplacementRecord) -> bool:
-    """Return whether an earlier run has stopped a member for the copy, and that member is not back yet."""
-    if record.source is None:
-        return False
-    source = members.find_member(state.observation, record.source)
-    return state.blocker_pod is not None or source is None or not source.raft
 
 
 def check_requested_clone_source(state: ReplaceState, options: ReplaceOptions) -> t.Iterator[Reason]:
@@ -226,50 +201,14 @@ def choose_action_to_clone_volume(
     source = _choose_member_to_clone(state, options)
     if isinstance(source, Reason):
         return wait_or_time_out(state, options, source)
-    if options.max_write_pause_seconds and (wait := wait_for_write_rate_measurement(state)):
-        return wait
-
-    pause_reason = _check_for_outdated_clones(
-        options, record
-    ) or write_pause.explain_why_pause_is_recommended(state, options)
-    if pause_reason is None:
-        return CopyVolume(source)
-    pause_blocker = write_pause.check_pause_allowed(state, options, pause_reason)
-    if pause_blocker is None:
-        return _choose_action_to_clone_stopped_member(state, options, source)
-
-    if state.has_reached_seed_limit(record) or options.file_copy_bytes is not None:
-        return Hold.from_reasons(pause_blocker)
-    return CopyVolume(source)  # the member is already stopped, and the write rate may drop in the meantime
-
-
-def _check_for_outdated_clones(options: ReplaceOptions, record: ReplacementRecord) -> Reason | None:
-    message = (
-        f"Member {options.ordinal} could not catch up from any volume copy so far ({record.seeds} in total)."
-        " Each copy was outdated before the member could start: the raft leader had already purged the log"
-        " entries that the member needed to catch up."
-    )
-    return Reason("log_window", message, options.ordinal) if record.seeds else None
-
-
-def _choose_action_to_clone_stopped_member(
-    state: ReplaceState, options: ReplaceOptions, preferred_source: Member
-) -> Action:
-    """Return the action that stops a healthy member and copies its volume, which pauses writes.
-
-    That member must be able to start again with the same pod template. If no member can, return a Wait, or a
-    Hold after the timeout.
-    """
-    fallback_ordinals = (
-        [member.ordinal for member in state.observation.members] if options.source_ordinal is None else []
-    )
-    for ordinal in (preferred_source.ordinal, *fallback_ordinals):
-        source = _choose_member_to_clone(state, replace(options, source_ordinal=ordinal))
-        if isinstance(source, Member) and not members.find_restart_obstacle(source, state.observation):
-            return CopyVolume(source, write_pause.compute_max_member_downtime_seconds(state, options))
-    obstacle = members.find_restart_obstacle(preferred_source, state.observation)
-    message = end_sentence(f"Cannot stop member {preferred_source.ordinal} to copy its volume: {obstacle}")
-    return wait_or_time_out(state, options, Reason("pause_impossible", message, preferred_source.ordinal))
+    if state.has_reached_seed_limit(record):
+        message = (
+            f"Member {options.ordinal} could not catch up from any volume copy so far ({record.seeds} in"
+            " total). Each copy was outdated before the member could start: the raft leader had already"
+            " purged the log entries that the member needed to catch up."
+        )
+        return Hold.from_reasons(Reason("log_window", message, options.ordinal))
+    return CopyVolume(source)  # at any write rate: the member is already stopped, and the rate may drop
 
 
 def _choose_member_to_clone(state: ReplaceState, options: ReplaceOptions) -> Member | Reason:
@@ -305,12 +244,12 @@ def choose_action_to_switch_to_clone(
     record_without_seed = replace(record, phase=PHASE_HELD, seed="", marks={})
     if volume is None:
         return SaveReplacementRecord(record_without_seed)
-    if record.source is None and content.would_fall_behind_log_retention(
+    if content.would_fall_behind_log_retention(
         state.observation,
         state.health,
         state.history.stability.write_rate,
         record.marks,
-        estimate_start_on_seed_seconds(options.copy_timings) + options.replay_seconds,
+        content.MEMBER_START_SECONDS + options.replay_seconds,
     ):
         return DiscardCopy(record.seed, pvc.name, record_without_seed)
 

@@ -27,7 +27,7 @@ TIME_UNIT_BY_ENDING = {
     "keep_weekly": durations.WEEKS,
     "_ms": durations.MILLISECONDS,
     **dict.fromkeys(("seconds", "Seconds", "_sec", "_timeout", "_period"), durations.SECONDS),
-    **dict.fromkeys(("wait_patience", "pause_writes"), durations.SECONDS),
+    "wait_patience": durations.SECONDS,
 }
 # The choices that are checked before a module runs. A module's own choices are in its argument spec.
 CHOICES: t.Mapping[str, t.Sequence[str]] = {

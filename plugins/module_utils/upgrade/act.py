@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..cluster import evaluation, members
-from ..cluster.model import Member, Observation, Reason, StatefulSetView
+from ..cluster.model import Member, Observation, Reason
 from ..cluster.names import (
     CLIENTS_FLOWED_ANNOTATION,
     FINISHED_ANNOTATION,
@@ -21,14 +21,13 @@ from ..cluster.names import (
 )
 from ..cluster.observe import Observer
 from ..cluster.raft import HealthLimits
-from ..cluster.views import parse_statefulset
 from ..context import ModuleContext
 from ..errors import Conflict, PcError, Unreachable
 from ..k8s.client import Kube
 from ..operation import model
 from ..operation.model import Hold, Stability, Wait
 from ..operation.reconcile import Iteration, LoopListener, Operation
-from ..operation.restart_costs import read_downtime_limits
+from ..operation.restart_costs import read_max_downtime_seconds
 from ..progress import Progress
 from . import candidates, patches
 from .client_gate import ClientGate
@@ -47,10 +46,8 @@ from .decide import (
     list_pods_to_check,
     update_stability_and_progress,
 )
-from .moves.move_control import MoveControl
 from .moves.volume_keeper import VolumeKeeper
 from .progress import LoggedProgress, build_progress_lines
-from .write_pause import SecondPodToRestart
 
 POLL_SECONDS = 0.5  # raft status cannot be watched, so it is polled at this interval
 RESTART_POLL_SECONDS = 0.7  # the poll interval for a member that is restarting
@@ -58,8 +55,6 @@ RESTART_POLL_SECONDS = 0.7  # the poll interval for a member that is restarting
 FULL_OBSERVATION_SECONDS = 15.0
 CONTROLLER_RECHECK_SECONDS = 1.0  # the interval until the StatefulSet controller has deleted the old pod
 POD_EVENT_DEBOUNCE_SECONDS = 0.15  # pod changes arrive in bursts, and Service endpoints follow them
-MAX_PATCH_ATTEMPTS = 5  # for a patch that conflicts only with updates of the StatefulSet's status
-NEW_POD_TIMEOUT_SECONDS = 30.0  # for a pod to terminate and its replacement to be created
 
 
 class RollingUpdateListener(LoopListener[UpgradeState], t.Protocol):
@@ -86,12 +81,12 @@ class RollingUpdate(Operation[UpgradeState]):
     state_annotation: str = "rolling"  # the value of the StatefulSet's state annotation during the update
     restart_annotation: str = ""  # the value of the restarting annotation until a restart is done
     first_observation: Observation | None = None  # the observation from which the options were derived
-    move_control: MoveControl | None = None  # only needed if members can change their node
+    keep_on_node: t.Callable[[Member], None] = lambda _member: None  # creates the member's anchor pod
     initial_stability: Stability = field(default_factory=Stability)  # from observations before the loop
     client_gate: ClientGate | None = None
     volume_keeper: VolumeKeeper | None = None
     # Takes the result of ``list_pods_to_check``, and returns why new pods could not start.
-    find_pod_obstacles: t.Callable[[t.Mapping[int, bool]], t.Mapping[int, Reason]] = lambda _ordinals: {}
+    find_pod_obstacles: t.Callable[[t.Collection[int]], t.Mapping[int, Reason]] = lambda _ordinals: {}
     has_restarted_member: bool = False
     logged_progress: LoggedProgress = field(default_factory=LoggedProgress)
     final_action_types = (Done, ReachedTarget)
@@ -302,18 +297,10 @@ class RollingUpdate(Operation[UpgradeState]):
             return True
         if isinstance(action, ReplacePod):
             self.has_restarted_member = True
-            if self.move_control and action.companion and action.companion.max_stopped_seconds:
-                self._move_member_with_paused_writes(
-                    self.move_control, action, action.companion, state.observation, sts
-                )
-                return True
-            if self.move_control and action.anchored_ordinals:
-                self.move_control.keep_on_nodes(state.observation, action.anchored_ordinals)
-                for reason in self.find_pod_obstacles({action.ordinal: True}).values():
-                    raise reason.to_error()  # the anchors have taken the quota that the new pod needs
-        if isinstance(action, ReplacePod) and action.companion:
-            self._restart_two_members_to_pause_writes(action, action.companion, state.observation, sts)
-            return True
+            if action.needs_anchor and (member := members.find_member(state.observation, action.ordinal)):
+                self.keep_on_node(member)
+                for reason in self.find_pod_obstacles([action.ordinal]).values():
+                    raise reason.to_error()  # the anchor has taken the quota that the new pod needs
         if isinstance(action, ReplacePod) and action.uid:
             # Patch first: the pod's UID precondition would not detect a concurrent change of the StatefulSet.
             self._patch_statefulset(
@@ -340,115 +327,14 @@ class RollingUpdate(Operation[UpgradeState]):
             self._assume_slow_restarts(observation)
 
     def _assume_slow_restarts(self, observation: Observation) -> None:
-        limits = read_downtime_limits(self.kube, self.observer.namespace, observation, self.observer.profile)
-        self.options = replace(self.options, keeps_volumes=False, member_downtime=limits)
+        seconds = read_max_downtime_seconds(
+            self.kube, self.observer.namespace, observation, self.observer.profile
+        )
+        self.options = replace(self.options, keeps_volumes=False, max_downtime_seconds=seconds)
 
     def _delete_pod(self, ordinal: int, uid: str) -> None:
         meta = {"name": f"{self.observer.name}-{ordinal}", "namespace": self.observer.namespace, "uid": uid}
         self.kube.delete({"kind": "Pod", "metadata": meta})
-
-    def _move_member_with_paused_writes(
-        self,
-        control: MoveControl,
-        action: ReplacePod,
-        companion: SecondPodToRestart,
-        observation: Observation,
-        sts: StatefulSetView,
-    ) -> None:
-        """Delete the pod of a member that moves, and keep the companion stopped during the move."""
-        pause = (observation, action.ordinal, companion.ordinal, companion.max_stopped_seconds)
-        control.prepare_pause(*pause)
-        # The preparation took seconds. If a member has become unready meanwhile, this patch conflicts.
-        self._set_partition_for_member_update(action, sts, companion.needs_partition, attempts=1)
-        self._delete_pod(action.ordinal, action.uid)
-        control.pause_writes_during_move(*pause)
-
-    def _restart_two_members_to_pause_writes(
-        self,
-        action: ReplacePod,
-        companion: SecondPodToRestart,
-        observation: Observation,
-        sts: StatefulSetView,
-    ) -> None:
-        """Restart two members at the same time, which pauses writes because the quorum is lost.
-
-        The pod with the higher ordinal is deleted first. The other pod is deleted only after the first has
-        been recreated, because the StatefulSet controller creates no pod while a lower ordinal is not Ready.
-        """
-        if companion.ordinal < action.ordinal:
-            self._set_partition_for_member_update(action, sts, force_partition=companion.needs_partition)
-            self._delete_pod(action.ordinal, action.uid)
-            if self._wait_for_new_pod(observation, action.ordinal, action.uid):
-                self._delete_pod(companion.ordinal, companion.uid)
-            return
-
-        self._patch_statefulset(
-            self._build_state_annotation_patch(sts.resource_version, self.state_annotation)
-        )
-        self._delete_pod(companion.ordinal, companion.uid)
-        latest_sts = self._wait_for_new_pod(observation, companion.ordinal, companion.uid)
-        if latest_sts:
-            self._set_partition_for_member_update(action, latest_sts)
-            self._delete_pod(action.ordinal, action.uid)
-
-    def _set_partition_for_member_update(
-        self,
-        action: ReplacePod,
-        sts: StatefulSetView,
-        force_partition: bool = False,
-        attempts: int = MAX_PATCH_ATTEMPTS,
-    ) -> None:
-        """Patch the StatefulSet so that the member's next pod gets the update revision.
-
-        The patch is retried after a conflict if only the StatefulSet's status has changed. That happens
-        whenever a pod changes.
-
-        :param force_partition: always set the partition, so that lower ordinals keep the current revision.
-        """
-        must_lower = not members.can_update_in_any_order(sts) and action.partition < sts.partition
-        spec_patch = (
-            {"spec": {"updateStrategy": _build_partition_strategy(action.partition)}}
-            if force_partition or must_lower
-            else {}
-        )
-        for attempts_left in reversed(range(attempts)):
-            try:
-                self._patch_statefulset(
-                    {
-                        **self._build_state_annotation_patch(sts.resource_version, self.state_annotation),
-                        **spec_patch,
-                    }
-                )
-                return
-            except Conflict:
-                if not attempts_left:
-                    raise
-                statefulset = self.kube.get("StatefulSet", self.observer.name, self.observer.namespace)
-                latest = parse_statefulset(statefulset, self.observer.profile) if statefulset else None
-                if latest is None or candidates.get_editable_statefulset_fields(
-                    latest
-                ) != candidates.get_editable_statefulset_fields(sts):
-                    raise
-                sts = latest
-
-    def _wait_for_new_pod(
-        self, observation: Observation, ordinal: int, old_uid: str
-    ) -> StatefulSetView | None:
-        """Wait until the member has a new pod, and return the StatefulSet as it is then.
-
-        Return None on a timeout, or if anything else in the cluster changes first.
-        """
-        baseline = observation = self.observer.refresh_pods(observation)
-        deadline = time.monotonic() + NEW_POD_TIMEOUT_SECONDS
-        while time.monotonic() < deadline and candidates.can_keep_waiting_for_restart(
-            baseline, observation, ordinal
-        ):
-            member = members.find_member(observation, ordinal)
-            if member and member.pod and member.pod.uid != old_uid:
-                return observation.sts
-            self._wait_for_pod_change(observation, RESTART_POLL_SECONDS)
-            observation = self.observer.refresh_pods(observation)
-        return None
 
     def record_final_state(self, action: Action) -> str:
         """Write the update's final state, such as ``done``, to the StatefulSet's annotations.

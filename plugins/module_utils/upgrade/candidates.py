@@ -31,7 +31,7 @@ def can_keep_waiting_for_restart(earlier: Observation, current: Observation, ord
     if (
         earlier.sts is None
         or current.sts is None
-        or get_editable_statefulset_fields(earlier.sts) != get_editable_statefulset_fields(current.sts)
+        or _get_editable_statefulset_fields(earlier.sts) != _get_editable_statefulset_fields(current.sts)
     ):
         return False
     for earlier_member, member in zip(earlier.members, current.members, strict=True):
@@ -48,7 +48,7 @@ def can_keep_waiting_for_restart(earlier: Observation, current: Observation, ord
     return True
 
 
-def get_editable_statefulset_fields(sts: StatefulSetView) -> tuple[object, ...]:
+def _get_editable_statefulset_fields(sts: StatefulSetView) -> tuple[object, ...]:
     """Return the StatefulSet's template hash, update strategy, partition, replicas and annotations.
 
     Callers compare two such results to detect that the StatefulSet was edited.

@@ -14,25 +14,18 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field, replace
 
-from ..cluster import members
+from ..cluster import content, held_logs, members
 from ..cluster.evaluation import compute_max_lag
 from ..cluster.model import Health, Member, Observation, Reason, StatefulSetView
 from ..cluster.names import STAGED_ANNOTATION
 from ..errors import end_sentence
 from ..operation import model
-from ..operation.downtime_estimates import NO_DOWNTIME_LIMIT, DowntimeLimits
 from ..operation.model import Hold, Stability, Wait
 from ..reasons import get_rule
 from ..timing import Timing
 from . import candidates
 from .client_rules import NO_CLIENT_WAIT, ClientCheck
 from .moves.node_changes import NO_NODE_CHANGES, NodeChanges
-from .write_pause import (
-    CatchUpPolicy,
-    SecondPodToRestart,
-    check_members_can_catch_up,
-    choose_next_rollback_member,
-)
 
 # The write probe's own entries fill the raft log too. Up to this downtime it writes at full speed.
 FULL_SPEED_PROBE_SECONDS = 10.0
@@ -48,8 +41,7 @@ class UpgradeOptions(Timing):
     max_updated_members: int | None = None  # stop once this many members are updated; None updates all
     rest_partition: int | None = 0  # the partition to set at the end; None keeps the update strategy
     is_rollback: bool = False  # the members return to a revision that they ran before
-    member_downtime: DowntimeLimits = NO_DOWNTIME_LIMIT  # the downtime to assume for one member's restart
-    max_write_pause_seconds: float = 0.0  # how long writes may be paused for each member's restart
+    max_downtime_seconds: float = 0.0  # the downtime to assume for one member's restart; 0 if any is safe
     staged_digest: str = ""  # the pod template digest in the staged annotation when the run started
     required_template_digest: str = ""  # the only pod template allowed; overrides the staged annotation
     node_changes: NodeChanges = NO_NODE_CHANGES
@@ -60,16 +52,16 @@ class UpgradeOptions(Timing):
     probes_clients: bool = True  # whether the write probe also sends MQTT messages
     probe_raft_group: str = ""  # the raft group that gets the write probe's entries
     dns_cache_seconds: int = 0  # how long a restarted member may stay unreachable at its new address
-    keeps_volumes: bool = False  # helper pods keep the volumes mounted; ``member_downtime`` relies on that
+    keeps_volumes: bool = False  # a helper pod keeps the volume mounted; the downtime relies on that
 
     @property
     def probe_writes_per_second(self) -> float:
         """The highest rate at which the write probe may write; 0 if there is no probe."""
         if not self.has_write_probe:
             return 0.0
-        downtime_seconds = self.member_downtime.max_seconds
+        downtime_seconds = self.max_downtime_seconds
         if downtime_seconds and self.node_changes.moving_ordinals:
-            downtime_seconds = max(downtime_seconds, self.node_changes.costs.limits.max_seconds)
+            downtime_seconds = max(downtime_seconds, self.node_changes.costs.max_seconds)
         downtime_seconds += self.dns_cache_seconds
         if downtime_seconds <= FULL_SPEED_PROBE_SECONDS:
             return FULL_SPEED_PROBE_RATE
@@ -102,15 +94,13 @@ class ReplacePod:
     """The action that replaces one member's pod.
 
     If ``uid`` is set, that pod is deleted. Otherwise the StatefulSet's partition is lowered to ``partition``.
-    If ``companion`` is set, that second pod is deleted too, which pauses writes.
     """
 
     ordinal: int
     partition: int
     reason: str
     uid: str = ""
-    companion: SecondPodToRestart | None = None
-    anchored_ordinals: tuple[int, ...] = ()  # restarted members that the scheduler should not move
+    needs_anchor: bool = False  # the scheduler could move the member, which is expected to keep its node
 
 
 @dataclass(frozen=True)
@@ -184,22 +174,22 @@ def decide_next_upgrade_action(state: UpgradeState, options: UpgradeOptions) -> 
     return action
 
 
-def list_pods_to_check(state: UpgradeState, options: UpgradeOptions) -> dict[int, bool]:
-    """Return the members whose new pods the next decision depends on, and whether each gets the update.
+def list_pods_to_check(state: UpgradeState, options: UpgradeOptions) -> set[int]:
+    """Return the ordinals of the members whose new pods the next decision depends on.
 
     These are the members that would stop next. A member that must leave its node is checked earlier, because
     the downtime of a move that is impossible must not decide anything.
     """
     observation, action = state.observation, _choose_action_ignoring_stall(state, options)
     if isinstance(action, ReplacePod):
-        return {action.ordinal: True, **({action.companion.ordinal: False} if action.companion else {})}
+        return {action.ordinal}
     reasons = action.reasons if isinstance(action, (Wait, Hold)) else ()
     if observation.sts and (
         isinstance(action, KeepVolumesMounted) or any(each.code == "log_window" for each in reasons)
     ):
         outdated = {member.ordinal for member in members.list_outdated_members(observation, observation.sts)}
-        return dict.fromkeys(outdated & observation.displaced_ordinals, True)
-    return {}
+        return outdated & observation.displaced_ordinals
+    return set()
 
 
 def _choose_action_ignoring_stall(state: UpgradeState, options: UpgradeOptions) -> Action:
@@ -341,10 +331,6 @@ def _choose_action_between_restarts(
         return _choose_final_action(options, sts)
     if next_member is None:
         return ReachedTarget()
-    if options.is_rollback:
-        next_member = choose_next_rollback_member(
-            state.observation, stability, next_member, outdated, options.member_downtime.max_seconds
-        )
     return _check_next_restart_allowed(state, sts) or _replace_pod_if_safe(state, options, sts, next_member)
 
 
@@ -477,41 +463,30 @@ def _replace_pod_if_write_rate_allows(
     explanation = (
         "the only member restarts, so the cluster is down" if is_alone else "all safety checks passed"
     )
-    anchored_ordinals: tuple[int, ...] = ()
-    if options.member_downtime.max_seconds and members.is_serving(member) and not is_alone:
-        precaution = check_write_rate_allows_restarts(
+    needs_anchor = False
+    if options.max_downtime_seconds and members.is_serving(member) and not is_alone:
+        verdict = check_write_rate_allows_restarts(
             state, options, _list_pending_members(state, options, sts, member)
         )
         # This wait needs a timeout: with bursts of writes, the rate is never low and never persistently high.
-        if isinstance(precaution, Wait):
-            return _wait_or_time_out(state, options, *precaution.reasons)
-        if isinstance(precaution, Hold):
-            return precaution
-        if precaution and (wait := _wait_for_new_pod(state, options, precaution.ordinal)):
-            return wait
-        if options.keeps_volumes and not options.node_changes.will_move(member.ordinal, state.observation):
-            restarted = frozenset({member.ordinal, (precaution or member).ordinal})
-            if not restarted <= state.mounted_ordinals:
-                return KeepVolumesMounted(restarted)
-
-        anchored_ordinals = _select_members_to_anchor(state, options, member.ordinal)
-        if precaution and member.pod:
-            explanation = (
-                f"{explanation}; member {precaution.ordinal} is restarted too: without a quorum writes"
-                " pause, so neither member falls behind"
-            )
-            anchored_ordinals += _select_members_to_anchor(state, options, precaution.ordinal)
-            return ReplacePod(
-                member.ordinal, partition, explanation, member.pod.uid, precaution, anchored_ordinals
-            )
+        if isinstance(verdict, Wait):
+            return _wait_or_time_out(state, options, *verdict.reasons)
+        if verdict:
+            return verdict
+        # A helper pod that keeps the volume mounted also anchors the member.
+        will_move = options.node_changes.will_move(member.ordinal, state.observation)
+        if not will_move and member.ordinal not in state.mounted_ordinals:
+            if options.keeps_volumes:
+                return KeepVolumesMounted(frozenset({member.ordinal}))
+            needs_anchor = member.ordinal in options.node_changes.movable_ordinals
 
     if not members.can_update_in_any_order(sts) and not members.is_at_or_above_partition(member.ordinal, sts):
-        return ReplacePod(member.ordinal, partition, explanation, anchored_ordinals=anchored_ordinals)
+        return ReplacePod(member.ordinal, partition, explanation, needs_anchor=needs_anchor)
 
     if not members.is_serving(member):
         explanation = "the pod is broken, and the StatefulSet controller does not replace broken pods"
     uid = member.pod.uid if member.pod else ""
-    return ReplacePod(member.ordinal, partition, explanation, uid, anchored_ordinals=anchored_ordinals)
+    return ReplacePod(member.ordinal, partition, explanation, uid, needs_anchor=needs_anchor)
 
 
 def _wait_for_new_pod(state: UpgradeState, options: UpgradeOptions, ordinal: int) -> Wait | Hold | None:
@@ -526,8 +501,11 @@ def _wait_for_new_pod(state: UpgradeState, options: UpgradeOptions, ordinal: int
 
 def check_write_rate_allows_restarts(
     state: UpgradeState, options: UpgradeOptions, pending: t.Sequence[Member]
-) -> Wait | Hold | SecondPodToRestart | None:
-    """Check the write rate for the pending members; see ``check_members_can_catch_up`` for the result.
+) -> Wait | Hold | None:
+    """Return None if each pending member will be able to catch up from the raft log after its restart.
+
+    Otherwise return a Wait, or a Hold if the write rate stays too high. An operation thus stops before its
+    first restart instead of halfway.
 
     Before the write probe has started, its writes are added to the measured rate. Otherwise the probe could
     push the rate over the limit after the first member.
@@ -537,10 +515,30 @@ def check_write_rate_allows_restarts(
     write_rate = state.stability.write_rate
     if not state.is_probe_running:
         write_rate = write_rate.add_writes(options.probe_raft_group, options.probe_writes_per_second)
-    policy = CatchUpPolicy(
-        options.member_downtime, options.max_write_pause_seconds, options.is_rollback, options.node_changes
-    )
-    return check_members_can_catch_up(state.observation, write_rate, pending, policy)
+    observation, snapshots = state.observation, state.observation.snapshot_behavior
+    if content.has_incomplete_snapshots(snapshots) and not write_rate.entries_per_second:
+        return Wait((Reason("not_stable", "The cluster's write rate is still being measured."),))
+
+    changes = options.node_changes
+    downtimes = [
+        (changes.costs.max_seconds, True, member)
+        if changes.will_move(member.ordinal, observation)
+        else (options.max_downtime_seconds, False, member)
+        for member in pending
+    ]
+    seconds, will_move, slowest = max(downtimes, key=lambda downtime: downtime[0])
+    reason = content.check_write_rate(write_rate, snapshots, slowest.ordinal, seconds)
+    if reason is None:
+        return None
+    if will_move:
+        message = f"{reason.message} The restart would move the member to another node. {changes.costs.basis}"
+        reason = replace(reason, message=message)
+        # At the low limit of a move, the metrics need longer to confirm the log hold than the samples last.
+        if held_logs.may_still_be_confirmed(observation, write_rate):
+            return Wait((reason,))
+    if content.is_write_rate_persistently_high(write_rate, snapshots, seconds):
+        return Hold.from_reasons(reason)
+    return Wait((reason,))
 
 
 def _list_pending_members(
@@ -555,16 +553,6 @@ def _list_pending_members(
         updated_count = len(state.observation.members) - len(outdated)
         later = later[: max(0, options.max_updated_members - updated_count - 1)]
     return [next_member, *later]
-
-
-def _select_members_to_anchor(state: UpgradeState, options: UpgradeOptions, ordinal: int) -> tuple[int, ...]:
-    """Return the ordinal if the member is expected to keep its node, but the scheduler could move it.
-
-    A helper pod that keeps the volume mounted already anchors the member.
-    """
-    changes = options.node_changes
-    can_stay = ordinal in changes.movable_ordinals and not changes.will_move(ordinal, state.observation)
-    return (ordinal,) if can_stay and ordinal not in state.mounted_ordinals else ()
 
 
 def _build_not_caught_up_reason(ordinal: int) -> Reason:

@@ -17,11 +17,10 @@ from ..nodes.observe import read_node_layout
 from ..operation.lock import ClusterLock
 from ..operation.model import MAX_COUNTED_GAP_SECONDS, Stability
 from ..progress import Progress
-from . import forecast, restart, restart_steps, stage
+from . import restart, restart_steps, stage
 from .decide import UpgradeOptions
 from .moves.broker_move import move_broker
 from .moves.drain_gate import wait_until_write_rate_allows_drain
-from .moves.move_control import MoveControl
 from .moves.move_preparation import MovePreparation
 from .moves.node_changes import NodeChanges
 from .restart_steps import ClusterStateBeforeRestart
@@ -36,7 +35,6 @@ class PreparedDrain(t.NamedTuple):
     restart_plan: restart.RestartPlan
     options: UpgradeOptions
     stability: Stability | None = None
-    pauses_writes: bool = False
     notes: t.Sequence[str] = ()  # for the plan
     warnings: t.Sequence[str] = ()
 
@@ -76,35 +74,17 @@ def _prepare_drain(
         return PreparedDrain(layout, moves, restart_plan, options)
     if cordon:
         _cordon_nodes(ctx, layout, node_names, dry_run=True)
-    if not ctx.check_mode and MoveControl(ctx).finish_interrupted_pause(observation):
-        observation, health = stage.observe_health_after_transient_problems(ctx, records_installs=True)
 
     preparation = MovePreparation(ctx, observation)
     costs = preparation.prepare_moves(initial.statefulset, layout, moves)
     changes = NodeChanges(frozenset(move.ordinal for move in moves), costs=costs)
     options = adapt_options_to_cluster(ctx, observation, replace(options, node_changes=changes))
-    if preparation.is_measurement_pending:
-        notes = [
-            (
-                f"{costs.basis} Without check mode, the playbook first measures how long a volume takes to"
-                " change nodes. It then checks that a member that is down for so long can catch up at the"
-                " current write rate."
-            )
-        ]
-        return PreparedDrain(layout, moves, restart_plan, options, notes=notes)
-
     if ctx.kube.now() - observation.timestamp > MAX_COUNTED_GAP_SECONDS:
         observation, health = stage.observe_health_after_transient_problems(
             ctx, records_installs=not ctx.check_mode
         )
-    stability, pauses_writes = wait_until_write_rate_allows_drain(ctx, options, observation, health)
-    notes = [costs.basis]
-    if pauses_writes:
-        seconds = options.max_write_pause_seconds
-        notes.append(f"Each move of a member to another node pauses writes for at most {seconds} s.")
-    return PreparedDrain(
-        layout, moves, restart_plan, options, stability, pauses_writes, notes, preparation.warnings
-    )
+    stability = wait_until_write_rate_allows_drain(ctx, options, observation, health)
+    return PreparedDrain(layout, moves, restart_plan, options, stability, [costs.basis], preparation.warnings)
 
 
 def _run_drain(
@@ -127,8 +107,6 @@ def _run_drain(
             costs = replace(costs, downtime_ms=round(1000 * changes.costs.expected_seconds))
         plan = restart_steps.build_plan(ctx, initial, restart_plan, costs)
         plan["notes"] += prepared.notes
-        for order in plan["forecast"].values() if prepared.pauses_writes else ():
-            order["write_gap_ms"] = forecast.estimate_paused_moves_gap_ms(changes)
         result = restart_steps.restart_pods(
             ctx, initial.observation, restart_plan, "drain", plan, prepared.options, prepared.stability
         )

@@ -22,7 +22,6 @@ from ..cluster.model import Health, Observation
 from ..operation.downtime_estimates import RestartCosts
 from ..server.versions import parse_image_tag
 from . import candidates
-from .moves.node_changes import NodeChanges
 
 AUTO_ORDER = "auto"  # selects the restart order with the shorter expected write gap
 LONG_REPLAY_MS = 5000  # the plan explains a replay from this duration on
@@ -85,15 +84,6 @@ def _estimate_raft_group_disruption(
     elections = sum(elections for elections, _gap_ms in successor_costs) / follower_count
     gap_ms = sum(gap_ms for _elections, gap_ms in successor_costs) / follower_count
     return 1 + elections, costs.estimate_election_downtime_ms(follower_count) + gap_ms
-
-
-def estimate_paused_moves_gap_ms(changes: NodeChanges) -> int:
-    """Estimate for how long writes are blocked in total if they are paused while each member moves."""
-    costs = changes.costs
-    max_seconds_after_move = costs.limits.pause_seconds - costs.limits.max_seconds
-    return round(
-        1000 * max(1, len(changes.moving_ordinals)) * (costs.expected_seconds + max_seconds_after_move / 2)
-    )
 
 
 def list_restart_orders(

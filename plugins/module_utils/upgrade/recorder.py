@@ -20,7 +20,7 @@ from ..volumes.data_annotations import build_pvc_annotations_from_members
 from ..volumes.pvc_writes import write_data_annotations
 from .client_gate import ClientGate
 from .decide import Action, ReplacePod, UpgradeOptions, UpgradeState
-from .forecast import estimate_paused_moves_gap_ms, estimate_remaining_restart_disruption
+from .forecast import estimate_remaining_restart_disruption
 from .progress import update_member_restart_records
 
 
@@ -177,8 +177,6 @@ class UpgradeRecorder:
         forecast = estimate_remaining_restart_disruption(
             observation, health, ctx.profile.kv_raft_group, options.leader_last, options.is_rollback, costs
         )
-        if action.companion and action.companion.max_stopped_seconds:
-            forecast["write_gap_ms"] = estimate_paused_moves_gap_ms(changes)
         self._receipt = replace(self._receipt, forecast=forecast)
 
         if options.has_write_probe:

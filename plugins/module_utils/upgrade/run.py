@@ -24,7 +24,7 @@ from ..operation.message_watch import warn_before_stopping
 from ..operation.model import Hold, Stability
 from ..operation.receipt import Receipt
 from ..operation.reconcile import LoopResult
-from ..operation.restart_costs import read_downtime_limits
+from ..operation.restart_costs import read_max_downtime_seconds
 from ..operation.runner import WAIT_SPEC, Ending, Plan, Procedure, build_stop_error, run_procedure
 from ..timing import read_timing_options
 from . import checks, stage
@@ -41,7 +41,8 @@ from .decide import (
     list_pods_to_check,
     update_stability_and_progress,
 )
-from .moves.move_control import MoveControl
+from .moves import move_helpers
+from .moves.move_pods import ANCHOR_ROLE
 from .moves.move_preparation import MovePreparation
 from .moves.volume_keeper import VolumeKeeper, can_keep_volumes_mounted
 from .recorder import UpgradeRecorder
@@ -53,7 +54,6 @@ ROLLOUT_SPEC: dict[str, t.Any] = {
     "write_probe": {"type": "bool", "default": True},
     "mqtt_secret": {"type": "str", "default": "", "no_log": False},  # the Secret's name, not its content
     "max_write_gap_ms": {"type": "int", "default": 0},
-    "pause_writes": {"type": "int", "default": 0},
     "rest_partition": {"type": "int", "default": 0},
 }
 
@@ -71,7 +71,6 @@ def build_upgrade_options(
         max_updated_members=max_updated_members,
         rest_partition=params["rest_partition"],
         is_rollback=is_rollback,
-        max_write_pause_seconds=params["pause_writes"],
         final_stable_seconds=params.get("final_stable_seconds"),
         has_write_probe=params["write_probe"],
         max_write_gap_ms=params["max_write_gap_ms"],
@@ -110,10 +109,10 @@ def adapt_options_to_cluster(
     if not has_incomplete_snapshots(ctx.profile.raft_snapshots):
         return options
     keeps_volumes = can_keep_volumes_mounted(ctx, observation)
-    limits = read_downtime_limits(ctx.kube, ctx.namespace, observation, ctx.profile, keeps_volumes)
+    seconds = read_max_downtime_seconds(ctx.kube, ctx.namespace, observation, ctx.profile, keeps_volumes)
     return replace(
         options,
-        member_downtime=limits,
+        max_downtime_seconds=seconds,
         keeps_volumes=keeps_volumes,
         probe_raft_group=ctx.profile.kv_raft_group,
         dns_cache_seconds=observation.snapshot_behavior.dns_cache_seconds,
@@ -202,7 +201,6 @@ class _RolloutProcedure(Procedure[UpgradeState]):
         self._recorder = UpgradeRecorder(self.ctx, operation, self._client_gate)
         self.watchers = [self._recorder]
         self.initial_stability = Stability()
-        self._move_control = MoveControl(self.ctx)
         self._volume_keeper = VolumeKeeper(self.ctx)
         self._final_state = ""
         self._lost_writes: tuple[Reason, ...] = ()
@@ -233,10 +231,10 @@ class _RolloutProcedure(Procedure[UpgradeState]):
             preview["reason"] = action.reason.code if isinstance(action.reason, Reason) else action.reason
         return Plan(isinstance(action, (KeepVolumesMounted, ReplacePod, RestoreStrategy)), preview)
 
-    def _find_pod_obstacles(self, is_updated_by_ordinal: t.Mapping[int, bool]) -> dict[int, Reason]:
+    def _find_pod_obstacles(self, ordinals: t.Collection[int]) -> dict[int, Reason]:
         obstacles = {}
-        for ordinal, is_updated in is_updated_by_ordinal.items():
-            for error in check_member_restart(self._ctx, [ordinal], is_updated, is_imminent=True)[:1]:
+        for ordinal in ordinals:
+            for error in check_member_restart(self._ctx, [ordinal], True, is_imminent=True)[:1]:
                 # The member still serves and has no progress line. A reason without a member is logged.
                 obstacles[ordinal] = Reason.from_error(error)
         return obstacles
@@ -254,8 +252,6 @@ class _RolloutProcedure(Procedure[UpgradeState]):
             )
         # Reading the broker takes time. So did taking the Lease, if evictions were blocked.
         if self.write_watch.start(observation) or observation.evictions_blocked:
-            observation = self._observer.observe()
-        if self._move_control.finish_interrupted_pause(observation):
             observation = self._observer.observe()
         options = adapt_options_to_cluster(ctx, observation, self._build_options(observation))
         self._move_preparation = MovePreparation(self.ctx, observation)
@@ -283,7 +279,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
             self._running_state,
             self._restart_plan.annotation,
             observation,
-            self._move_control,
+            lambda member: move_helpers.keep_on_node(self.ctx, member),
             self.initial_stability,
             self._client_gate,
             self._volume_keeper,
@@ -294,7 +290,7 @@ class _RolloutProcedure(Procedure[UpgradeState]):
     def clean_up(self) -> None:
         """Delete the helper pods. Only servers with incomplete raft snapshots need any."""
         if self.ctx.has_lease and has_incomplete_snapshots(self._ctx.profile.raft_snapshots):
-            self._move_control.delete_helper_pods()
+            move_helpers.delete_helper_pods(self.ctx, ANCHOR_ROLE)
             self._volume_keeper.release()
 
     def update_result(self, ended: LoopResult[UpgradeState]) -> None:
@@ -312,9 +308,6 @@ class _RolloutProcedure(Procedure[UpgradeState]):
             self._client_gate.measure_final_stall()
 
         observation = ended.state.observation
-        changes = self._rolling_update.options.node_changes
-        if changes.moving_ordinals and self.ctx.has_lease:
-            self._move_preparation.record_completed_moves(changes.costs, observation)
         if self._move_preparation.warnings:
             self.result["warnings"] = self._move_preparation.warnings
         health = ended.state.health

@@ -55,11 +55,6 @@ argument_specs:
           own.
         type: str
         version_added: 0.3.0
-      drain_pause_writes:
-        description: >-
-          Seconds for which writes may be paused while a member is down, if the member would otherwise miss more entries than the
-          raft log keeps.
-        type: raw
       drain_nodes:
         description: Names of the nodes to drain.
         type: list

@@ -17,7 +17,6 @@
         min_free_percent: "{{ drain_min_free_percent | default(omit) }}"
         write_probe: "{{ drain_write_probe }}"
         mqtt_secret: "{{ drain_mqtt_secret | default(omit) }}"
-        pause_writes: "{{ drain_pause_writes | default(omit) }}"
         nodes: "{{ drain_nodes }}"
         cordon: "{{ drain_cordon }}"
         receipt_dest: "{{ drain_receipt_dest | default(omit) }}"

@@ -38,9 +38,6 @@ argument_specs:
       fence_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
-      fence_pause_writes:
-        description: Seconds for which writes may be paused, if a healthy member must stop while its volume is copied for another member.
-        type: raw
       fence_ordinal:
         description: The member's ordinal, which is the number at the end of its pod name.
         type: int

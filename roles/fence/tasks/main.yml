@@ -13,7 +13,6 @@
         step_timeout: "{{ fence_step_timeout | default(omit) }}"
         wait_patience: "{{ fence_wait_patience | default(omit) }}"
         max_lag: "{{ fence_max_lag | default(omit) }}"
-        pause_writes: "{{ fence_pause_writes | default(omit) }}"
         ordinal: "{{ fence_ordinal }}"
         fenced: "{{ fence_fenced }}"
         snapshot_class: "{{ fence_snapshot_class | default(omit) }}"

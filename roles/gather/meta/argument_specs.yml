@@ -41,9 +41,6 @@ argument_specs:
       gather_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
-      gather_pause_writes:
-        description: Seconds for which writes may be paused, if a healthy member must stop while its volume is copied for another member.
-        type: raw
       gather_snapshot_class:
         description: The VolumeSnapshotClass for copying a volume. The default is the class of the volume's CSI driver.
         type: str

@@ -14,7 +14,6 @@
         step_timeout: "{{ gather_step_timeout | default(omit) }}"
         wait_patience: "{{ gather_wait_patience | default(omit) }}"
         max_lag: "{{ gather_max_lag | default(omit) }}"
-        pause_writes: "{{ gather_pause_writes | default(omit) }}"
         snapshot_class: "{{ gather_snapshot_class | default(omit) }}"
         rclone_image: "{{ gather_rclone_image | default(omit) }}"
         mover_resources: "{{ gather_mover_resources | default(omit) }}"

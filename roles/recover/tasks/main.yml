@@ -24,7 +24,6 @@
         step_timeout: "{{ recover_step_timeout | default(omit) }}"
         wait_patience: "{{ recover_wait_patience | default(omit) }}"
         max_lag: "{{ recover_max_lag | default(omit) }}"
-        pause_writes: "{{ recover_pause_writes | default(omit) }}"
         gather: "{{ recover_gather }}"
         snapshot_class: "{{ recover_snapshot_class | default(omit) }}"
         signing_key_file: "{{ recover_signing_key_file | default(omit) }}"

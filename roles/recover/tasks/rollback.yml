@@ -11,6 +11,5 @@
     step_timeout: "{{ recover_step_timeout | default(omit) }}"
     wait_patience: "{{ recover_wait_patience | default(omit) }}"
     max_lag: "{{ recover_max_lag | default(omit) }}"
-    pause_writes: "{{ recover_pause_writes | default(omit) }}"
     receipt_dest: "{{ recover_receipt_dest | default(omit) }}"
   register: recover_rolled_back

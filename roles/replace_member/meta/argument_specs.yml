@@ -43,9 +43,6 @@ argument_specs:
       replace_member_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
-      replace_member_pause_writes:
-        description: Seconds for which writes may be paused, if a healthy member must stop while its volume is copied for another member.
-        type: raw
       replace_member_ordinal:
         description: The member's ordinal, which is the number at the end of its pod name.
         type: int
@@ -80,9 +77,9 @@ argument_specs:
       replace_member_fill:
         description: >-
           How the new volume gets its data. With C(join), it starts empty and receives the data through raft. With C(seed), it
-          is a copy of a healthy voter's volume, and the raft membership does not change. C(files) is like C(seed), but stops that
-          voter and copies its files instead of taking a snapshot. C(auto) uses a copy if one is possible and a join would be blocked
-          or might not transfer all data.
+          is a copy of a healthy voter's volume, and the raft membership does not change. C(files) is like C(seed), but copies
+          that voter's files instead of taking a snapshot. C(auto) uses a copy if one is possible and a join would be blocked or
+          might not transfer all data.
         type: str
       replace_member_seed_from:
         description: Ordinal of the member whose volume is copied. By default, the role chooses among the members whose data is complete.

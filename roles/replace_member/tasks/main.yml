@@ -14,7 +14,6 @@
         step_timeout: "{{ replace_member_step_timeout | default(omit) }}"
         wait_patience: "{{ replace_member_wait_patience | default(omit) }}"
         max_lag: "{{ replace_member_max_lag | default(omit) }}"
-        pause_writes: "{{ replace_member_pause_writes | default(omit) }}"
         ordinal: "{{ replace_member_ordinal }}"
         gather: "{{ replace_member_gather }}"
         snapshot_class: "{{ replace_member_snapshot_class | default(omit) }}"

@@ -51,11 +51,6 @@ argument_specs:
           own.
         type: str
         version_added: 0.3.0
-      restart_pause_writes:
-        description: >-
-          Seconds for which writes may be paused while a member is down, if the member would otherwise miss more entries than the
-          raft log keeps.
-        type: raw
       restart_ordinal:
         description: Restart only the member with this ordinal.
         type: int

@@ -16,7 +16,6 @@
         min_free_percent: "{{ restart_min_free_percent | default(omit) }}"
         write_probe: "{{ restart_write_probe }}"
         mqtt_secret: "{{ restart_mqtt_secret | default(omit) }}"
-        pause_writes: "{{ restart_pause_writes | default(omit) }}"
         ordinal: "{{ restart_ordinal | default(omit) }}"
         receipt_dest: "{{ restart_receipt_dest | default(omit) }}"
       register: restart_result

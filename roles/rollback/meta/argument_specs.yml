@@ -51,11 +51,6 @@ argument_specs:
           own.
         type: str
         version_added: 0.3.0
-      rollback_pause_writes:
-        description: >-
-          Seconds for which writes may be paused while a member is down, if the member would otherwise miss more entries than the
-          raft log keeps.
-        type: raw
       rollback_rest_partition:
         description: >-
           The StatefulSet partition to set at the end. Any value but 0 means at least the number of members, so that updates made

@@ -19,7 +19,6 @@
         min_free_percent: "{{ rollback_min_free_percent | default(omit) }}"
         write_probe: "{{ rollback_write_probe }}"
         mqtt_secret: "{{ rollback_mqtt_secret | default(omit) }}"
-        pause_writes: "{{ rollback_pause_writes | default(omit) }}"
         rest_partition: "{{ rollback_rest_partition }}"
         unfinished_only: "{{ rollback_unfinished_only }}"
         receipt_dest: "{{ rollback_receipt_dest | default(omit) }}"

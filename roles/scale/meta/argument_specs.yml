@@ -49,9 +49,6 @@ argument_specs:
       scale_max_lag:
         description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
-      scale_pause_writes:
-        description: Seconds for which writes may be paused, if a healthy member must stop while its volume is copied for another member.
-        type: raw
       scale_gather:
         description: >-
           Allow moving all raft leaders to one member first. The server cannot add or remove a member while the raft groups have

@@ -16,7 +16,6 @@
         step_timeout: "{{ scale_step_timeout | default(omit) }}"
         wait_patience: "{{ scale_wait_patience | default(omit) }}"
         max_lag: "{{ scale_max_lag | default(omit) }}"
-        pause_writes: "{{ scale_pause_writes | default(omit) }}"
         gather: "{{ scale_gather }}"
         snapshot_class: "{{ scale_snapshot_class | default(omit) }}"
         rclone_image: "{{ scale_rclone_image | default(omit) }}"

@@ -124,11 +124,6 @@ argument_specs:
       upgrade_max_write_gap_ms:
         description: Stop before the next member if a write has waited longer than this many milliseconds. 0 means no limit.
         type: raw
-      upgrade_pause_writes:
-        description: >-
-          Seconds for which writes may be paused while a member is down, if the member would otherwise miss more entries than the
-          raft log keeps.
-        type: raw
       upgrade_rest_partition:
         description: >-
           The StatefulSet partition to set at the end. Any value but 0 means at least the number of members, so that updates made

@@ -17,7 +17,7 @@
         resources: "{{ upgrade_resources | default(omit, true) }}"
         probes: "{{ upgrade_probes | default(omit, true) }}"
         env: "{{ upgrade_env | default(omit, true) }}"
-        # Only a partition keeps evicted pods off the canary's revision and lets a second member restart on its old revision.
+        # Only a partition keeps evicted pods off the canary's revision.
         order: "{{ 'ordinal' if upgrade_order | robustmq.placement_center.canonical('order') == 'auto' and upgrade_partitioned else upgrade_order }}"
         # make reference writes the remaining options of pc_stage.
         namespace: "{{ upgrade_namespace }}"
@@ -39,9 +39,7 @@
         member_settings: "{{ upgrade_member_settings | default(omit) }}"
       register: upgrade_staged
       vars:
-        upgrade_partitioned: >-
-          {{ upgrade_canary | robustmq.placement_center.given(false)
-             or upgrade_pause_writes | default(0) | robustmq.placement_center.canonical('pause_writes') | int > 0 }}
+        upgrade_partitioned: "{{ upgrade_canary | robustmq.placement_center.given(false) }}"
 
     - name: Update the members
       ansible.builtin.import_tasks: steps.yml

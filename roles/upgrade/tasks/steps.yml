@@ -20,7 +20,6 @@
         write_probe: "{{ upgrade_write_probe }}"
         mqtt_secret: "{{ upgrade_mqtt_secret | default(omit) }}"
         max_write_gap_ms: "{{ upgrade_max_write_gap_ms | default(omit) }}"
-        pause_writes: "{{ upgrade_pause_writes | default(omit) }}"
         rest_partition: "{{ upgrade_rest_partition }}"
         receipt_dest: "{{ upgrade_receipt_dest | default(omit) }}"
       register: upgrade_steps
@@ -56,7 +55,6 @@
             min_free_percent: "{{ upgrade_min_free_percent }}"
             write_probe: "{{ upgrade_write_probe }}"
             mqtt_secret: "{{ upgrade_mqtt_secret | default(omit) }}"
-            pause_writes: "{{ upgrade_pause_writes | default(omit) }}"
             receipt_dest: "{{ upgrade_receipt_dest | default(omit) }}"
           register: upgrade_rolled_back
 

@@ -100,7 +100,7 @@ def test_member_with_records_missing_after_a_snapshot_install_is_reported_and_re
 
     old_pv = find_member_pvc(cluster, incomplete)["spec"]["volumeName"]
     cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
-    with Writer(cluster, pause=0.1) as writer:  # at the default rate, the copy would need a write pause
+    with Writer(cluster, pause=0.1) as writer:  # at the default rate, the copy would be rejected
         replacement = run_replace(cluster, incomplete, **UNFROZEN_SNAPSHOTS)
     cluster.env.clear()
     assert replacement.exit_code == 0, replacement.output

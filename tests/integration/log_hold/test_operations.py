@@ -136,7 +136,7 @@ def test_with_pc_log_hold_moving_all_raft_leaders_and_a_rollback_lose_no_write_u
 def test_member_starts_on_a_file_copy_of_a_volume_with_the_log_hold(members):
     members.play_successfully("deploy", pc_log_hold=True, **NO_SNAPSHOTS)
     write_until(members, lambda: read_purged_index(members))
-    members.play_successfully("replace_member", pc_ordinal=3, pc_discard=f"{NAME}-3", pc_pause_writes=300)
+    members.play_successfully("replace_member", pc_ordinal=3, pc_discard=f"{NAME}-3")
     assert_members_complete(members)
 
 

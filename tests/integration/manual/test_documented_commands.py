@@ -90,7 +90,6 @@ ORDERED_COMMANDS: list[tuple[str, str]] = [
     ("replace_member -e pc_ordinal=0", "nothing_to_replace"),
     ("replace_member -e pc_ordinal=1 --check", "nothing_to_replace"),
     ("replace_member -e pc_ordinal=1", "nothing_to_replace"),
-    ("replace_member -e pc_ordinal=1 -e pc_pause_writes=30", "nothing_to_replace"),
     ("replace_member -e pc_ordinal=1 -e pc_node_off=node-2", "not_its_node"),
     ("replace_member -e pc_ordinal=1 -e pc_discard=placement-center-1", ""),
     ("restore -e pc_backup_id=latest", ""),

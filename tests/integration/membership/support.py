@@ -78,7 +78,7 @@ def build_resources(cpu: str) -> Object:
 def choose_write_pause(cluster: RealCluster) -> float | None:
     """Return the writer's pause for an operation during which a member is down for 20 seconds or more.
 
-    RobustMQ's raft log does not last that long at the default rate, so the playbooks would stop writes.
+    RobustMQ's raft log does not last that long at the default rate, so the playbooks would fail.
     """
     return None if cluster.profile == "contract" else 0.1
 

@@ -58,9 +58,7 @@ def test_variable_values_that_differ_only_in_case_spacing_or_unit_change_no_kube
     before = cluster.read_resource_versions()
     for run in (
         cluster.play("deploy", **CANONICAL),
-        cluster.play(
-            "upgrade", **AS_WRITTEN, pc_order="Auto", pc_on_failure="ROLLBACK", pc_pause_writes="0s"
-        ),
+        cluster.play("upgrade", **AS_WRITTEN, pc_order="Auto", pc_on_failure="ROLLBACK"),
         cluster.play("status", pc_content=False, pc_status_format="Screen", pc_measure_timeout="1m"),
         run_role(
             cluster, "upgrade", grace_period="90s", log_level="Warn", step_timeout="5m", stable_seconds="1s"

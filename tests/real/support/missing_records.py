@@ -100,7 +100,5 @@ def repair_incomplete_members(cluster: RealCluster) -> None:
         for reason in cluster.probe_health()["reasons"]
         if reason["code"] == "content_missing"
     }:
-        cluster.play_successfully(
-            "replace_member", quick=False, pc_ordinal=ordinal, pc_pause_writes=60, **STEP_TIMEOUTS
-        )
+        cluster.play_successfully("replace_member", quick=False, pc_ordinal=ordinal, **STEP_TIMEOUTS)
     cluster.wait_until_healthy()

@@ -21,9 +21,9 @@ codes:
       If three copies of a volume are too old to catch up from, the replaced member stays stopped and the other members keep serving. A cold backup that has
       started is aborted while the stopped member can still catch up.
     hint: >-
-      Reduce the write rate, or try again at a quieter time. Or let the playbook pause writes: if the error suggests a number of seconds for
-      ``pc_pause_writes``, set that value. On RobustMQ 0.4, two features help a restarted member catch up at a higher write rate. "Member Services" give
-      each member a fixed address. "Log hold" keeps the raft log while a member is down. See the documentation pages with those titles.
+      Reduce the write rate, for example by stopping the publishers, and run the playbook again. On RobustMQ 0.4, two features help a restarted member
+      catch up at a higher write rate. "Member Services" give each member a fixed address. "Log hold" keeps the raft log while a member is down. See the
+      documentation pages with those titles.
   version_unknown:
     meaning: |
       An image tag contains no version, so the playbook cannot check whether the version change is safe. The message names the image.

@@ -27,44 +27,12 @@ codes:
       playbook keeps its PVC in Terminating so that no pod can start on it.
     hint: >-
       Read the raft leader's error in the message and in its log. Then run the playbook again to retry removing the member.
-  member_held:
-    meaning: |
-      A member replacement has stopped a healthy member, the *source*, to copy its volume. The cluster accepts no writes until the source starts again.
-      A helper pod keeps the source's pod from being scheduled until the allowed write pause (``pc_pause_writes``) ends. A ``Pending``
-      source pod then starts by itself. If the source has no pod, writes can stay blocked until you act.
-
-      *To confirm:* Run ``kubectl get pods``. Either the source has no pod, or the source's pod is ``Pending`` and the helper pod ``NAME-seed-hold``
-      exists.
-    hint: >-
-      If no member replacement is running, finish the interrupted one now: run the ``replace_member`` playbook with ``pc_ordinal=ORDINAL``, the member that
-      is being replaced.
-  pause_required:
-    meaning: |
-      ``pc_fill=files`` asks for a file-by-file copy of a healthy member's volume. That member must stop for the copy, which pauses all writes. The
-      playbook has not stopped a member for the copy, for one of two reasons:
-
-      - ``pc_pause_writes`` does not allow a long enough pause. The message gives the required length.
-      - No healthy member can be stopped. The message gives the cause.
-    hint: >-
-      A file-by-file copy of a member's volume pauses all writes. To allow that, set ``pc_pause_writes`` to the number of seconds that the error gives. To
-      copy the volume from a snapshot instead, while the member keeps running, unset ``pc_fill``.
-  pause_exceeded:
-    meaning: |
-      A healthy member was stopped so that its volume could be copied, and the copy did not finish within the time that ``pc_pause_writes`` allows. The
-      copy was aborted, and the stopped member starts again.
-
-      *To confirm:* The playbook's progress lines show which step it was waiting for.
-    hint: >-
-      Increase ``pc_pause_writes`` (in seconds) and run the playbook again.
   pause_impossible:
     meaning: |
-      The playbook must stop a member to pause writes or to move the raft leaders, but cannot do so safely. The message gives one of these causes:
-
-      - The helper pod that keeps the member stopped cannot run on the member's node.
-      - The member could not start again with the same PVC and the same pod template.
+      The playbook must stop a member to move the raft leaders, but the member could not start again with the same PVC and the same pod template. The
+      message gives the cause.
     hint: >-
-      Fix the cause that the message names and run the playbook again. Or reduce the write rate and unset ``pc_pause_writes``, so that writes are not
-      paused.
+      Fix the cause that the message names and run the playbook again.
   begun_anew:
     meaning: |
       The replacement has failed twice: the member got a new volume each time, but did not join the raft groups or catch up. The message gives the last

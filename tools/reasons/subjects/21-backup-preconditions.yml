@@ -42,15 +42,14 @@ codes:
       The volumes cannot be snapshotted. No VolumeSnapshotClass exists for their CSI driver, the class in ``pc_snapshot_class`` does not exist, or the
       Kubernetes cluster has no snapshot API.
 
-      This is a warning in ``pc_pvc_check``, and an error for a backup that uses snapshots. Without snapshots and without the log hold, ``replace_member``
-      can copy only a stopped member, which stops all writes. That playbook therefore asks you to allow a write pause (``pc_pause_writes``).
+      This is a warning in ``pc_pvc_check``, and an error for a backup that uses snapshots. If the driver has no VolumeSnapshotClass,
+      ``replace_member`` and ``scale`` copy a member's files instead.
 
       *To confirm:* Run ``kubectl get volumesnapshotclasses``.
     hint: >-
       If the CSI driver supports snapshots, install the snapshot controller and a VolumeSnapshotClass. To back up without snapshots, set
       ``pc_backup_repository`` to a restic repository, and leave ``pc_backup_method`` and ``pc_backup_source`` unset. That backup stops a member for the
-      copy. To replace a member without snapshots, turn on the log hold (``pc_log_hold``), or allow a write pause: set ``pc_pause_writes`` to the number of
-      seconds that the error gives.
+      copy.
   write_refused:
     meaning: |
       No member accepted the collection's test write, such as the test record that every backup writes first. The cluster has no leader with a majority,

@@ -17,10 +17,9 @@ from ...operation.model import Hold, Stability
 from ...wait import describe_wait_by_reasons, wait_scope
 from ..candidates import count_ready_time_as_stable
 from ..decide import UpgradeOptions, UpgradeState, check_write_rate_allows_restarts
-from ..write_pause import SecondPodToRestart
 
-# Long enough to see whether a high write rate persists.
-CHECK_MODE_TIMEOUT_SECONDS = (SUSTAINED_RATE_SAMPLES + 1) * MIN_RATE_SAMPLE_SECONDS
+# Long enough to see whether a high write rate persists, and for that rate to confirm the log hold.
+CHECK_MODE_TIMEOUT_SECONDS = 40.0
 MIN_POLL_SECONDS = 0.1
 NEAR_LIMIT_FRACTION = 0.5
 
@@ -28,10 +27,10 @@ NEAR_LIMIT_FRACTION = 0.5
 @wait_scope()
 def wait_until_write_rate_allows_drain(
     ctx: ModuleContext, options: UpgradeOptions, observation: Observation, health: Health
-) -> tuple[Stability, bool]:
+) -> Stability:
     """Measure the write rate until every member can move, starting from this observation.
 
-    Return what the observations have shown, and whether writes must be paused.
+    Return what the observations have shown.
 
     :raises Refused: ``log_window``, because a member could not catch up from the raft log after its move.
     """
@@ -47,20 +46,14 @@ def wait_until_write_rate_allows_drain(
             if member.ordinal in options.node_changes.moving_ordinals and members.is_serving(member)
         ]
         # Without a leader there is no write rate. The rolling update reports that problem.
-        if (
-            not pending
-            or not options.member_downtime.max_seconds
-            or not stability.write_rate.last_log_indexes
-        ):
-            return stability, False
+        if not pending or not options.max_downtime_seconds or not stability.write_rate.last_log_indexes:
+            return stability
 
         verdict = check_write_rate_allows_restarts(
             UpgradeState(observation, health, stability), options, pending
         )
-        if isinstance(verdict, SecondPodToRestart):
-            return stability, True
         if verdict is None and not _needs_more_samples(stability, observation, options):
-            return stability, False
+            return stability
         if verdict and (reason := verdict.reasons[0]).code == "log_window":
             if isinstance(verdict, Hold) or time.monotonic() > deadline:
                 raise Refused(reason.code, f"Cannot drain, so no member was moved. {reason.message}")
@@ -79,7 +72,7 @@ def _needs_more_samples(stability: Stability, observation: Observation, options:
     """Return whether the write rate is so near its limit that a short lull may have hidden a higher rate."""
     write_rate, entries = select_tightest_log(stability.write_rate, observation.snapshot_behavior)
     samples = write_rate.entries_per_second
-    seconds = options.node_changes.costs.limits.max_seconds + observation.snapshot_behavior.dns_cache_seconds
+    seconds = options.node_changes.costs.max_seconds + observation.snapshot_behavior.dns_cache_seconds
     missed_entries = max(samples) * seconds
     is_near_limit = missed_entries >= NEAR_LIMIT_FRACTION * entries
     return is_near_limit and len(samples) < SUSTAINED_RATE_SAMPLES

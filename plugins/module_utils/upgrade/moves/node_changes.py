@@ -8,22 +8,18 @@ which takes a minute or more on some clouds.
 
 from __future__ import annotations
 
-import math
 import typing as t
 
 from ...aliases import Object
 from ...cluster import members, scheduling
-from ...cluster.content import DOWNTIME_SAFETY_FACTOR
 from ...cluster.model import Member, Observation
 from ...cluster.next_pod import predict_pod
 from ...cluster.pvc_findings import needs_remount_to_resize
 from ...nodes.drain import MemberMove, NodeLayout
-from ...operation.downtime_estimates import DowntimeLimits, RestartCosts
+from ...operation.downtime_estimates import RestartCosts
 
-UNMEASURED_MOVE_SECONDS = 60.0  # the downtime to assume for a move that could not be measured
-# A volume is detached only after the kubelet's next status report, which comes every 10 s. The trial move
-# starts just after such a report, so it is close to the slowest case and needs only a small margin.
-MOVE_SAFETY_FACTOR, MIN_MOVE_MARGIN_SECONDS = 1.25, 5.0
+DETACHED_MOVE_SECONDS = 60.0  # the downtime to assume for a member whose volume must be detached
+MOVE_SAFETY_FACTOR, MIN_MOVE_MARGIN_SECONDS = 1.25, 5.0  # for any other move
 UNATTACHED_VOLUME_TYPES = ("hostPath", "local", "nfs")
 
 
@@ -31,43 +27,31 @@ class MoveCosts(t.NamedTuple):
     """How long a member is down when it moves to another node."""
 
     expected_seconds: float
-    limits: DowntimeLimits
+    max_seconds: float
     basis: str  # a sentence for the user that says where the figures come from
 
 
-def estimate_move_costs(
-    volume_move_seconds: float | None, restart: RestartCosts, basis: str, pull_seconds: float = 0.0
-) -> MoveCosts:
-    """Return the downtime of a member that moves, and what a write pause during the move would cost.
+def estimate_move_with_detach(pull_seconds: float = 0.0) -> MoveCosts:
+    """Return the downtime of a member whose volume must be detached and attached.
 
-    :param volume_move_seconds: the time to detach, attach and mount a volume; None if it was not measured.
-    :param restart: the costs of a restart whose volume is already mounted.
     :param pull_seconds: the time to pull the image, if the new node may not have it.
     """
-    start_seconds = restart.downtime_ms / 1000
-    if volume_move_seconds is None:
-        expected_seconds = max_seconds = UNMEASURED_MOVE_SECONDS + pull_seconds
-    else:
-        expected_seconds = volume_move_seconds + pull_seconds + start_seconds
-        max_seconds = max(MOVE_SAFETY_FACTOR * expected_seconds, expected_seconds + MIN_MOVE_MARGIN_SECONDS)
-
-    # The second member starts after the moved one. After a long pause the members also elect a leader.
-    pause_seconds = max_seconds + start_seconds
-    if 1000 * pause_seconds > sum(restart.election_timeout_range_ms):
-        pause_seconds += (restart.election_timeout_range_ms[1] + restart.election_settle_ms) / 1000
-    limits = DowntimeLimits(max_seconds, DOWNTIME_SAFETY_FACTOR * start_seconds, math.ceil(pause_seconds))
-    return MoveCosts(expected_seconds, limits, basis)
+    seconds = DETACHED_MOVE_SECONDS + pull_seconds
+    basis = (
+        "A volume must be detached and attached to change nodes, so its member is assumed to be down for"
+        f" {seconds:.0f} s."
+    )
+    return MoveCosts(seconds, seconds, basis)
 
 
-UNMEASURED_BASIS = (
-    "The time to move a volume to another node was not measured, so a member that changes nodes is"
-    f" assumed to be down for {UNMEASURED_MOVE_SECONDS:.0f} s."
-)
-UNMEASURED_MOVE_COSTS = MoveCosts(
-    UNMEASURED_MOVE_SECONDS,
-    DowntimeLimits(UNMEASURED_MOVE_SECONDS, UNMEASURED_MOVE_SECONDS),
-    UNMEASURED_BASIS,
-)
+def estimate_move_without_detach(restart: RestartCosts, pull_seconds: float = 0.0) -> MoveCosts:
+    """Return the downtime of a member whose volume is not attached to a node, as with NFS."""
+    seconds = pull_seconds + restart.downtime_ms / 1000
+    basis = (
+        "Moving a member to another node takes only as long as a restart, because its volume does not have"
+        " to be detached from the old node."
+    )
+    return MoveCosts(seconds, max(MOVE_SAFETY_FACTOR * seconds, seconds + MIN_MOVE_MARGIN_SECONDS), basis)
 
 
 class NodeChanges(t.NamedTuple):
@@ -75,7 +59,7 @@ class NodeChanges(t.NamedTuple):
 
     moving_ordinals: frozenset[int] = frozenset()
     movable_ordinals: frozenset[int] = frozenset()
-    costs: MoveCosts = UNMEASURED_MOVE_COSTS
+    costs: MoveCosts = estimate_move_with_detach()
 
     def will_move(self, ordinal: int, observation: Observation) -> bool:
         """Return whether the member gets another node, also if its node was cordoned only during the run."""
@@ -150,16 +134,3 @@ def needs_mounted_volumes(before_restart: t.Iterable[Member], observation: Obser
         else:
             is_waiting |= not new.pod.container_running
     return is_waiting
-
-
-def find_slowest_completed_move(before: Observation, after: Observation) -> float | None:
-    """Return the longest time that a pod on a new node waited for its volume; None if no member has moved."""
-    old_nodes = {member.ordinal: member.pod.node for member in before.members if member.pod}
-    waits = [
-        member.pod.sandbox_setup_seconds
-        for member in after.members
-        if member.pod
-        and member.pod.sandbox_setup_seconds is not None
-        and old_nodes.get(member.ordinal) not in (None, "", member.pod.node)
-    ]
-    return max(waits, default=None)

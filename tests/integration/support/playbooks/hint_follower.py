@@ -38,10 +38,3 @@ def follow_hint(
 def list_offered_commands(output: str) -> dict[str, list[str]]:
     """Return the words of each command that a summary prints, by playbook."""
     return {playbook: shlex.split(command) for command, playbook in OFFERED_COMMAND.findall(output)}
-
-
-def parse_suggested_pause(refusal: Object) -> int:
-    """Return the value of ``pc_pause_writes``, in seconds, that a failure message suggests."""
-    match = re.search(r"pc_pause_writes=(\d+)", refusal["msg"])
-    assert match, refusal["msg"]
-    return int(match[1])

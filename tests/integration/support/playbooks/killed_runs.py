@@ -135,14 +135,8 @@ def kill_after_new_write(kill_points: t.Container[str], kinds: t.Container[str] 
             kill_if_new(description)
         if current_action[0] and verb in WRITE_VERBS and kind != "Lease" and not is_dry_run:
             fields = " ".join(body.get("spec", ())) if verb == "patch" else ""
-            if kind == "Pod":  # a member's pod, the pod that blocks it, or a pod that opens a copy
-                fields = (
-                    "a member's"
-                    if description[-2:-1] == "-"
-                    else "the hold"
-                    if description.endswith("hold")
-                    else ""
-                )
+            if kind == "Pod":  # a member's pod, or a pod that opens a copy
+                fields = "a member's" if description[-2:-1] == "-" else ""
             kill_if_new(f"{current_action[0]}: {verb} {kind} {fields}".strip())
         return response
 

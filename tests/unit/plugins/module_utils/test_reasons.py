@@ -30,7 +30,6 @@ RANKED = [
     "claim_shared",
     "two_of_one_id",
     "wrong_id",
-    "member_held",
     "volume_empty",
     "claim_lost",
     "no_leader",

@@ -246,4 +246,4 @@ class TaintedApi(FakeNamespaceApi):
 def test_only_members_below_the_partition_lack_the_toleration_of_a_staged_template(partition: int) -> None:
     observation = Observer(t.cast(t.Any, TaintedApi(partition)), "ns", NAME, PROFILE).observe()
     assert set(observation.unschedulable_reasons) == set(range(partition))
-    assert (observation.displaced_ordinals, observation.displaced_without_update) == (set(), {0, 1, 2})
+    assert not observation.displaced_ordinals

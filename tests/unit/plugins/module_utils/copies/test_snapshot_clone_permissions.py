@@ -15,9 +15,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     OUT_OF_SERVICE_TAINT,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import DataMoverConfig
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.pod_blocker import (
-    PodSchedulingBlocker,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.snapshot_clone import (
     VolumeCopier,
 )
@@ -157,8 +154,6 @@ def test_volume_clone_uses_exactly_the_permissions_that_its_roles_grant() -> Non
     copier.reserve_volume_for_pvc(seed.volume, "data-pc-1")
     assert kube.live["PersistentVolume", seed.volume]["spec"]["claimRef"]["name"] == "data-pc-1"
     copier.delete_unused_clone(seed.volume, "data-pc-1")
-    # A copy with a write pause has the same Role.
-    assert PodSchedulingBlocker(t.cast(t.Any, kube), copier.observer, 1, 1.0).find_blocker_pod() is None
 
     clone_permissions = read_granted_permissions("replace_member", "placement-center-replace-member-copy")
     base_permissions = read_granted_permissions("observe") | read_granted_permissions(
@@ -168,6 +163,7 @@ def test_volume_clone_uses_exactly_the_permissions_that_its_roles_grant() -> Non
     wait_permissions = {
         ("watch", "volumesnapshots"),
         ("watch", "persistentvolumeclaims"),
+        ("get", "pods"),
         ("get", "pods/log"),
     }
     assert clone_permissions - base_permissions <= kube.used_permissions | wait_permissions, (

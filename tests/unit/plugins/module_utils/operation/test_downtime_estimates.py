@@ -199,7 +199,5 @@ LIMIT_CASES: list[tuple[str, list[dict[str, t.Any]], float]] = [
 def test_member_downtime_limit_is_3_times_the_estimate_unless_slower_normal_restarts_were_measured(
     receipts: list[dict[str, t.Any]], expected: float
 ) -> None:
-    limits = downtime_estimates.compute_downtime_limits(INITIAL_ESTIMATE_MS, receipts)
-    assert (
-        limits.max_seconds == pytest.approx(expected) and limits.writable_seconds < 0.6 * limits.max_seconds
-    )
+    seconds = downtime_estimates.compute_max_downtime_seconds(INITIAL_ESTIMATE_MS, receipts)
+    assert seconds == pytest.approx(expected)

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
     evaluate_health,
 )
@@ -30,7 +29,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from tests.integration.support.playbooks.hint_follower import parse_suggested_pause
 from tests.unit.examples import count_examples
 
 from ..cluster.test_evaluation import LIMITS
@@ -39,9 +37,6 @@ from ..simulation import World
 PROFILE = PROFILES["v0_4"]
 LOG_ENTRIES = PROFILE.raft_snapshots.lag_threshold_entries
 START_SECONDS = 2
-RESTART_COSTS = downtime_estimates.RestartCosts(
-    PROFILE.restart_downtime_ms, PROFILE.election_timeout_range_ms
-)
 
 
 class DrainedWorld(World):
@@ -74,24 +69,19 @@ class DrainedWorld(World):
         return replace(observation, sts=sts, members=members, snapshot_behavior=PROFILE.raft_snapshots)
 
     def carry_out(self, action: ReplacePod) -> None:
-        """Replace the member's pod. A companion stops a second later, until the volume has arrived."""
+        """Replace the member's pod."""
         self.restarts.append((self.now, action.ordinal))
         self.startup_seconds = self.move_seconds + START_SECONDS
         self._create_pod(action.ordinal)
-        if action.companion:
-            self.tick()
-            stopped_seconds = min(self.move_seconds + START_SECONDS, action.companion.max_stopped_seconds)
-            self.startup_seconds = stopped_seconds + START_SECONDS - 1
-            self._create_pod(action.companion.ordinal)
 
 
-def drain(world: DrainedWorld, is_measured: bool = True, **overrides: float) -> Action:
+def drain(world: DrainedWorld, **overrides: float) -> Action:
     """Run the drain's decisions against the world, and return the last action."""
-    costs = node_changes.estimate_move_costs(world.move_seconds if is_measured else None, RESTART_COSTS, "")
+    costs = node_changes.estimate_move_with_detach()
     options = UpgradeOptions(
         leader_last=True,
         rest_partition=None,
-        member_downtime=downtime_estimates.compute_downtime_limits(PROFILE.restart_downtime_ms),
+        max_downtime_seconds=downtime_estimates.compute_max_downtime_seconds(PROFILE.restart_downtime_ms),
         node_changes=node_changes.NodeChanges(world.moving, costs=costs),
         has_write_probe=True,
         **{"stable_seconds": 10, **overrides},
@@ -117,36 +107,21 @@ def drain(world: DrainedWorld, is_measured: bool = True, **overrides: float) -> 
     raise AssertionError("The drain did not end.")
 
 
-def test_drain_moves_a_follower_and_the_leader_in_12_seconds_each_at_34_writes_per_second() -> None:
-    world = DrainedWorld(34, 12, {0, 1})
+def test_drain_moves_a_follower_and_the_leader_in_12_seconds_each_at_15_writes_per_second() -> None:
+    world = DrainedWorld(15, 12, {0, 1})
     assert drain(world) == Done()
     assert [ordinal for _second, ordinal in world.restarts] == [1, 0] and not world.damaged_ordinals
 
 
 def test_downtime_limit_after_a_slow_drain_still_fits_the_raft_log_at_34_writes_per_second() -> None:
     receipts = [{"operation": "drain-1a2b3c", "steps": [{"away_ms": 60_000}]}]
-    assert 34 * downtime_estimates.compute_downtime_limits(12_000, receipts).max_seconds < LOG_ENTRIES
+    assert 34 * downtime_estimates.compute_max_downtime_seconds(12_000, receipts) < LOG_ENTRIES
 
 
-@pytest.mark.parametrize("is_measured", [True, False])
-def test_drain_refuses_a_move_longer_than_the_raft_log_covers_until_a_write_pause_is_allowed(
-    is_measured: bool,
-) -> None:
+def test_drain_restarts_no_member_if_the_raft_log_would_not_outlast_a_move() -> None:
     world = DrainedWorld(34, 55, {0, 1})
-    refusal = drain(world, is_measured)
+    refusal = drain(world)
     assert isinstance(refusal, Hold) and refusal.reasons[0].code == "log_window" and not world.restarts
-
-    pause_seconds = parse_suggested_pause({"msg": refusal.reasons[0].message})
-    assert isinstance(
-        drain(DrainedWorld(34, 55, {0, 1}), is_measured, max_write_pause_seconds=pause_seconds - 1), Hold
-    )
-    assert drain(world, is_measured, max_write_pause_seconds=pause_seconds) == Done()
-    assert len(world.restarts) == 2 and not world.damaged_ordinals
-
-
-def test_refused_drain_does_not_suggest_pausing_writes_if_all_three_members_must_change_nodes() -> None:
-    refusal = drain(DrainedWorld(34, 55, {0, 1, 2}), max_write_pause_seconds=600)
-    assert isinstance(refusal, Hold) and "pc_pause_writes" not in refusal.reasons[0].message
 
 
 def test_a_drain_waits_for_stability_only_between_members() -> None:
@@ -167,13 +142,11 @@ def test_drain_waits_for_the_stable_window_of_a_pod_that_has_just_become_ready()
 
 
 @settings(max_examples=count_examples(gate=25, thorough=200), deadline=None)
-@given(
-    st.integers(0, 280), st.integers(0, 90), st.sets(st.integers(0, 2), min_size=1), st.sampled_from([0, 300])
-)
+@given(st.integers(0, 40), st.integers(0, 55), st.sets(st.integers(0, 2), min_size=1))
 def test_drain_either_moves_all_affected_members_without_data_loss_or_restarts_none(
-    write_rate: int, move_seconds: int, moving: set[int], pause_seconds: int
+    write_rate: int, move_seconds: int, moving: set[int]
 ) -> None:
     world = DrainedWorld(write_rate, move_seconds, moving)
-    end = drain(world, max_write_pause_seconds=pause_seconds)
+    end = drain(world)
     assert not world.damaged_ordinals
     assert len(world.restarts) == (len(moving) if end == Done() else 0), end

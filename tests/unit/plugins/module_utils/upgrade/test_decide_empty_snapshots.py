@@ -42,7 +42,7 @@ OPTIONS = UpgradeOptions(
     stable_seconds=2,
     step_timeout=60,
     stuck_timeout=5,
-    member_downtime=downtime_estimates.compute_downtime_limits(4000),
+    max_downtime_seconds=downtime_estimates.compute_max_downtime_seconds(4000),
 )
 
 
@@ -106,7 +106,7 @@ def test_update_loses_no_records_if_each_member_restarts_within_the_expected_dow
     world = EmptySnapshotWorld(rate, startup_seconds=3)
     end = run_update(world, deaths)
     assert not world.missing_records and isinstance(end, Done) == (
-        rate * OPTIONS.member_downtime.max_seconds < LOG_ENTRIES
+        rate * OPTIONS.max_downtime_seconds < LOG_ENTRIES
     )
 
 

@@ -27,11 +27,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 from ..cluster.test_scheduling import Object, build_node_object, build_pinned_volume, build_pod_on_node
 from ..nodes.test_drain import build_drain_layout
 from .test_decide import observe_rollout
-from .test_write_pause import NO_PAUSE, decide_at_write_rate
+from .test_write_rate import LIMITED, decide_at_write_rate
 
 HOSTNAME = "kubernetes.io/hostname"
 LOCAL_VOLUMES = {ordinal: build_pinned_volume(HOSTNAME, name) for ordinal, name in enumerate("abc")}
-MOVE_COSTS = node_changes.estimate_move_costs(10, RestartCosts(2000, (10_000, 20_000)), "It was measured.")
+MOVE_COSTS = node_changes.estimate_move_without_detach(RestartCosts(12_000, (10_000, 20_000)))
 
 
 def place_members(node_names: str, member_nodes: str) -> NodeLayout:
@@ -78,26 +78,24 @@ def test_moving_a_member_needs_a_volume_detach_for_block_storage_but_not_for_nfs
 
 
 def test_upgrade_keeps_a_restarting_member_on_its_node_if_the_scheduler_could_move_it() -> None:
-    options = replace(NO_PAUSE, node_changes=NodeChanges(movable_ordinals=frozenset({2})))
+    options = replace(LIMITED, node_changes=NodeChanges(movable_ordinals=frozenset({2})))
     anchored, free = (
         decide_at_write_rate(observe_rollout("aaa"), 100.0, options),
         decide_at_write_rate(observe_rollout("aab", 2), 100.0, options),
     )
-    assert isinstance(anchored, ReplacePod) and anchored.anchored_ordinals == (2,)
-    assert isinstance(free, ReplacePod) and free.anchored_ordinals == ()
+    assert isinstance(anchored, ReplacePod) and anchored.needs_anchor
+    assert isinstance(free, ReplacePod) and not free.needs_anchor
 
 
 def test_a_volume_is_mounted_in_a_helper_pod_before_its_member_restarts():
-    options = replace(NO_PAUSE, keeps_volumes=True, node_changes=NodeChanges(movable_ordinals=frozenset({2})))
+    options = replace(LIMITED, keeps_volumes=True, node_changes=NodeChanges(movable_ordinals=frozenset({2})))
     assert decide_at_write_rate(observe_rollout("aaa"), 100.0, options) == KeepVolumesMounted(frozenset({2}))
     action = decide_at_write_rate(observe_rollout("aaa"), 100.0, options, mounted_ordinals=frozenset({2}))
-    assert isinstance(action, ReplacePod) and action.anchored_ordinals == ()
+    assert isinstance(action, ReplacePod) and not action.needs_anchor
 
 
 def test_upgrade_does_not_mount_the_volume_in_a_helper_pod_if_the_member_will_change_nodes():
-    options = replace(
-        NO_PAUSE, keeps_volumes=True, node_changes=NodeChanges(frozenset({2}), costs=MOVE_COSTS)
-    )
+    options = replace(LIMITED, keeps_volumes=True, node_changes=NodeChanges(frozenset({2}), costs=MOVE_COSTS))
     assert isinstance(decide_at_write_rate(observe_rollout("aaa"), 1.0, options), ReplacePod)
 
 
@@ -140,7 +138,7 @@ def test_helper_pod_mount_is_needed_until_the_members_new_pod_runs_or_is_schedul
 
 
 def test_an_upgrade_stops_before_its_first_member_if_a_later_member_could_not_move() -> None:
-    options = replace(NO_PAUSE, node_changes=NodeChanges(frozenset({0}), costs=MOVE_COSTS))
+    options = replace(LIMITED, node_changes=NodeChanges(frozenset({0}), costs=MOVE_COSTS))
     action = decide_at_write_rate(observe_rollout("aaa"), 100.0, options)
     assert isinstance(action, Hold) and (action.reasons[0].code, action.reasons[0].member) == (
         "log_window",
@@ -150,30 +148,16 @@ def test_an_upgrade_stops_before_its_first_member_if_a_later_member_could_not_mo
         decide_at_write_rate(observe_rollout("aaa"), 100.0, replace(options, max_updated_members=1)),
         ReplacePod,
     )
-    assert isinstance(
-        decide_at_write_rate(observe_rollout("aaa"), 100.0, replace(options, max_write_pause_seconds=20)),
-        ReplacePod,
-    )
 
 
 def test_upgrade_assumes_a_minute_of_downtime_for_a_member_whose_node_was_cordoned_meanwhile() -> None:
     observation = replace(observe_rollout("aaa"), displaced_ordinals=frozenset({2}))
-    assert isinstance(decide_at_write_rate(observation, 16.0, NO_PAUSE), ReplacePod)
-    assert isinstance(decide_at_write_rate(observation, 17.0, NO_PAUSE), Hold)
+    assert isinstance(decide_at_write_rate(observation, 16.0, LIMITED), ReplacePod)
+    assert isinstance(decide_at_write_rate(observation, 17.0, LIMITED), Hold)
 
 
 def test_upgrade_stops_if_the_planned_test_writes_would_push_the_write_rate_over_the_safe_limit() -> None:
-    assert isinstance(decide_at_write_rate(observe_rollout("aaa"), 320.0, NO_PAUSE), ReplacePod)
+    assert isinstance(decide_at_write_rate(observe_rollout("aaa"), 320.0, LIMITED), ReplacePod)
     assert isinstance(
-        decide_at_write_rate(observe_rollout("aaa"), 320.0, replace(NO_PAUSE, has_write_probe=True)), Hold
+        decide_at_write_rate(observe_rollout("aaa"), 320.0, replace(LIMITED, has_write_probe=True)), Hold
     )
-
-
-def test_duration_of_a_members_move_to_another_node_is_taken_from_its_pod_sandbox_setup_time() -> None:
-    before = observe_rollout("aaa")
-    first, *others = before.members
-    assert first.pod
-    for node_name, seconds in ((first.pod.node, None), ("another", 14)):
-        restarted = replace(first, pod=replace(first.pod, node=node_name, sandbox_setup_seconds=14))
-        after = replace(before, members=(restarted, *others))
-        assert node_changes.find_slowest_completed_move(before, after) == seconds

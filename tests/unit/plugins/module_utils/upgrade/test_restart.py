@@ -52,7 +52,7 @@ from tests.support.messages import mentions
 from ..cluster.test_evaluation import LIMITS
 from ..simulation import MEMBER_COUNT, Conflict, World
 from .test_decide import CRASHING, decide_when_stable, observe_rollout, summarize_action
-from .test_write_pause import FAST, NO_PAUSE, PAUSE_ALLOWED, decide_at_write_rate
+from .test_write_rate import FAST, LIMITED, decide_at_write_rate
 
 NO_UPDATE = {"current_revision": "b"}
 ALL_POD_UIDS = frozenset({"uid-0", "uid-1", "uid-2"})
@@ -321,12 +321,10 @@ def test_restart_refuses_an_unknown_ordinal_or_a_cluster_without_members(
     assert refused.value.reason == code
 
 
-def test_restart_at_a_high_write_rate_stops_unless_it_may_pause_writes_by_stopping_a_second_member() -> None:
+def test_restart_stops_at_a_high_write_rate() -> None:
     observed = observe_rollout("bbb", 0, spec={**NO_UPDATE, "restart_pod_uids": ALL_POD_UIDS})
-    stopped = decide_at_write_rate(observed, FAST, NO_PAUSE)
+    stopped = decide_at_write_rate(observed, FAST, LIMITED)
     assert isinstance(stopped, Hold) and stopped.reasons[0].code == "log_window"
-    paused = decide_at_write_rate(observed, FAST, PAUSE_ALLOWED)
-    assert isinstance(paused, ReplacePod) and paused.companion and not paused.companion.needs_partition
 
 
 def test_restart_is_refused_if_an_unselected_member_is_unhealthy_or_an_update_is_in_progress() -> None:
