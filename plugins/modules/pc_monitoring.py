@@ -24,8 +24,7 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
 options:
   apply:
-    description: Whether to also apply and delete the planned objects. This needs the collection
-      C(kubernetes.core), and uses the same connection and user as the plan.
+    description: Whether to also apply and delete the planned objects.
     type: bool
     default: false
     version_added: "0.3.0"

@@ -16,8 +16,7 @@ from ..cluster.names import is_monitoring_object
 from ..cluster.scrapers import choose_scrapers
 from ..context import ModuleContext
 from ..errors import BadInput, FieldConflict, Forbidden, MissingLibrary, PcError, Refused
-from ..k8s.client import require_statefulset
-from ..k8s.core_writer import CoreWriter
+from ..k8s.client import Kube, require_statefulset
 from ..k8s.objects import strip_server_fields
 from ..local_files import write_atomically
 from ..operation.lease_rules import format_kubernetes_microtime
@@ -72,11 +71,9 @@ def run_monitoring(ctx: ModuleContext) -> dict[str, t.Any]:
         diffs.append({"before": strip_server_fields(existing[key]), "after": {}})
     to_delete = [render.build_reference(ctx.namespace, ctx.name, key) for key in obsolete]
 
-    should_write = ctx.params["apply"] and not ctx.check_mode and (to_apply or to_delete)
-    writer = CoreWriter(ctx.kube) if should_write else None
     changed_files = _update_files(dest, files, ctx.check_mode) if dest else []
-    if writer:
-        _write_objects(writer, to_apply, to_delete)
+    if ctx.params["apply"] and not ctx.check_mode:
+        _write_objects(ctx.kube, to_apply, [existing[key] for key in obsolete])
     changes = [
         *(f"apply {obj['kind']} {obj['metadata']['name']}" for obj in to_apply),
         *(f"delete {obj['kind']} {obj['metadata']['name']}" for obj in to_delete),
@@ -92,12 +89,12 @@ def run_monitoring(ctx: ModuleContext) -> dict[str, t.Any]:
     }
 
 
-def _write_objects(writer: CoreWriter, to_apply: list[Object], to_delete: list[Object]) -> None:
+def _write_objects(kube: Kube, to_apply: list[Object], to_delete: list[Object]) -> None:
     try:
         for obj in to_apply:
-            writer.apply(obj)
+            kube.apply(obj, force=True)
         for obj in to_delete:
-            writer.delete(obj)
+            kube.delete(obj)
     except PcError as exc:
         exc.partial_result["changed"] = True  # a file or an earlier object may have been written
         raise
