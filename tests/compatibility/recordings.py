@@ -11,6 +11,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup i
     manifests,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import managed_broker
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.receipts import (
+    parse_stored_receipt,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import model
 
 from tests.integration.support.playbooks.releases import RELEASES
@@ -38,7 +41,7 @@ def read_keys(release, new_first_line=b""):
 
 def load_newest_receipt(release, step):
     receipts = load(release, step, "ConfigMap", "-receipts")[-1]["data"]
-    return model.parse_receipt(json.loads(receipts[max(receipts)]))
+    return model.build_operation_report(parse_stored_receipt(receipts[max(receipts)]))
 
 
 def load_manifest(release, step):

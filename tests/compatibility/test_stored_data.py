@@ -214,7 +214,7 @@ def test_upgrade_receipt_of_release_0_1_0_loads_with_its_versions_downtime_and_w
 ):
     receipt = load_newest_receipt(release, "canary")
     assert (receipt.id, receipt.state, receipt.member_ordinals) == (operation_id, "canary", (0, 1, 2))
-    assert (receipt.write_probe_stats["acknowledged"], receipt.write_probe_stats["lost"]) == (acknowledged, 0)
+    assert (receipt.write_probe.acknowledged, receipt.write_probe.lost) == (acknowledged, 0)
     (step,) = receipt.steps
     assert (step.ordinal, step.version_before, step.version_after, step.is_done) == (
         2,

@@ -9,12 +9,14 @@ import pathlib
 import typing as t
 from datetime import UTC, datetime
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.receipts import StoredReceipt
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import (
     OperationReport,
+    build_operation_report,
     parse_backup,
-    parse_receipt,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.page import ReportContent
+from ansible_collections.robustmq.placement_center.plugins.module_utils.untrusted import read_record
 
 RECEIPTS = pathlib.Path(__file__).parents[1] / "receipts"
 SAMPLE_RECEIPT_NAMES = ("rollback", "hold", "update", "growth")  # newest first
@@ -25,6 +27,16 @@ HOSTILE = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)>]]></style><
 def load_sample_json(name: str) -> t.Any:
     """Return the parsed JSON of a sample file in tests/receipts."""
     return json.loads((RECEIPTS / f"{name}.json").read_text())
+
+
+def read_receipt(value: t.Any) -> StoredReceipt:
+    """Return a receipt's JSON value as the collection reads it."""
+    return read_record(StoredReceipt, value if isinstance(value, dict) else {}, skips_damage=True)
+
+
+def parse_receipt(value: t.Any) -> OperationReport | None:
+    """Return the OperationReport of a receipt's JSON value."""
+    return build_operation_report(read_receipt(value))
 
 
 def load_operation_report(name: str) -> OperationReport:

@@ -16,7 +16,7 @@ from ..cluster.content import DOWNTIME_SAFETY_FACTOR
 from ..cluster.model import Pod, VolumeUsage
 from ..cluster.sizing import MAX_WRITE_AHEAD_BYTES
 from ..k8s.quantities import parse_quantity
-from ..untrusted import is_dict_with_value_types
+from ..records.receipts import StoredReceipt, StoredStep
 
 # The pod setup time (from scheduling until volumes and network are ready) on the cluster where the profiles'
 # downtimes were measured.
@@ -90,7 +90,7 @@ def estimate_restart_downtime_ms(profile_downtime_ms: int, pods: t.Iterable[Pod 
 
 
 def estimate_downtime_ms_from_receipts(
-    receipts: t.Sequence[t.Mapping[str, t.Any]], group: str, initial_estimate_ms: int
+    receipts: t.Sequence[StoredReceipt], group: str, initial_estimate_ms: int
 ) -> int:
     """Estimate a member's restart downtime in milliseconds from receipts (records of earlier operations).
 
@@ -103,29 +103,21 @@ def estimate_downtime_ms_from_receipts(
     return round(statistics.median([*downtimes_ms[:RECENT_RECEIPT_COUNT], initial_estimate_ms]))
 
 
-def _read_longest_downtime_ms(receipt: t.Mapping[str, t.Any], group: str) -> int:
+def _read_longest_downtime_ms(receipt: StoredReceipt, group: str) -> int:
     """Return the longest member downtime in one receipt (operation record), or 0 if it contains none.
 
     The most precise value is how long test writes failed while the leader restarted without an election. If
     the receipt has no such value, use the downtime that was observed by polling. That value is only as
     precise as the polling interval.
     """
-    write_gaps_ms, downtimes_ms = [0], [0]
-    for step in _list_receipt_steps(receipt):
-        if step.get("after") is None:
-            continue
-        if is_dict_with_value_types(step, {"away_ms": int}):
-            downtimes_ms.append(step["away_ms"])
-        has_write_gap = is_dict_with_value_types(step, {"write_gap_ms": int, "led": list, "elections": dict})
-        if has_write_gap and group in step["led"] and step["elections"].get(group) == 0:
-            write_gaps_ms.append(step["write_gap_ms"])
-
-    return max(write_gaps_ms) or max(downtimes_ms)
+    steps = [step for step in _list_restarts(receipt) if step.after]
+    write_gaps_ms = [
+        step.write_gap_ms or 0 for step in steps if group in step.led and step.elections.get(group) == 0
+    ]
+    return round(max([0, *write_gaps_ms]) or max([0, *(step.away_ms or 0 for step in steps)]))
 
 
-def compute_max_downtime_seconds(
-    initial_estimate_ms: int, receipts: t.Sequence[t.Mapping[str, t.Any]] = ()
-) -> float:
+def compute_max_downtime_seconds(initial_estimate_ms: int, receipts: t.Sequence[StoredReceipt] = ()) -> float:
     """Return how long a member may be down, for an operation that must limit downtime.
 
     :param initial_estimate_ms: the expected downtime before any measurement.
@@ -134,9 +126,9 @@ def compute_max_downtime_seconds(
     """
     downtimes_ms = []
     for receipt in receipts[:RECENT_RECEIPT_COUNT]:
-        for step in _list_receipt_steps(receipt):
-            if not step.get("holds") and is_dict_with_value_types(step, {"away_ms": int}):
-                downtimes_ms.append(step["away_ms"])
+        for step in _list_restarts(receipt):
+            if not step.holds and step.away_ms is not None:
+                downtimes_ms.append(step.away_ms)
 
     expected_ms = max(initial_estimate_ms, statistics.median_high(downtimes_ms or [0]))
     cautious_initial_ms = min(
@@ -146,14 +138,9 @@ def compute_max_downtime_seconds(
     return max_ms / 1000
 
 
-def _list_receipt_steps(receipt: t.Mapping[str, t.Any]) -> list[t.Mapping[str, t.Any]]:
-    """Return the steps (member restarts) in a stored receipt (operation record).
-
-    Malformed steps are skipped, because users can edit a receipt. So are the steps of a drain, because a
-    move to another node takes longer than a restart.
-    """
-    steps = None if str(receipt.get("operation")).startswith("drain") else receipt.get("steps")
-    return [step for step in steps if isinstance(step, dict)] if isinstance(steps, list) else []
+def _list_restarts(receipt: StoredReceipt) -> tuple[StoredStep, ...]:
+    """Return a receipt's steps; none for a drain, because a move to another node takes longer."""
+    return () if receipt.operation.startswith("drain") else receipt.steps
 
 
 MAX_SEEDS_PER_RUN = 3  # a seed is a volume cloned from a healthy member

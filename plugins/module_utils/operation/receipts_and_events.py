@@ -17,8 +17,8 @@ from ..cluster.names import build_selector_labels
 from ..errors import BadInput, PcError, end_sentence, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.http.rest import FIELD_MANAGER
+from ..records.receipts import StoredReceipt, parse_stored_receipt
 from ..redact import Redactor
-from ..untrusted import read_json_record
 from . import receipt as operation_receipt
 from .receipt import Receipt
 
@@ -81,14 +81,14 @@ def store_receipt_in_configmap(kube: Kube, receipt: Receipt) -> None:
     retry_on_conflict(create_or_patch_configmap)
 
 
-def list_stored_receipts(kube: Kube, namespace: str, name: str) -> list[Object]:
+def list_stored_receipts(kube: Kube, namespace: str, name: str) -> list[StoredReceipt]:
     """Return the receipts (operation records) in the cluster's receipts ConfigMap, newest first.
 
     Receipts that cannot be parsed are skipped.
     """
     config_map = kube.get("ConfigMap", f"{name}-receipts", namespace) or {}
     texts = [text for _key, text in sorted((config_map.get("data") or {}).items(), reverse=True)]
-    return [receipt for receipt in map(read_json_record, texts) if receipt is not None]
+    return [receipt for receipt in map(parse_stored_receipt, texts) if receipt is not None]
 
 
 def write_receipt_file(receipt: Receipt, dest: str | None, api_server_url: str) -> str:

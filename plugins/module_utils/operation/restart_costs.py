@@ -6,12 +6,12 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..aliases import Object
 from ..cluster import views
 from ..cluster.model import Observation
 from ..cluster.related_objects import read_node_statistics
 from ..errors import PcError
 from ..k8s.client import Kube
+from ..records.receipts import StoredReceipt
 from ..server import config_keys, toml
 from ..server.profiles import Profile
 from ..server.shards import has_message_storage
@@ -91,7 +91,7 @@ def _estimate_downtime_ms(
     return downtime_estimates.estimate_restart_downtime_ms(profile.restart_downtime_ms + replay_ms, pods)
 
 
-def _read_receipts(kube: Kube, namespace: str, observation: Observation) -> list[Object]:
+def _read_receipts(kube: Kube, namespace: str, observation: Observation) -> list[StoredReceipt]:
     if observation.sts is None:
         return []
     try:

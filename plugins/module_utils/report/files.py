@@ -14,8 +14,9 @@ from ..errors import BadInput, Refused
 from ..k8s.client import Kube
 from ..operation import receipts_and_events
 from ..operation.receipt import format_receipt_filename
-from ..untrusted import decode_text_file, parse_json
-from .model import OperationReport, parse_receipt
+from ..records.receipts import StoredReceipt, parse_stored_receipt
+from ..untrusted import decode_text_file
+from .model import OperationReport, build_operation_report
 from .page import ReportContent, render_page
 from .style import SUMMARY_IMAGE_CSS
 from .summary_image import draw_summary_image
@@ -37,7 +38,7 @@ def read_stored_receipts(
     stored = [
         (report, _list_receipt_identifiers(receipt))
         for receipt in receipts_and_events.list_stored_receipts(kube, namespace, name)
-        if (report := parse_receipt(receipt)) is not None
+        if (report := build_operation_report(receipt)) is not None
     ]
 
     for requested_name in requested:
@@ -51,10 +52,9 @@ def read_stored_receipts(
     return [report for report, aliases in stored if not requested or aliases.intersection(requested)]
 
 
-def _list_receipt_identifiers(receipt: t.Mapping[str, t.Any]) -> set[str]:
-    operation = str(receipt.get("operation"))
-    key = format_receipt_filename(str(receipt.get("started")), operation)
-    return {operation, key, key.removesuffix(".json")}
+def _list_receipt_identifiers(receipt: StoredReceipt) -> set[str]:
+    key = format_receipt_filename(receipt.started, receipt.operation)
+    return {receipt.operation, key, key.removesuffix(".json")}
 
 
 def read_receipt_file(path: str) -> OperationReport:
@@ -66,7 +66,8 @@ def read_receipt_file(path: str) -> OperationReport:
         with open(os.path.expanduser(path), "rb") as file:
             content = file.read(MAX_RECEIPT_BYTES + 1)
         is_too_large = len(content) > MAX_RECEIPT_BYTES
-        report = None if is_too_large else parse_receipt(parse_json(decode_text_file(content)))
+        receipt = None if is_too_large else parse_stored_receipt(decode_text_file(content))
+        report = build_operation_report(receipt) if receipt else None
     except OSError as exc:
         raise BadInput(
             "files",

@@ -9,8 +9,9 @@ from datetime import datetime
 
 from ..compat import UTC
 from ..reasons import get_rule
+from ..records.receipts import NOT_READ_BACK
 from .model import BackupSummary, MemberRestart, OperationReport
-from .parse import LeadershipPeriod
+from .phases import LeadershipPeriod
 
 OPERATION_TITLES = {
     "update": "Update",
@@ -172,20 +173,16 @@ def list_key_metrics(operation: OperationReport) -> list[tuple[str, str]]:
     metrics.append(
         ("Members restarted", f"{operation.completed_member_count} of {len(operation.member_ordinals)}")
     )
-    for label, key in (("MQTT publish gap", "publish_gap_ms"), ("MQTT delivery delay", "delivery_delay_ms")):
-        if key in operation.client_probe_stats:
-            metrics.append((label, format_milliseconds(operation.client_probe_stats[key])))
-    if "longest_gap_ms" in operation.write_probe_stats:
-        metrics.append(
-            ("Longest write gap", format_milliseconds(operation.write_probe_stats["longest_gap_ms"]))
-        )
-    if "acknowledged" in operation.write_probe_stats:
-        metrics.append(
-            (
-                "Acknowledged writes",
-                f"{operation.write_probe_stats['acknowledged']:,.0f}{_format_lost_writes(operation)}",
-            )
-        )
+    clients, writes = operation.client_probe, operation.write_probe
+    for label, milliseconds in (
+        ("MQTT publish gap", clients.publish_gap_ms),
+        ("MQTT delivery delay", clients.delivery_delay_ms),
+        ("Longest write gap", writes.longest_gap_ms),
+    ):
+        if milliseconds is not None:
+            metrics.append((label, format_milliseconds(milliseconds)))
+    if writes.acknowledged is not None:
+        metrics.append(("Acknowledged writes", f"{writes.acknowledged:,.0f}{_format_lost_writes(operation)}"))
     if "median" in operation.write_latency_ms:
         metrics.append(("Median write latency", format_milliseconds(operation.write_latency_ms["median"])))
     if "elections" in operation.measured:
@@ -202,10 +199,10 @@ def _format_lost_writes(operation: OperationReport) -> str:
 
     The suffix is empty if the operation did not try to read its test writes back.
     """
-    if operation.has_unverified_writes:
-        return " (not checked for loss)"
-    lost_key_count = operation.write_probe_stats.get("lost")
+    lost_key_count = operation.write_probe.lost
     if lost_key_count is None:
+        return " (not checked for loss)"
+    if lost_key_count == NOT_READ_BACK:
         return ""
     return f" (losses in {format_count(int(lost_key_count), 'key')})" if lost_key_count else " (0 lost)"
 

@@ -7,32 +7,28 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field
 
-from ..aliases import ReadOnlyDict
+from ..records.receipts import (
+    ClientProbeSummary,
+    Integer,
+    Number,
+    OperationFacts,
+    StopReason,
+    StoredReceipt,
+    StoredStep,
+    Text,
+    WriteProbeSummary,
+    parse_timestamp,
+)
 from ..server.versions import parse_image_tag
-from .parse import (
+from ..untrusted import read_record
+from .phases import (
     LeadershipPeriod,
     RestartPhase,
     build_leadership_periods,
-    parse_dict,
-    parse_dict_list,
-    parse_int,
-    parse_leader_changes,
-    parse_list,
-    parse_number,
-    parse_number_dict,
-    parse_phase_end_times,
-    parse_text,
-    parse_timestamp,
+    get_phase_end_times,
+    list_leader_changes,
     split_restart_into_phases,
 )
-
-
-class StopReason(t.NamedTuple):
-    """A reason why the operation stopped while it was restarting a member."""
-
-    code: str
-    message: str
-    member: int | None
 
 
 class PvcExpansion(t.NamedTuple):
@@ -117,8 +113,7 @@ class OperationReport:
     steps: tuple[MemberRestart, ...] = ()
     leadership_periods: tuple[LeadershipPeriod, ...] = ()
     write_gaps: tuple[tuple[float, float], ...] = ()  # (start, duration) in seconds
-    write_probe_stats: t.Mapping[str, float] = field(default_factory=dict)
-    has_unverified_writes: bool = False  # the write probe could not read its keys back
+    write_probe: WriteProbeSummary = field(default_factory=WriteProbeSummary)
     write_latency_ms: t.Mapping[str, float] = field(default_factory=dict)
     forecast: t.Mapping[str, float] = field(default_factory=dict)
     measured: t.Mapping[str, float] = field(default_factory=dict)
@@ -126,7 +121,7 @@ class OperationReport:
     notes: tuple[str, ...] = ()
     # The member, cluster or backup that the operation acted on. Empty if it went member by member.
     target_name: str = ""
-    client_probe_stats: t.Mapping[str, float] = field(default_factory=dict)
+    client_probe: ClientProbeSummary = field(default_factory=ClientProbeSummary)
 
     @property
     def timeline_end_seconds(self) -> float:
@@ -149,75 +144,71 @@ class OperationReport:
         return tuple(hold for step in self.steps for hold in step.hold_reasons)
 
 
-def parse_receipt(value: t.Any) -> OperationReport | None:
-    """Parse a receipt (operation record) for the report. Return None if it is not a valid receipt."""
-    receipt = parse_dict(value)
-    operation_id = parse_text(receipt.get("operation"))
-    state = parse_text(receipt.get("state"))
-    started_at = parse_timestamp(receipt.get("started"))
-    ended_at = parse_timestamp(receipt.get("ended"))
-    if not operation_id or not state or started_at is None:
+def build_operation_report(receipt: StoredReceipt) -> OperationReport | None:
+    """Return what the report shows of a receipt; None if it lacks the operation, its state or its start."""
+    started_at, ended_at = parse_timestamp(receipt.started), parse_timestamp(receipt.ended)
+    if not receipt.operation or not receipt.state or started_at is None:
         return None
     duration_seconds = None if ended_at is None else max(0.0, ended_at - started_at)
 
-    raw_steps = [
-        step for step in parse_dict_list(receipt.get("steps")) if (parse_int(step.get("ordinal")) or 0) >= 0
-    ]
-    steps = tuple(_parse_member_restart(step, started_at, duration_seconds) for step in raw_steps)
+    stored_steps = [step for step in receipt.steps if step.ordinal >= 0]
+    steps = tuple(_build_member_restart(step, started_at, duration_seconds) for step in stored_steps)
     leader_changes = [
         change
-        for raw_step, step in zip(raw_steps, steps)
-        for change in parse_leader_changes(raw_step, step.start_seconds, step.end_seconds)
+        for stored_step, step in zip(stored_steps, steps)
+        for change in list_leader_changes(stored_step, step.start_seconds, step.end_seconds)
     ]
     end_seconds = max([duration_seconds or 0.0, *(step.end_seconds for step in steps)])
     periods = build_leadership_periods(leader_changes, end_seconds)
+    ordinals = {*receipt.members, *(step.ordinal for step in steps), *(period.member for period in periods)}
 
-    write_probe = parse_dict(receipt.get("writer"))
-    facts = parse_dict(receipt.get("facts"))
-    clients = parse_dict(receipt.get("clients"))
-    notes = [*map(parse_text, parse_list(receipt.get("notes"))), _build_note_on_clients(clients)]
-    notes.append(_build_note_on_broker(parse_dict(receipt.get("broker"))))
-    probe_stats = parse_number_dict(write_probe)
+    probe_start_seconds = steps[0].start_seconds if steps else 0.0
+    notes = (
+        *receipt.notes,
+        _build_note_on_clients(receipt.clients),
+        _build_note_on_broker(receipt.broker.failed_writes),
+    )
     return OperationReport(
-        id=operation_id,
-        kind=operation_id.partition("-")[0],
-        namespace=parse_text(receipt.get("namespace")),
-        cluster_name=parse_text(receipt.get("name")),
-        state=state,
-        reason=parse_text(receipt.get("reason")),
+        id=receipt.operation,
+        kind=receipt.operation.partition("-")[0],
+        namespace=receipt.namespace,
+        cluster_name=receipt.name,
+        state=receipt.state,
+        reason=receipt.reason,
         started_at=started_at,
         duration_seconds=duration_seconds,
-        member_ordinals=_collect_member_ordinals(receipt, steps, periods),
+        member_ordinals=tuple(sorted(ordinal for ordinal in ordinals if ordinal >= 0)),
         steps=steps,
         leadership_periods=periods,
-        write_gaps=_parse_write_gaps(write_probe, steps[0].start_seconds if steps else 0.0),
-        write_probe_stats=probe_stats,
-        has_unverified_writes="lost" in write_probe and "lost" not in probe_stats,
-        write_latency_ms=parse_number_dict(write_probe.get("latency_ms")),
-        forecast=parse_number_dict(receipt.get("forecast")),
-        measured=parse_number_dict(receipt.get("measured")),
-        pvcs=_parse_pvc_expansions(facts),
-        target_name=parse_text(facts.get("member") or facts.get("cluster"))
-        or parse_text(parse_dict(facts.get("backup")).get("id")),
+        write_gaps=tuple(
+            (probe_start_seconds + gap.after_ms / 1000, gap.ms / 1000)
+            for gap in receipt.writer.stops
+            if gap.ms > 0
+        ),
+        write_probe=receipt.writer,
+        write_latency_ms=receipt.writer.latency_ms,
+        forecast=receipt.forecast,
+        measured=receipt.measured,
+        pvcs=_list_pvc_expansions(receipt.facts),
+        target_name=receipt.facts.member or receipt.facts.cluster or receipt.facts.backup.id,
         notes=tuple(filter(None, notes)),
-        client_probe_stats=parse_number_dict(clients),
+        client_probe=receipt.clients,
     )
 
 
-def _build_note_on_broker(broker: ReadOnlyDict) -> str:
+def _build_note_on_broker(count: float | None) -> str:
     """Return a note if the broker has, or may have, failed to store messages; otherwise nothing."""
-    count = parse_number(broker.get("failed_writes", 0))
     if count is None:
         return "It is unknown whether the broker failed to store messages."
     text = f"The broker failed to store {count:,.0f} message(s). Those from MQTT 3.1.1 clients are lost."
     return text if count else ""
 
 
-def _build_note_on_clients(clients: ReadOnlyDict) -> str:
+def _build_note_on_clients(clients: ClientProbeSummary) -> str:
     """Return why the figures for MQTT clients are missing or incomplete, or "" if there is no such note."""
-    if clients.get("measured") is False:
-        return f"The effect on MQTT clients was not measured. {parse_text(clients.get('reason'))}".strip()
-    if clients.get("flowing") is False:
+    if clients.measured is False:
+        return f"The effect on MQTT clients was not measured. {clients.reason}".strip()
+    if clients.flowing is False:
         return (
             "MQTT messages were still not flowing when the operation ended, so clients waited longer than"
             " this report shows."
@@ -225,131 +216,75 @@ def _build_note_on_clients(clients: ReadOnlyDict) -> str:
     return ""
 
 
-def _collect_member_ordinals(
-    receipt: ReadOnlyDict, steps: t.Sequence[MemberRestart], periods: t.Sequence[LeadershipPeriod]
-) -> tuple[int, ...]:
-    """Return the sorted ordinals of all members that the receipt (operation record) mentions.
-
-    A member counts if it is in the member list, was restarted, or was a raft leader.
-    """
-    candidates = {parse_int(ordinal) for ordinal in parse_list(receipt.get("members"))}
-    candidates |= {step.ordinal for step in steps}
-    candidates |= {period.member for period in periods}
-    ordinals = [ordinal for ordinal in candidates if ordinal is not None and ordinal >= 0]
-    return tuple(sorted(ordinals))
-
-
-def _parse_write_gaps(
-    write_probe: ReadOnlyDict, probe_start_seconds: float
-) -> tuple[tuple[float, float], ...]:
-    """Return (start, duration) in seconds for each period in which no test write was acknowledged.
-
-    :param probe_start_seconds: when the test writes began, which is the start of the first member restart.
-    """
-    gaps = []
-    for gap in parse_dict_list(write_probe.get("stops")):
-        offset_ms = parse_number(gap.get("after_ms"))
-        duration_ms = parse_number(gap.get("ms"))
-        if offset_ms is not None and duration_ms is not None and offset_ms >= 0 and duration_ms > 0:
-            gaps.append((probe_start_seconds + offset_ms / 1000, duration_ms / 1000))
-    return tuple(gaps)
-
-
-def _parse_member_restart(
-    raw_step: ReadOnlyDict, operation_started_at: float, operation_seconds: float | None
+def _build_member_restart(
+    step: StoredStep, operation_started_at: float, operation_seconds: float | None
 ) -> MemberRestart:
-    """Parse the record of one member restart.
+    """Return one member's restart on the operation's time axis.
 
     An unfinished restart is treated as lasting until the end of the operation.
 
     :param operation_started_at: the operation's start, as a Unix time.
     :param operation_seconds: the operation's duration, or None if it is unknown.
     """
-    step_started_at = parse_timestamp(raw_step.get("begun")) or operation_started_at
+    step_started_at = parse_timestamp(step.begun) or operation_started_at
     start = max(0.0, step_started_at - operation_started_at)
-    phase_ends = {phase: start + offset for phase, offset in parse_phase_end_times(raw_step).items()}
+    phase_ends = {phase: start + offset for phase, offset in get_phase_end_times(step).items()}
     latest = max([operation_seconds or 0.0, start, *phase_ends.values()])
     end = phase_ends.get("stable", latest)
 
-    elections_by_group = parse_dict(raw_step.get("elections"))
-    elections = [count for count in map(parse_int, elections_by_group.values()) if count is not None]
-    before = parse_dict(raw_step.get("before"))
-    after = parse_dict(raw_step.get("after"))
-
     return MemberRestart(
-        ordinal=parse_int(raw_step.get("ordinal")) or 0,
+        ordinal=step.ordinal,
         start_seconds=start,
         end_seconds=end,
         phases=split_restart_into_phases(start, end, phase_ends),
-        version_before=parse_image_tag(parse_text(before.get("image"))),
-        version_after=parse_image_tag(parse_text(after.get("image"))),
-        lag_samples=_parse_lag_samples(raw_step, start),
-        hold_reasons=tuple(map(_parse_stop_reason, parse_dict_list(raw_step.get("holds")))),
-        groups_led_before=tuple(map(parse_text, parse_list(raw_step.get("led")))),
-        elections=sum(elections) if elections else None,
-        downtime_ms=parse_number(raw_step.get("away_ms")),
-        write_gap_ms=parse_number(raw_step.get("write_gap_ms")),
-        write_latency_ms=parse_number_dict(raw_step.get("write_latency_ms")),
-        publish_gap_ms=parse_number(raw_step.get("publish_gap_ms")),
-        delivery_delay_ms=parse_number(raw_step.get("delivery_delay_ms")),
+        version_before=parse_image_tag(step.before.image),
+        version_after=parse_image_tag(step.after.image if step.after else ""),
+        lag_samples=tuple((start + offset, lag) for offset, lag in step.lag if min(offset, lag or 0) >= 0),
+        hold_reasons=step.holds,
+        groups_led_before=step.led,
+        elections=sum(step.elections.values()) if step.elections else None,
+        downtime_ms=step.away_ms,
+        write_gap_ms=step.write_gap_ms,
+        write_latency_ms=step.write_latency_ms,
+        publish_gap_ms=step.publish_gap_ms,
+        delivery_delay_ms=step.delivery_delay_ms,
     )
 
 
-def _parse_lag_samples(raw_step: ReadOnlyDict, step_start: float) -> tuple[tuple[float, int | None], ...]:
-    """Return a member's raft lag over time, as (seconds, log entries) pairs.
-
-    Seconds count from the start of the operation. The lag is None if the member did not answer.
-    """
-    samples = []
-    for point in parse_list(raw_step.get("lag")):
-        if not isinstance(point, (list, tuple)) or len(point) != 2:
-            continue
-
-        offset = parse_number(point[0])
-        entries = parse_int(point[1])
-        if offset is not None and offset >= 0 and (entries is None or entries >= 0):
-            samples.append((step_start + offset, entries))
-    return tuple(samples)
+def _list_pvc_expansions(facts: OperationFacts) -> tuple[PvcExpansion, ...]:
+    old_sizes = {pvc.claim: pvc.size_before for pvc in facts.plan}
+    return tuple(
+        PvcExpansion(pvc.claim, pvc.ordinal, old_sizes.get(pvc.claim, ""), pvc.size, pvc.seconds)
+        for pvc in facts.claims
+    )
 
 
-def _parse_stop_reason(hold: ReadOnlyDict) -> StopReason:
-    code = parse_text(hold.get("code"))
-    message = parse_text(hold.get("message"))
-    return StopReason(code, message, parse_int(hold.get("member")))
-
-
-def _parse_pvc_expansions(facts: ReadOnlyDict) -> tuple[PvcExpansion, ...]:
-    old_size_by_pvc = {
-        parse_text(planned.get("claim")): parse_text(planned.get("from"))
-        for planned in parse_dict_list(facts.get("plan"))
-    }
-    expansions = []
-    for pvc in parse_dict_list(facts.get("claims")):
-        name = parse_text(pvc.get("claim"))
-        expansions.append(
-            PvcExpansion(
-                name=name,
-                ordinal=parse_int(pvc.get("ordinal")),
-                size_before=old_size_by_pvc.get(name, ""),
-                size_after=parse_text(pvc.get("size")),
-                duration_seconds=parse_number(pvc.get("seconds")),
-            )
-        )
-    return tuple(expansions)
+@dataclass(frozen=True)
+class _BackupRow:
+    id: Text = ""
+    created: Text = ""
+    grade: Text = ""
+    level: Integer = 0
+    method: Text = ""
+    where: Text = ""
+    bytes: Number = 0.0
+    counts: bool = False
+    reason: Text = ""
+    proven: Text = ""
 
 
 def parse_backup(value: t.Any) -> BackupSummary:
     """Return the summary of one backup from the list that ``pc_backup_info`` returns."""
-    row = parse_dict(value)
+    row = read_record(_BackupRow, value if isinstance(value, dict) else {}, skips_damage=True)
     return BackupSummary(
-        id=parse_text(row.get("id")),
-        created_at=parse_timestamp(row.get("created")),
-        grade=parse_text(row.get("grade")),
-        verification_level=parse_int(row.get("level")) or 0,
-        method=parse_text(row.get("method")),
-        location=parse_text(row.get("where")),
-        size_bytes=parse_number(row.get("bytes")) or 0.0,
-        is_usable=row.get("counts") is True,
-        reason=parse_text(row.get("reason")),
-        restore_tested_at=parse_timestamp(row.get("proven")),
+        id=row.id,
+        created_at=parse_timestamp(row.created),
+        grade=row.grade,
+        verification_level=row.level,
+        method=row.method,
+        location=row.where,
+        size_bytes=row.bytes,
+        is_usable=row.counts,
+        reason=row.reason,
+        restore_tested_at=parse_timestamp(row.proven),
     )

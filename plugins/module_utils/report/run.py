@@ -10,11 +10,11 @@ import typing as t
 from .. import local_files
 from ..context import ModuleContext
 from ..errors import BadInput
+from ..records.receipts import to_printable_line
 from . import files
 from .formatting import format_operation_title, format_timestamp, get_state_badge
 from .model import OperationReport, parse_backup
 from .page import ReportContent
-from .parse import parse_text
 from .svg import import_drawsvg
 
 
@@ -29,7 +29,7 @@ def write_report(ctx: ModuleContext) -> dict[str, t.Any]:
         f"{ctx.name} in namespace {ctx.namespace}",
         operations,
         backups,
-        parse_text(params["backups_unknown"]),
+        to_printable_line(params["backups_unknown"] or ""),
         last_full_hour,
     )
     html, svg = files.render_report(content)

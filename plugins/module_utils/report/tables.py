@@ -8,7 +8,7 @@ import typing as t
 
 from . import formatting
 from .model import BackupSummary, MemberRestart, OperationReport
-from .parse import PHASE_ORDER, LeadershipPeriod
+from .phases import PHASE_ORDER, LeadershipPeriod
 
 # The width of a table on the narrowest screen that does not stack a row's cells vertically.
 MAX_TABLE_WIDTH_PX = 920
@@ -216,9 +216,9 @@ def build_overview_rows(operations: t.Sequence[OperationReport]) -> list[tuple[s
         operation.duration_seconds for operation in operations if operation.duration_seconds is not None
     ]
     longest_gaps_ms = [
-        operation.write_probe_stats["longest_gap_ms"]
+        operation.write_probe.longest_gap_ms
         for operation in operations
-        if "longest_gap_ms" in operation.write_probe_stats
+        if operation.write_probe.longest_gap_ms is not None
     ]
     elections = [
         operation.measured["elections"] for operation in operations if "elections" in operation.measured
@@ -238,7 +238,7 @@ def build_overview_rows(operations: t.Sequence[OperationReport]) -> list[tuple[s
 def _format_client_impact_cells(operation: OperationReport) -> tuple[str, str, str]:
     elections = operation.measured.get("elections")
     return (
-        formatting.format_milliseconds(operation.write_probe_stats.get("longest_gap_ms")),
+        formatting.format_milliseconds(operation.write_probe.longest_gap_ms),
         "unknown" if elections is None else f"{elections:g}",
         str(len(operation.hold_reasons)),
     )

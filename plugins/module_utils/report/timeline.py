@@ -7,9 +7,10 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
+from ..records.receipts import WriteProbeSummary
 from . import formatting
 from .model import MemberRestart, OperationReport
-from .parse import RestartPhase
+from .phases import RestartPhase
 from .shapes import (
     BOLD_WIDTH_FACTOR,
     HATCH_SPACING,
@@ -121,7 +122,7 @@ def draw_timeline(operation: OperationReport, width: float) -> Picture:
         shapes, bottom = _draw_member_lane(operation, ordinal, axis, y)
         lanes += [*shapes, axis.draw_separator(y)]
         y = bottom
-    if operation.write_probe_stats:
+    if operation.write_probe != WriteProbeSummary():
         shapes, bottom = _draw_write_probe_lane(operation, axis, y)
         lanes += [*shapes, axis.draw_separator(y)]
         y = bottom
@@ -373,7 +374,7 @@ def _draw_write_probe_lane(operation: OperationReport, axis: TimeAxis, y: float)
 
     Return the shapes and the y coordinate of their bottom edge.
     """
-    longest_gap_ms = operation.write_probe_stats.get("longest_gap_ms")
+    longest_gap_ms = operation.write_probe.longest_gap_ms
     subtitle_lines = (
         [] if longest_gap_ms is None else [f"longest gap {formatting.format_milliseconds(longest_gap_ms)}"]
     )

@@ -14,7 +14,8 @@ from ..cluster.views import parse_timestamp
 from ..k8s.objects import get_annotations
 from ..operation import lease_rules
 from ..records.annotations import LastRun
-from ..untrusted import is_dict_with_value_types, try_parse_record
+from ..records.receipts import StoredReceipt
+from ..untrusted import try_parse_record
 
 RECORDED_OPERATIONS = ("backup", "drill")  # these write no receipt; see operation/last_runs.py
 FAILED_STATES = ("failed", "held")
@@ -33,7 +34,7 @@ def summarize_operations(
     observation: Observation,
     health: Health,
     leases: t.Mapping[str, Object] | None,
-    receipts: t.Sequence[Object],
+    receipts: t.Sequence[StoredReceipt],
     name: str,
     now: float,
 ) -> Object:
@@ -44,7 +45,7 @@ def summarize_operations(
     lease = (leases or {}).get(names.get_operation_lease_name(name))
     is_running = None if leases is None else bool(lease and _was_held_since(lease, observation, now))
     has_progress = _has_work_in_progress(observation, health)
-    runs = [*filter(None, map(_parse_receipt, receipts))]
+    runs = [*filter(None, map(_summarize_receipt, receipts))]
     for each in (leases or {}).values():
         runs += _list_runs_on_lease(each, now)
     newest = {run["operation"]: run for run in sorted(runs, key=lambda run: run["ended"])}
@@ -109,15 +110,13 @@ def _build_run(operation: str, state: str, reason: str, ended: float, expiry: in
     }
 
 
-def _parse_receipt(receipt: Object) -> Object | None:
-    if not is_dict_with_value_types(receipt, {"operation": str, "state": str, "ended": str}):
+def _summarize_receipt(receipt: StoredReceipt) -> Object | None:
+    ended = parse_timestamp(receipt.ended)
+    if not receipt.operation or not receipt.state or ended is None:
         return None
-    ended = parse_timestamp(receipt["ended"])
-    if ended is None:
-        return None
-    operation = _RECEIPT_ID_SUFFIX.sub("", receipt["operation"])
+    operation = _RECEIPT_ID_SUFFIX.sub("", receipt.operation)
     operation = "upgrade" if operation == "update" else operation.replace("-", "_")
-    return _build_run(operation, receipt["state"], str(receipt.get("reason") or ""), ended)
+    return _build_run(operation, receipt.state, receipt.reason, ended)
 
 
 def _list_runs_on_lease(lease: Object, now: float) -> t.Iterator[Object]:

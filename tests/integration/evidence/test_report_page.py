@@ -13,10 +13,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import files as report_files
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import (
-    parse_backup,
-    parse_receipt,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import parse_backup
 
 from tests.integration.support.services.browser import Browser, Tab
 from tests.support.reports import (
@@ -26,6 +23,7 @@ from tests.support.reports import (
     inject_markup,
     load_operation_report,
     load_sample_json,
+    parse_receipt,
 )
 
 OUTPUT = pathlib.Path(__file__).parents[3] / "tests/output/report"

@@ -59,7 +59,5 @@ def test_receipts_configmap_keeps_the_newest_ten_after_concurrent_writes(namespa
     assert max(config_map["data"]) == "20270115T080011.000Z-upgrade.json"
     stored = list_stored_receipts(kube, namespace_name, NAME)
     assert (
-        len(stored) == 10
-        and stored[0]["state"] == "held"
-        and stored[-1]["started"] == "2027-01-15T08:00:02.000Z"
+        len(stored) == 10 and stored[0].state == "held" and stored[-1].started == "2027-01-15T08:00:02.000Z"
     )

@@ -31,7 +31,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.logi
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import parse_quantity
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal, verify
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.verify import MemberIdentity
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import metrics, protocol, toml
@@ -45,6 +44,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.untruste
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.support.reports import parse_receipt
 from tests.unit.examples import choose_seeds
 
 Object = dict[str, t.Any]
@@ -288,7 +288,7 @@ READERS = {
         ),
         "who",
     ),
-    "a receipt": Reader(lambda content: model.parse_receipt(parse_json(content)), "journal", (ValueError,)),
+    "a receipt": Reader(lambda content: parse_receipt(parse_json(content)), "journal", (ValueError,)),
     "a token": Reader(adapt_text_parser(credential_expiry.read_token_expiry), "who"),
     "a certificate": Reader(credential_expiry.read_certificate_expiry, "who"),
     "TOML": Reader(adapt_text_parser(toml.parse), "status", (ValueError,)),

@@ -12,6 +12,8 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import downtime_estimates
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
+from tests.support.reports import read_receipt
+
 from ..cluster.test_evaluation import build_running_pod
 
 INITIAL_ESTIMATE_MS = 2200
@@ -76,7 +78,10 @@ def test_downtime_is_estimated_from_the_receipts_of_recent_operations(
     receipts: list[dict[str, t.Any]], expected: int
 ) -> None:
     assert (
-        downtime_estimates.estimate_downtime_ms_from_receipts(receipts, "g", INITIAL_ESTIMATE_MS) == expected
+        downtime_estimates.estimate_downtime_ms_from_receipts(
+            list(map(read_receipt, receipts)), "g", INITIAL_ESTIMATE_MS
+        )
+        == expected
     )
 
 
@@ -102,7 +107,7 @@ def test_downtime_forecast_from_earlier_updates_is_close_to_ten_measured_updates
         relative_errors.append(
             abs(
                 downtime_estimates.estimate_downtime_ms_from_receipts(
-                    earlier_receipts, "g", FIRST_FORECAST_MS
+                    list(map(read_receipt, earlier_receipts)), "g", FIRST_FORECAST_MS
                 )
                 - gap
             )
@@ -199,5 +204,7 @@ LIMIT_CASES: list[tuple[str, list[dict[str, t.Any]], float]] = [
 def test_member_downtime_limit_is_3_times_the_estimate_unless_slower_normal_restarts_were_measured(
     receipts: list[dict[str, t.Any]], expected: float
 ) -> None:
-    seconds = downtime_estimates.compute_max_downtime_seconds(INITIAL_ESTIMATE_MS, receipts)
+    seconds = downtime_estimates.compute_max_downtime_seconds(
+        INITIAL_ESTIMATE_MS, list(map(read_receipt, receipts))
+    )
     assert seconds == pytest.approx(expected)

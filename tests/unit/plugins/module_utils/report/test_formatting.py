@@ -10,10 +10,7 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import formatting
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import (
-    parse_backup,
-    parse_receipt,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import parse_backup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.tables import (
     build_backups_table,
     build_operation_tables,
@@ -21,7 +18,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.t
 )
 
 from tests.support.messages import are_distinct, mentions
-from tests.support.reports import NOW, SAMPLE_RECEIPT_NAMES, load_operation_report, load_sample_json
+from tests.support.reports import (
+    NOW,
+    SAMPLE_RECEIPT_NAMES,
+    load_operation_report,
+    load_sample_json,
+    parse_receipt,
+)
 
 DURATIONS = [
     (0, "0 ms"),

@@ -8,9 +8,8 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import formatting, tables
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import parse_receipt
 
-from tests.support.reports import load_sample_json
+from tests.support.reports import load_sample_json, parse_receipt
 
 FIGURES = {"publish_gap_ms": 3200, "delivery_delay_ms": 2500}
 

@@ -16,29 +16,33 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     RaftLeaderChange,
     Receipt,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import (
-    parse_backup,
-    parse_receipt,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.parse import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.receipts import (
     MAX_TEXT_CHARS,
+    parse_timestamp,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import parse_backup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.phases import (
     LeaderChange,
     LeadershipPeriod,
     RestartPhase,
     build_leadership_periods,
-    parse_dict,
-    parse_dict_list,
-    parse_int,
-    parse_number,
-    parse_number_dict,
-    parse_text,
-    parse_timestamp,
     split_restart_into_phases,
 )
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.support.reports import SAMPLE_RECEIPT_NAMES, load_operation_report, load_sample_json
+from tests.support.reports import (
+    SAMPLE_RECEIPT_NAMES,
+    load_operation_report,
+    load_sample_json,
+    parse_receipt,
+    read_receipt,
+)
+
+
+def parse_text(value: t.Any) -> str:
+    return read_receipt({"name": value}).name
+
 
 TEXTS = [
     ("plain", "plain"),
@@ -63,15 +67,18 @@ def test_report_parser_truncates_overlong_text_with_an_ellipsis() -> None:
 
 @pytest.mark.parametrize("value", [True, "7", None, float("nan"), float("inf"), 1e300, 10**400, [], {}])
 def test_report_parser_returns_none_for_a_non_numeric_or_out_of_range_number(value: t.Any) -> None:
-    assert parse_number(value) is None and parse_int(value) is None
-    assert parse_number_dict({"a": value, "b": 2}) == {"b": 2.0}
+    receipt = read_receipt(
+        {"writer": {"acknowledged": value}, "members": [value], "measured": {"a": value, "b": 2}}
+    )
+    assert (receipt.writer.acknowledged, receipt.members, receipt.measured) == (None, (), {"b": 2.0})
 
 
 def test_report_parser_drops_non_string_dictionary_keys_and_list_items_that_are_not_dictionaries() -> None:
-    assert (
-        parse_dict([1]) == {}
-        and parse_dict({1: 2, "a": 3}) == {"a": 3}
-        and parse_dict_list([{"a": 1}, 7, None]) == [{"a": 1}]
+    receipt = read_receipt({"forecast": [1], "measured": {1: 2, "a": 3}, "steps": [{"ordinal": 1}, 7, None]})
+    assert (receipt.forecast, receipt.measured, [step.ordinal for step in receipt.steps]) == (
+        {},
+        {"a": 3},
+        [1],
     )
 
 
@@ -88,7 +95,7 @@ TIMESTAMPS = [
 def test_report_parser_reads_timestamps_as_utc_and_returns_none_for_invalid_ones(
     value: t.Any, expected: float | None
 ) -> None:
-    assert parse_timestamp(value) == expected
+    assert parse_timestamp(parse_text(value)) == expected
 
 
 def test_member_restart_is_split_into_phases_at_the_recorded_times() -> None:

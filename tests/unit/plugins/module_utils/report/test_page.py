@@ -19,10 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     Refused,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import files, formatting
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import (
-    parse_backup,
-    parse_receipt,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import parse_backup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.page import (
     ReportContent,
     render_page,
@@ -37,6 +34,7 @@ from tests.support.reports import (
     build_report_content,
     inject_markup,
     load_sample_json,
+    parse_receipt,
 )
 
 ACTIVE_TAGS = {

@@ -10,6 +10,9 @@ import xml.etree.ElementTree as ET
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.records.receipts import (
+    WriteProbeSummary,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.bar_charts import (
     draw_forecast_vs_measured_chart,
     draw_pvc_expansion_chart,
@@ -17,10 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.b
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.formatting import (
     get_hint_for_reason_code,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import (
-    OperationReport,
-    parse_receipt,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import OperationReport
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.page import (
     DESKTOP_CHART_WIDTH,
     MOBILE_CHART_WIDTH,
@@ -59,6 +59,7 @@ from tests.support.reports import (
     inject_markup,
     load_operation_report,
     load_sample_json,
+    parse_receipt,
 )
 
 WIDTHS = [DESKTOP_CHART_WIDTH, MOBILE_CHART_WIDTH]
@@ -178,7 +179,7 @@ def test_timeline_labels_never_overlap_for_any_leader_changes_and_write_gaps(
 
 def test_timeline_has_no_write_probe_lane_when_no_probe_ran() -> None:
     quiet = dataclasses.replace(
-        load_operation_report("update"), write_probe_stats={}, write_gaps=(), write_latency_ms={}
+        load_operation_report("update"), write_probe=WriteProbeSummary(), write_gaps=(), write_latency_ms={}
     )
     assert "Write probe" in list_texts(draw_timeline(load_operation_report("update"), DESKTOP_CHART_WIDTH))
     assert "Write probe" not in list_texts(draw_timeline(quiet, DESKTOP_CHART_WIDTH))

@@ -19,6 +19,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.status i
     protection,
 )
 
+from tests.support.reports import read_receipt
+
 from ..backup.test_catalog import HOUR, ID, KEY, NOW, OTHER_KEY, build_altered_backup, build_stored_backup
 from ..cluster.test_evaluation import LIMITS, build_three_members
 
@@ -92,7 +94,9 @@ def build_leases(holder="", age_seconds=0, record=None):
 def summarize_operations(annotations, leases, receipts=()):
     sts = replace(OBSERVATION.sts, annotations=annotations)
     observation = replace(OBSERVATION, sts=sts, timestamp=NOW - 2, duration_ms=3000)
-    return operations.summarize_operations(observation, HEALTH, leases, receipts, "pc", NOW)
+    return operations.summarize_operations(
+        observation, HEALTH, leases, list(map(read_receipt, receipts)), "pc", NOW
+    )
 
 
 def build_update(state, finished="old"):

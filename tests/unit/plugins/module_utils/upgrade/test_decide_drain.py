@@ -29,6 +29,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from tests.support.reports import read_receipt
 from tests.unit.examples import count_examples
 
 from ..cluster.test_evaluation import LIMITS
@@ -115,7 +116,10 @@ def test_drain_moves_a_follower_and_the_leader_in_12_seconds_each_at_15_writes_p
 
 def test_downtime_limit_after_a_slow_drain_still_fits_the_raft_log_at_34_writes_per_second() -> None:
     receipts = [{"operation": "drain-1a2b3c", "steps": [{"away_ms": 60_000}]}]
-    assert 34 * downtime_estimates.compute_max_downtime_seconds(12_000, receipts) < LOG_ENTRIES
+    assert (
+        34 * downtime_estimates.compute_max_downtime_seconds(12_000, list(map(read_receipt, receipts)))
+        < LOG_ENTRIES
+    )
 
 
 def test_drain_restarts_no_member_if_the_raft_log_would_not_outlast_a_move() -> None:

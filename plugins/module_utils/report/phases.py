@@ -1,81 +1,14 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parse the untrusted values in a receipt, and put its times on one time axis. Pure."""
+"""Puts the phases of a member's restart and the raft leaders' changes on one time axis. Pure."""
 
 from __future__ import annotations
 
 import itertools
 import typing as t
-from datetime import datetime
 
-from ..aliases import ReadOnlyDict
-from ..compat import UTC
 from ..operation.receipt import STEP_PHASES
-from ..redact import sanitize_line
-
-MAX_ITEMS = 60  # the most items that are read from a list or dict
-MAX_TEXT_CHARS = 600
-MAX_NUMBER = 1e15  # a number of this magnitude or more is treated as unknown
-
-
-def parse_text(value: t.Any) -> str:
-    """Return the value as one printable line of limited length, or "" if it is not a string."""
-    if not isinstance(value, str):
-        return ""
-    return sanitize_line(" ".join(value[: 4 * MAX_TEXT_CHARS].split()), MAX_TEXT_CHARS)
-
-
-def parse_number(value: t.Any) -> float | None:
-    """Return the value as a float, or None if it is not a number or is too large to plot."""
-    if isinstance(value, bool) or not isinstance(value, (int, float)):
-        return None
-    return float(value) if -MAX_NUMBER < value < MAX_NUMBER else None
-
-
-def parse_int(value: t.Any) -> int | None:
-    """Return the value if it is an integer that is small enough to plot, otherwise None."""
-    return value if isinstance(value, int) and parse_number(value) is not None else None
-
-
-def parse_dict(value: t.Any) -> ReadOnlyDict:
-    """Return the first ``MAX_ITEMS`` entries of a dict, or {} if the value is not a dict.
-
-    Entries whose key is not a string are dropped.
-    """
-    if not isinstance(value, dict):
-        return {}
-    entries = itertools.islice(value.items(), MAX_ITEMS)
-    return {key: item for key, item in entries if isinstance(key, str)}
-
-
-def parse_list(value: t.Any) -> list[t.Any]:
-    """Return the first ``MAX_ITEMS`` items of a list, or [] if the value is not a list."""
-    return list(value[:MAX_ITEMS]) if isinstance(value, (list, tuple)) else []
-
-
-def parse_dict_list(value: t.Any) -> list[ReadOnlyDict]:
-    """Return the items of a list that are dicts."""
-    return [parse_dict(row) for row in parse_list(value) if isinstance(row, dict)]
-
-
-def parse_number_dict(value: t.Any) -> dict[str, float]:
-    """Return the entries of a dict whose values are valid numbers."""
-    numbers = {}
-    for name, item in parse_dict(value).items():
-        number = parse_number(item)
-        if number is not None:
-            numbers[name] = number
-    return numbers
-
-
-def parse_timestamp(value: t.Any) -> float | None:
-    """Return an ISO 8601 timestamp as a Unix time, or None if it is invalid. The default zone is UTC."""
-    try:
-        timestamp = datetime.fromisoformat(parse_text(value).replace("Z", "+00:00"))
-        return timestamp.replace(tzinfo=timestamp.tzinfo or UTC).timestamp()
-    except (ValueError, OverflowError):
-        return None
-
+from ..records.receipts import MemberState, StoredStep
 
 NEVER_REACHED = float("inf")
 # The order in which a member usually reaches the phases.
@@ -123,20 +56,20 @@ class LeaderChange(t.NamedTuple):
     term: int | None
 
 
-def parse_phase_end_times(step: ReadOnlyDict) -> dict[str, float]:
+def get_phase_end_times(step: StoredStep) -> dict[str, float]:
     """Return when each phase of a member's restart ended, in seconds since the restart began.
 
     Older receipts (operation records) have only the duration of each phase. For these, the end times are
     calculated from the durations.
     """
-    reached = parse_number_dict(step.get("reached"))
+    reached = step.reached
     end_times = {phase: reached[phase] for phase in STEP_PHASES if phase in reached and reached[phase] >= 0}
     return end_times or _derive_end_times_from_durations(step)
 
 
-def _derive_end_times_from_durations(step: ReadOnlyDict) -> dict[str, float]:
-    durations = parse_number_dict(step.get("durations"))
-    downtime_ms = parse_number(step.get("away_ms"))
+def _derive_end_times_from_durations(step: StoredStep) -> dict[str, float]:
+    durations = step.durations
+    downtime_ms = step.away_ms
 
     end_times: dict[str, float] = {}
     elapsed_seconds = 0.0
@@ -184,44 +117,20 @@ def split_restart_into_phases(
     return tuple(phases)
 
 
-def parse_leader_changes(step: ReadOnlyDict, start: float, end: float) -> list[LeaderChange]:
+def list_leader_changes(step: StoredStep, start: float, end: float) -> list[LeaderChange]:
     """Return the raft leader changes during one member's restart.
 
     Older receipts (operation records) have only the leaders before and after the restart.
     """
-    raw_changes = parse_dict_list(step.get("leaders"))
-    if not raw_changes:
-        return [
-            *_parse_leaders_in_old_format(step, "before", start),
-            *_parse_leaders_in_old_format(step, "after", end),
-        ]
-
-    changes = []
-    for change in raw_changes:
-        offset = parse_number(change.get("at"))
-        if offset is not None:
-            member = parse_int(change.get("member"))
-            term = parse_int(change.get("term"))
-            changes.append(LeaderChange(start + offset, parse_text(change.get("group")), member, term))
-    return changes
+    if not step.leaders:
+        return [*_list_leaders(step.before, start), *_list_leaders(step.after or MemberState(), end)]
+    return [LeaderChange(start + each.at, each.group, each.member, each.term) for each in step.leaders]
 
 
-def _parse_leaders_in_old_format(
-    step: ReadOnlyDict, side: str, at_seconds: float
-) -> t.Iterator[LeaderChange]:
-    """Yield each raft group's leader from a receipt (operation record) in the older format.
-
-    That format identifies a leader by its raft ID, which is its ordinal + 1.
-
-    :param side: ``before`` or ``after`` the member's restart.
-    """
-    groups = parse_dict(step.get(side)).get("groups")
-    for group, raw_status in parse_dict(groups).items():
-        status = parse_dict(raw_status)
-        leader_raft_id = parse_int(status.get("leader"))
-        term = parse_int(status.get("term"))
-        member = None if leader_raft_id is None else leader_raft_id - 1
-        yield LeaderChange(at_seconds, parse_text(group), member, term)
+def _list_leaders(state: MemberState, at_seconds: float) -> t.Iterator[LeaderChange]:
+    for group, status in state.groups.items():
+        member = None if status.leader is None else status.leader - 1  # a raft ID is the ordinal + 1
+        yield LeaderChange(at_seconds, group, member, status.term)
 
 
 class SingleGroupLeadershipPeriod(t.NamedTuple):
