@@ -808,9 +808,9 @@ HINT_BY_CODE = {
         "broker."
     ),
     "clients_not_measured": (
-        "To send MQTT test messages, the run needs a running broker, the Python package paho-mqtt, and "
-        "the permissions in ``docs/permissions/client-probe.yml``. To use other MQTT credentials, set "
-        "``pc_mqtt_secret``."
+        "To send MQTT test messages, the run needs a running broker and the Python package paho-mqtt. For"
+        " a broker in another namespace, the account also needs the Role in "
+        "``docs/permissions/operator.yml`` there. To use other MQTT credentials, set ``pc_mqtt_secret``."
     ),
     "write_lost": (
         "Stop all writes, keep every volume, and do not restart any member. Run the ``status`` playbook, "
@@ -1265,9 +1265,7 @@ HINT_BY_CODE = {
     ),
     "clients_not_kept_away": (
         "Before the next restore, make sure that clients cannot reach the members while it runs. Either "
-        "stop the clients yourself, or fix the cause that this warning names. If the API server's "
-        "addresses could not be read, grant the permissions in ``docs/permissions/api-server.yml``. If "
-        "the members have no NetworkPolicy, deploy with ``pc_network_policy`` set to true."
+        "stop the clients yourself, or fix the cause that this warning names."
     ),
     "paper_not_kept": (
         "No action is needed. The restore read the backup manifest from the copy that is stored with the "
@@ -1362,13 +1360,14 @@ HINT_BY_CODE = {
         "wrote."
     ),
     "receipt_not_stored": (
-        "Grant your account the RBAC verbs get, create and patch on configmaps."
+        "Fix the cause that the message quotes, such as a full quota for ConfigMaps. The receipt's file "
+        "is not affected."
     ),
     "receipt_not_written": (
         "Set ``pc_receipt_dest`` to a directory that your user can write to, or free up disk space."
     ),
     "event_not_written": (
-        "Grant your account the RBAC verb create on events. Or do without Events, and read the playbook's"
-        " output and the receipt (operation record) instead."
+        "Fix the cause that the message quotes. Or do without Events, and read the playbook's output and "
+        "the receipt (operation record) instead."
     ),
 }

@@ -113,6 +113,7 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     LABELS_SPEC,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.monitoring.run import run_monitoring
 
@@ -133,7 +134,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(run_monitoring, SPEC, read_only=True)
+    run(run_monitoring, SPEC, read_only=True, needs=needs.for_monitoring)
 
 
 if __name__ == "__main__":

@@ -2,9 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read the objects that a release stored."""
 
+import functools
 import json
 import types
 
+import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import (
     catalog,
     key_files,
@@ -27,6 +29,12 @@ def load(release, step, kind, name_suffix=""):
     found = [obj for obj in objects if obj["kind"] == kind and obj["metadata"]["name"].endswith(name_suffix)]
     assert found
     return found
+
+
+@functools.cache
+def load_roles_of_0_6_0():
+    """Return the rules of that release's files and scheduled Jobs, each by the kind of role."""
+    return yaml.safe_load((RELEASES.parent / "roles_0_6_0.yml").read_text())
 
 
 def annotations_of(obj):

@@ -13,7 +13,7 @@ import uuid
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Need, Permission
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from testbed.packages import lock_cache
@@ -78,8 +78,8 @@ def operator(cluster: Cluster, tmp_path: pathlib.Path) -> t.Iterator[t.Callable[
     """Yield a factory for accounts with Roles from docs/permissions. Delete the Roles after the test."""
     accounts: list[Operator] = []
 
-    def create_account(*files: str, without: Permission | None = None) -> Operator:
-        accounts.append(Operator(cluster, tmp_path, *files, without=without))
+    def create_account(*roles: str | Need, without: Permission | None = None) -> Operator:
+        accounts.append(Operator(cluster, tmp_path, *roles, without=without))
         return accounts[-1]
 
     yield create_account

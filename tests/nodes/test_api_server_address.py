@@ -7,6 +7,7 @@ from __future__ import annotations
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 
 from testbed.settings import PAUSE_IMAGE
 from testbed.switches import api_server
@@ -19,7 +20,7 @@ from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, rea
 
 from .support import can_connect, run_successfully
 
-ROLES_WITHOUT_PORT_FORWARD = ("observe", "deploy", "api-server", "backup")
+PORT_FORWARD = Permission("get", "pods/portforward")
 NETWORK_CODES = {"proxy_blocked", "policy_stale"}
 
 
@@ -39,16 +40,16 @@ def read_network_codes(cluster: Cluster, **options: t.Any) -> tuple[set[str], se
 def test_network_policy_admits_the_api_server_and_no_other_pod_on_an_overlay_network(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    kubeconfig = cluster.env["K8S_AUTH_KUBECONFIG"] = operator(*ROLES_WITHOUT_PORT_FORWARD).kubeconfig
+    kubeconfig = operator("operator", without=PORT_FORWARD).kubeconfig
     api_server.translate(is_announced=False)
-    failure = cluster.play("deploy").failure()
-    print(failure["msg"])
-    assert failure["reason"] == "proxy_blocked" and f"NetworkPolicy {NAME}" in failure["msg"]
-
+    deploy_cluster(cluster)
+    assert read_network_codes(cluster, kubeconfig=kubeconfig)[0] == {"proxy_blocked"}
     api_server.translate()
     deploy_cluster(cluster)
     assert read_network_codes(cluster, kubeconfig=kubeconfig) == (set(), set())
-    assert create_backup(cluster)["level"] == 2, "the policy of the copy blocks the API server"
+    assert create_backup(cluster, pc_kubeconfig=kubeconfig)["level"] == 2, (
+        "the policy of the copy blocks the API server"
+    )
 
     kubectl("run", "stranger", f"--image={PAUSE_IMAGE}", "-n", cluster.namespace)
     kubectl("wait", "pod", "stranger", "--for=condition=Ready", "--timeout=90s", "-n", cluster.namespace)
@@ -58,7 +59,7 @@ def test_network_policy_admits_the_api_server_and_no_other_pod_on_an_overlay_net
 def test_port_forwards_work_and_deploy_renews_the_policy_after_the_api_server_address_changes(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    kubeconfig = operator(*ROLES_WITHOUT_PORT_FORWARD).kubeconfig
+    kubeconfig = operator("operator", without=PORT_FORWARD).kubeconfig
     deploy_cluster(cluster)
     api_server.move()
     wait_until(lambda: read_network_codes(cluster, kubeconfig=kubeconfig), ({"policy_stale"}, set()).__eq__)
@@ -69,7 +70,6 @@ def test_port_forwards_work_and_deploy_renews_the_policy_after_the_api_server_ad
     uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
     assert first_uid not in uids
 
-    cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
     deploy_cluster(cluster)
     assert read_network_codes(cluster, kubeconfig=kubeconfig) == (set(), set())
     assert [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals] == uids

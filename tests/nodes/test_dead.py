@@ -8,6 +8,7 @@ import pathlib
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import table
 
 from testbed import cluster as testbed
 from tests.integration.support.access.operator_account import Operator
@@ -74,7 +75,7 @@ def test_replace_member_moves_a_member_with_its_volume_off_a_dead_node(
 
     Until the lost member has moved, the StatefulSet recreates no pod with a higher ordinal.
     """
-    account = operator("observe", "replace_member", "drain")
+    account = operator("operator", table.CHANGE_NODES)
     deploy_cluster(cluster, **MOVABLE_STORAGE)
     node, volumes = read_member_nodes(cluster)[0], restore_runs.read_bound_pv_names(cluster)
     variables: Object = {"pc_ordinal": 0, "pc_node_off": node}

@@ -8,6 +8,7 @@ import re
 import time
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import table
 
 from testbed import cluster as testbed
 from testbed import topology
@@ -59,7 +60,7 @@ def read_broker_node(members):
 def test_broker_playbook_moves_the_broker_off_a_dead_node_shared_with_a_member_and_keeps_messages(
     members, operator, tmp_path
 ):
-    account = operator("observe", "broker", "drain")
+    account = operator("operator", table.CHANGE_NODES)
     broker = deploy_with_messages(members, **MOVABLE_STORAGE)
     node = read_broker_node(members)
     assert node in read_member_nodes(members).values()

@@ -29,12 +29,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.definiti
     DEFAULT_IMAGE,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import pod_diagnosis
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import (
-    HEALTH_PERMISSIONS,
-    Permission,
-)
 
-from tests.support.permissions import EVIDENCE_PERMISSIONS, HISTORY_PERMISSIONS
 from tools.release.package import YAML_EXAMPLE_PATTERN
 
 ROOT = pathlib.Path(__file__).parents[2]
@@ -267,32 +262,3 @@ def test_every_reason_code_in_the_hint_table_is_used_in_the_source() -> None:
 def test_every_reason_code_is_explained_and_every_explained_code_exists() -> None:
     assert find_codes_in_source() - find_codes_on_page() == set(), "not on the page"
     assert find_codes_on_page() - find_codes_in_source() == set(), "on the page, but not in the source"
-
-
-def read_granted_permissions(file: str) -> set[Permission]:
-    permissions: set[Permission] = set()
-    manifest = load_yaml(ROOT / f"docs/permissions/{file}.yml")
-    for role in manifest.get("items", [manifest]):
-        for rule in role["rules"]:
-            is_cluster_wide = role["kind"] == "ClusterRole"
-            permissions |= {
-                Permission(v, r, g, is_cluster_wide)
-                for g in rule["apiGroups"]
-                for r in rule["resources"]
-                for v in rule["verbs"]
-            }
-    return permissions
-
-
-def test_documented_observe_and_evidence_roles_grant_exactly_the_required_permissions() -> None:
-    for_pvcs = {
-        Permission("get", "persistentvolumes", "", True),
-        Permission("get", "storageclasses", "storage.k8s.io", True),
-        Permission("list", "volumesnapshotclasses", "snapshot.storage.k8s.io", True),
-    }
-    for_policies = {Permission(verb, "networkpolicies", "networking.k8s.io") for verb in ("get", "list")}
-    assert (
-        read_granted_permissions("observe")
-        == {*HEALTH_PERMISSIONS, *HISTORY_PERMISSIONS, *for_policies} | for_pvcs
-    )
-    assert read_granted_permissions("evidence") == set(EVIDENCE_PERMISSIONS)

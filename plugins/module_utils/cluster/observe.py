@@ -363,7 +363,7 @@ class Observer:
             nodes = node_search.read_nodes_for_moves(
                 self.kube, list(requests.values()), page_size=node_search.SMALL_PAGE_SIZE
             )
-        except PcError:  # many accounts may not list nodes; leave the decision to the scheduler
+        except PcError:  # a scheduled Job may not list nodes; leave the decision to the scheduler
             return {}
 
         reasons = {}
@@ -562,7 +562,7 @@ class Observer:
 def read_revision_templates(kube: Kube, statefulset: Object) -> dict[str, Object]:
     """Return a StatefulSet's pod templates by revision name. Without permission, only the newest."""
     revisions = []
-    with contextlib.suppress(Forbidden):
+    with contextlib.suppress(Forbidden):  # in the namespace of a restore test, which has only one revision
         revisions = kube.list_objects("ControllerRevision", statefulset["metadata"]["namespace"]).items
     return next_pod.index_templates_by_revision(revisions, statefulset)
 

@@ -277,20 +277,28 @@ class Kube:
         config = configz.get("kubeletconfig")
         return config if isinstance(config, dict) else {}
 
-    def is_allowed(self, verb: str, group: str, resource: str, namespace: str) -> bool:
-        """Return whether RBAC allows the verb. ``resource`` may name a subresource, as in ``pods/proxy``."""
+    def list_rules(self, namespace: str) -> list[Object]:
+        """Return this account's RBAC rules in a namespace. Other authorizers may allow more."""
+        return list(
+            self._review("SelfSubjectRulesReview", {"namespace": namespace}).get("resourceRules") or ()
+        )
+
+    def is_allowed(self, verb: str, group: str, resource: str, namespace: str, name: str = "") -> bool | None:
+        """Return whether the API server would allow a request; None if an authorizer has failed.
+
+        ``resource`` may name a subresource, as in ``pods/proxy``.
+        """
         plural, _slash, subresource = resource.partition("/")
-        attributes = {
-            "verb": verb,
-            "group": group,
-            "resource": plural,
-            "subresource": subresource,
-            "namespace": namespace,
-        }
-        body = {"spec": {"resourceAttributes": attributes}}
-        path = rest.build_api_path("SelfSubjectAccessReview")
-        review = self._request_json("POST", path, f"check the permission to {verb} {resource}", body) or {}
-        return bool(review.get("status", {}).get("allowed"))
+        attributes = {"verb": verb, "group": group, "resource": plural, "subresource": subresource}
+        spec = {"resourceAttributes": {**attributes, "namespace": namespace, "name": name}}
+        status = self._review("SelfSubjectAccessReview", spec)
+        if status.get("allowed"):
+            return True
+        return None if status.get("evaluationError") and not status.get("denied") else False
+
+    def _review(self, kind: str, spec: Object) -> Object:
+        path, action = rest.build_api_path(kind), "check this account's permissions"
+        return (self._request_json("POST", path, action, {"spec": spec}) or {}).get("status") or {}
 
     def read_username(self) -> str:
         """Return the username that the API server associates with the current credentials."""
@@ -507,10 +515,7 @@ class Kube:
         if response.status == 401:
             raise self._build_response_error(response, action)
         if response.status == 403:
-            raise Forbidden(
-                end_sentence(f"Cannot {action}: {status.get('message')}"),
-                "Grant this user the RBAC verbs get and create on pods/proxy.",
-            )
+            raise Forbidden(end_sentence(f"Cannot {action}: {status.get('message')}"))
         raise Unreachable(
             end_sentence(f"Cannot {action}: {status.get('message')}"),
             partial_result={"status": response.status},
@@ -542,7 +547,7 @@ class Kube:
                 path,
                 data,
                 headers,
-                is_idempotent=method == "GET",
+                is_idempotent=method == "GET" or path.endswith("reviews"),
                 max_bytes=MAX_RESPONSE_BYTES,
                 timeout_seconds=timeout_seconds,
             )

@@ -15,7 +15,7 @@ from ..cluster.managed_broker import find_managed_broker
 from ..cluster.names import is_monitoring_object
 from ..cluster.scrapers import choose_scrapers
 from ..context import ModuleContext
-from ..errors import BadInput, FieldConflict, Forbidden, MissingLibrary, PcError, Refused
+from ..errors import BadInput, FieldConflict, MissingLibrary, PcError, Refused
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.objects import strip_server_fields
 from ..local_files import write_atomically
@@ -156,15 +156,9 @@ def _build_leases(
     keys = (render.BACKUP_LEASE, render.DRILL_LEASE)
     times: dict[ObjectKey, str] = {}
     if any(key not in existing for key in keys):
-        try:
-            last = read_last_successes(ctx)
-            seconds = {render.BACKUP_LEASE: last.backup_time, render.DRILL_LEASE: last.restore_test_time}
-            times = {key: format_kubernetes_microtime(time) for key, time in seconds.items() if time}
-        except Forbidden as exc:
-            warnings.append(
-                "The existing backups could not be read. The alerts for an overdue backup and an overdue"
-                f" restore test will fire until the next backup and the next restore test. Cause: {exc}"
-            )
+        last = read_last_successes(ctx)
+        seconds = {render.BACKUP_LEASE: last.backup_time, render.DRILL_LEASE: last.restore_test_time}
+        times = {key: format_kubernetes_microtime(time) for key, time in seconds.items() if time}
     return {key: render.build_lease(target, key, times.get(key), existing.get(key)) for key in keys}
 
 

@@ -10,7 +10,9 @@ from ..aliases import Object
 from ..cluster.names import KEY_PREFIX
 from ..context import ModuleContext
 from ..errors import BadInput, Forbidden
+from ..k8s.objects import get_annotations
 from ..k8s.option_validation import stringify_values
+from ..k8s.rbac import table
 from . import render, selection
 from .render import ObjectKey
 
@@ -31,6 +33,8 @@ def label_for_prometheus(
         obj["metadata"] = selection.choose_metadata(
             ctx.object_defaults.add_defaults(obj)["metadata"], stored.get("metadata", {}), configured, servers
         )
+        if servers is None and selection.KEYS_ANNOTATION not in get_annotations(obj):
+            ctx.require_permissions(table.FIND_PROMETHEUS)  # no labels were set or found earlier
         warnings.append(selection.describe_selection_problem(key.kind, obj["metadata"], servers))
     scrapers = selection.list_selecting_servers(
         servers_by_kind.get("PodMonitor", ()), desired[render.STATUS_MONITOR]["metadata"]["labels"]
@@ -56,7 +60,7 @@ def _parse_selector_labels(option: Object | None) -> dict[str, str] | None:
 def _read_servers(ctx: ModuleContext) -> dict[str, list[selection.Server]]:
     """Return the servers that watch the namespace for each kind; nothing if a permission is missing.
 
-    Only a run with ``selector_labels`` gets here without the permissions.
+    The permissions are not needed if the labels are known.
     """
     try:
         kinds = filter(ctx.kube.is_kind_served, selection.SERVER_KINDS)

@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 import re
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 
 from tests.integration.support.access.operator_account import write_kubeconfig
 from tests.integration.support.cluster import kubectl
@@ -30,7 +30,7 @@ def test_unreachable_hint_for_a_mistyped_context_names_a_working_context(new_use
 def test_unauthorized_hint_points_to_the_kubeconfig_and_a_new_token_fixes_the_run(
     new_user, operator, tmp_path
 ):
-    account = operator("observe")
+    account = operator("observer")
     config = json.loads((tmp_path / "operator.kubeconfig").read_text())
     config["users"][0]["user"]["token"] = "expired"
     (tmp_path / "operator.kubeconfig").write_text(json.dumps(config))
@@ -41,7 +41,7 @@ def test_unauthorized_hint_points_to_the_kubeconfig_and_a_new_token_fixes_the_ru
 
 
 def test_forbidden_message_names_the_rbac_permission_that_fixes_the_run(new_user, operator):
-    account = operator("observe", without=Permission("get", "statefulsets"))
+    account = operator("observer", without=Permission("get", "statefulsets"))
     advice = new_user.fail("forbidden", "status", pc_kubeconfig=account.kubeconfig)
     permission_match = re.search(r'cannot (\w+) resource "(\S+)" in API group "(\S*)"', advice.message)
     assert permission_match, advice

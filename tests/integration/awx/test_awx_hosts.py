@@ -18,19 +18,16 @@ from tests.integration.support.playbooks.awx_jobs import SCHEDULED_ANSWERS, Awx
 from tests.integration.support.playbooks.upgrade_runs import read_annotation
 from tests.integration.support.services.monitoring import install_operator_crds
 
-ROLE_FILES = ("observe", "upgrade", "backup", "monitoring")
-
 
 @pytest.fixture(scope="module")
 def accounts(tmp_path_factory: pytest.TempPathFactory) -> t.Iterator[list[Operator]]:
     """Yield an account for each of two deployed clusters. Only the first account can reach both."""
     accounts = [
-        Operator(Cluster(f"awx-{name}-{uuid.uuid4().hex[:6]}"), tmp_path_factory.mktemp(name), *ROLE_FILES)
+        Operator(Cluster(f"awx-{name}-{uuid.uuid4().hex[:6]}"), tmp_path_factory.mktemp(name), "operator")
         for name in ("first", "staging")
     ]
     try:
-        for file in ROLE_FILES:
-            accounts[0].grant_in_namespace(accounts[1].cluster.namespace, file)
+        accounts[0].grant_in_namespace(accounts[1].cluster.namespace, "operator")
         for account in accounts:
             account.cluster.play_successfully("deploy", pc_replicas=1)
         yield accounts

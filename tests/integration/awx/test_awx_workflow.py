@@ -8,6 +8,7 @@ import pathlib
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import table
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import Cluster, wait_healthy
@@ -24,7 +25,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     wait_for_condition,
 )
 
-ROLE_FILES = ("observe", "node-statistics", "upgrade", "backup", "drill-anywhere", "evidence")
+ROLE_FILES = ("operator", table.READ_KUBELETS, table.DRILL_ANYWHERE, table.TEST_BROKER_ANYWHERE)
 NEW, BROKEN, TOO_NEW = (IMAGE_PREFIX + version for version in ("0.4.0", "0.4.2-exit-at-start", "9.9.9"))
 
 

@@ -8,7 +8,7 @@ from tests.support.phrases import Phrase
 
 
 def test_ansible_runner_job_prints_progress_and_finishes(cluster, operator, tmp_path):
-    awx = Awx(cluster, tmp_path, operator("observe", "deploy", "api-server").kubeconfig)
+    awx = Awx(cluster, tmp_path, operator("operator").kubeconfig)
     awx.hosts["localhost"] |= QUICK_VARIABLES | {"pc_replicas": 1, "pc_profile": "contract"}
     job = awx.run_template("deploy")
     assert Phrase.STABILITY_WAIT in job.output and "errantly sent" not in job.output

@@ -89,7 +89,7 @@ def check_restic_reads_credentials_from_files(cluster: Cluster, s3: S3, gateway:
 def test_restic_authenticates_with_the_named_service_account_or_with_files_in_the_secret(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    account = operator("observe", "backup")
+    account = operator("backup")
     deploy_cluster(cluster)
     s3 = S3(cluster)
     variables = {**s3.backup_variables, "pc_backup_service_account": "movers"}

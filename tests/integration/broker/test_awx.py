@@ -35,7 +35,7 @@ def build_host_variables():
 def test_awx_jobs_create_device_users_without_leaking_passwords_and_run_the_advised_actions(
     members, operator, tmp_path
 ):
-    account = operator("observe", "broker", "port-forward")
+    account = operator("operator")
     members.play_successfully("deploy", **XFS)
     login.apply_secret(members, "device-passwords", valve=VALVE.password)
     awx = Awx(members, tmp_path, account.kubeconfig)

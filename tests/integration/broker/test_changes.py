@@ -27,7 +27,7 @@ OUT_OF_RANGE = {"runtime": {"default_topic_partition_num": -1}}
 
 @pytest.mark.long
 def test_bad_broker_change_is_refused_or_rolled_back_and_the_broker_keeps_its_messages(members, operator):
-    account = operator("observe", "broker").kubeconfig
+    account = operator("operator").kubeconfig
     broker = deploy_with_messages(members)
     check_bad_input_is_refused(members, account)
     forbid_creating_pods(members)

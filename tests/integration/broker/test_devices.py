@@ -44,7 +44,7 @@ def write_vault_variables(folder):
 
 
 def test_declared_mqtt_users_can_log_in_and_no_output_contains_their_passwords(members, operator, tmp_path):
-    account = {"pc_kubeconfig": operator("observe", "broker").kubeconfig}
+    account = {"pc_kubeconfig": operator("operator").kubeconfig}
     members.play_successfully("deploy")
     login.apply_secret(members, "devices", valve=VALVE.password, empty="")
     flags, broker = (*write_vault_variables(tmp_path), "--diff", "-vvv"), ManagedBroker(members)

@@ -47,8 +47,8 @@ def list_connectors(cluster):
 def test_restore_test_reads_the_brokers_messages_starts_no_connector_and_tries_the_next_image(
     members, drill_cluster, operator
 ):
-    account = operator("observe", "backup")
-    account.grant_in_namespace(drill_cluster.namespace, "drill")
+    account = operator("backup")
+    account.grant_drill_role(drill_cluster.namespace)
     broker = deploy_with_messages(members)
     create_connector(members, broker)
     create_backup(members)

@@ -43,7 +43,7 @@ def patch(members, kind, name, **fields):
 def test_broker_runs_and_restores_keep_the_service_type_and_ports_that_the_user_chose(
     members, operator, tmp_path
 ):
-    account = {"pc_kubeconfig": operator("observe", "broker").kubeconfig}
+    account = {"pc_kubeconfig": operator("operator").kubeconfig}
     members.play_successfully("deploy")
     run = members.play_successfully("broker", pc_broker_service_type="NodePort", **account)
     assert "plaintext_exposed" not in run.output

@@ -32,7 +32,7 @@ def back_up(members, watch, **variables):
 
 
 def test_snapshot_backup_brings_back_the_certificate_after_the_namespace_is_lost(members, operator, tmp_path):
-    account, key_file = operator("observe", "backup"), create_key_file(tmp_path)
+    account, key_file = operator("backup"), create_key_file(tmp_path)
     with LeakWatch(members.namespace, tmp_path) as watch:
         deploy_one_member(members)
         watch.outputs.append(members.play_successfully("broker", "-vvv", "--diff").output)
@@ -70,7 +70,7 @@ def check_broker_recovers_lost_secrets_from_the_members(members):
 
 
 def test_restore_does_not_bring_back_a_replaced_certificate(members, operator, tmp_path):
-    account = operator("observe", "backup")
+    account = operator("backup")
     with LeakWatch(members.namespace, tmp_path) as watch:
         deploy_one_member(members)
         ManagedBroker.deploy(members)

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 
+from tests.integration.membership.support import REAL_SERVER
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import broker_records, login
@@ -23,7 +24,7 @@ pytestmark = pytest.mark.long
 def test_broker_playbook_is_idempotent_rejects_bad_input_and_accepts_special_password_characters(
     members, operator
 ):
-    account = {"pc_kubeconfig": operator("observe", "broker").kubeconfig}
+    account = {"pc_kubeconfig": operator("operator").kubeconfig}
     output = members.play_successfully("deploy").output
     assert "placement_center.broker" in output and Phrase.BROKER_SETTINGS in output
     before = members.read_resource_versions()
@@ -50,8 +51,9 @@ def test_broker_playbook_is_idempotent_rejects_bad_input_and_accepts_special_pas
     login.apply_secret(members, f"{NAME}-mqtt", username="admin", password="""q'u"o\\te $(HOME) $$ {{ ü""")
     members.play_successfully("broker", **account)
     wait_until(lambda: can_log_in(broker, broker.superuser))
-    # This account may not ask the broker for its clients, so any of them may have the old password.
-    assert not can_log_in(broker, old) and members.get("pod", POD)["metadata"]["uid"] != uid
+    assert not can_log_in(broker, old)
+    if not REAL_SERVER:  # the reference member lists no clients, so any of them may have the old password
+        assert members.get("pod", POD)["metadata"]["uid"] != uid
 
     config = {"mqtt_runtime": {"protocol": {"receive_max": 100}}}
     run = members.play_successfully(

@@ -5,7 +5,7 @@
 import json
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.playbooks.backup_runs import RESTIC, create_repository
@@ -35,7 +35,7 @@ def assert_quota_refuses(members, quota, playbook, *flags, **variables):
 
 
 def test_quota_stops_a_playbook_before_any_pod_only_if_it_would_reject_the_new_pod(members, operator):
-    account = operator("observe", "upgrade", "broker", without=Permission("list", "resourcequotas"))
+    account = operator("operator", without=Permission("list", "resourcequotas"))
     # A member that could change its node needs quota for a helper pod.
     broker = deploy_with_messages(members, pc_node_selector={"kubernetes.io/hostname": "node-1"})
     members.play_successfully("broker", pc_broker_resources=build_resources())
@@ -44,7 +44,7 @@ def test_quota_stops_a_playbook_before_any_pod_only_if_it_would_reject_the_new_p
         check_larger_pods_are_refused(members)
     with limit_namespace(members, "exceeded", "requests.memory=255Mi"):
         check_exceeded_quota_allows_only_a_resize(members)
-        check_account_that_may_not_list_quotas_gets_a_warning(members, account)
+        check_account_that_may_not_list_quotas_is_rejected(members, account)
     with limit_namespace(members, "full", "pods=4,requests.memory=256Mi"):
         with limit_namespace(members, "jobs", "pods=0", "--scopes=Terminating"):
             check_unchanged_pods_restart(members)
@@ -81,10 +81,10 @@ def check_exceeded_quota_allows_only_a_resize(members):
     assert_quota_refuses(members, "exceeded", "rollback")
 
 
-def check_account_that_may_not_list_quotas_gets_a_warning(members, account):
+def check_account_that_may_not_list_quotas_is_rejected(members, account):
     for playbook, variables in (("restart", {}), ("broker", RESTART_BROKER)):
-        run = members.play_successfully(playbook, "--check", pc_kubeconfig=account.kubeconfig, **variables)
-        assert mentions(run.output, "unknown_fact", "resourcequotas"), run.output
+        failure = members.play(playbook, "--check", pc_kubeconfig=account.kubeconfig, **variables).failure()
+        assert failure["reason"] == "forbidden" and mentions(failure["msg"], "resourcequotas"), failure
 
 
 def check_unchanged_pods_restart(members):

@@ -30,7 +30,7 @@ def read_strategy(members):
 
 
 def test_higher_broker_memory_limit_needs_no_restart_even_if_the_run_is_killed(members, operator):
-    account = {"pc_kubeconfig": operator("observe", "broker").kubeconfig}
+    account = {"pc_kubeconfig": operator("operator").kubeconfig}
     broker, pods = deploy_with_messages(members), read_pod_uids(members)
     plan = members.play_successfully("broker", "--check", **build_variables("4Gi")).output
     assert f"resize pod {POD} in place" in plan and "disconnects" not in plan

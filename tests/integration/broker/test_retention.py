@@ -34,7 +34,7 @@ def wait_for_retention_log_line(members, seconds):
 
 
 def test_message_retention_changes_without_a_broker_restart_and_persists_across_a_restart(members, operator):
-    account = {"pc_kubeconfig": operator("observe", "broker").kubeconfig}
+    account = {"pc_kubeconfig": operator("operator").kubeconfig}
     broker = deploy_with_messages(members)
     assert_retained_messages_and_wills_have_no_time_limit(members)
     for value in (0, "-1d", 86400, "8d"):

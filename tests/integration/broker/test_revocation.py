@@ -81,7 +81,7 @@ def expect_no_login(broker, *all_credentials):
 
 
 def test_removed_users_and_old_passwords_are_disconnected_and_no_restore_brings_them_back(members, operator):
-    account = {"pc_kubeconfig": operator("observe", "broker", "port-forward").kubeconfig}
+    account = {"pc_kubeconfig": operator("operator").kubeconfig}
     members.play_successfully("deploy")
     broker = ManagedBroker.deploy(members, pc_broker_users=declare(DOOR, VALVE, PUMP, LAMP), **account)
     broker.assert_delivers("plant")

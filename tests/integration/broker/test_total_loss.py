@@ -7,6 +7,7 @@ from __future__ import annotations
 import copy
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 
 from tests.integration.support.access.leak_watch import LeakWatch
 from tests.integration.support.cluster import NAME, Cluster, kubectl
@@ -70,7 +71,7 @@ def site(members, class_name, tmp_path):
 def test_repository_alone_brings_back_the_messages_the_certificate_and_the_credentials(
     site, operator, tmp_path
 ):
-    members, account = site.members, operator("observe", "backup")
+    members, account = site.members, operator("backup")
     members.play_successfully("deploy")
     apply_secret(members, SUPPLIED, **create_tls_data())
     exposure = {"pc_broker_service_type": "NodePort", "pc_broker_expose": {"annotations": ADDRESS}}
@@ -85,9 +86,9 @@ def test_repository_alone_brings_back_the_messages_the_certificate_and_the_crede
 
     account.remove()
     delete_namespace_and_volumes(members)
-    account = operator("observe", "restore", "administrator", "broker")
+    account = operator("operator", without=Permission("get", "pods/portforward"))
     check_wrong_password_is_named(site)
-    check_certificate_needs_no_port_forward(site, backup["id"], account)
+    check_restore_needs_a_port_forward(site, backup["id"], account)
     check_previous_release_reads_the_backup(site, backup["id"], tmp_path)
     check_forged_and_expired_secrets(site, repository, manifest, device)
     check_clone_is_not_taken_for_the_latest(site, repository, manifest)
@@ -119,9 +120,9 @@ def check_wrong_password_is_named(site):
     site.s3.apply_credentials(cluster=site.members)
 
 
-def check_certificate_needs_no_port_forward(site, backup_id, account):
-    warnings = site.list_warnings(backup_id, pc_kubeconfig=account.kubeconfig)
-    assert warnings.count("port-forward.yml") == 1 and "locks out every device" not in warnings
+def check_restore_needs_a_port_forward(site, backup_id, account):
+    failure = site.plan(pc_backup_id=backup_id, pc_kubeconfig=account.kubeconfig).failure()
+    assert failure["reason"] == "forbidden" and "pods/portforward" in failure["msg"], failure
 
 
 def check_previous_release_reads_the_backup(site, backup_id, folder):

@@ -14,7 +14,7 @@ import secrets
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, PlaybookResult, kubectl
@@ -201,9 +201,7 @@ HTTP_CLIENTS: Object = {"pc_http_clients": [SCRAPER]}
 def test_the_documented_roles_are_enough_to_deploy_rotate_credentials_and_destroy(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    cluster.env["K8S_AUTH_KUBECONFIG"] = operator(
-        "observe", "deploy", "administrator", "upgrade", "api-server"
-    ).kubeconfig
+    cluster.env["K8S_AUTH_KUBECONFIG"] = operator("operator").kubeconfig
     deploy(cluster, **HTTP_CLIENTS)
     assert deploy(cluster, **HTTP_CLIENTS).changed == 0
     check_http_clients_reach_only_the_http_port(cluster)
@@ -246,9 +244,7 @@ def check_missing_secret_copy_is_reported_and_recreated(cluster: Cluster) -> Non
 def test_deploy_without_permission_to_read_secrets_reports_forbidden_and_changes_nothing(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    cluster.env["K8S_AUTH_KUBECONFIG"] = operator(
-        "observe", "deploy", "administrator", "api-server", without=Permission("get", "secrets")
-    ).kubeconfig
+    cluster.env["K8S_AUTH_KUBECONFIG"] = operator("operator", without=Permission("get", "secrets")).kubeconfig
     before = cluster.read_resource_versions()
     failure = cluster.play("deploy", **V0_4).failure()
     assert (

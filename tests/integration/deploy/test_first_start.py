@@ -74,9 +74,7 @@ def test_first_deploy_with_an_unavailable_image_succeeds_with_another_image(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     namespace = cluster.namespace
-    cluster.env["K8S_AUTH_KUBECONFIG"] = operator(
-        "observe", "deploy", "api-server", "administrator"
-    ).kubeconfig
+    cluster.env["K8S_AUTH_KUBECONFIG"] = operator("operator").kubeconfig
     with make_image_unavailable(cluster, CONTRACT_IMAGE):
         quick = {"pc_wait_patience": 3, "pc_evidence": False}
         assert cluster.play("deploy", **quick).failure()["reason"] == "pod_image"

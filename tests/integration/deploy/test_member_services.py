@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition.settings import (
     STATEFULSET_SPEC,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 
 from testbed import dns
 from tests.integration.support.cluster import NAME, kubectl, wait_healthy
@@ -21,7 +22,6 @@ from tests.integration.support.playbooks.restore_runs import run_restore
 
 V0_4 = {"pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"}
 STALL = "restart_stalls_clients"
-RELEASED_ROLES = ("observe", "deploy", "upgrade", "administrator", "api-server")
 
 
 def deploy(cluster, **variables):
@@ -139,24 +139,24 @@ def test_taken_service_name_warns_on_a_new_cluster_and_blocks_a_switch_to_member
 
 
 @pytest.mark.long
-def test_deploy_warns_without_the_member_services_role_and_creates_the_services_with_the_role(
-    cluster, operator
-):
-    account = operator(*RELEASED_ROLES)
+def test_account_that_may_not_write_endpoints_gets_an_error_whose_advice_works(cluster, operator):
+    account = operator("operator", without=Permission("patch", "endpoints"))
     limited = {"pc_kubeconfig": account.kubeconfig}
-    assert STALL in deploy(cluster, **limited).output
+    failure = cluster.play("deploy", **V0_4, **limited).failure()
+    assert failure["reason"] == "forbidden" and "pc_member_services=false" in failure["hint"], failure
+    deploy(cluster, **limited, pc_member_services=False)
     plan = json.dumps(cluster.play_successfully("restart", **limited).last_result("pc_restart")["plan"])
     assert "DNS caches" in plan and "stall MQTT clients" in plan
     failure = cluster.play("deploy", **V0_4, **limited, pc_member_services=True).failure()
     assert (failure["reason"], failure["changed"]) == ("forbidden", False)
 
-    account.grant_in_namespace(cluster.namespace, "member-services")
+    account.replace_roles("operator")
     deploy(cluster, **limited, pc_member_services=True)
     assert STALL not in assert_names_resolve_to(cluster, "service")
 
-    kubectl("delete", "rolebinding", account.created_objects[-1]["name"], "-n", cluster.namespace)
+    account.replace_roles("operator", without=Permission("patch", "endpoints"))
     assert deploy(cluster, **limited).changed == 0
-    assert STALL in cluster.play_successfully("restart", **limited, pc_ordinal=3).output
+    assert STALL not in cluster.play_successfully("restart", **limited, pc_ordinal=3).output
 
 
 @pytest.mark.long

@@ -6,7 +6,9 @@ from __future__ import annotations
 
 import typing as t
 
-from tests.integration.support.access.operator_account import Operator, load_documented_roles
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import table
+
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.access.protection import can_delete
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.eventually import wait_until
@@ -18,10 +20,7 @@ from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, lis
 def test_protected_cluster_can_be_deleted_only_by_destroy_with_an_allowed_account(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    account = operator("observe", "deploy", "api-server")
-    (role,) = load_documented_roles("protect")
-    role["rules"][0]["resourceNames"] = [f"{NAME}.{cluster.namespace}.placement-center.robustmq.io"]
-    account.grant(role)
+    account = operator("operator", table.PROTECT)
     cluster.env["K8S_AUTH_KUBECONFIG"] = str(account.kubeconfig)
 
     assert cluster.play("deploy", "--check", pc_protect=True).last_result("pc_protect")["changed"]

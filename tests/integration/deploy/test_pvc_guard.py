@@ -12,6 +12,7 @@ import time
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import table
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
@@ -59,7 +60,7 @@ def have_caught_up(cluster: Cluster, *ordinals: int) -> bool:
 def test_pvc_deleted_while_all_members_are_down_is_guarded_and_blocks_its_pod_until_replaced(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    kubeconfig = operator("observe", "deploy", "api-server", "replace_member", "node-statistics").kubeconfig
+    kubeconfig = operator("operator", table.READ_KUBELETS).kubeconfig
     cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
     first = cluster.play("deploy", **GUARD_ON)
     assert first.exit_code == 0 and read_guard_states(cluster) == [True] * 3, first.output

@@ -16,7 +16,7 @@ from tests.integration.support.cluster import NAME, Cluster
 def test_wrong_cluster_domain_without_node_access_fails_with_a_hint_to_destroy_and_redeploy(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    cluster.env["K8S_AUTH_KUBECONFIG"] = operator("observe", "deploy", "api-server").kubeconfig
+    cluster.env["K8S_AUTH_KUBECONFIG"] = operator("operator").kubeconfig
     variables: dict[str, t.Any] = {"pc_min_free_percent": 0, "pc_wait_patience": 5}
     failure = cluster.play(
         "deploy", **variables, pc_cluster_domain="corp.internal", pc_step_timeout=60

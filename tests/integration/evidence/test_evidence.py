@@ -24,14 +24,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.context 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence.run import (
     collect_support_bundle,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_evidence
 
 from tests.integration.support.access.operator_account import Operator, remove_permission
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.members.member_processes import wait_for_server_pid
 from tests.integration.support.playbooks.evidence_archive import read_archive
-from tests.support.permissions import EVIDENCE_PERMISSIONS
 
 PASSWORD, CONFIG_SECRET, ANNOTATION_SECRET, EVENT_SECRET = (
     "planted-swordfish-1",
@@ -121,7 +120,7 @@ def kill_member_and_wait_for_restart(cluster: Cluster, ordinal: int) -> None:
 def test_support_bundle_contains_every_part_and_no_secret(
     cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
-    account = operator("observe", "evidence")
+    account = operator("operator")
     assert cluster.play("deploy", pc_env={"MQ_PASSWORD": PASSWORD, "PLAIN": "plain-trout-5"}).exit_code == 0
     create_objects_with_secrets(cluster)
     kill_member_and_wait_for_restart(cluster, 2)
@@ -171,9 +170,12 @@ def check_bundle_describes_the_crash(files: dict[str, bytes]) -> None:
 def check_each_missing_permission_fails_only_its_parts(
     cluster: Cluster, account: Operator, folder: pathlib.Path
 ) -> None:
-    name = f"placement-center-evidence-{cluster.namespace}"
+    name = f"placement-center-operator-{cluster.namespace}"
     role = json.loads(kubectl("get", "role", name, "-n", cluster.namespace, "-o", "json"))
-    for permission in EVIDENCE_PERMISSIONS:
+    for permission in (
+        *(Permission("get", resource) for resource in ("pods", "pods/log")),  # the CLI gets the pod first
+        *(Permission("list", resource) for resource in ("services", "configmaps", "leases")),
+    ):
         apply_role(cluster, name, remove_permission(role["rules"], permission))
         result = collect_bundle(cluster, folder, kubeconfig=account.kubeconfig, tail=10)
         failed_items = {item["item"] for item in result["failed_items"]}

@@ -8,9 +8,9 @@ import pathlib
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 
-from tests.integration.support.access.operator_account import Operator, load_documented_roles
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, wait_healthy
 from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, run_upgrade
@@ -31,8 +31,8 @@ def run_report(cluster: Cluster, folder: pathlib.Path, *flags: str, **variables:
 def test_report_renders_a_real_upgrade_and_backup_and_writes_nothing_to_the_cluster(
     cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
-    list_backups = Permission("list", "volumesnapshotcontents", "snapshot.storage.k8s.io", True)
-    account = operator("report", without=list_backups)
+    list_backups = Permission("list", "volumesnapshotcontents", "snapshot.storage.k8s.io")
+    account = operator("observer", without=list_backups)
     deploy_cluster(cluster)
     empty = run_report(cluster, tmp_path / "empty")
     assert empty["operations"] == [] and Phrase.NO_RECEIPTS in pathlib.Path(empty["path"]).read_text()
@@ -40,8 +40,7 @@ def test_report_renders_a_real_upgrade_and_backup_and_writes_nothing_to_the_clus
     restricted = Cluster(cluster.namespace, {"K8S_AUTH_KUBECONFIG": account.kubeconfig})
     check_report_without_permission_to_list_backups(restricted, tmp_path / "incomplete")
 
-    for role in load_documented_roles("report"):
-        account.grant(role)
+    account.replace_roles("observer")
     wait_healthy(cluster)
     backup = create_backup(cluster)["id"]
     before = cluster.read_resource_versions()
@@ -61,6 +60,7 @@ def test_report_renders_a_real_upgrade_and_backup_and_writes_nothing_to_the_clus
     )
     assert (
         backup in page.read_text()
+        and "yes, but the signature was not checked" in page.read_text()
         and "0.3.0\u00a0→\u00a00.4.0" in page.read_text()
         and picture.read_text().startswith("<svg")
     )

@@ -21,9 +21,10 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.api_server_peers import (
     API_SERVERS_ANNOTATION,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 
 from tests.integration.support.access.api_proxy import faulty_api_proxy
-from tests.integration.support.access.operator_account import Operator, load_documented_roles
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.members import faults
@@ -35,16 +36,6 @@ from tests.integration.support.playbooks.upgrade_runs import deploy_cluster, rea
 
 # The filters also block the kubelet's probes, which a NetworkPolicy never does.
 PROBES = {"pc_probes": {**TOLERANT_PROBES, "liveness": {"failureThreshold": 600}}}
-EVERY_ROLE = (
-    "observe",
-    "deploy",
-    "api-server",
-    "upgrade",
-    "backup",
-    "expand",
-    "replace_member",
-    "membership",
-)
 
 
 def find_warning(health: Object, code: str) -> str:
@@ -105,7 +96,7 @@ def list_connection_options(
 def test_playbooks_work_through_port_forwards_and_deploy_updates_api_server_ips_in_the_network_policy(
     cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
-    account = operator("observe", "port-forward")
+    account = operator("observer")
     deploy_cluster(cluster, **PROBES)
     check_playbooks_work_through_port_forwards(cluster, account, tmp_path)
     poll_until_healthy(cluster)
@@ -148,10 +139,10 @@ def check_playbooks_work_through_port_forwards(
 
 
 @pytest.mark.long
-def test_blocked_pod_proxy_without_port_forwards_makes_every_playbook_name_the_network_policy(
+def test_blocked_pod_proxy_without_port_forwards_makes_every_playbook_name_the_missing_permission(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    account = operator(*EVERY_ROLE)
+    account = operator("operator", without=Permission("get", "pods/portforward"))
     deploy_cluster(cluster, **PROBES)
     uids = [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals]
     cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
@@ -173,13 +164,11 @@ def test_blocked_pod_proxy_without_port_forwards_makes_every_playbook_name_the_n
             failure = cluster.play(playbook, **{"quick": False, **variables}).failure()
             print(f"{playbook}: {failure.get('reason') or failure}: {failure['msg']}", flush=True)
             messages[playbook] = failure["msg"]
-        assert not [
-            playbook
-            for playbook, message in messages.items()
-            if f"NetworkPolicy {NAME}" not in message or "pods/portforward" not in message
-        ]
+        assert not [playbook for playbook, message in messages.items() if "pods/portforward" not in message]
+        # Only these two can run without port-forwards, as their scheduled Jobs do.
+        assert all(f"NetworkPolicy {NAME}" in messages[playbook] for playbook in ("backup", "status"))
 
-        account.grant(*load_documented_roles("port-forward"))
+        account.replace_roles("observer")
         wait_until(lambda: probe_health(cluster.namespace, kubeconfig=account.kubeconfig)["healthy"])
     assert [read_pod_uid(cluster, ordinal) for ordinal in cluster.ordinals] == uids
 

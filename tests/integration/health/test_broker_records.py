@@ -60,7 +60,7 @@ def read_recorded_installs(cluster: Cluster) -> Object:
 def test_health_reports_sessions_and_offsets_that_a_member_lost_in_a_raft_snapshot_install(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    observer_kubeconfig = str(operator("observe").kubeconfig)
+    observer_kubeconfig = str(operator("observer").kubeconfig)
     deploy(cluster, pc_env=NO_ELECTIONS, pc_log_hold=False)
     leader = read_member_ip(cluster, LEADER)
     broker_records.create_one_of_each(leader, "existing")

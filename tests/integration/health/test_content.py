@@ -69,7 +69,7 @@ def find_leader(health: Object) -> int | None:
 def test_member_with_records_missing_after_a_snapshot_install_is_reported_and_repaired(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    kubeconfig = operator("observe", "replace_member").kubeconfig
+    kubeconfig = operator("operator").kubeconfig
     profile, image, _groups = GENERATIONS[-1]
     run = cluster.play("deploy", pc_profile=profile, pc_image=image, pc_env=NO_ELECTIONS, pc_log_hold=False)
     assert run.exit_code == 0, run.output

@@ -13,6 +13,7 @@ import time
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.disruption_budget import (
     block_evictions_temporarily,
 )
@@ -78,7 +79,7 @@ def test_status_shows_the_last_backup_and_writes_metrics(cluster, tmp_path):
 def test_backup_and_restore_test_results_appear_in_status_and_only_successes_renew_their_leases(
     cluster, operator
 ):
-    account = operator("observe")
+    account = operator("observer", without=Permission("list", "configmaps"))
     assert cluster.play("deploy").exit_code == 0
     failure = expect_backup_failure(
         cluster, pc_backup_method="restic", pc_backup_repository="pvc:missing/a", pc_backup_secret="missing"
@@ -106,9 +107,9 @@ def test_backup_and_restore_test_results_appear_in_status_and_only_successes_ren
     assert re.search(r"restore test: \d+[sm] ago, last run succeeded", output)
 
     result, output = run_status(cluster, pc_kubeconfig=str(account.kubeconfig), pc_backup_max_age=1)
-    assert result["healthy"] and result["operations"]["running"] is None
-    assert "backup and restore test: unknown" in output and "backup-status.yml" in output
-    account.grant_in_namespace(cluster.namespace, "backup-status")
+    assert result["healthy"]
+    assert "backup and restore test: unknown" in output and "observer.yml" in output
+    account.replace_roles("observer")
     result, output = run_status(cluster, pc_kubeconfig=str(account.kubeconfig), pc_backup_max_age=1)
     assert f"backup: {backup['id']}" in output and "signature not checked" in output
     assert result["protection"]["restore_test_time"] and "backup_too_old" not in list_warnings(result)

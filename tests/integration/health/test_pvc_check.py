@@ -153,7 +153,7 @@ def check_pvcs_of_a_running_cluster(cluster: Cluster) -> None:
 @pytest.fixture
 def observer(cluster: Cluster, tmp_path: pathlib.Path) -> t.Iterator[Operator]:
     """Yield an account with the documented Role, but without the optional Role for node statistics."""
-    account = Operator(cluster, tmp_path, "observe")
+    account = Operator(cluster, tmp_path, "observer")
     yield account
     account.remove()
 
@@ -174,7 +174,7 @@ def check_missing_permissions_are_named(cluster: Cluster, observer: Operator) ->
     assert get_codes(result["reasons"]) == {("free_space_unknown", i) for i in range(3)}
     assert "nodes/proxy" in find_message(result, "free_space_unknown")
     assert run_pvc_check(cluster, kubeconfig=observer.kubeconfig, min_free_percent=0, must_pass=True)["ok"]
-    kubectl("delete", "clusterrolebinding", f"placement-center-observe-{cluster.namespace}")
+    kubectl("delete", "clusterrolebinding", f"placement-center-observer-{cluster.namespace}")
     result = wait_for_result(
         cluster, lambda result: not result["ok"], kubeconfig=observer.kubeconfig, min_free_percent=0
     )

@@ -13,6 +13,7 @@ import re
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import table
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, QUICK_VARIABLES, Cluster, kubectl, wait_healthy
@@ -40,7 +41,7 @@ def read_actual_pvcs(cluster: Cluster) -> dict[str, list[str]]:
 def test_recreated_pvc_is_reported_as_claim_unknown_until_deploy_has_compared_its_records(
     cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
-    account = operator("observe", "node-statistics", "deploy", "api-server")
+    account = operator("operator", table.READ_KUBELETS)
     cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
     first = cluster.play("deploy")
     assert first.exit_code == 0 and read_recorded_pvcs(cluster) == read_actual_pvcs(cluster), first.output

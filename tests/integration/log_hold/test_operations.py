@@ -7,7 +7,6 @@ from __future__ import annotations
 import os
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
 
 from testbed import images
 from tests.integration.membership.support import REAL_SERVER
@@ -40,17 +39,15 @@ def has_log_hold(members):
     )
 
 
-def test_enabling_pc_log_hold_on_an_existing_cluster_lets_upgrade_and_fence_lose_no_write_under_load(
-    members, operator
-):
-    # An account that cannot create pods deploys without the hold, unless the image has its published name.
+def test_enabling_pc_log_hold_on_an_existing_cluster_lets_upgrade_and_fence_lose_no_write_under_load(members):
+    # If the image cannot be tested, deploy omits the hold, unless the image has its published name.
     image = f"mirror.testbed/robustmq:{members.server.tag}"
     images.run_ctr("images", "tag", "--force", members.server.image, image)
-    roles = ("observe", "deploy", "administrator", "member-services", "api-server")
-    account = operator(*roles, without=Permission("create", "pods"))
-    run = members.play_successfully(
-        "deploy", pc_log_hold=True, pc_image=image, pc_kubeconfig=account.kubeconfig, pc_network_policy=False
-    )
+    kubectl("create", "namespace", members.namespace)
+    quota = ("quota", "no-helpers", "-n", members.namespace)
+    kubectl("create", *quota, "--hard=pods=0", "--scopes=Terminating")
+    run = members.play_successfully("deploy", pc_log_hold=True, pc_image=image, pc_network_policy=False)
+    kubectl("delete", *quota)
     assert "could not be tested" in run.output and not has_log_hold(members)
 
     write_until(members, lambda: read_purged_index(members))

@@ -101,7 +101,7 @@ def test_fence_hibernate_wake_and_resize_lose_no_write(cluster: Cluster, profile
 def test_documented_roles_are_enough_for_scale_fence_hibernate_and_recover(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    account = operator("observe", "replace_member", "membership")
+    account = operator("operator")
     members = deploy_generation(cluster, "contract", pc_replicas=1)
     account_variables = {
         "pc_kubeconfig": str(account.kubeconfig),

@@ -25,7 +25,7 @@ def read_user(kubeconfig: str) -> Object:
 @pytest.fixture
 def account(cluster: Cluster, operator: t.Callable[..., Operator]) -> Operator:
     """Return an account with the documented Role. The playbook needs a StatefulSet, but no pods."""
-    account = operator("monitoring")
+    account = operator("operator")
     labels = {"app": "robustmq"}
     pod = {"containers": [{"name": NAME, "image": "robustmq/placement-center:0.3.0"}]}
     template = {"metadata": {"labels": labels}, "spec": pod}

@@ -79,7 +79,7 @@ def has_warning(run: PlaybookResult, text: str) -> bool:
 def test_prometheus_operator_loads_the_alert_rules_and_later_runs_keep_them_and_admit_the_scraper(
     cluster: Cluster, prometheus_stack: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
-    account, (role, cluster_role) = operator(), load_documented_roles("monitoring")
+    account, (role, cluster_role) = operator(), load_documented_roles("operator")[:2]
     account.grant(role)
     cluster.play_successfully("deploy", **V0_4)
     generation = cluster.get("statefulset", NAME)["metadata"]["generation"]
@@ -89,7 +89,8 @@ def test_prometheus_operator_loads_the_alert_rules_and_later_runs_keep_them_and_
             "monitoring", quick=False, pc_kubeconfig=account.kubeconfig, **variables
         )
 
-    assert has_warning(run_monitoring(), "Grant the ClusterRole")
+    failure = cluster.play("monitoring", quick=False, pc_kubeconfig=account.kubeconfig).failure()
+    assert failure["reason"] == "forbidden" and "pc_monitoring_labels" in failure["hint"], failure
     with run_prometheus_operator(tmp_path, cluster.namespace, prometheus_stack.namespace):
         assert read_generated_config(prometheus_stack) == ([], [])
 

@@ -11,11 +11,11 @@ import typing as t
 
 import pytest
 import yaml
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 
 from testbed.packages import ensure_program
 from tests.integration.support.access.api_proxy import faulty_api_proxy
-from tests.integration.support.access.operator_account import Operator, load_documented_roles
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, PlaybookResult, kubectl
 from tests.integration.support.eventually import wait_until
 from tests.integration.support.playbooks.backup_runs import create_backup
@@ -110,7 +110,7 @@ def test_monitoring_playbook_manages_prometheus_operator_objects_with_the_docume
 ) -> None:
     install_operator_crds()
     missing = Permission("create", "prometheusrules", "monitoring.coreos.com")
-    account = operator("monitoring", without=missing)
+    account = operator("operator", without=missing)
     assert cluster.play("deploy", pc_replicas=1, **V0_4).exit_code == 0
     kubeconfig = json.loads(pathlib.Path(account.kubeconfig).read_text())
     settings: Object = {"pc_kubeconfig": kubeconfig, "pc_labels": {"release": "stack"}}
@@ -119,7 +119,7 @@ def test_monitoring_playbook_manages_prometheus_operator_objects_with_the_docume
         return str(cluster.play("monitoring", quick=False, **settings, **variables).failure()["reason"])
 
     assert expect_failure() == "forbidden"
-    account.grant(load_documented_roles("monitoring")[0])
+    account.replace_roles("operator")
     assert expect_failure(pc_http_clients=[{"ipBlock": {"cidr": "everybody"}}]) == "invalid_object"
     kubectl("create", "configmap", f"{NAME}-dashboard", "-n", cluster.namespace)
     assert expect_failure() == "field_conflict"

@@ -71,7 +71,7 @@ def assert_member_replaced(cluster: Cluster, ordinal: int, old_uid: str, other_p
 def test_replace_member_replaces_a_destroyed_volume_without_lost_writes_and_resumes_after_a_kill(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    kubeconfig = operator("observe", "replace_member").kubeconfig
+    kubeconfig = operator("operator").kubeconfig
     assert cluster.play("deploy").exit_code == 0
     wait_healthy(cluster)
     pvc_versions, old_pvc, other_pod_uids = (

@@ -12,6 +12,7 @@ import time
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import table
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
@@ -50,7 +51,7 @@ def read_object_versions(cluster: Cluster, ignored_config_map: str) -> Object:
 def test_drill_verifies_a_backup_and_changes_nothing_in_the_running_cluster(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    kubeconfig = operator("observe", "backup", "drill-anywhere").kubeconfig
+    kubeconfig = operator("backup", table.DRILL_ANYWHERE, table.TEST_BROKER_ANYWHERE).kubeconfig
     deploy_cluster(cluster)
     wait_healthy(cluster)
     backup_id = create_backup(cluster)["id"]
@@ -87,7 +88,7 @@ def test_drill_verifies_a_backup_and_changes_nothing_in_the_running_cluster(
 def test_restore_test_in_an_existing_namespace_passes_with_limited_roles_and_leaves_no_object_there(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    account, drill_namespace = operator("observe", "backup"), f"{cluster.namespace}-drill"
+    account, drill_namespace = operator("backup"), f"{cluster.namespace}-drill"
     deploy_cluster(cluster)
     wait_healthy(cluster)
     backup_id = create_backup(cluster)["id"]
@@ -101,7 +102,7 @@ def test_restore_test_in_an_existing_namespace_passes_with_limited_roles_and_lea
     try:
         for namespace in (cluster.namespace, drill_namespace):
             kubectl("label", "namespace", namespace, "pod-security.kubernetes.io/enforce=restricted")
-        account.grant_in_namespace(drill_namespace, "drill")
+        account.grant_drill_role(drill_namespace)
         account.apply_admission_policy(cluster.namespace, drill_namespace)
         kubectl("create", "configmap", "owners", "-n", drill_namespace)
         objects_before = kubectl("get", KINDS, "-n", drill_namespace, "-o", "name")

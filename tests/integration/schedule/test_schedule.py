@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 
 from tests.integration.support.access import another_team
 from tests.integration.support.access.operator_account import POLICY_DENIAL, run_kubectl_as, write_kubeconfig
@@ -110,8 +110,8 @@ def test_scheduled_jobs_cannot_touch_volumes_or_snapshots_of_another_team(
 
 
 def test_schedule_grants_nothing_if_it_cannot_create_the_admission_policy(cluster, operator):
-    right = Permission("create", "validatingadmissionpolicybindings", "admissionregistration.k8s.io", True)
-    account = operator("observe", "backup", "schedule", without=right)
+    right = Permission("create", "validatingadmissionpolicybindings", "admissionregistration.k8s.io")
+    account = operator("admin", without=right)
     labels = {"app": "robustmq"}
     template = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": NAME, "image": IMAGE}]}}
     spec = {"replicas": 0, "selector": {"matchLabels": labels}, "template": template}
@@ -188,7 +188,7 @@ def test_schedule_rejects_bad_input_never_overwrites_a_users_cronjob_and_shows_a
 
 
 def test_schedule_needs_exactly_the_documented_roles(cluster, operator, drill_namespace):
-    account = operator("observe", "backup", "schedule")
+    account = operator("admin")
     assert cluster.play("deploy").exit_code == 0
     options = {
         "schedules": ALL_SCHEDULES,
@@ -196,12 +196,11 @@ def test_schedule_needs_exactly_the_documented_roles(cluster, operator, drill_na
         "variables": {"pc_drill_namespace": drill_namespace},
     }
     options["kubeconfig"] = account.kubeconfig
-    account.grant_in_namespace(drill_namespace, "schedule")
     result = cluster.run_module("pc_schedule", **options)
-    assert (result["reason"], "attempting to grant" in result["msg"]) == ("forbidden", True), result
+    assert (result["reason"], drill_namespace in result["msg"]) == ("forbidden", True), result
     assert not read_objects(cluster)
 
-    account.grant_in_namespace(drill_namespace, "drill")
+    account.grant_drill_role(drill_namespace, "admin")
     result = cluster.run_module("pc_schedule", **options)
     assert result["changed"] and not result.get("failed"), result
     assert cluster.run_module("pc_schedule", **{**options, "schedules": STATUS_SCHEDULE})["deleted"]

@@ -8,6 +8,7 @@ import json
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import table
 
 from tests.integration.support.access import another_team
 from tests.integration.support.access.operator_account import POLICY_DENIAL, Operator, run_kubectl_as
@@ -21,7 +22,14 @@ RECLAIM_DELETE = {"spec": {"persistentVolumeReclaimPolicy": "Delete"}}
 def test_admission_policy_limits_cluster_wide_permissions_to_the_listed_namespaces(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    account = operator("observe", "backup", "restore", "restore-lost", "drill-anywhere", "node-statistics")
+    account = operator(
+        "operator",
+        table.CREATE_NAMESPACE,
+        table.IMPORT_SNAPSHOTS,
+        table.DRILL_ANYWHERE,
+        table.TEST_BROKER_ANYWHERE,
+        table.READ_KUBELETS,
+    )
     own_namespace, own_pv, foreign_pv = (
         cluster.namespace,
         f"ours-{cluster.namespace}",
@@ -74,7 +82,7 @@ def test_admission_policy_limits_cluster_wide_permissions_to_the_listed_namespac
 def test_admission_policy_limits_node_proxy_requests_to_the_kubelets_statistics_and_configuration(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    account = operator("observe", "node-statistics")
+    account = operator("observer", table.READ_KUBELETS)
     node = kubectl("get", "nodes", "-o", "jsonpath={.items[0].metadata.name}")
 
     def get_from_kubelet(path: str) -> str:

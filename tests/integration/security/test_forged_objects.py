@@ -47,7 +47,7 @@ def create_drill_namespace(cluster: Cluster, account: Operator) -> t.Iterator[st
     name = f"{cluster.namespace}-drill"
     kubectl("create", "namespace", name)
     kubectl("create", "configmap", "owners", "-n", name)
-    account.grant_in_namespace(name, "drill")
+    account.grant_drill_role(name)
     try:
         yield name
     finally:
@@ -58,7 +58,7 @@ def create_drill_namespace(cluster: Cluster, account: Operator) -> t.Iterator[st
 def test_forged_objects_in_the_namespace_make_no_playbook_change_anything_outside_the_namespace(
     cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
-    account = operator("observe", "backup", "restore", "expand")
+    account = operator("operator")
     attacker = Attacker(cluster, tmp_path)
     deploy_cluster(cluster)
     wait_healthy(cluster)

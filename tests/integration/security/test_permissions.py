@@ -6,15 +6,23 @@ from __future__ import annotations
 
 import json
 import typing as t
+from unittest import mock
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import (
-    HEALTH_PERMISSIONS,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs, table
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.check import (
+    find_missing_permissions,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import (
     Permission,
+    Target,
 )
 
+from tests.compatibility.recordings import load_roles_of_0_6_0
 from tests.integration.support.access.operator_account import (
     Operator,
+    build_role,
     remove_permission,
 )
 from tests.integration.support.cluster import NAME, XFS, Cluster, kubectl, wait_healthy
@@ -22,6 +30,7 @@ from tests.integration.support.playbooks.backup_runs import (
     RESTIC,
     create_backup,
     create_repository,
+    expect_backup_failure,
     list_backup_leftovers,
 )
 from tests.integration.support.playbooks.call_health import get_reason_codes, probe_health
@@ -33,18 +42,21 @@ from tests.integration.support.playbooks.restore_runs import (
     run_restore,
     start_restore,
 )
+from tests.support.messages import mentions
 from tests.support.phrases import Phrase
 
 NO_SPACE_CHECK = {"min_free_percent": 0}
+HEALTH_PERMISSIONS = [
+    *(each for rule in table.MEMBER_HEALTH_RULES for each in rule.list_permissions(Target("any", NAME))),
+    Permission("get", "nodes"),
+]
 
 
 @pytest.mark.core
 def test_documented_roles_are_enough_for_deploy_status_and_destroy(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    cluster.env["K8S_AUTH_KUBECONFIG"] = operator(
-        "observe", "deploy", "api-server", "node-statistics"
-    ).kubeconfig
+    cluster.env["K8S_AUTH_KUBECONFIG"] = operator("operator", table.READ_KUBELETS).kubeconfig
     run = cluster.play("deploy")
     assert run.exit_code == 0, run.output
     second_deploy = cluster.play("deploy")
@@ -72,17 +84,16 @@ def test_documented_roles_are_enough_for_deploy_status_and_destroy(
 def test_the_documented_roles_are_enough_to_observe_upgrade_and_expand(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    account = operator("observe")
+    account = operator("observer")
     cluster.play_successfully("deploy", **XFS)
     check_free_space_without_node_statistics(cluster, account.kubeconfig)
     for permission in HEALTH_PERMISSIONS:
         check_health_without_permission(cluster, account.kubeconfig, permission)
 
     cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
-    account.replace_roles("observe", "upgrade")
+    account.replace_roles("operator", table.READ_KUBELETS)
     check_upgrade_rollback_and_restart(cluster)
 
-    account.replace_roles("observe", "expand", "node-statistics")
     check_expand(cluster)
 
 
@@ -99,8 +110,8 @@ def check_free_space_without_node_statistics(cluster: Cluster, kubeconfig: str) 
 
 
 def check_health_without_permission(cluster: Cluster, kubeconfig: str, permission: Permission) -> None:
-    kind = "ClusterRole" if permission.is_cluster_scoped else "Role"
-    name = f"placement-center-observe-{cluster.namespace}"
+    kind = "Role" if permission.namespace else "ClusterRole"
+    name = f"placement-center-observer-{cluster.namespace}"
     role = json.loads(kubectl("get", kind, name, "-n", cluster.namespace, "-o", "json"))
     reduced_role = {**role, "metadata": {"name": name}, "rules": remove_permission(role["rules"], permission)}
     kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(reduced_role))
@@ -152,9 +163,7 @@ def check_expand(cluster: Cluster) -> None:
 def test_deploy_fails_before_any_write_without_a_permission_that_its_health_check_needs(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    cluster.env["K8S_AUTH_KUBECONFIG"] = operator(
-        "observe", "deploy", "api-server", without=Permission("list", "events")
-    ).kubeconfig
+    cluster.env["K8S_AUTH_KUBECONFIG"] = operator("operator", without=Permission("list", "events")).kubeconfig
     failure = cluster.play("deploy").failure()
     assert failure["reason"] == "forbidden" and "list events" in failure["msg"]
     assert cluster.get("configmap")["items"] == [
@@ -162,11 +171,82 @@ def test_deploy_fails_before_any_write_without_a_permission_that_its_health_chec
     ]
 
 
+def grant_roles_of_0_6_0(account: Operator, *sources: str) -> None:
+    """Give the account only what these files or scheduled Jobs of release 0.6.0 had."""
+    account.remove()
+    for source in sources:
+        for kind, rules in load_roles_of_0_6_0()[source].items():
+            role = build_role("Role" if kind == "DrillRole" else kind, source.removesuffix(".yml"), rules)
+            if kind == "DrillRole":
+                role["metadata"]["namespace"] = f"{account.cluster.namespace}-drill"
+            account.grant(role)
+
+
+@pytest.mark.long
+def test_account_with_the_roles_of_0_6_0_gets_its_result_or_one_error_before_any_write(
+    cluster: Cluster, operator: t.Callable[..., Operator]
+) -> None:
+    account = operator()
+    cluster.play_successfully("deploy")
+    wait_healthy(cluster)
+    create_repository(cluster)
+    check_old_operator_is_told_what_to_apply(cluster, account)
+    check_old_jobs_still_run(cluster, account)
+
+
+def check_old_operator_is_told_what_to_apply(cluster: Cluster, account: Operator) -> None:
+    grant_roles_of_0_6_0(account, "observe.yml", "upgrade.yml")
+    limited = {"pc_kubeconfig": account.kubeconfig}
+    cluster.play_successfully("status", pc_must_pass=True, **limited)
+    before, variables = (
+        cluster.read_resource_versions(),
+        {"pc_image": "robustmq/placement-center:0.4.0", **limited},
+    )
+    for flags in ((), ("--check",)):
+        failure = cluster.play("upgrade", *flags, **variables).failure()
+        assert failure["reason"] == "forbidden" and "docs/permissions/operator.yml" in failure["hint"], (
+            failure
+        )
+        assert mentions(failure["msg"], "pods/portforward", "secrets", "list persistentvolumes"), failure
+    assert cluster.read_resource_versions() == before and not cluster.get("lease")["items"]
+
+    # Without the list of rules, as with another authorizer, the access reviews give the same answer.
+    kube, target = Kube({"kubeconfig": account.kubeconfig}), Target(cluster.namespace, NAME)
+    missing = find_missing_permissions(kube, target, needs.for_operation({}))
+    with mock.patch.object(kube, "list_rules", return_value=[]):
+        assert find_missing_permissions(kube, target, needs.for_operation({})) == missing != {}
+
+    account.replace_roles("operator")
+    cluster.play_successfully("upgrade", "--check", **variables)
+
+
+def check_old_jobs_still_run(cluster: Cluster, account: Operator) -> None:
+    limited, drill_namespace = {"pc_kubeconfig": account.kubeconfig}, f"{cluster.namespace}-drill"
+    grant_roles_of_0_6_0(account, "snapshot-job")
+    assert create_backup(cluster, **limited)["level"] == 2
+    failure = expect_backup_failure(cluster, **RESTIC, pc_backup_source="cold", **limited)
+    assert failure["reason"] == "forbidden" and f"patch statefulsets named {NAME}" in failure["msg"], failure
+
+    grant_roles_of_0_6_0(account, "cold-job")
+    kubectl("create", "quota", "members", "-n", cluster.namespace, "--hard=pods=10")
+    assert create_backup(cluster, **RESTIC, pc_backup_source="cold", **limited)["level"] == 2
+
+    grant_roles_of_0_6_0(account, "status-job")
+    cluster.play_successfully("status", pc_must_pass=True, pc_backup_max_age=1, **limited)
+
+    kubectl("create", "namespace", drill_namespace)
+    try:
+        grant_roles_of_0_6_0(account, "drill-job")
+        cluster.play_successfully("drill", pc_drill_namespace=drill_namespace, **limited)
+    finally:
+        kubectl("delete", "namespace", drill_namespace, "--wait=false")
+
+
 @pytest.mark.long
 def test_the_documented_roles_are_enough_for_a_backup_of_every_kind(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    kubeconfig = operator("observe", "backup").kubeconfig
+    kubeconfig = operator("backup").kubeconfig
     assert cluster.play("deploy").exit_code == 0
     wait_healthy(cluster)
     create_repository(cluster)
@@ -190,7 +270,7 @@ def test_the_documented_roles_are_enough_for_a_backup_of_every_kind(
 def test_the_documented_roles_are_enough_for_a_restore_and_its_rollback(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
-    kubeconfig = operator("observe", "restore", "api-server").kubeconfig
+    kubeconfig = operator("operator").kubeconfig
     assert cluster.play("deploy", pc_network_policy=False).exit_code == 0
     wait_healthy(cluster)
     create_repository(cluster)

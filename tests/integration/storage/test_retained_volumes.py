@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Permission
 
 from tests.integration.broker.support import assert_messages_kept, can_log_in, publish_messages
 from tests.integration.membership.support import KILLED_RUN_OPTIONS, open_runbook, run_successfully
@@ -103,11 +104,11 @@ def test_new_and_replaced_members_start_empty_and_their_volumes_are_retained(mem
 
 
 def test_account_that_may_not_patch_volumes_gets_an_error_whose_advice_works(members, operator):
-    roles = ("observe", "deploy", "api-server", "administrator", "member-services", "broker")
-    account = operator(*roles)
+    account = operator("operator", without=Permission("patch", "persistentvolumes"))
     variables = {"pc_kubeconfig": account.kubeconfig, **ON_LOCAL_PATH}
     failure = members.play("deploy", **variables).failure()
-    assert failure["reason"] == "reclaim_delete" and not members.find("statefulset", NAME)
+    assert failure["reason"] == "forbidden" and "pc_storage_reclaim_policy" in failure["hint"], failure
+    assert not members.find("statefulset", NAME)
 
     # The user accepts the risk, which later playbooks respect.
     members.play_successfully("deploy", pc_storage_reclaim_policy="Delete", **variables)
@@ -123,8 +124,8 @@ def test_account_that_may_not_patch_volumes_gets_an_error_whose_advice_works(mem
     assert members.play_successfully("deploy", **variables).changed == 0
 
     broker_variables = {"pc_kubeconfig": account.kubeconfig, **BROKER_SIZE}
-    assert members.play("broker", **broker_variables).failure()["reason"] == "reclaim_delete"
+    assert members.play("broker", **broker_variables).failure()["reason"] == "forbidden"
     assert not members.find("statefulset", "broker")
-    account.replace_roles(*roles, "retain-volumes")
+    account.replace_roles("operator")
     members.play_successfully("broker", **broker_variables)
     assert list_policies(members) == ["Retain"] * 4

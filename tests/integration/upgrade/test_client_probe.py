@@ -179,7 +179,7 @@ def test_restart_succeeds_with_a_warning_when_its_mqtt_probe_cannot_log_in_to_th
     def restart(**variables: t.Any) -> PlaybookResult:
         return play(cluster, "restart", pc_ordinal=3, **variables)
 
-    account = operator("observe", "upgrade")
+    account = operator("operator")
     deployed = deploy_generation(cluster, "v0_4")
     receipt = get_receipt(restart())
     assert not receipt["clients"]["measured"] and not receipt["concerns"]
@@ -191,8 +191,6 @@ def test_restart_succeeds_with_a_warning_when_its_mqtt_probe_cannot_log_in_to_th
     assert get_receipt(restart(pc_mqtt_secret="right"))["clients"]["measured"]
     assert_not_measured(restart(pc_mqtt_secret="wrong"), "credentials")
 
-    assert_not_measured(restart(pc_kubeconfig=str(account.kubeconfig)), "broker-credentials")
-    account.grant_in_namespace(cluster.namespace, "client-probe")
     with Sensors(broker.address, broker.superuser, 4):  # waits until the unmeasured restarts have no effect
         assert get_receipt(restart(pc_kubeconfig=str(account.kubeconfig)))["clients"]["measured"]
 

@@ -53,8 +53,8 @@ codes:
   volumes_left:
     meaning: |
       The PVCs of an earlier cluster with this name were deleted, for example with their namespace, but the PersistentVolumes still exist as
-      ``Released``. ``deploy`` stops without changing anything, because the new members would start on empty volumes. This check needs permission to
-      list PersistentVolumes. The plan of a ``restore`` warns about such volumes.
+      ``Released``. ``deploy`` stops without changing anything, because the new members would start on empty volumes.
+      The plan of a ``restore`` warns about such volumes.
 
       ``recover`` reports this code in two cases:
 

@@ -112,8 +112,8 @@ codes:
 
       *To confirm:* The warning names the cause.
     hint: >-
-      To send MQTT test messages, the run needs a running broker, the Python package paho-mqtt, and the permissions in
-      ``docs/permissions/client-probe.yml``. To use other MQTT credentials, set ``pc_mqtt_secret``.
+      To send MQTT test messages, the run needs a running broker and the Python package paho-mqtt. For a broker in another namespace, the account
+      also needs the Role in ``docs/permissions/operator.yml`` there. To use other MQTT credentials, set ``pc_mqtt_secret``.
   write_lost:
     meaning: |
       The cluster acknowledged one of the operation's test writes and then lost it. Your clients' writes may have been lost too.

@@ -126,15 +126,13 @@ codes:
     meaning: |
       Warning. Clients may have written to the restored members before the members were verified. The message gives one of these causes:
 
-      - The members have no NetworkPolicy, and none could be created.
       - The members' NetworkPolicy allows addresses that could not be confirmed as the API server's.
       - Another NetworkPolicy allows clients to connect.
 
-      *To confirm:* Run ``kubectl get networkpolicy`` and ``kubectl auth can-i list endpointslices -n default``.
+      *To confirm:* Run ``kubectl get networkpolicy``.
     hint: >-
       Before the next restore, make sure that clients cannot reach the members while it runs. Either stop the clients yourself, or fix the cause that this
-      warning names. If the API server's addresses could not be read, grant the permissions in ``docs/permissions/api-server.yml``. If the members have no
-      NetworkPolicy, deploy with ``pc_network_policy`` set to true.
+      warning names.
   paper_not_kept:
     meaning: |
       Warning. The cluster was restored, but the playbook could not recreate the ConfigMap that contains the backup manifest.

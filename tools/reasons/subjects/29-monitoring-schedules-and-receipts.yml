@@ -56,7 +56,7 @@ codes:
     meaning: |
       The receipt could not be stored in the ConfigMap ``NAME-receipts``. The message quotes the error.
     hint: >-
-      Grant your account the RBAC verbs get, create and patch on configmaps.
+      Fix the cause that the message quotes, such as a full quota for ConfigMaps. The receipt's file is not affected.
   receipt_not_written:
     meaning: |
       Warning. The receipt could not be written as a file on the host that ran the module. The copy in the ConfigMap ``NAME-receipts`` is not affected.
@@ -65,7 +65,5 @@ codes:
   event_not_written:
     meaning: |
       Warning. A Kubernetes Event about the operation could not be created.
-
-      *To confirm:* Run ``kubectl auth can-i create events``.
     hint: >-
-      Grant your account the RBAC verb create on events. Or do without Events, and read the playbook's output and the receipt (operation record) instead.
+      Fix the cause that the message quotes. Or do without Events, and read the playbook's output and the receipt (operation record) instead.

@@ -31,7 +31,7 @@ def require_permissions(kube: Kube, target: Target, needs: t.Sequence[Need]) -> 
     missing = find_missing_permissions(kube, target, [need for need in needs if need.is_certain])
     if not missing:
         return
-    sentences = ["This account is missing permissions.", *_describe(missing)]
+    sentences = [f"{_describe_account(kube)} is missing permissions.", *_describe(missing)]
     possible = find_missing_permissions(kube, target, [need for need in needs if not need.is_certain])
     if possible := {each: need for each, need in possible.items() if each not in missing}:
         sentences += ["Depending on the cluster's state, the playbook needs more.", *_describe(possible)]
@@ -61,16 +61,10 @@ def find_missing_permissions(kube: Kube, target: Target, needs: t.Iterable[Need]
         return {each: need_by_permission[each] for each, answer in zip(doubtful, answers) if answer is False}
 
 
-def _review(kube: Kube, kind: str, spec: Object) -> Object:
-    review = {"apiVersion": "authorization.k8s.io/v1", "kind": kind, "metadata": {"generateName": ""}}
-    return kube.create({**review, "spec": spec}, has_defaults=True).get("status") or {}
-
-
 def _list_rules(kube: Kube, namespace: str) -> list[Object]:
     """Return the account's rules in a namespace or at the cluster scope; none if they cannot be listed."""
     with contextlib.suppress(Forbidden, InvalidObject):
-        status = _review(kube, "SelfSubjectRulesReview", {"namespace": namespace or NO_NAMESPACE})
-        return list(status.get("resourceRules") or ())
+        return kube.list_rules(namespace or NO_NAMESPACE)
     return []
 
 
@@ -79,14 +73,16 @@ def _is_allowed(kube: Kube, permission: Permission) -> bool | None:
 
     A run goes on without an answer. Each request is still authorized, and a denied request ends the run.
     """
-    resource, _slash, subresource = permission.resource.partition("/")
-    attributes = {**permission._asdict(), "resource": resource, "subresource": subresource}
-    try:
-        status = _review(kube, "SelfSubjectAccessReview", {"resourceAttributes": attributes})
-    except (Forbidden, InvalidObject):
-        return None
-    is_allowed = bool(status.get("allowed"))
-    return None if status.get("evaluationError") and not (is_allowed or status.get("denied")) else is_allowed
+    verb, resource, group, namespace, name = permission
+    with contextlib.suppress(Forbidden, InvalidObject):
+        return kube.is_allowed(verb, group, resource, namespace, name)
+    return None
+
+
+def _describe_account(kube: Kube) -> str:
+    with contextlib.suppress(Forbidden, InvalidObject):  # Kubernetes tells the name since 1.28
+        return f'Account "{kube.read_username()}"'
+    return "This account"
 
 
 def _describe(permissions: t.Iterable[Permission]) -> list[str]:

@@ -45,7 +45,7 @@ def read_secrets(names: t.Iterable[str]) -> Need:
     return Need(OPERATOR, "read Secrets", (_in_namespace("", "secrets", "get", joined),) if joined else ())
 
 
-_MEMBER_HEALTH_RULES = (
+MEMBER_HEALTH_RULES = (
     _in_namespace("apps", "statefulsets", "get"),
     _in_namespace("", "pods", "list watch"),
     _in_namespace("", "pods/proxy", "get create"),
@@ -60,7 +60,7 @@ _MEMBER_HEALTH_RULES = (
 OBSERVE = _add(
     OBSERVER,
     "check the cluster's health",
-    *_MEMBER_HEALTH_RULES,
+    *MEMBER_HEALTH_RULES,
     _in_namespace("", "configmaps", "list"),
     _in_namespace("apps", "controllerrevisions", "list"),
     _in_namespace(NETWORKING, "networkpolicies", "get"),
@@ -154,7 +154,7 @@ DRILL = _add(
 DRILL_IN_NAMESPACE = _add(
     BACKUP,
     "run a restore test",
-    *_move(Scope.DRILL_NAMESPACE, _MEMBER_HEALTH_RULES),
+    *_move(Scope.DRILL_NAMESPACE, MEMBER_HEALTH_RULES),
     _in_drill_namespace("", "configmaps", "list create delete"),
     _in_drill_namespace("", "secrets services persistentvolumeclaims", "list create delete"),
     _in_drill_namespace(NETWORKING, "networkpolicies", "list create delete"),
@@ -281,7 +281,7 @@ PROTECT = _add(
 DRILL_ANYWHERE = _add(
     ADMIN,
     "run a restore test in a new namespace",
-    *_move(Scope.CLUSTER, _MEMBER_HEALTH_RULES),
+    *_move(Scope.CLUSTER, MEMBER_HEALTH_RULES),
     _in_cluster("", "namespaces", "list create delete"),
     _in_cluster("", "configmaps secrets services persistentvolumeclaims", "create"),
     _in_cluster("apps", "statefulsets", "list create"),

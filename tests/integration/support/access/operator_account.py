@@ -9,39 +9,58 @@ import pathlib
 import subprocess
 
 import yaml
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import table
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import (
+    Need,
+    Permission,
+    Scope,
+    Target,
+    render_rules,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.schedule import admission
 
-from tests.integration.support.cluster import Cluster, Object, kubectl
+from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import wait_until
 
 POLICY_DENIAL = admission.DENIAL
 PERMISSIONS_DIR = pathlib.Path(__file__).parents[4] / "docs/permissions"
+Without = Permission | None  # to remove from the roles; only its verb and resource count
 
 
 class Operator:
-    """A ServiceAccount with the Roles from some files in docs/permissions, and its own kubeconfig."""
+    """A ServiceAccount with its own kubeconfig, and with files from docs/permissions or single needs."""
 
     def __init__(
-        self, cluster: Cluster, folder: pathlib.Path, *files: str, without: Permission | None = None
+        self, cluster: Cluster, folder: pathlib.Path, *roles: str | Need, without: Without = None
     ) -> None:
         self.cluster, self.created_objects = cluster, list[Object]()
         kubectl("create", "namespace", cluster.namespace)
         kubectl("create", "serviceaccount", "operator", "-n", cluster.namespace)
-        self.replace_roles(*files, without=without)
+        self.replace_roles(*roles, without=without)
         self.kubeconfig = write_kubeconfig(cluster.namespace, "operator", folder)
 
-    def replace_roles(self, *files: str, without: Permission | None = None) -> None:
-        """Give the account the Roles from these files, and no other Role."""
+    def replace_roles(self, *roles: str | Need, without: Without = None) -> None:
+        """Give the account the Role and ClusterRole of each of these files or needs, and no other role."""
         self.remove()
-        for file in files:
-            for role in load_documented_roles(file):
+        for each in roles:
+            for role in load_documented_roles(each)[:2] if isinstance(each, str) else self._build_roles(each):
                 self.grant(role, without)
 
+    def _build_roles(self, need: Need) -> list[Object]:
+        target, name = Target(self.cluster.namespace, NAME), f"need-{table.NEEDS.index(need)}"
+        scopes = {"Role": Scope.NAMESPACE, "ClusterRole": Scope.CLUSTER}
+        return [build_role(kind, name, render_rules([need], scope, target)) for kind, scope in scopes.items()]
+
     def grant_in_namespace(self, namespace: str, file: str) -> None:
-        """Grant the Roles from a file in a namespace other than the cluster's."""
-        for role in load_documented_roles(file):
-            self.grant({**role, "metadata": {**role["metadata"], "namespace": namespace}})
+        """Grant a file's Role in a namespace other than the cluster's."""
+        self._grant_elsewhere(namespace, load_documented_roles(file)[0])
+
+    def grant_drill_role(self, namespace: str, file: str = "backup") -> None:
+        """Grant a file's Role for the namespace of a restore test."""
+        self._grant_elsewhere(namespace, load_documented_roles(file)[2])
+
+    def _grant_elsewhere(self, namespace: str, role: Object) -> None:
+        self.grant({**role, "metadata": {**role["metadata"], "namespace": namespace}})
 
     def apply_admission_policy(self, *namespaces: str) -> None:
         """Apply ``fence.yml`` to limit this account to these namespaces, and wait until it is enforced."""
@@ -68,7 +87,7 @@ class Operator:
             message="the admission policy is not enforced",
         )
 
-    def grant(self, role: Object, without: Permission | None = None) -> None:
+    def grant(self, role: Object, without: Without = None) -> None:
         """Create a copy of the Role under a unique name, and bind it to this account."""
         namespace = role["metadata"].get("namespace", self.cluster.namespace)
         name = f"{role['metadata']['name']}-{self.cluster.namespace}"
@@ -110,13 +129,22 @@ def run_kubectl_as(kubeconfig: str, *args: str, text: str | None = None) -> str:
     return result.stdout + result.stderr
 
 
+def build_role(kind: str, name: str, rules: list[Object]) -> Object:
+    """Return a Role or a ClusterRole."""
+    return {
+        "apiVersion": "rbac.authorization.k8s.io/v1",
+        "kind": kind,
+        "metadata": {"name": name},
+        "rules": rules,
+    }
+
+
 def load_documented_roles(file: str) -> list[Object]:
-    """Return the Roles and ClusterRoles from a file in docs/permissions."""
-    document = yaml.safe_load((PERMISSIONS_DIR / f"{file}.yml").read_text())
-    return list(document.get("items", [document]))
+    """Return the Role, the ClusterRole and the Role for restore tests from a file in docs/permissions."""
+    return list(yaml.safe_load((PERMISSIONS_DIR / f"{file}.yml").read_text())["items"])
 
 
-def remove_permission(rules: list[Object], without: Permission | None) -> list[Object]:
+def remove_permission(rules: list[Object], without: Without) -> list[Object]:
     """Return the RBAC rules without one verb on one resource. None removes nothing."""
     remaining = []
     for rule in rules:

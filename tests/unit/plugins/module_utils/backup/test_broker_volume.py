@@ -19,7 +19,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.l
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.broker_names import (
     BROKER_LABEL,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import Shard
 
 from tests.support.messages import mentions
@@ -46,7 +45,6 @@ MANAGED_OBJECT = build_object()
     [
         ({}, ""),
         (dict.fromkeys(("StatefulSet", "ConfigMap", PVC), build_object("other")), ""),
-        (dict.fromkeys(("StatefulSet", "ConfigMap", PVC), Forbidden), ""),
         ({"StatefulSet": MANAGED_OBJECT}, "data-broker-101"),
         ({"StatefulSet": MANAGED_OBJECT, PVC: build_object(phase="Lost")}, "data-broker-101"),
         (
@@ -55,13 +53,10 @@ MANAGED_OBJECT = build_object()
         ),
         ({PVC: MANAGED_OBJECT}, "StatefulSet broker"),
         ({"ConfigMap": MANAGED_OBJECT}, "StatefulSet broker"),
-        ({"StatefulSet": Forbidden, PVC: MANAGED_OBJECT}, "StatefulSet broker"),
     ],
 )
 def test_backup_records_an_omission_when_a_managed_brokers_volume_cannot_be_copied(objects, expected_text):
     def get(kind, _name, _namespace):
-        if objects.get(kind) is Forbidden:
-            raise Forbidden("Not allowed.")
         return objects.get(kind)
 
     kube = SimpleNamespace(get=get, list_objects=lambda *_args, **_options: SimpleNamespace(items=[]))

@@ -10,7 +10,6 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import node_search, scheduling
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import (
     PAGE_SIZE,
     ObjectList,
@@ -113,14 +112,3 @@ def test_node_listing_reads_further_pages_only_until_the_callers_condition_is_me
     kube: t.Any = FakeNodeApi()
     assert len(node_search.read_nodes_until(kube, bool)) == node_search.SMALL_PAGE_SIZE
     assert len(node_search.read_nodes_until(kube, lambda _nodes: False)) == 5000
-
-
-def test_node_is_read_by_a_filtered_list_request_if_getting_nodes_is_forbidden() -> None:
-    class ListOnly:
-        def get(self, _kind: str, _name: str) -> None:
-            raise Forbidden("cannot get nodes")
-
-        def list_objects(self, _kind: str, field_selector: str) -> ObjectList:
-            return ObjectList([{"selected": field_selector}], "1")
-
-    assert node_search.read_node(t.cast(t.Any, ListOnly()), "n1") == {"selected": "metadata.name=n1"}

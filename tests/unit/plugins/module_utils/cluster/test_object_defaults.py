@@ -12,7 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.connection import AUTH_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import admission_checks
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Forbidden
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
@@ -334,22 +334,17 @@ def test_member_container_has_the_same_name_in_every_profile() -> None:
     assert {profile.container_name for profile in PROFILES.values()} == {object_defaults.MEMBER_CONTAINER}
 
 
-@pytest.mark.parametrize("has_permissions", [True, False])
 def test_module_reads_the_statefulsets_labels_to_inherit_only_once_when_it_first_creates_an_object(
-    monkeypatch: pytest.MonkeyPatch, has_permissions: bool
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     reads, bodies = [], []
 
     def get(_kube: Kube, kind: str, name: str, _namespace: str = "") -> Object:
         reads.append(f"{kind}/{name}")
-        if kind == "Service" and not has_permissions:
-            raise Forbidden("no")
         return STATEFULSET if kind == "StatefulSet" else {"spec": {"selector": {"cost": "42"}}}
 
     def list_objects(_kube: Kube, kind: str, _namespace: str) -> ObjectList:
         reads.append(kind)
-        if not has_permissions:
-            raise Forbidden("no")
         return ObjectList([], "1")
 
     monkeypatch.setattr(Kube, "get", get)
@@ -366,4 +361,4 @@ def test_module_reads_the_statefulsets_labels_to_inherit_only_once_when_it_first
     ctx.create_api_client().create(build_pod())
     assert reads == ["StatefulSet/pc", "Service/pc", "LimitRange"] and bodies[0] == bodies[1]
     labels = bodies[0]["metadata"]["labels"]
-    assert labels["told"] == "1" and labels["owner"] == "a" and ("cost" in labels) is not has_permissions
+    assert labels["told"] == "1" and labels["owner"] == "a" and "cost" not in labels

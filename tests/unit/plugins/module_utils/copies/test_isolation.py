@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.verification import (
     VolumeCopyVerifier,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import InvalidObject
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.selectors import matches_selector
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
@@ -34,9 +34,9 @@ GROUPS_WITH_HOSTNAMES = {"g": {"nodes": {"1": "pc-0.pc-headless:1228", "2": "127
 class FakeKube:
     """A fake API server that records creations and deletions in order."""
 
-    def __init__(self, policy: Object | None, forbidden: bool = False) -> None:
+    def __init__(self, policy: Object | None, is_denied: bool = False) -> None:
         self.policy = policy
-        self.forbidden = forbidden
+        self.is_denied = is_denied
         self.calls: list[str] = []
         self.created: list[Object] = []
 
@@ -60,8 +60,8 @@ class FakeKube:
         return False
 
     def apply(self, obj: Object, _dry_run: bool = False, force: bool = False) -> Object:
-        if self.forbidden:
-            raise Forbidden("networkpolicies", "grant it")
+        if self.is_denied:
+            raise InvalidObject("an admission policy denies networkpolicies")
         return self.create(obj)
 
     def create(self, obj: Object) -> Object:
@@ -120,8 +120,8 @@ def test_verification_pod_is_not_started_when_raft_knows_a_member_by_ip_address(
     assert address in message and api.calls == []
 
 
-def test_verification_pod_is_not_started_when_creating_its_network_policy_is_forbidden() -> None:
-    api = FakeKube(build_members_policy(API), forbidden=True)
+def test_verification_pod_is_not_started_when_creating_its_network_policy_is_denied() -> None:
+    api = FakeKube(build_members_policy(API), is_denied=True)
     assert mentions(inspect_copy(api, GROUPS_WITH_HOSTNAMES), "networkpolicies") and api.calls == []
 
 

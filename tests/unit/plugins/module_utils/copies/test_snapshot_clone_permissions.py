@@ -4,12 +4,10 @@
 
 from __future__ import annotations
 
-import pathlib
 import typing as t
 from types import SimpleNamespace
 
 import pytest
-import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.scheduling import (
     OUT_OF_SERVICE_TAINT,
@@ -20,6 +18,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.s
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.http import rest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac import needs, table
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac.model import Target
 from ansible_collections.robustmq.placement_center.plugins.module_utils.records.state_annotations import (
     PHASE_HELD,
     ReplacementRecord,
@@ -34,7 +34,6 @@ from ..replace.test_simulation import LIMITS
 
 Object = dict[str, t.Any]
 Permission = tuple[str, str]  # verb, resource
-ROLES = pathlib.Path(__file__).parents[5] / "docs/permissions"
 DRIVER = {"csi": {"driver": "ebs"}, "persistentVolumeReclaimPolicy": "Delete"}
 
 
@@ -47,6 +46,9 @@ class RecordingKube:
 
     def record_use(self, verb: str, kind: str, subresource: str = "") -> None:
         self.used_permissions.add((verb, rest.API_RESOURCE_BY_KIND[kind][1] + subresource))
+
+    def list_rules(self, _namespace: str) -> list[Object]:
+        return [{"verbs": ["*"], "apiGroups": ["*"], "resources": ["*"]}]
 
     def get(self, kind: str, name: str, _namespace: str = "") -> Object | None:
         self.record_use("get", kind)
@@ -106,15 +108,6 @@ class RecordingKube:
         return created
 
 
-def read_granted_permissions(file: str, *roles: str) -> set[Permission]:
-    """Return the permissions of the named roles in a file, or of all its roles if none is named."""
-    documents = yaml.safe_load((ROLES / f"{file}.yml").read_text())["items"]
-    rules = [
-        rule for role in documents if not roles or role["metadata"]["name"] in roles for rule in role["rules"]
-    ]
-    return {(verb, resource) for rule in rules for resource in rule["resources"] for verb in rule["verbs"]}
-
-
 def build_volume_copier() -> tuple[RecordingKube, VolumeCopier, ReplaceState]:
     """Return a fake API server with a cluster, a VolumeCopier for that cluster, and the cluster's state."""
     observation = build_world().observe()
@@ -144,7 +137,7 @@ def build_volume_copier() -> tuple[RecordingKube, VolumeCopier, ReplaceState]:
     return kube, copier, state
 
 
-def test_volume_clone_uses_exactly_the_permissions_that_its_roles_grant() -> None:
+def test_volume_clone_uses_only_permissions_that_are_checked_first() -> None:
     kube, copier, state = build_volume_copier()
     members = state.observation.members
     record = ReplacementRecord(1, "c", (), PHASE_HELD, by_copy=True)
@@ -155,20 +148,11 @@ def test_volume_clone_uses_exactly_the_permissions_that_its_roles_grant() -> Non
     assert kube.live["PersistentVolume", seed.volume]["spec"]["claimRef"]["name"] == "data-pc-1"
     copier.delete_unused_clone(seed.volume, "data-pc-1")
 
-    clone_permissions = read_granted_permissions("replace_member", "placement-center-replace-member-copy")
-    base_permissions = read_granted_permissions("observe") | read_granted_permissions(
-        "replace_member", "placement-center-replace-member"
-    )
-    assert kube.used_permissions <= base_permissions | clone_permissions
-    wait_permissions = {
-        ("watch", "volumesnapshots"),
-        ("watch", "persistentvolumeclaims"),
-        ("get", "pods"),
-        ("get", "pods/log"),
-    }
-    assert clone_permissions - base_permissions <= kube.used_permissions | wait_permissions, (
-        "more is granted than is used"
-    )
+    checked = [*(need for need in needs.for_operation({}) if need.is_certain), table.CLONE_VOLUMES]
+    permissions = [
+        each for need in checked for rule in need.rules for each in rule.list_permissions(Target("n", "pc"))
+    ]
+    assert kube.used_permissions <= {(each.verb, each.resource) for each in permissions}
 
 
 UNREACHABLE_NODE_CONDITIONS = [{"type": "Ready", "status": "Unknown"}]

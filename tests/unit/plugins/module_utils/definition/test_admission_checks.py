@@ -14,7 +14,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     Forbidden,
     InvalidObject,
     PcError,
-    Refused,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 
@@ -66,9 +65,6 @@ class FakeKube:
 
     def list_objects(self, kind: str, _namespace: str, _selector: str = "") -> ObjectList:
         return ObjectList([{"kind": kind}] if f"used_{kind}" in self.errors else [], "")
-
-    def is_allowed(self, verb: str, _group: str, resource: str, _space: str) -> bool:
-        return f"may_{verb}_{resource}" not in self.errors
 
 
 def create_namespace_and_dry_run(api: FakeKube) -> list[ObjectChange]:
@@ -149,14 +145,7 @@ def test_dry_run_in_the_default_namespace_reports_invalid_fields_but_not_policy_
         )
 
 
-def test_missing_permission_error_names_the_verb_resource_and_namespace() -> None:
-    with pytest.raises(Refused, check=lambda error: mentions(error, "patch", "statefulsets", "n")):
-        admission_checks.dry_run_before_namespace_exists(
-            t.cast(t.Any, FakeKube(may_patch_statefulsets=Forbidden("no"))), STATEFULSET
-        )
-
-
-@pytest.mark.parametrize("error", [InvalidObject("the webhook does not support dry run"), Forbidden("no")])
+@pytest.mark.parametrize("error", [InvalidObject("the webhook does not support dry run")])
 def test_pod_that_cannot_be_dry_run_does_not_count_as_rejected(error: PcError) -> None:
     api = FakeKube(create_Pod=error)
     admission_checks.check_pod_and_pvc_admission(t.cast(t.Any, api), [CHANGES[2]])
@@ -170,7 +159,6 @@ def test_pod_that_cannot_be_dry_run_does_not_count_as_rejected(error: PcError) -
         (InvalidObject('error looking up service account n/x: serviceaccount "x" not found'), True),
         (InvalidObject("exceeded quota: q, requested: pods=1, used: pods=3, limited: pods=3"), False),
         (InvalidObject("the webhook does not support dry run"), False),
-        (Forbidden("no"), False),
     ],
 )
 def test_pod_admission_check_reports_rejections_but_not_quota_or_dry_run_errors(

@@ -20,6 +20,7 @@ class QuotaApi(FakeNamespaceApi):
     def __init__(self):
         super().__init__()
         self.unlistable_kind = ""
+        self.rejection = "exceeded quota: q, requested: pods=1, used: pods=4, limited: pods=3"
         self.statefulset["metadata"]["generation"] = 1
         self.statefulset["status"] |= {"currentRevision": "old", "updateRevision": "old"}
         self.template = self.statefulset["spec"]["template"]
@@ -39,12 +40,9 @@ class QuotaApi(FakeNamespaceApi):
     def exists(self, *_arguments):
         return True
 
-    def is_allowed(self, *_arguments):
-        return True
-
     def create(self, _pod, dry_run):
         assert dry_run
-        raise InvalidObject("exceeded quota: q, requested: pods=1, used: pods=4, limited: pods=3")
+        raise InvalidObject(self.rejection)
 
 
 @pytest.fixture
@@ -92,13 +90,14 @@ def test_trial_pod_of_a_killed_run_counts_only_immediately_before_a_restart(ctx)
     assert check_restart(ctx, 0, is_imminent=True) == ["quota_exceeded"]
 
 
-def test_account_that_may_not_list_quotas_gets_one_warning(ctx):
+@pytest.mark.parametrize(("used", "reasons"), [(4, ["quota_exceeded"]), (3, [])])
+def test_job_that_may_not_list_quotas_judges_a_restart_by_the_rejected_dry_run(ctx, used, reasons):
     ctx.kube.unlistable_kind = "ResourceQuota"
-    assert check_update(ctx) == check_restart(ctx, 0) == []
-    assert ctx.warnings == [new_pod_check.UNREAD_QUOTAS_WARNING]
+    ctx.kube.rejection = f"exceeded quota: q, requested: pods=1, used: pods={used}, limited: pods=3."
+    assert check_restart(ctx, 0) == reasons
 
 
-@pytest.mark.parametrize("kind", ["LimitRange", "ControllerRevision"])
-def test_quota_is_checked_although_other_objects_may_not_be_listed(ctx, kind):
-    ctx.kube.unlistable_kind = kind
-    assert check_update(ctx) == ["quota_exceeded"]
+def test_quotas_are_never_left_unchecked(ctx):
+    ctx.kube.unlistable_kind, ctx.kube.rejection = "ResourceQuota", "the webhook does not support dry run"
+    with pytest.raises(Forbidden):
+        check_restart(ctx, 0)

@@ -188,9 +188,9 @@ def test_broker_connection_info_lists_addresses_ids_client_labels_and_ports() ->
     )
     member = MemberConfig("", bootstrap.set_split_brain_guard(spec.profile, files, True), PUBLISHED_IMAGE)
 
-    def describe(clients: list[t.Any] | None, is_policy_known: bool = True) -> t.Any:
+    def describe(clients: list[t.Any] | None) -> t.Any:
         policy = None if clients is None else network.build_network_policy(spec, clients, [], ["10.0.0.1/32"])
-        return broker_access.build_connection_info(spec.profile, member, policy, is_policy_known)
+        return broker_access.build_connection_info(spec.profile, member, policy)
 
     info = describe([{"podSelector": {"matchLabels": {"app": "broker"}}}])
     assert "app=broker" in info.pop("summary")
@@ -202,5 +202,4 @@ def test_broker_connection_info_lists_addresses_ids_client_labels_and_ports() ->
         "ports": {"grpc": 1228, "http": 58080, "engine": 2000},
     }
     assert describe(None)["client_labels"] == {}
-    assert describe(None, is_policy_known=False)["client_labels"] is None
     assert describe([{"ipBlock": {"cidr": "10.1.0.0/16"}}])["client_labels"] is None

@@ -109,7 +109,6 @@ CASES: list[tuple[str, dict[str, t.Any], list[str]]] = [
         {"storage_class": {**STORAGE_CLASS, "reclaimPolicy": "Delete"}},
         ["class_differs"],
     ),
-    ("missing permission", {"missing_permissions": ("get pods/proxy",)}, ["forbidden"]),
     ("matching leftover PVC", {"pvcs": {"data-placement-center-1": build_pvc("20Gi")}}, []),
     ("same size in another unit", {"pvcs": {"data-placement-center-1": build_pvc("20480Mi")}}, []),
     ("PVC of another size", {"pvcs": {"data-placement-center-1": build_pvc("10Gi")}}, ["claim_taken"]),

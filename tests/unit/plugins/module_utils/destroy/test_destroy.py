@@ -11,7 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.destroy import cluster_objects
 from ansible_collections.robustmq.placement_center.plugins.module_utils.destroy.destroy import destroy_cluster
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 
 from tests.support.messages import mentions
@@ -115,9 +115,12 @@ class FakeKubeWithVolumeCopies(FakeKube):
         ("VolumeSnapshot", "pc-seed-1-4f3a9c"),
     ]
 
-    def __init__(self, forbidden_kind: str = "") -> None:
+    def list_rules(self, _namespace: str) -> list[Object]:
+        return [{"verbs": ["*"], "apiGroups": ["*"], "resources": ["*"]}]
+
+    def __init__(self, changed_kind: str = "") -> None:
         super().__init__()
-        self.forbidden_kind = forbidden_kind
+        self.changed_kind = changed_kind
         for kind, name in self.COPIES:
             meta = {"name": name, "namespace": "n", "uid": name, "labels": {names.SEED_LABEL: "pc"}}
             self.live[kind, name] = {"metadata": meta, "spec": {}}
@@ -128,18 +131,18 @@ class FakeKubeWithVolumeCopies(FakeKube):
         return ObjectList([each for (other, _name), each in self.live.items() if other == kind], "1")
 
     def delete(self, obj: Object, dry_run: bool = False) -> None:
-        if obj["kind"] == self.forbidden_kind:
-            raise Forbidden("may not delete it")
+        if obj["kind"] == self.changed_kind:
+            raise Conflict("it has changed")
         super().delete(obj, dry_run)
 
 
 @pytest.mark.parametrize(
-    "forbidden_kind, kept_copies", [("", []), ("VolumeSnapshot", ["VolumeSnapshot pc-seed-1-4f3a9c"])]
+    "changed_kind, kept_copies", [("", []), ("VolumeSnapshot", ["VolumeSnapshot pc-seed-1-4f3a9c"])]
 )
 def test_destroy_deletes_volume_copies_of_a_killed_replacement_or_reports_them(
-    forbidden_kind: str, kept_copies: list[str]
+    changed_kind: str, kept_copies: list[str]
 ) -> None:
-    cluster = FakeKubeWithVolumeCopies(forbidden_kind)
+    cluster = FakeKubeWithVolumeCopies(changed_kind)
     planned = run_destroy(cluster, check_mode=True)
     assert [a["name"] for a in planned["actions"] if "-seed-" in a["name"]] == [
         "pc-seed-1-4f3a9c-open",

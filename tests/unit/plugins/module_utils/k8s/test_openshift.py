@@ -95,9 +95,6 @@ class ApiServer:
         metadata = {"name": name, "creationTimestamp": "1970-01-01T00:00:00Z"}
         return {"metadata": {**metadata, "annotations": ANNOTATIONS if self.reads >= 3 else {}}}
 
-    def is_allowed(self, *args: str) -> bool:
-        return True
-
     def create(self, obj: Object, dry_run: bool) -> None:
         assert dry_run
         if self.pod_error:

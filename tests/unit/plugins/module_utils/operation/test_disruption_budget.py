@@ -17,7 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.views import (
     parse_matching_pdbs,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, InvalidObject
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import (
     disruption_budget,
     lock,
@@ -85,7 +85,7 @@ class FakeKube:
 
     def merge_patch(self, kind: str, _namespace: str, _name: str, patch: Object) -> Object:
         if kind == disruption_budget.PDB_KIND and not self.writable:
-            raise Forbidden("may not patch poddisruptionbudgets")
+            raise InvalidObject("may not patch poddisruptionbudgets")
         self.objects[kind] = apply_merge_patch(self.objects[kind], patch)
         if kind == disruption_budget.PDB_KIND:
             self.patched_limits.append(self.limit)
@@ -200,16 +200,13 @@ def test_failure_to_block_the_pdb_is_logged_and_does_not_stop_the_operation() ->
     assert run_operation(FakeKube()) == [], "without a PodDisruptionBudget there is nothing to block"
 
 
-def test_an_account_that_may_not_read_the_pdb_is_not_told_that_evictions_stay_blocked() -> None:
+def test_account_that_may_not_block_evictions_stops_no_member() -> None:
     def deny(*_names: str) -> None:
         raise Forbidden("may not get poddisruptionbudgets")
 
-    lines: list[str] = []
-    with disruption_budget.block_evictions_temporarily(
-        t.cast(t.Any, SimpleNamespace(get=deny)), "ns", "pc", lines.append
-    ):
-        assert len(lines) == 1
-    assert len(lines) == 1
+    kube = t.cast(t.Any, SimpleNamespace(get=deny))
+    with pytest.raises(Forbidden), disruption_budget.block_evictions_temporarily(kube, "ns", "pc", print):
+        pytest.fail("the operation has started")
 
 
 def build_blocked_cluster(*observations: t.Any) -> FakeKube:

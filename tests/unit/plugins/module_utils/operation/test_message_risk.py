@@ -34,9 +34,9 @@ SAMPLE = b'storage_engine_ops_fail_total{operation="write"} 12\n'
 def test_failed_write_count_is_read_only_from_exactly_one_complete_metric_sample(
     reply: object, count: int | None
 ) -> None:
-    kube = mock.Mock(proxy=mock.Mock(side_effect=[reply]), is_allowed=mock.Mock(return_value=False))
+    kube = mock.Mock(proxy=mock.Mock(side_effect=[reply]))
     assert write_failures.read_failed_write_count(kube, "ns", "broker", profiles.PROFILES["v0_4"]) == count
-    assert kube.proxy.call_args.kwargs["timeout_seconds"] <= 1
+    assert kube.proxy.call_args.kwargs["timeout_seconds"] == write_failures.PORT_FORWARD_TIMEOUT_SECONDS
 
 
 @pytest.mark.parametrize(

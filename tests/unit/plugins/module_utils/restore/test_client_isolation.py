@@ -8,11 +8,8 @@ import typing as t
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.act import RestoreExecutor
-
-from tests.support.messages import are_distinct
 
 Object = dict[str, t.Any]
 SERVER, OFFICE = ({"ipBlock": {"cidr": cidr}} for cidr in ("10.0.0.1/32", "10.1.0.0/16"))
@@ -21,8 +18,6 @@ ALLOW_ALL_POLICY = {"metadata": {"name": "for-all"}, "spec": {"podSelector": {},
 
 def describe_unblocked_clients(ingress: list[Object], policies: list[Object] | None, *servers: str) -> str:
     def list_objects(_kind: str, _namespace: str) -> ObjectList:
-        if policies is None:
-            raise Forbidden("networkpolicies")
         return ObjectList(policies, "1")
 
     policy = {"spec": {"ingress": [{"from": ingress}]}} if ingress else {}
@@ -49,10 +44,3 @@ def test_restore_warning_lists_the_cidrs_and_network_policies_that_still_allow_c
 ) -> None:
     warning = describe_unblocked_clients(ingress, policies, *servers)
     assert expected_text in warning and bool(warning) == bool(expected_text)
-
-
-def test_restore_gives_a_distinct_warning_when_listing_network_policies_is_forbidden() -> None:
-    assert are_distinct(
-        describe_unblocked_clients([SERVER], None, "10.0.0.1/32"),
-        describe_unblocked_clients([SERVER], [ALLOW_ALL_POLICY], "10.0.0.1/32"),
-    )

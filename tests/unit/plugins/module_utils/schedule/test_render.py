@@ -15,7 +15,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.schedule
     command,
     options,
     render,
-    rights,
 )
 
 ROOT = pathlib.Path(__file__).parents[5]
@@ -33,17 +32,21 @@ def flatten_rules(rules):
     }
 
 
-def read_documented_rules(kind, *files):
-    documents = [yaml.safe_load((ROOT / f"docs/permissions/{file}.yml").read_text()) for file in files]
-    roles = [role for document in documents for role in document.get("items", [document])]
-    return flatten_rules(rule for role in roles if role["kind"] == kind for rule in role["rules"])
-
-
 def build_schedule_objects(namespace="mq", name=NAME, **variables):
     variables = {"drill": {"pc_drill_namespace": "scratch"}, **variables}
     return render.build_objects(
         render.ScheduleSpec(namespace, name, ALL_SCHEDULES, "ee:1", variables=variables)
     )
+
+
+def read_job_rules(playbook, **variables):
+    """Return the permissions of a Job's Role and ClusterRole, by kind."""
+    variables = {playbook: {"pc_drill_namespace": "scratch", **variables}}
+    objects = render.build_objects(
+        render.ScheduleSpec("mq", NAME, {playbook: "@daily"}, "ee:1", variables=variables)
+    )
+    roles = [obj for obj in objects if "rules" in obj and obj["metadata"].get("namespace") != "scratch"]
+    return {role["kind"]: flatten_rules(role["rules"]) for role in roles}
 
 
 WRITES_OF_EVERY_COPY = {"jobs", "persistentvolumeclaims", "persistentvolumes", "configmaps"}
@@ -61,14 +64,7 @@ WRITES_OF_EVERY_COPY = {"jobs", "persistentvolumeclaims", "persistentvolumes", "
 def test_rbac_rules_let_a_scheduled_job_change_only_what_its_backup_source_needs(
     playbook, source, any_object, named_objects
 ):
-    variables = {"pc_backup_source": source}
-    granted = {
-        "Role": flatten_rules(rights.build_namespace_rules(playbook, NAME, variables)),
-        "ClusterRole": flatten_rules(rights.build_cluster_rules(playbook, variables)),
-    }
-    for kind, entries in granted.items():  # a user with the documented Roles must be able to grant them
-        documented = read_documented_rules(kind, "observe", "backup")
-        assert {(*entry[:3], "") for entry in entries - documented} <= documented
+    granted = read_job_rules(playbook, pc_backup_source=source)
     writes = [entry for entry in set().union(*granted.values()) if entry[2] in ("patch", "delete")]
     assert {entry[1] for entry in writes if not entry[3]} == WRITES_OF_EVERY_COPY | set(any_object.split())
     assert {entry[1] for entry in writes if entry[3]} == set(named_objects.split())
@@ -82,18 +78,12 @@ def test_rbac_rules_let_a_scheduled_job_change_only_what_its_backup_source_needs
     assert (("", "nodes", "list", "") in granted["ClusterRole"]) == (source == "cold")
 
 
-def test_rbac_rules_for_the_namespace_of_a_scheduled_restore_drill_match_the_documented_role():
-    assert flatten_rules(
-        (*rights.DRILL_NAMESPACE_RULES, *rights.DRILL_BROKER_RULES)
-    ) == read_documented_rules("Role", "drill")
-
-
 def test_scheduled_status_job_only_reads_and_has_no_access_to_secrets():
-    granted = flatten_rules(rights.build_namespace_rules("status", NAME, {}, ["pull"]))
-    assert granted == read_documented_rules("Role", "observe", "backup-status")
-    assert flatten_rules(rights.build_cluster_rules("status", {})) == read_documented_rules(
-        "ClusterRole", "observe"
-    )
+    granted = set().union(*read_job_rules("status").values())
+    assert {entry[1:3] for entry in granted if entry[2] not in ("get", "list", "watch")} == {
+        ("pods/proxy", "create")
+    }
+    assert "secrets" not in {entry[1] for entry in granted}
 
 
 def test_schedule_playbook_forwards_exactly_the_variables_that_scheduled_jobs_accept():
