@@ -88,11 +88,8 @@ options:
         description:
           - Name of the Secret with the administrator credentials. Use the same value as for
             O(statefulset.admin_secret).
-          - In a new cluster, the server's configuration always takes the credentials from environment
-            variables of the member pods.
-          - A cluster that an older release of this collection created starts to use these environment
-            variables with its next configuration change. Setting this option counts as a configuration
-            change.
+          - The server's configuration always takes the credentials from environment variables of the member
+            pods.
         type: str
         default: ""
   statefulset:

@@ -7,6 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from .aliases import Object, Options
+from .cluster.layout import check_layout_is_known
 from .cluster.names import check_no_controller_owner
 from .errors import raise_first
 from .k8s.client import Kube
@@ -42,18 +43,19 @@ AUTH_SPEC: dict[str, t.Any] = {
 def create_kube_client(params: Options, read_only: bool) -> Kube:
     """Return a new Kubernetes API client for the module's connection options.
 
-    :param read_only: the module changes nothing. If False, the client guards against changing a StatefulSet
-        that another controller owns: it raises Refused as soon as it reads that StatefulSet. This is early
-        enough, because every module reads the StatefulSet before its first write.
+    The client raises Refused as soon as it reads a StatefulSet that this module must not touch. That is early
+    enough, because every module reads the StatefulSet before its first write.
+
+    :param read_only: the module changes nothing, so another controller may own the StatefulSet.
     """
     kube = Kube({name: params[name] for name in AUTH_SPEC}, params["request_timeout"])
     managed = ("StatefulSet", params["namespace"], params["name"])
 
-    def reject_statefulset_of_other_controller(kind: str, obj: Object) -> None:
+    def check_statefulset(kind: str, obj: Object) -> None:
         meta = obj["metadata"]
         if (kind, meta.get("namespace"), meta["name"]) == managed:
-            raise_first(check_no_controller_owner(obj))
+            raise_first(check_layout_is_known(obj))
+            raise_first([] if read_only else check_no_controller_owner(obj))
 
-    if not read_only:
-        kube.on_object_read = reject_statefulset_of_other_controller
+    kube.on_object_read = check_statefulset
     return kube

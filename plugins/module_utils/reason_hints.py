@@ -742,6 +742,10 @@ HINT_BY_CODE = {
         "Keep the current value, or deploy a new cluster under another name. To take over a StatefulSet "
         "that another tool created and keep its pod template, set ``pc_adopt`` to true."
     ),
+    "layout_outdated": (
+        "Run the ``deploy`` playbook with the variables that the cluster has now, which converts the "
+        "cluster. On RobustMQ 0.4, that restarts the members one at a time. Check mode shows the plan."
+    ),
     "template_changed": (
         "If the StatefulSet is scaled down, scale it back up first. Then run the ``deploy`` playbook with"
         " all of the cluster's variables, which restarts the members one at a time."

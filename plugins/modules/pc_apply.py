@@ -16,6 +16,7 @@ description:
   - Before it writes anything, the module validates the options, reads the cluster, and tests every write with
     a server-side dry run. If any check fails, nothing is changed.
   - For a new cluster, the module waits until every member is a raft voter; see O(wait_timeout).
+  - With O(statefulset), the module also converts a cluster that an earlier release has deployed.
   - The module does not write objects that are already up to date, so a second run writes nothing.
   - The module rejects a change that would restart running members. Use an upgrade for such a change.
   - The module uses server-side apply with the field manager C(robustmq.placement_center). If another field
@@ -69,6 +70,12 @@ options:
         M(robustmq.placement_center.pc_restore), work without adoption.
     type: bool
     default: false
+  finish_conversion:
+    description: Whether to do nothing but record that the cluster has this release's layout. Set this option
+      after the other steps in RV(conversion_steps).
+    type: bool
+    default: false
+    version_added: 0.7.0
   allow_unknown_version:
     description: Whether to start a new cluster with an unknown RobustMQ 0.4 image whose trial cannot finish.
     type: bool
@@ -138,6 +145,15 @@ broker_lacks_probes:
   type: bool
   returned: success
   version_added: 0.4.0
+conversion_steps:
+  description:
+    - What remains to convert a cluster of an earlier release, after the members have got RV(template).
+    - V(replace_password) is that action of M(robustmq.placement_center.pc_broker). V(record_layout) is a call
+      of this module with O(finish_conversion).
+  type: list
+  elements: str
+  returned: success
+  version_added: 0.7.0
 template:
   description: The new pod template, to pass to M(robustmq.placement_center.pc_stage). Empty if there is
     nothing to stage.
@@ -215,6 +231,7 @@ SPEC: dict[str, t.Any] = {
     "adopt": {"type": "bool", "default": False},
     "allow_unknown_version": {"type": "bool", "default": False},
     "record_claims": {"type": "bool", "default": False},
+    "finish_conversion": {"type": "bool", "default": False},
     **bootstrap_run.BOOTSTRAP_SPEC,
     **settings.COMPONENTS_SPEC,
     **object_defaults.LABELS_SPEC,

@@ -183,6 +183,9 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     LABELS_SPEC,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
+    end_write_pause_before,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import ROLLOUT_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.step_run import (
@@ -199,7 +202,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(update_requested_members, SPEC)
+    run(end_write_pause_before(update_requested_members), SPEC)
 
 
 if __name__ == "__main__":

@@ -141,6 +141,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rbac
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
     GATHER_SPEC,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
+    end_write_pause_before,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.run import recover_cluster
 
@@ -159,7 +162,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(recover_cluster, SPEC, needs=needs.for_volume_operation)
+    run(end_write_pause_before(recover_cluster), SPEC, needs=needs.for_volume_operation)
 
 
 if __name__ == "__main__":

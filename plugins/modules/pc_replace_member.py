@@ -213,6 +213,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.membersh
     GATHER_SPEC,
     run_after_moving_leaders_if_needed,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
+    end_write_pause_before,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import seed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.replace_member import (
@@ -232,7 +235,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(lambda ctx: run_replacement(ctx, run_after_moving_leaders_if_needed), SPEC)
+    run(end_write_pause_before(lambda ctx: run_replacement(ctx, run_after_moving_leaders_if_needed)), SPEC)
 
 
 if __name__ == "__main__":

@@ -146,6 +146,9 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     LABELS_SPEC,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
+    end_write_pause_before,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.restart_run import (
     restart_members,
@@ -164,7 +167,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(restart_members, SPEC)
+    run(end_write_pause_before(restart_members), SPEC)
 
 
 if __name__ == "__main__":

@@ -116,6 +116,9 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     LABELS_SPEC,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
+    end_write_pause_before,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.rollback_run import roll_back
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import ROLLOUT_SPEC
@@ -130,7 +133,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(roll_back, SPEC)
+    run(end_write_pause_before(roll_back), SPEC)
 
 
 if __name__ == "__main__":

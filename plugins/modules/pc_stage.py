@@ -16,8 +16,10 @@ description:
     the number of members, so no pod is restarted. Use M(robustmq.placement_center.pc_partition_step) to
     update the members afterwards.
   - Only the fields that you set are changed. All other fields stay as they are, whichever field manager set
-    them. The exception is a field that the last deployment reported as left over from an earlier release. It
-    is removed with any change other than one of O(resources) alone.
+    them. The exception is a field that the last deployment reported as a leftover. It is removed with any
+    change other than one of O(resources) alone.
+  - If an earlier release of this collection deployed the cluster, a change fails with V(layout_outdated)
+    until M(robustmq.placement_center.pc_apply) has converted the cluster. O(template) is always accepted.
   - A changed configuration is stored in an immutable ConfigMap that the new template refers to, so each
     revision keeps its own configuration.
   - Before it changes anything, the module pulls the image on every node that runs a member. The task fails if
@@ -74,8 +76,6 @@ options:
       - Labels, annotations and scheduling settings to add to the members' pod template. Existing entries
         stay. The top-level options of the same names apply only to the objects that this module creates.
       - If another tool created the StatefulSet, the module warns and does not apply these settings.
-      - If an earlier release of this collection deployed the StatefulSet, these settings are applied only
-        together with another change. Alone, they fail with V(template_changed).
     type: dict
     version_added: "0.2.0"
     suboptions:
@@ -206,6 +206,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     OBJECT_DEFAULTS_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import MAX_LAG_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.write_pause import (
+    end_write_pause_before,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.stage_run import (
     stage_pod_template,
@@ -240,7 +243,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(stage_pod_template, SPEC)
+    run(end_write_pause_before(stage_pod_template), SPEC)
 
 
 if __name__ == "__main__":

@@ -29,7 +29,7 @@ from tests.bench.outages import DELIVERY_TIMEOUT_SECONDS
 from tests.bench.report import check_at_most, check_strictly, report_result
 from tests.bench.script_cost import measure_cost
 from tests.bench.unattended_events import DETACH_SECONDS, EVENTS, MOMENTS, POD_LABEL, POWER_CUTS, SHORT_EVENTS
-from tests.integration.support.cluster import NAME, Object, kubectl
+from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.playbooks import releases
 from tests.integration.support.services.slow_storage import slow_storage_class
 from tests.real.support.broker import POD, ManagedBroker
@@ -42,7 +42,7 @@ from tools.environment import ROOT
 PARTS = ("cost", *EVENTS, "random")
 SENSOR_COUNT = 40
 MAX_RESUME_SECONDS, MAX_CORE_PERCENT, MAX_MEBIBYTES = 5, 5, 20
-SWITCH: Object = {"pc_probes": "raft", "pc_log_hold": True, "pc_messages_on_broker": True}
+
 LOSS_TIMEOUT_SECONDS = 60  # where a loss is expected, because lost messages never arrive
 
 
@@ -71,7 +71,7 @@ def deploy_cluster(
     )
     cluster.env = {}
     if options.switched:
-        cluster.play_successfully("deploy", quick=False, **variables, **SWITCH)
+        cluster.play_successfully("deploy", quick=False, **variables)
     stack.enter_context(dns_cache.use_long_cache(cluster.namespace))
     return cluster
 
@@ -152,7 +152,9 @@ def main(arguments: t.Sequence[str]) -> int:
     parser = argparse.ArgumentParser(prog="python -m tests.bench.unattended", description=__doc__)
     parser.add_argument("--parts", nargs="+", choices=(*PARTS, "long"), default=PARTS, help="what to measure")
     layout = parser.add_mutually_exclusive_group()
-    layout.add_argument("--switched", action="store_true", help="deploy with 0.3.0, and then opt in")
+    layout.add_argument(
+        "--switched", action="store_true", help="deploy with 0.3.0, and then convert the cluster"
+    )
     layout.add_argument("--plain", action="store_true", help="measure one event on a plain StatefulSet")
     parser.add_argument("--minutes", type=int, default=30, help="duration of the random events")
     parser.add_argument("--seed", type=int, default=1, help="of the random events and of the devices")

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..cluster import content
+from ..cluster.layout import LAYOUT_ANNOTATION
 from ..cluster.members import format_ordinals_on_old_revisions
 from ..cluster.model import Health, Member, Observation, Pvc, Reason
 from ..cluster.names import (
@@ -219,6 +220,7 @@ _DROPPED_ANNOTATION_PREFIXES = (KEY_PREFIX, "kubectl.kubernetes.io/")
 # This collection's annotations that ``deploy`` writes. Its other annotations contain operation state.
 _EXPORTED_ANNOTATIONS = (
     GUARD_ANNOTATION,
+    LAYOUT_ANNOTATION,
     PROFILE_ANNOTATION,
     API_SERVERS_ANNOTATION,
     CONFIGURED_SOURCES_ANNOTATION,

@@ -12,10 +12,11 @@ from ..cluster import broker_names, certificate, sizing
 from ..cluster.managed_broker import Broker, find_managed_broker, read_broker, read_settings
 from ..cluster.model import Reason
 from ..context import ModuleContext
-from ..definition import active_config, node_address, restart_protection
+from ..definition import active_config, node_address
 from ..deploy.enforcement import run as enforcement
 from ..errors import BadInput, Refused, report_changed_on_error
 from ..k8s.option_validation import validate_resources
+from ..migrate.layout_1 import is_broker_restart_needed
 from ..nodes import power_off
 from ..operation.lock import ClusterLock, raise_if_restore_unfinished
 from ..server.pod_scripts import LOST_WRITES, get_scripts
@@ -192,7 +193,9 @@ def _leave_dead_node(ctx: ModuleContext, node: str) -> tuple[Object, Members]:
 def _add_probes(ctx: ModuleContext, members: Members) -> Object:
     template = members.statefulset["spec"]["template"]
     unchanged: Object = {"plan": [], "summary": []}
-    if not restart_protection.is_broker_restart_needed(ctx, members.image_facts, template):
+    if not is_broker_restart_needed(
+        members.image_facts, template, find_managed_broker(ctx.kube, ctx.namespace, ctx.name)
+    ):
         return unchanged
     settings = read_settings(ctx.kube, ctx.namespace, _require_managed_broker(ctx).name)
     missing = find_missing_defaults(settings.config)  # without these, a member's outage stalls clients

@@ -48,6 +48,13 @@ def read_field_names(statefulset: Object | None, annotation: str) -> set[str]:
     return set(try_parse_record(FieldNames, annotations.get(annotation), skips_damage=True) or ())
 
 
+def has_deployed_template(statefulset: Object) -> bool:
+    """Return whether a deployment has rendered the pod template. Only then are its labels recorded."""
+    selector = statefulset["spec"]["selector"].get("matchLabels") or {}
+    declared = read_field_names(statefulset, DECLARED_FIELDS_ANNOTATION)
+    return bool(selector) and all(format_path(("labels", key)) in declared for key in selector)
+
+
 def format_field_names(names: t.Iterable[str]) -> str | None:
     """Return the value for one of the two annotations; None if there are no names."""
     ordered = sorted(set(names))

@@ -83,27 +83,14 @@ def get_effective_settings(profile: Profile, member: MemberConfig) -> Settings:
     )
 
 
-def read_settings_from_pvcs(profile: Profile, pvcs: t.Sequence[Object], image: str) -> Settings:
-    """Return the server settings of a destroyed cluster, from the annotation on its remaining PVCs.
-
-    The ``destroy`` playbook of earlier releases wrote no such annotation. The topic replica count and node
-    timeout are then derived from ``image``, the image that wrote the volumes. This assumes a configuration
-    with a ``[runtime]`` table, which those releases rendered.
-
-    If only PersistentVolumes are left, the timeout is unknown. It is then omitted, so that the cluster gets a
-    new cluster's timeout, with which a stopped broker keeps its messages.
-    """
+def read_settings_from_pvcs(profile: Profile, pvcs: t.Sequence[Object]) -> Settings:
+    """Return the server settings that ``destroy`` has recorded on a cluster's PVCs; empty if none."""
     default_settings = defaults.build_new_cluster_settings(profile)
     for pvc in pvcs:
         recorded = try_parse_record(PreservedSettings, get_annotations(pvc).get(SETTINGS_ANNOTATION)) or {}
         if TOPIC_REPLICAS_KEY in recorded and recorded.keys() <= default_settings.keys():
             return {NODE_TIMEOUT_KEY: defaults.DEFAULT_NODE_TIMEOUT_MS, **recorded}
-    implied = defaults.resolve_effective_settings(
-        profile, {"runtime": {}}, versions.parse_image_version(image)
-    )
-    are_placeholders = pvcs and not any("uid" in pvc["metadata"] for pvc in pvcs)
-    paths = (TOPIC_REPLICAS_KEY,) if are_placeholders else (TOPIC_REPLICAS_KEY, NODE_TIMEOUT_KEY)
-    return {path: implied[path] for path in paths if implied}
+    return {}
 
 
 def build_settings_annotation_patch(pvc: Object, settings: Settings) -> Object | None:

@@ -160,8 +160,8 @@ def has_script_probes(container: Object) -> bool:
     return any(pod_scripts.find_probe(container, script) for script in _SCRIPT_BY_PROBE.values())
 
 
-def has_earlier_default(profile: Profile, container: Object) -> bool:
-    """Return whether a member's readiness probe has the timing that an earlier release chose by default."""
+def has_plain_default(profile: Profile, container: Object) -> bool:
+    """Return whether a member's readiness probe has the timing of a default preset without scripts."""
     timing = tuple(map((container.get("readinessProbe") or {}).get, _PROBE_TIMING_FIELDS))
     presets = (EARLIER_DEFAULT_PRESET, profile.default_probe_preset)
     return any(PROBE_PRESETS[preset]["readiness"] == timing for preset in presets)

@@ -7,11 +7,12 @@ from __future__ import annotations
 from ..aliases import Object, Options
 from ..cluster import volume_guard
 from ..cluster.image_facts import ImageFacts
+from ..cluster.model import Reason
 from ..server import engine_role, log_hold, pod_scripts
 from ..server.defaults import Settings
 from ..server.pod_scripts import ENGINE_ROLE, LOG_HOLD, VOLUME_GUARD, get_scripts
 from ..server.profiles import Profile
-from . import preserved_settings
+from . import preserved_settings, probes
 
 _WARNINGS = {
     VOLUME_GUARD: (
@@ -89,6 +90,16 @@ def add_to_pod_spec(profile: Profile, spec: Object, names: list[str], current_sp
     pod_scripts.set_scripts(server, {name: scripts[name] for name in names})
     if VOLUME_GUARD in names or volume_guard.has_permit_volume(current):
         volume_guard.add_permit_volume(spec, server)
+
+
+def check_probes(profile: Profile, members: Object) -> list[Reason]:
+    """Return a warning if the members have a default preset, although their image can run better probes."""
+    server = profile.find_template_container(members)
+    facts = ImageFacts.from_statefulset(profile, members)
+    if not (profile.has_probe_scripts and facts.can_offer(server["image"], pod_scripts.MEMBER_READY)):
+        return []
+    text = "The cluster is not prepared for a node upgrade: a member is Ready before it has caught up."
+    return [Reason("restarts_unprotected", text)] if probes.has_plain_default(profile, server) else []
 
 
 def remove_if_config_is_unsuitable(

@@ -57,77 +57,18 @@ def encrypt_by_default(desired: Object, current: Object | None) -> Object:
     :param current: the existing StorageClass, whose parameters are immutable.
     """
     key = ebs_parameters.ENCRYPTION_KEY
-    if desired["provisioner"] not in ALL_EBS_PROVISIONERS or key in _normalize_parameters(desired):
+    if desired["provisioner"] not in ALL_EBS_PROVISIONERS or key in normalize_parameters(desired):
         return desired
-    if current is not None and _normalize_parameters(current).get(key) != "true":
+    if current is not None and normalize_parameters(current).get(key) != "true":
         return desired
     return replace_parameters(desired, {**desired.get("parameters", {}), key: "true"})
 
 
-def keep_existing_parameters(
-    desired: Object, current: Object | None, options: Options, is_in_use: bool
-) -> Object:
-    """Return the StorageClass with its existing parameters if the same options have produced them.
-
-    The parameters are immutable, so they are kept if they differ only in spelling. The collection's first
-    release wrote booleans as ``True`` and ``False``. The EBS driver reads ``True`` as false, so such a class
-    is accepted only for a cluster that already uses it.
-
-    :param is_in_use: the cluster's StatefulSet exists.
-    """
-    if current is None or current["provisioner"] != desired["provisioner"]:
-        return desired
-    existing = current.get("parameters") or {}
-    # Earlier releases had no default parameters for this driver.
-    has_earlier_default = (
-        desired["provisioner"] == AUTO_MODE_DRIVER and options["parameters"] is None and not existing
-    )
-    is_same = _normalize_parameters(current) == _normalize_parameters(desired)
-    if has_earlier_default or (is_same and (is_in_use or not _describe_misread_booleans(current))):
-        return replace_parameters(desired, existing)
-    return desired
-
-
-def _normalize_parameters(storage_class: Object) -> dict[str, str]:
+def normalize_parameters(storage_class: Object) -> dict[str, str]:
     provisioner, parameters = storage_class["provisioner"], storage_class.get("parameters") or {}
     if provisioner in ALL_EBS_PROVISIONERS:
         parameters = ebs_parameters.normalize_keys(provisioner, parameters)
     return {key: value.lower() if value in ("True", "False") else value for key, value in parameters.items()}
-
-
-def _describe_misread_booleans(storage_class: Object) -> str:
-    """Return what follows from parameters that the EBS driver reads as false; empty if there are none."""
-    if storage_class["provisioner"] not in ALL_EBS_PROVISIONERS:
-        return ""
-    parameters = ebs_parameters.normalize_keys(
-        storage_class["provisioner"], storage_class.get("parameters") or {}
-    )
-    keys = sorted(key for key in ebs_parameters.BOOLEAN_NAMES if parameters.get(key) == "True")
-    if not keys:
-        return ""
-    text = (
-        f'StorageClass {storage_class["metadata"]["name"]} has the value "True" for {", ".join(keys)}. An'
-        " earlier release of this collection wrote the value with that capital letter. The EBS driver reads"
-        ' every value other than "true" as false.'
-    )
-    if "encrypted" in keys:
-        text += " The volumes of this class are not encrypted, unless the AWS account encrypts by default."
-    return text
-
-
-def list_parameter_warnings(current: Object | None) -> list[str]:
-    """Return a warning if the driver misreads a parameter of the existing StorageClass."""
-    if current is None or not (text := _describe_misread_booleans(current)):
-        return []
-    return [f"{text} {_format_recreation_hint(current)}"]
-
-
-def _format_recreation_hint(storage_class: Object) -> str:
-    return (
-        "To correct the StorageClass for new volumes, run ``kubectl delete storageclass"
-        f" {storage_class['metadata']['name']}``, then run the playbook again to recreate it. Existing"
-        " volumes stay as they are."
-    )
 
 
 def format_available_classes_hint(classes: t.Sequence[Object] | None) -> str:
@@ -210,9 +151,6 @@ def check_storage_class(
                 "This field is immutable. Use the StorageClass as it is"
                 " (``pc_storage_class_managed=false``), or choose another name (``pc_storage_class``)."
             )
-            if key == "parameters" and (misread := _describe_misread_booleans(current)):
-                text = f"{text} {misread}"
-                hint = f"{_format_recreation_hint(current)} Or choose another name (``pc_storage_class``)."
             yield Refused("class_differs", text, hint)
 
 

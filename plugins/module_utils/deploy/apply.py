@@ -12,6 +12,7 @@ from ..aliases import Object, Options
 from ..cluster import members as cluster_members
 from ..cluster import names, object_defaults
 from ..cluster.broker_names import get_login_secret_name
+from ..cluster.layout import LAYOUT, LAYOUT_ANNOTATION, get_layout
 from ..cluster.views import is_blocking_evictions
 from ..definition import (
     active_config,
@@ -29,7 +30,7 @@ from ..definition import (
 from ..definition.changes import ObjectChange, is_externally_created
 from ..definition.preserved_settings import ActiveConfigs
 from ..definition.settings import ClusterSpec
-from ..definition.storage_class import encrypt_by_default, keep_existing_parameters
+from ..definition.storage_class import encrypt_by_default
 from ..definition.template_fields import copy_fields
 from ..errors import Refused, raise_first
 from ..k8s.api_server_peers import ApiServerSource, parse_configured_sources
@@ -38,6 +39,8 @@ from ..k8s.http.connections import MAX_POOL_CONNECTIONS
 from ..k8s.lookups import discover_api_server_sources, read_cluster_domain
 from ..k8s.objects import get_desired_ordinals, replace_pod_template
 from ..k8s.storage.volumes import try_list_volumes
+from ..migrate import layout_1
+from ..migrate.storage_class import keep_existing_parameters
 from ..nodes.observe import try_list_nodes
 from ..volumes.broker_pvc import filter_broker_pvcs
 from . import config_plan, convergence, existing_objects, plan, volume_safety
@@ -248,12 +251,20 @@ def _build_desired_statefulset(cluster: ClusterSpec, params: Options, facts: Dep
         desired["spec"]["volumeClaimTemplates"][0]["metadata"]["annotations"] = {
             names.RETAIN_ANNOTATION: "true"
         }
+    if _has_current_layout(cluster, facts):  # otherwise the end of the conversion writes the number
+        desired["metadata"]["annotations"][LAYOUT_ANNOTATION] = str(LAYOUT)
     desired = object_defaults.apply_metadata_to_pvc_templates(desired, metadata, current)
     desired = field_ownership.record_declared_fields(desired, current, params["statefulset"]["spread"])
     if not facts.needs_bootstrap:
         return desired
     pvcs_with_data = volume_safety.list_pvcs_with_data(cluster, facts)
     return bootstrap.build_bootstrapping_statefulset(desired, current, pvcs_with_data)
+
+
+def _has_current_layout(cluster: ClusterSpec, facts: DeployFacts) -> bool:
+    if facts.orphaned_pods:
+        return all(layout_1.has_layout(cluster.profile, pod["spec"]) for pod in facts.orphaned_pods.values())
+    return facts.is_first_start or get_layout(facts.statefulset) == LAYOUT
 
 
 def choose_member_scripts(

@@ -15,6 +15,7 @@ from ..definition.preserved_settings import ConfigFiles, MemberConfig
 from ..definition.settings import ClusterSpec
 from ..errors import Refused
 from ..k8s.option_validation import stringify_values
+from ..migrate import pvc_settings
 from ..server import defaults
 from ..server.defaults import Settings
 from ..server.profiles import PROFILES, Profile, Version
@@ -194,7 +195,8 @@ def _list_current_settings(cluster: ClusterSpec, facts: DeployFacts) -> list[Set
     pvcs_with_record = () if facts.active_configs.configs else bound_pvcs
     return [
         preserved_settings.get_effective_settings(profile, unversioned_config)
-        or preserved_settings.read_settings_from_pvcs(profile, pvcs_with_record, image)
+        or preserved_settings.read_settings_from_pvcs(profile, pvcs_with_record)
+        or pvc_settings.infer_settings(profile, pvcs_with_record, image)
     ]
 
 

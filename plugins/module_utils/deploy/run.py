@@ -28,10 +28,8 @@ from ..definition import (
     new_pod_check,
     redacted_diff,
     render,
-    restart_protection,
     schedules,
     settings,
-    storage_class,
     unusable_scripts,
 )
 from ..definition.changes import ObjectChange, is_externally_created
@@ -42,6 +40,9 @@ from ..k8s.lookups import drop_node_size_error_if_autoscaled
 from ..k8s.openshift import wait_for_uid_range
 from ..k8s.statefulset_patch import set_annotations
 from ..k8s.tested_versions import warn_if_kubernetes_too_old
+from ..migrate import layout_1, stamp, storage_class
+from ..migrate.conversion import Conversion, finish_conversion, plan_conversion
+from ..migrate.write_pause import end_write_pause
 from ..nodes import capacity_check
 from ..observers import create_observer
 from ..operation import resize_rules
@@ -81,6 +82,7 @@ class DeployPlan:
     leftover_fields: list[str] = field(default_factory=list)  # in the pod template
     disabled_objects: list[Object] = field(default_factory=list)  # to delete, as the options turn them off
     warnings: list[str] = field(default_factory=list)
+    conversion: Conversion = field(default_factory=Conversion)
 
     @property
     def statefulset_change(self) -> ObjectChange:
@@ -103,7 +105,29 @@ class DeployPlan:
 
 def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
     """Validate the options, check the preconditions, write the objects that differ, and return the result."""
+    if ctx.params["finish_conversion"]:
+        return {"changed": finish_conversion(ctx)}
     deploy_plan = _build_plan(ctx)
+    has_ended_pause = deploy_plan.conversion.is_due and end_write_pause(ctx)
+    result = _carry_out(ctx, deploy_plan)
+    return _continue_conversion(ctx, deploy_plan, {**result, "changed": result["changed"] or has_ended_pause})
+
+
+def _continue_conversion(ctx: ModuleContext, deploy_plan: DeployPlan, result: Object) -> Object:
+    """Finish a conversion that needs no further step, and return the result with the remaining steps."""
+    conversion, statefulset = deploy_plan.conversion, deploy_plan.facts.statefulset
+    steps = conversion.list_later_steps(changes_template=bool(result["template"]))
+    if conversion.has_unfinished_restarts and statefulset and not result["template"]:
+        result["template"] = statefulset["spec"]["template"]
+    if conversion.is_due and ctx.check_mode:
+        result |= {"changed": True, "summary": " ".join([result["summary"], *conversion.describe()])}
+    elif conversion.is_due and not steps:
+        result["changed"] |= finish_conversion(ctx)
+    return {**result, "conversion_steps": steps}
+
+
+def _carry_out(ctx: ModuleContext, deploy_plan: DeployPlan) -> Object:
+    """Write the planned objects, start the members of a new cluster, and return the result."""
     if not ctx.check_mode:
         _apply_plan(ctx, deploy_plan)
     elif ctx.params["statefulset"] and deploy_plan.facts.is_first_start:
@@ -173,8 +197,8 @@ def _lift_eviction_block(ctx: ModuleContext, deploy_plan: DeployPlan) -> list[st
     is_blocked = any(each.current and is_blocking_evictions(each.current) for each in deploy_plan.changes)
     if not is_blocked or ctx.check_mode:
         return []
-    if deploy_plan.deferred_template_change:  # the rolling update that follows inherits the block
-        return []
+    if deploy_plan.deferred_template_change or deploy_plan.conversion.has_unfinished_restarts:
+        return []  # the rolling update that follows inherits the block
     if lift_block_of_killed_run(ctx, "deploy", MEMBER_RETURN_SECONDS):
         return []
     text = (
@@ -221,7 +245,9 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
         sts_options, facts.statefulset, facts.list_member_pvcs(cluster)
     )
 
-    deploy_plan = _check_preconditions_and_dry_run(ctx, cluster, facts)
+    conversion = _plan_conversion(ctx, cluster, facts)
+    deploy_plan = replace(_check_preconditions_and_dry_run(ctx, cluster, facts), conversion=conversion)
+    raise_first(conversion.check(changes_template=bool(deploy_plan.deferred_template_change)))
     if deploy_plan.deferred_template_change and facts.is_scaled_in:
         raise_first(
             [
@@ -259,6 +285,21 @@ def _build_plan(ctx: ModuleContext) -> DeployPlan:
             ctx.kube, cluster, sts_options
         )
     return deploy_plan
+
+
+def _plan_conversion(
+    ctx: ModuleContext, cluster: settings.ClusterSpec, facts: plan.DeployFacts
+) -> Conversion:
+    """Return the conversion of a running cluster, and put its values into the options."""
+    options, statefulset = ctx.params["statefulset"], facts.statefulset
+    if not options or statefulset is None or facts.is_first_start or facts.is_scaled_in:
+        return Conversion()
+    keeps_template = plan.must_keep_existing_pod_template(cluster, facts) or (
+        ctx.params["adopt"] and not stamp.is_outdated(statefulset)
+    )
+    conversion = plan_conversion(ctx, cluster, statefulset, options, keeps_template)
+    options.update(conversion.options)
+    return conversion
 
 
 def _choose_storage_class(
@@ -379,7 +420,10 @@ def _will_restart_broker(ctx: ModuleContext, deploy_plan: DeployPlan, change: Ob
     facts = ImageFacts.from_statefulset(deploy_plan.cluster.profile, change.dry_run_result)
     if deploy_plan.template_change:
         facts = facts.assume_passed(ctx.params["statefulset"]["image"])
-    return restart_protection.is_broker_restart_needed(ctx, facts, change.desired["spec"]["template"])
+    broker = (
+        find_managed_broker(ctx.kube, ctx.namespace, ctx.name) if has_message_storage(facts.profile) else None
+    )
+    return layout_1.is_broker_restart_needed(facts, change.desired["spec"]["template"], broker)
 
 
 def _replace_stuck_pods_and_undo_scale_in(

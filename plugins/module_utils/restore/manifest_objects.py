@@ -13,6 +13,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import names
+from ..cluster.layout import check_layout_is_known, get_layout
 from ..definition import network
 from ..definition.settings import ClusterSpec
 from ..errors import Refused
@@ -39,7 +40,7 @@ TAMPERED_MANIFEST_HINT = "Do not restore this backup: its manifest was tampered 
 def check_for_unexpected_objects(manifest: t.Mapping[str, t.Any], cluster_name: str) -> list[Refused]:
     """Return an error for each object in the backup manifest that does not belong to this cluster.
 
-    A genuine backup never contains such an object. The list is empty if all objects are as expected.
+    A genuine backup never contains such an object. A StatefulSet with a newer layout is an error too.
     """
     if not all(map(_is_well_formed_object, manifest["objects"])):
         return [
@@ -61,6 +62,8 @@ def check_for_unexpected_objects(manifest: t.Mapping[str, t.Any], cluster_name: 
                 f" cluster {cluster_name} never contains that object."
             )
             refusals.append(Refused("object_foreign", message, TAMPERED_MANIFEST_HINT))
+        elif kind == "StatefulSet":
+            refusals += check_layout_is_known(obj)
     return refusals
 
 
@@ -71,6 +74,7 @@ def _is_well_formed_object(obj: t.Any) -> bool:
             list_pod_privileges(obj["spec"]["template"])
             find_configmap_and_secret_references(obj["spec"]["template"])
             list_container_images(obj)
+            get_layout(obj)
         return isinstance(obj["metadata"], dict) and isinstance(obj.get("spec") or {}, dict)
     except (AttributeError, KeyError, TypeError):
         return False

@@ -20,6 +20,7 @@ from ..definition.address_repair import AddressRepair
 from ..errors import Conflict, PcError, Refused, end_sentence, report_changed_on_error
 from ..k8s.lookups import read_api_server_sources
 from ..k8s.rbac import table
+from ..migrate import stamp
 from ..observers import create_observer
 from ..operation.lock import ClusterLock
 from ..operation.reconcile import LoopResult
@@ -213,6 +214,7 @@ class _RestoreProcedure(Procedure[RestoreState]):
         """After a successful restore, annotate the new PVCs."""
         if ended.action.state == DONE:
             ctx = self._ctx
+            self.add_concerns(stamp.check_layout(ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)))
             self.add_concerns(
                 data_annotations_act.try_finish_new_pvcs(
                     create_observer(ctx, find_server_profile(ctx, self._plan.manifest))

@@ -21,9 +21,10 @@ from ..cluster.pvc_findings import DEFAULT_MIN_FREE_PERCENT
 from ..cluster.raft import MAX_LAG_SPEC, HealthLimits
 from ..cluster.shard_survey import read_shards_with_offsets
 from ..context import ModuleContext
-from ..definition import message_placement, node_address, preserved_settings, restart_protection
+from ..definition import message_placement, node_address, script_setup
 from ..definition.active_config import read_broker_connection_info, read_pod_template_config
 from ..errors import BadInput, PcError, Refused
+from ..migrate import stamp
 from ..observers import create_observer
 from ..redact import sanitize_line
 from ..server.profiles import PROFILES
@@ -196,6 +197,7 @@ def _explain_and_report(
         warnings += held_logs.list_status_warnings(observation, observer.profile)
         warnings += check_scripts_started(observer, observation)
         warnings += check_network_policy(ctx.kube, statefulset, observation)
+        warnings += stamp.check_layout(statefulset) if params["protection"] else []
         if single_copies == [] and message_placement.has_script(observer.profile, statefulset):
             # Different leaders then affect no client, and a membership change reports them itself.
             health = replace(
@@ -227,13 +229,8 @@ def _explain_and_report(
         volume = check_broker_pvc(ctx, managed_broker, params["min_free_percent"])
         health = evaluation.add_broker_problems(health, [*volume.reasons, *mqtt.problems])
         warnings += [*volume.concerns, *mqtt.warnings]
-        warnings += restart_protection.check_protection(
-            observer.profile,
-            statefulset,
-            managed_broker,
-            observation.addresses.uses_services,
-            preserved_settings.get_effective_settings(observer.profile, config),
-        )
+        if not stamp.is_outdated(statefulset):
+            warnings += script_setup.check_probes(observer.profile, statefulset)
         warnings += check_timer_queues(observer.profile, config.files) if managed_broker else []
         if managed_broker:  # only a user's own broker needs the connection settings
             broker_view, notes = build_view(managed_broker, not mqtt.problems, mqtt.describe()), []

@@ -9,7 +9,6 @@ import typing as t
 
 from ..aliases import Object, Options
 from ..cluster import object_defaults, sizing
-from ..cluster.names import DECLARED_FIELDS_ANNOTATION
 from ..cluster.object_defaults import ObjectDefaults
 from ..definition import config, field_ownership, probes, settings
 from ..definition.admin_credentials import MQTT_PASSWORD_PATH
@@ -66,9 +65,8 @@ def limit_member_settings(
 
     :raises BadInput: a label would replace one that selects the members.
     """
-    selector = statefulset["spec"]["selector"].get("matchLabels") or {}
-    declared = field_ownership.read_field_names(statefulset, DECLARED_FIELDS_ANNOTATION)
-    if selector and {format_path(("labels", key)) for key in selector} <= declared:
+    if field_ownership.has_deployed_template(statefulset):
+        selector = statefulset["spec"]["selector"]["matchLabels"]
         object_defaults.reject_selector_label_override(selector, options.member_settings)
         return options, []
 

@@ -22,6 +22,7 @@ from ..definition.settings import ClusterSpec
 from ..errors import Refused
 from ..k8s.client import Kube
 from ..k8s.statefulset_patch import patch_unless_edited
+from ..migrate import stamp
 from ..nodes.placeholders import FitCheck, check_requests_fit_on_a_node
 from ..observers import build_health_limits, create_observer
 from ..server import versions
@@ -45,6 +46,7 @@ class StageOptions:
     leader_last: bool = False
     state_annotation: str = "rolling"
     rollback_revision: str = ""  # the target revision of a rollback; empty for an update
+    is_deployment: bool = False  # the template converts a cluster of an earlier release
 
 
 @dataclass(frozen=True)
@@ -79,7 +81,7 @@ def dry_run_pod_template_patch(
     """
 
     def build_patch(digest: str) -> Object:
-        return patches.build_template_patch_without_restart(
+        patch = patches.build_template_patch_without_restart(
             statefulset,
             template,
             digest,
@@ -87,6 +89,9 @@ def dry_run_pod_template_patch(
             options.state_annotation,
             options.rollback_revision,
         )
+        if options.is_deployment:
+            patch["metadata"]["annotations"] |= stamp.build_start_annotations(statefulset)
+        return patch
 
     patched = patch_unless_edited(kube, statefulset, build_patch(""), dry_run=True)
     digest = views.hash_pod_template(patched["spec"]["template"])

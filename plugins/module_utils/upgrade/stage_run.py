@@ -21,6 +21,7 @@ from ..definition.pod_template import render_pod_template
 from ..errors import raise_first
 from ..k8s.client import require_statefulset
 from ..k8s.objects import replace_pod_template
+from ..migrate import stamp
 from ..nodes.placeholders import FitCheck
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.lock import ClusterLock, hold_lease
@@ -65,7 +66,9 @@ def parse_request(ctx: ModuleContext) -> StageRequest:
     params = ctx.params
     return StageRequest(
         changes=parse_changes(ctx.profile, params),
-        options=stage.StageOptions(params["allow_downgrade"], params["allow_unknown_version"]),
+        options=stage.StageOptions(
+            params["allow_downgrade"], params["allow_unknown_version"], is_deployment=bool(params["template"])
+        ),
         order=params["order"],
         force=params["force"],
         bring_image=params["bring_image"],
@@ -147,6 +150,9 @@ def _draft_template(ctx: ModuleContext, request: StageRequest) -> Draft:
         requested if changes.template else choose_template(spec, statefulset, template_options, requested)
     )
 
+    if completed != current and not changes.template:
+        _require_current_layout(ctx, statefulset)
+
     notes = script_setup.remove_if_config_is_unsuitable(ctx.profile, completed, config_maps)
     statefulset, facts, trial_lines = try_image(ctx, statefulset, completed, options)
     notes += unusable_scripts.remove_if_unusable(
@@ -158,6 +164,21 @@ def _draft_template(ctx: ModuleContext, request: StageRequest) -> Draft:
         staged = stage.dry_run_pod_template_patch(kube, statefulset, template, options)
     staged = replace(staged, statefulset=statefulset)
     return Draft(template, staged, [*config_maps, *rebuilt], rebuilt, facts, [*trial_lines, *notes])
+
+
+def _require_current_layout(ctx: ModuleContext, statefulset: Object) -> None:
+    """Raise Refused if the cluster needs a conversion, unless the new template may repair crashed members.
+
+    What would also stop ``deploy`` is reported first.
+    """
+    if not (reasons := stamp.check_layout(statefulset)):
+        return
+    raise_first(check_for_unfinished_restore(ctx.kube, ctx.namespace, ctx.name))
+    raise_first(checks.check_no_other_operation(statefulset))
+    if not checks.must_repair_first(
+        *stage.observe_health_after_transient_problems(ctx, records_installs=False)
+    ):
+        raise reasons[0].to_error()
 
 
 def _check_preconditions(

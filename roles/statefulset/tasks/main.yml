@@ -14,6 +14,8 @@
         {{ statefulset_recorded | default({}) if statefulset_recorded | default({}) is failed
            else statefulset_recorded | default({}) | dict2items | selectattr('key', 'equalto', 'warnings') | items2dict }}
       - "{{ statefulset_broker | default({}) }}"
+      - "{{ statefulset_password | default({}) }}"
+      - "{{ statefulset_converted | default({}) }}"
       - "{{ statefulset_health | default({}) }}"
     statefulset_back: "{{ upgrade_rolled_back | default({}) if statefulset_moved else {} }}"
     statefulset_archive: "{{ evidence_archive | default({}) }}"
@@ -71,6 +73,7 @@
              + ([] if ansible_check_mode else ['wait'])
              + (['record_pvcs'] if not ansible_check_mode and statefulset_applied.unguarded + statefulset_applied.unrecorded else [])
              + (['broker_probes'] if not ansible_check_mode and statefulset_applied.broker_lacks_probes else [])
+             + ([] if ansible_check_mode else statefulset_applied.conversion_steps)
              + (['protect'] if statefulset_protect | robustmq.placement_center.given(false) else []) }}
   always:
     - name: Save the outcome as a job artifact

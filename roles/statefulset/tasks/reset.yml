@@ -9,3 +9,5 @@
     statefulset_health: {changed: false, skipped: true}
     statefulset_recorded: {changed: false, skipped: true}
     statefulset_broker: {changed: false, skipped: true}
+    statefulset_password: {changed: false, skipped: true}
+    statefulset_converted: {changed: false, skipped: true}

@@ -111,7 +111,7 @@ def test_enabling_pc_messages_on_broker_on_an_old_cluster_under_load_disconnects
     members.env, pods = {}, read_pod_uids(members)
     members.play_successfully("broker")  # saves the working settings, and reserves shared subscriptions
     assert read_pod_uids(members) == pods
-    deploy_and_expect_new_guard(members)
+    deploy_and_expect_new_guard(members, pc_probes="quick", pc_log_hold=False, pc_messages_on_broker=False)
     assert "pc_messages_on_broker=true" in run_status(members)["output"]
     assert "3.1.1" in members.play_successfully("deploy", "--check", pc_messages_on_broker=True).output
 

@@ -17,7 +17,6 @@ from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.members.member_processes import find_data_dir
 from tests.integration.support.members.raw_grpc import put_key
 from tests.integration.support.members.unplanned import expect_restart, read_container, wait_for_probe_message
-from tests.integration.support.members.volume_guard import deploy_and_expect_new_guard
 from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.health_cases import read_member_ip
 from tests.real.support.broker import POD, ManagedBroker
@@ -137,7 +136,6 @@ def test_one_deploy_lets_the_broker_of_an_old_cluster_keep_sessions_through_an_e
     members.env, pods = {}, read_pod_uids(members)
     members.play_successfully("broker")  # saves the working settings, and reserves shared subscriptions
     assert read_pod_uids(members) == pods
-    deploy_and_expect_new_guard(members)
 
     host = read_member_ip(members, 1)
     broker_records.create_session(host, "offline")
@@ -151,11 +149,9 @@ def test_one_deploy_lets_the_broker_of_an_old_cluster_keep_sessions_through_an_e
         assert "restored 1 subscription(s)" in members.play_successfully("broker").output
     members.wait_until_healthy()
 
-    switch = {"pc_probes": "raft", "pc_log_hold": "true", "pc_messages_on_broker": "true"}
-    output = run_status(members)["output"]
-    assert " and ".join(f"{name}={value}" for name, value in switch.items()) in output, output
-    assert "disconnects all MQTT clients" in members.play_successfully("deploy", "--check", **switch).output
-    members.play_successfully("deploy", **switch)
+    assert "layout_outdated" in run_status(members)["codes"]
+    assert "disconnects all MQTT clients" in members.play_successfully("deploy", "--check").output
+    members.play_successfully("deploy")
     assert not pods.items() & read_pod_uids(members).items()
     assert "handler_thread_num = 2048" in members.get("configmap", "broker")["data"]["server.toml"]
     assert members.play_successfully("deploy").changed == members.play_successfully("broker").changed == 0

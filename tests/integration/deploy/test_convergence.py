@@ -146,8 +146,7 @@ def test_deploy_and_upgrade_with_unchanged_variables_restart_no_member_of_an_ear
     pods, template = read_pod_uids(cluster), read_template(cluster)
 
     assert not run_playbook(cluster, "upgrade", **variables).last_result("pc_stage")["changed"]
-    failure = cluster.play("upgrade", **variables, pc_annotations={"a": "b"}).failure()
-    assert failure["reason"] == "template_changed" and "annotations.a" in failure["msg"]
+    assert cluster.play("upgrade", **variables, pc_grace_period=20).failure()["reason"] == "layout_outdated"
     assert "tolerations" in run_playbook(cluster, "deploy", **variables).output
     assert run_playbook(cluster, "deploy", **variables).changed == 0
     if variables.get("pc_profile") == "v0_4":  # the restart for the volume guard removes the leftovers

@@ -82,7 +82,7 @@ def test_broker_deployed_by_an_earlier_release_keeps_its_users_and_settings(clus
 
 
 @pytest.mark.parametrize("release", [releases.FIRST])
-def test_cluster_of_the_first_collection_release_gets_the_volume_guard_and_keeps_its_credentials(
+def test_cluster_of_the_first_collection_release_gets_the_volume_guard_and_its_own_credentials(
     cluster, release, tmp_path
 ):
     v0_4 = {"pc_profile": "v0_4", "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"}
@@ -93,5 +93,9 @@ def test_cluster_of_the_first_collection_release_gets_the_volume_guard_and_keeps
 
     del cluster.env["ANSIBLE_COLLECTIONS_PATH"]
     cluster.ordinals = (1, 2, 3)
+    assert (
+        "admin API would get generated"
+        in cluster.play_successfully("deploy", "--check", **v0_4).last_result("pc_apply")["summary"]
+    )
     deploy_and_expect_new_guard(cluster, **v0_4)
-    assert "publicly known" in cluster.play_successfully("deploy", **v0_4).output
+    assert f"{NAME}-admin-" in str(cluster.get("pod", f"{NAME}-1")["spec"]["containers"][0]["env"])

@@ -20,7 +20,6 @@ from tests.integration.broker.support import (
 )
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.members import unplanned
-from tests.integration.support.members.volume_guard import deploy_and_expect_new_guard
 from tests.integration.support.playbooks import releases
 from tests.integration.support.playbooks.backup_runs import create_backup
 from tests.real.support.broker import POD
@@ -75,9 +74,7 @@ def test_status_suggests_and_deploy_enables_the_log_hold_and_broker_storage_on_a
     members.env = releases.install_release(releases.FIFTH, tmp_path)
     broker = deploy_with_messages(members, **image)
     members.env = {}
-    deploy_and_expect_new_guard(members, **image)
-    output = run_status(members)["output"]
-    assert "pc_log_hold=true" in output and "pc_messages_on_broker=true" in output
+    assert "layout_outdated" in run_status(members)["codes"]
     members.play_successfully("deploy", pc_log_hold=True, pc_messages_on_broker=True, **image)
     assert_fully_protected(members)
     assert_new_topics_go_to_the_broker(members, broker)

@@ -31,7 +31,7 @@ def test_enabling_per_member_services_loses_no_mqtt5_message_and_the_next_upgrad
     broker = Broker.install(members, tmp_path)
     broker_uid = members.get("pod", POD)["metadata"]["uid"]
     members.env = {}
-    deploy_and_expect_new_guard(members)
+    deploy_and_expect_new_guard(members, pc_member_services=False)
 
     with (
         Sensors(broker.address, broker.superuser, SENSOR_COUNT, device_seed=None) as sensors,

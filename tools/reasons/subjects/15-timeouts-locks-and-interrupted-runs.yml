@@ -80,6 +80,7 @@ codes:
   format_newer:
     meaning: |
       A newer release of this collection wrote the restore journal or an annotation of the StatefulSet, in a format that this release cannot read.
+      The code is also reported if a newer release has converted the cluster, or the cluster in a backup, to a layout that this release does not know.
     hint: >-
       Use the release of this collection that started the operation, or a newer release. Do not edit the saved state that the message names.
   note_damaged:

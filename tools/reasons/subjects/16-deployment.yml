@@ -151,15 +151,22 @@ codes:
     hint: >-
       Keep the current value, or deploy a new cluster under another name. To take over a StatefulSet that another tool created and keep its pod template,
       set ``pc_adopt`` to true.
+  layout_outdated:
+    meaning: |
+      An earlier release of this collection deployed the cluster, or created the backup from which it was restored, and ``deploy`` has not
+      :doc:`converted <older_clusters>` the cluster yet. ``upgrade`` fails if it would change the pod template. From other playbooks, this is a warning.
+
+      *To confirm:* The StatefulSet has no annotation ``placement-center.robustmq.io/layout``.
+    hint: >-
+      Run the ``deploy`` playbook with the variables that the cluster has now, which converts the cluster. On RobustMQ 0.4, that restarts the members one
+      at a time. Check mode shows the plan.
   template_changed:
     meaning: |
-      The pod template would change, and this run cannot restart the members safely. There are four cases:
+      The pod template would change, and this run cannot restart the members safely. There are three cases:
 
       - The StatefulSet is scaled down. Scale it back up first, with the command in the message.
       - An admission policy or webhook changes the template on every write, so Kubernetes would restart all members. Run ``deploy``, which applies the
         change to one member at a time.
-      - An earlier release of the collection wrote the template, and this release adds settings to it. ``upgrade`` does not restart the members just for
-        those settings. Run ``deploy`` with all of the cluster's variables.
       - Your own task calls the module ``pc_apply`` without the option ``stage``. Set ``stage: true`` to defer the change of the pod template. Then
         roll the template out with ``pc_stage`` and ``pc_partition_step``, as the playbooks do.
 

@@ -63,7 +63,7 @@ def for_restore(params: Options) -> list[Need]:
 
 def for_apply(params: Options) -> list[Need]:
     """Return the needs of the parts that ``pc_apply`` is to write."""
-    needs, members = [], params["statefulset"]
+    needs, members = [table.PAUSE] if params.get("finish_conversion") else [], params["statefulset"]
     if params["storage"]:
         needs += [table.MANAGE_STORAGE_CLASS, *_possibly(table.CREATE_STORAGE_CLASS)]
     if params["config"] or members:

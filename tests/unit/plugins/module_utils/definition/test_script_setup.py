@@ -7,9 +7,9 @@ from __future__ import annotations
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.definition import (
     message_placement,
-    preserved_settings,
     script_setup,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate import pvc_settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.pod_scripts import (
     ENGINE_ROLE,
@@ -119,7 +119,7 @@ def test_messages_are_stored_on_the_broker_alone_only_if_its_topics_have_one_rep
 def test_recovered_cluster_gets_the_engine_role_script_unless_its_pvcs_are_from_an_early_release(
     metadata, scripts
 ):
-    settings = preserved_settings.read_settings_from_pvcs(V0_4, [{"metadata": metadata}], IMAGE)
+    settings = pvc_settings.infer_settings(V0_4, [{"metadata": metadata}], IMAGE)
     assert choose(None, settings)[0] == scripts
 
 

@@ -20,6 +20,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.definiti
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.migrate.storage_class import (
+    keep_existing_parameters,
+    list_parameter_warnings,
+)
 
 Object = dict[str, t.Any]
 OPTIONS = {name: spec.get("default") for name, spec in settings.STORAGE_SPEC.items()}
@@ -96,7 +100,10 @@ def check_existing(driver: str, existing: Object, given: Object | None, is_in_us
     options = {**OPTIONS, "parameters": given}
     desired = render.build_storage_class(options, driver)
     current = {**desired, "parameters": existing}
-    kept = storage_class.keep_existing_parameters(desired, current, options, is_in_use)
+    try:
+        kept = keep_existing_parameters(desired, current, options, is_in_use)
+    except Refused as error:
+        return [error]
     return list(storage_class.check_storage_class(kept, current, None))
 
 
@@ -123,7 +130,7 @@ def test_unencrypted_storage_class_is_refused_for_a_new_cluster_and_reported_for
 
     assert check_existing(EBS_DRIVER, existing, given, is_in_use=True) == []
     current = {**render.build_storage_class(OPTIONS, EBS_DRIVER), "parameters": existing}
-    (warning,) = storage_class.list_parameter_warnings(current)
+    (warning,) = list_parameter_warnings(current)
     assert "not encrypted" in warning
 
 
